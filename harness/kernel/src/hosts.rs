@@ -11,6 +11,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
 
+use crate::compiled_once::CompiledOnce;
 use crate::queue::Key;
 use crate::timers::{Popped, Timers};
 
@@ -62,9 +63,9 @@ enum Gate {
 /// The state of a host that most messages do not need.
 #[derive(Clone)]
 struct Machine<S: System> {
-    clock: HostClock,
-    disk: Disk,
-    disk_faults: DiskFaults,
+    clock: CompiledOnce<HostClock>,
+    disk: CompiledOnce<Disk>,
+    disk_faults: CompiledOnce<DiskFaults>,
     inbox: Inbox<S>,
     /// The faults that keep it down. It restarts when the last of them ends.
     kept_down_by: Vec<usize>,
@@ -78,9 +79,9 @@ impl<S: System> Hosts<S> {
     pub(crate) fn new(system: &S, cluster: &Cluster) -> Hosts<S> {
         let hosts = cluster.len();
         let machine = || Machine {
-            clock: HostClock::new(),
-            disk: Disk::new(),
-            disk_faults: DiskFaults::new(),
+            clock: CompiledOnce(HostClock::new()),
+            disk: CompiledOnce(Disk::new()),
+            disk_faults: CompiledOnce(DiskFaults::new()),
             inbox: Inbox::new(),
             kept_down_by: Vec::new(),
             stopped_by: 0,

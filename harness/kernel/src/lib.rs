@@ -100,6 +100,7 @@ mod ledger;
 mod digest;
 mod trace_buffer;
 mod causes;
+mod compiled_once;
 
 pub use external_world::{ByteFate, ExternalWorld, OutgoingMessage};
 pub use kernel::Kernel;

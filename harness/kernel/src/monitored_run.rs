@@ -188,12 +188,14 @@ fn check<S: System>(
     verdicts: &mut Vec<Verdict>,
     mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict,
 ) {
-    monitors.retain_mut(|monitor| {
-        let verdict = call(&mut **monitor);
-        let is_ok = matches!(verdict, Verdict::Ok);
-        if !is_ok {
-            verdicts.push(verdict);
+    let mut index = 0;
+    while let Some(monitor) = monitors.get_mut(index) {
+        match call(&mut **monitor) {
+            Verdict::Ok => index += 1,
+            verdict => {
+                verdicts.push(verdict);
+                monitors.remove(index);
+            }
         }
-        is_ok
-    });
+    }
 }

@@ -192,13 +192,17 @@ impl Network {
     /// Decides the fate of the message `id` from one host to another. `size` is its number of bytes.
     #[inline(always)]
     pub(crate) fn fate(&mut self, from: u32, to: u32, id: CausalId, size: u64, now: Time) -> Fate {
-        match self.uniform {
-            Some((shortest, delays)) => {
-                let delay = shortest + Draws::new(id, Purpose::Network).below(delays);
-                Fate::Arrives(Duration::from_nanos(delay))
-            }
+        match self.uniform_fate(id) {
+            Some(delay) => Fate::Arrives(delay),
             None => self.general_fate(from, to, id, size, now),
         }
+    }
+
+    /// The delay of the message `id`, if all links have the same uniform delay and no faults.
+    #[inline(always)]
+    pub(crate) fn uniform_fate(&self, id: CausalId) -> Option<Duration> {
+        let (shortest, delays) = self.uniform?;
+        Some(Duration::from_nanos(shortest + Draws::new(id, Purpose::Network).below(delays)))
     }
 
     #[inline(never)]

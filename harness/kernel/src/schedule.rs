@@ -81,6 +81,12 @@ impl<S: System> Schedule<S> {
         self.queue.push(key, event);
     }
 
+    /// As [`Schedule::push`], but not inlined: every system compiles each inlined copy.
+    #[inline(never)]
+    pub(crate) fn push_rare(&mut self, key: Key, event: Event<S>) {
+        self.queue.push(key, event);
+    }
+
     pub(crate) fn push_control(&mut self, at: Time, id: CausalId, event: ControlEvent) {
         self.queue.push(Key::new(at, id), Event::Control(event));
     }

@@ -28,6 +28,7 @@ use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Traci
 use stormglass_plan::plan::Plan;
 
 use crate::causes::Causes;
+use crate::compiled_once::CompiledOnce;
 use crate::hosts::Hosts;
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Ledger;
@@ -55,11 +56,11 @@ pub struct World<S: System> {
     plan: Arc<Plan>,
     schedule: Schedule<S>,
     hosts: Hosts<S>,
-    network: Network,
+    network: CompiledOnce<Network>,
     held: HeldMessages<S>,
-    faults: InjectedFaults,
+    faults: CompiledOnce<InjectedFaults>,
     ledger: Ledger<S>,
-    trace: Option<TraceBuffer>,
+    trace: Option<CompiledOnce<TraceBuffer>>,
     causes: Causes<S::Timer>,
     /// What monitors and engines must know about the current step.
     observations: Vec<Observation<S>>,
@@ -89,11 +90,11 @@ impl<S: System> World<S> {
         let mut world = World {
             schedule: first_events(&plan),
             hosts: Hosts::new(&system, cluster),
-            network: Network::new(&plan.network, plan.topology.as_ref(), cluster),
+            network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
-            faults: InjectedFaults::new(plan.faults.len()),
+            faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             ledger: Ledger::new(plan.seed, cluster),
-            trace: TraceBuffer::new(tracing),
+            trace: TraceBuffer::new(tracing).map(CompiledOnce),
             causes: Causes::default(),
             observations: Vec::new(),
             effects: Vec::new(),
@@ -167,13 +168,13 @@ impl<S: System> World<S> {
     }
 
     /// Cancels all faults that have not begun. Active faults continue until they end.
-    pub const fn cancel_faults(&mut self) {
+    pub fn cancel_faults(&mut self) {
         self.faults.cancel();
     }
 
     /// Starts a new trace of all events.
     pub fn start_trace(&mut self) {
-        self.trace = TraceBuffer::new(Tracing::On);
+        self.trace = TraceBuffer::new(Tracing::On).map(CompiledOnce);
     }
 
     /// Adds log lines to the trace, if there is one.
@@ -185,7 +186,7 @@ impl<S: System> World<S> {
 
     /// Removes and returns the records of the trace so far.
     pub fn take_records(&mut self) -> Vec<Record> {
-        self.trace.as_mut().map(TraceBuffer::take_records).unwrap_or_default()
+        self.trace.as_deref_mut().map(TraceBuffer::take_records).unwrap_or_default()
     }
 
     /// The virtual time.
@@ -220,8 +221,8 @@ impl<S: System> World<S> {
 
     /// Ends the run.
     pub(crate) fn into_run(self, verdicts: Vec<Verdict>, recovery: Option<Recovery>) -> Run<S::Op, S::Ret> {
-        let (injected_faults, beyond_budget) = self.faults.into_all();
-        let trace = self.trace.map(TraceBuffer::into_trace);
+        let (injected_faults, beyond_budget) = self.faults.0.into_all();
+        let trace = self.trace.map(|trace| trace.0.into_trace());
         let run = self.ledger.into_run(self.schedule.now());
         Run { verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
     }

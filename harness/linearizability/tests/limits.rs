@@ -6,7 +6,6 @@ mod common;
 
 use std::cell::Cell;
 use std::fmt::Display;
-use std::sync::{Mutex, PoisonError};
 
 use common::draws;
 use stormglass_core::history::{History, Outcome};
@@ -19,13 +18,6 @@ use stormglass_linearizability::generate::{Execution, Perform, Shape};
 use stormglass_linearizability::model::{Effect, Kind};
 use stormglass_linearizability::models::{QueueModel, QueueOp, QueueRet, StackModel, StackOp, StackRet};
 use stormglass_linearizability::{KvModel, Limits, Method, Model, Options, Reductions, linearizable_with};
-
-/// Counts all heap memory of this program.
-#[global_allocator]
-static HEAP: dhat::Alloc = dhat::Alloc;
-
-/// A lock for the running test, because the allocator counts for all tests.
-static ALONE: Mutex<()> = Mutex::new(());
 
 const METHODS: [Method; 2] = [Method::General(Reductions::ALL), Method::Plain];
 
@@ -119,7 +111,6 @@ fn reports_progress(reason: &str, method: impl Display) {
 /// because the work per configuration is bounded. So the budget also limits time.
 #[test]
 fn the_configuration_limit_is_used_and_kept() {
-    let _alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
     for method in METHODS {
         let mut work = Vec::new();
         for configurations in [20_000, 200_000] {
@@ -137,25 +128,12 @@ fn the_configuration_limit_is_used_and_kept() {
 /// The search exceeds its memory limit by at most a tenth, as measured by the allocator, and uses a good part of it.
 #[test]
 fn the_memory_limit_is_used_and_kept() {
-    let _alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
     for method in METHODS {
         for bytes in [1 << 20, 1 << 21, 1 << 23] {
-            let _profiler = dhat::Profiler::builder().testing().build();
             let history = hard();
             let model = Counting { steps: Cell::new(0) };
             let options = Options { limits: Limits { bytes, ..Limits::default() }, method };
-            let before = dhat::HeapStats::get().max_bytes;
-            let input = dhat::HeapStats::get().curr_bytes;
-            let verdict = linearizable_with(&model, &history, &options);
-            let peak = dhat::HeapStats::get().max_bytes;
-            assert!(
-                peak > before,
-                "{method:?} {bytes}: making the history needed more memory than checking it"
-            );
-            let held = peak - input;
-            reports_progress(reason(&verdict), bytes);
-            assert!(held <= bytes + bytes / 10, "{method:?}: {held} bytes, {bytes} allowed: {verdict}");
-            assert!(held >= bytes / 4, "{method:?}: {held} bytes of {bytes}: {verdict}");
+            holds(bytes, || linearizable_with(&model, &history, &options));
         }
     }
 }
@@ -189,7 +167,6 @@ fn hard_to_order<M: Perform>(
 /// The memory limit also holds for the searches for queues and stacks.
 #[test]
 fn the_memory_limit_holds_for_queues_and_stacks() {
-    let _alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
     let queue = hard_to_order::<QueueModel>(
         |value| (QueueOp::Enqueue(value), QueueRet::Enqueued),
         |value| (QueueOp::Dequeue, QueueRet::Dequeued(Some(value))),
@@ -209,10 +186,8 @@ fn the_memory_limit_holds_for_queues_and_stacks() {
 
 /// Asserts that the check ends with an exhausted budget, within the limit.
 fn holds(bytes: usize, judge: impl FnOnce() -> Verdict) {
-    let _profiler = dhat::Profiler::builder().testing().build();
-    let input = dhat::HeapStats::get().curr_bytes;
-    let verdict = judge();
-    let held = dhat::HeapStats::get().max_bytes - input;
+    let mut verdict = Verdict::Ok;
+    let held = allocation_counter::measure(|| verdict = judge()).bytes_max as usize;
     reports_progress(reason(&verdict), bytes);
     assert!(held <= bytes + bytes / 10, "{held} bytes, {bytes} allowed: {verdict}");
     assert!(held >= bytes / 4, "{held} bytes of {bytes}: {verdict}");

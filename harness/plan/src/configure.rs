@@ -4,8 +4,8 @@ use serde::de::DeserializeOwned;
 use stormglass_core::system::{Role, System};
 
 use crate::fault::{Fault, Target};
-use crate::parser_messages;
 use crate::problem::Problem;
+use crate::value_reader::read_value;
 
 /// Creates the system with the settings and the planted bug of a scenario or plan.
 ///
@@ -70,7 +70,18 @@ pub fn known_roles<'f>(
 /// # Errors
 /// The first setting that is unknown or invalid.
 pub fn settings<T: DeserializeOwned>(path: &str, table: &toml::Table) -> Result<T, Problem> {
-    read_value(path, toml::Value::Table(table.clone())).map_err(|problem| {
+    let mut settings = None;
+    read_table(path, table, &mut |value| read_value(path, value).map(|read| settings = Some(read)))?;
+    Ok(settings.expect("the table has been read"))
+}
+
+/// The part of [`settings`] that is compiled only once.
+fn read_table(
+    path: &str,
+    table: &toml::Table,
+    read: &mut dyn FnMut(&toml::Value) -> Result<(), Problem>,
+) -> Result<(), Problem> {
+    read(&toml::Value::Table(table.clone())).map_err(|problem| {
         // The scenario sets nothing, so the author of the system probably forgot the default.
         match table.is_empty() && problem.message.ends_with("is missing") {
             true => problem
@@ -80,13 +91,8 @@ pub fn settings<T: DeserializeOwned>(path: &str, table: &toml::Table) -> Result<
     })
 }
 
-/// Reads the value at `path`.
-pub(crate) fn read_value<T: DeserializeOwned>(path: &str, value: toml::Value) -> Result<T, Problem> {
-    serde_path_to_error::deserialize(value).map_err(|error| {
-        let path = match error.path().to_string() {
-            inside if inside == "." => path.to_owned(),
-            inside => format!("{path}.{inside}"),
-        };
-        parser_messages::problem(&path, error.inner().message())
-    })
+/// Settings as `[params]` contains them. Empty if they do not form a table: then `[params]` cannot set any.
+#[must_use]
+pub fn to_table(settings: &dyn erased_serde::Serialize) -> toml::Table {
+    toml::Table::try_from(settings).unwrap_or_default()
 }

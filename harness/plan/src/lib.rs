@@ -29,6 +29,7 @@ pub mod operation;
 pub mod draw;
 pub mod page;
 pub mod configure;
+mod value_reader;
 pub mod problem;
 pub mod parser_messages;
 pub mod validate;

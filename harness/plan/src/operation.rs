@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::configure::read_value;
 use crate::problem::{Part, Problem};
+use crate::value_reader::read_value;
 use crate::workload::{Operations, Schedule, Workload};
 
 /// An operation of any system. [`Op::from`] makes it from the system's own type, and [`Op::get`] returns that.
@@ -65,14 +65,18 @@ impl Op {
         O: Operations + for<'de> Deserialize<'de>,
     {
         let Unread(value) = self.get();
-        read_value::<O>(path, value.clone()).map(Op::from).map_err(|problem| match value.as_table() {
-            // In `{ raed = … }`, show the error at the name, not at the whole value.
-            Some(table) if problem.path == path && table.len() == 1 => {
-                let name = table.keys().next().map_or("", String::as_str);
-                Problem { path: format!("{path}.{name}"), part: Part::Key, ..problem }
-            }
-            _ => problem,
-        })
+        read_value::<O>(path, value).map(Op::from).map_err(|problem| at_name(problem, path, value))
+    }
+}
+
+/// In `{ raed = … }`, shows the error at the name, not at the whole value.
+fn at_name(problem: Problem, path: &str, value: &toml::Value) -> Problem {
+    match value.as_table() {
+        Some(table) if problem.path == path && table.len() == 1 => {
+            let name = table.keys().next().map_or("", String::as_str);
+            Problem { path: format!("{path}.{name}"), part: Part::Key, ..problem }
+        }
+        _ => problem,
     }
 }
 

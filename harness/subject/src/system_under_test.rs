@@ -16,7 +16,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_judges::{durability, vacuity};
 use stormglass_kernel::MonitoredRun;
 use stormglass_linearizability::{KvModel, linearizable};
-use stormglass_plan::configure::configure;
+use stormglass_plan::configure::{configure, to_table};
 use stormglass_plan::engine::{EngineFor, Tracing};
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
@@ -161,8 +161,7 @@ where
     }
 
     fn settings(&self) -> toml::Table {
-        // If the settings do not form a table, `[params]` cannot set any.
-        toml::Table::try_from(S::default()).unwrap_or_default()
+        to_table(&S::default())
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {

@@ -25,6 +25,9 @@ const LONG_RUNS: u64 = 32;
 /// The largest number of other seeds for one candidate.
 const MOST_SEEDS: u64 = 1_024;
 
+/// Runs with fewer events than this take about as long as starting a thread.
+const SHORT_RUN: u64 = 5_000;
+
 /// Options of the minimizer.
 #[derive(Clone, Copy)]
 pub struct Options<'o> {
@@ -121,16 +124,14 @@ impl<'s> Search<'s> {
             let cost = (cost.saturating_mul(span(&plan)) / span(&best)).max(1);
             seeded(plan, (other_seeds / cost).min(MOST_SEEDS)).map(move |plan| (index, plan))
         });
+        let jobs = if cost < SHORT_RUN { 1 } else { self.options.jobs.max(1) };
         loop {
             // Check before creating candidates: creating one from a long plan can take longer than running a short one.
             if self.stopped() {
                 return None;
             }
-            let batch: Vec<(usize, Arc<Plan>)> = candidates
-                .by_ref()
-                .take(self.options.jobs.max(1))
-                .map(|(index, plan)| (index, Arc::new(plan)))
-                .collect();
+            let batch: Vec<(usize, Arc<Plan>)> =
+                candidates.by_ref().take(jobs).map(|(index, plan)| (index, Arc::new(plan))).collect();
             if batch.is_empty() {
                 return None;
             }

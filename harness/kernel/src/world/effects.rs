@@ -110,7 +110,7 @@ impl<S: System> World<S> {
             Effect::Complete(outcome) => self.complete_operation(step, id, outcome),
             Effect::Point(label) => {
                 if !self.held.is_empty() {
-                    self.release(|_, until| matches!(until, Release::Point(point) if point == label));
+                    self.release(&|_, until| matches!(until, Release::Point(point) if point == label));
                 }
             }
         }

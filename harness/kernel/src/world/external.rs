@@ -19,7 +19,7 @@ impl<S: System> World<S> {
         &mut self.hosts
     }
 
-    pub(crate) const fn network(&self) -> &Network {
+    pub(crate) fn network(&self) -> &Network {
         &self.network
     }
 

@@ -130,7 +130,7 @@ impl<S: System> World<S> {
     /// Changes the clock of a host. Its timers follow the clock, so some of them are scheduled again.
     fn change_clock(&mut self, host: u32, change: impl FnOnce(&mut HostClock) -> bool) {
         for (timer, key) in self.hosts.change_clock(host, change) {
-            self.schedule.push(key, Event::Timer { host, timer });
+            self.schedule.push_rare(key, Event::Timer { host, timer });
         }
     }
 
@@ -181,7 +181,8 @@ impl<S: System> World<S> {
 
     /// The hosts that a target means now, in ascending order.
     fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
-        target::resolve(target, &self.hosts, self.ledger.last_leader(), &self.plan, draws)
+        let roles: Vec<_> = self.hosts.nodes().iter().map(|node| node.as_ref().map(S::Node::role)).collect();
+        target::resolve(target, &roles, self.ledger.last_leader(), &self.plan, draws)
     }
 
     /// Records that a fault begins on these hosts.

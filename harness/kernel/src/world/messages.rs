@@ -19,6 +19,17 @@ impl<S: System> World<S> {
         let Some(index) = self.plan.cluster.index_of(to) else { unknown_receiver(step.address, to) };
         let to = index as u32;
         self.ledger.stats_mut().sent += 1;
+        match self.network.uniform_fate(id) {
+            Some(delay) if !self.plan.wire && step.host != to => {
+                let key = Key::new(self.schedule.now() + delay, id);
+                self.schedule.push(key, Event::Deliver { to, from: step.address, message });
+            }
+            _ => self.send_on_any_link(step, id, to, message),
+        }
+    }
+
+    #[inline(never)]
+    fn send_on_any_link(&mut self, step: Step, id: CausalId, to: u32, message: S::Message) {
         if self.plan.wire {
             return self.send_encoded(step, id, to, &message);
         }
@@ -29,7 +40,13 @@ impl<S: System> World<S> {
             let size = if self.network.needs_size() { encoded_size(&message) } else { 0 };
             self.network.fate(step.host, to, id, size, self.schedule.now())
         };
-        self.apply_fate(step, id, to, message, fate);
+        match fate {
+            Fate::Arrives(delay) => {
+                let key = Key::new(self.schedule.now() + delay, id);
+                self.schedule.push(key, Event::Deliver { to, from: step.address, message });
+            }
+            rare => self.apply_fate(step, id, to, message, rare),
+        }
     }
 
     /// Encodes a message and decodes it again. The receiver gets the same message, unless a fault flips bits.
@@ -38,7 +55,7 @@ impl<S: System> World<S> {
         let mut bytes = encode(message);
         let mut fate = match step.host == to {
             true => Fate::Arrives(Duration::ZERO),
-            false => self.network.fate(step.host, to, id, bytes.len() as u64, self.now()),
+            false => self.network.fate(step.host, to, id, bytes.len() as u64, self.schedule.now()),
         };
         let mut corrupted_by = None;
         if let Fate::Corrupted(delay, Corruption { fault, bits }) = fate {
@@ -58,19 +75,19 @@ impl<S: System> World<S> {
         }
     }
 
-    #[inline(always)]
+    #[inline(never)]
     fn apply_fate(&mut self, step: Step, id: CausalId, to: u32, message: S::Message, fate: Fate) {
         let (now, from) = (self.schedule.now(), step.address);
         match fate {
             Fate::Arrives(delay) => {
-                self.schedule.push(Key::new(now + delay, id), Event::Deliver { to, from, message });
+                self.schedule.push_rare(Key::new(now + delay, id), Event::Deliver { to, from, message });
             }
             Fate::ArrivesTwice(first, second) => {
                 self.ledger.stats_mut().duplicated += 1;
                 self.record_cause(id.child(0), id);
                 let copy = Event::Deliver { to, from, message: message.clone() };
-                self.schedule.push(Key::new(now + second, id.child(0)), copy);
-                self.schedule.push(Key::new(now + first, id), Event::Deliver { to, from, message });
+                self.schedule.push_rare(Key::new(now + second, id.child(0)), copy);
+                self.schedule.push_rare(Key::new(now + first, id), Event::Deliver { to, from, message });
             }
             Fate::Corrupted(..) => unreachable!("only encoded messages are corrupted"),
             Fate::Held(fault) => self.held.hold(HeldMessage { fault, to, from, message, id }),
@@ -82,7 +99,7 @@ impl<S: System> World<S> {
     }
 
     /// Releases the messages of the faults for which `is_released` returns `true`. They arrive after a new delay.
-    pub(super) fn release(&mut self, is_released: impl Fn(usize, &Release) -> bool) {
+    pub(super) fn release(&mut self, is_released: &dyn Fn(usize, &Release) -> bool) {
         let faults = &self.plan.faults;
         let released = self.held.release(|fault| match &faults[fault].inject {
             Fault::Hold(Hold { until, .. }) => is_released(fault, until),
@@ -93,7 +110,7 @@ impl<S: System> World<S> {
             self.record_cause(released_id, id);
             let delay = self.network.delay(self.index_of(from), to, released_id);
             let key = Key::new(self.now() + delay, released_id);
-            self.schedule.push(key, Event::Deliver { to, from, message });
+            self.schedule.push_rare(key, Event::Deliver { to, from, message });
         }
     }
 

@@ -22,7 +22,7 @@ impl<S: System> World<S> {
             elected |= self.ledger.update_role(host, *node, state.role(), now);
         }
         if elected && !self.held.is_empty() {
-            self.release(|_, until| *until == Release::Leader);
+            self.release(&|_, until| *until == Release::Leader);
         }
         if elected {
             for (fault, id) in self.faults.take_waiting() {

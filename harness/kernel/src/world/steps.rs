@@ -116,7 +116,7 @@ impl<S: System> World<S> {
                     self.step_client(host, id, |client, cx| client.on_timer(timer, cx));
                 }
             }
-            Popped::Requeue(key) => self.schedule.push(key, Event::Timer { host, timer }),
+            Popped::Requeue(key) => self.schedule.push_rare(key, Event::Timer { host, timer }),
             Popped::Obsolete => {}
         }
     }

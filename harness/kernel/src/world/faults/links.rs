@@ -69,7 +69,7 @@ impl<S: System> World<S> {
     pub(super) fn end_link_fault(&mut self, index: usize, fault: &Fault) {
         self.restore_links(index);
         if let Fault::Hold(_) = fault {
-            self.release(|fault, _| fault == index);
+            self.release(&|fault, _| fault == index);
         }
     }
 

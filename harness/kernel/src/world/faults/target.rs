@@ -5,28 +5,27 @@
 use stormglass_core::id::NodeId;
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
-use stormglass_core::system::{Node as _, Role, System};
+use stormglass_core::system::Role;
 use stormglass_plan::fault::Target;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::topology::{Place, Topology};
 
-use crate::hosts::Hosts;
-
 /// The hosts that `target` means, in ascending order. Empty if there is none. `last_leader` is the node that became leader last.
-pub(super) fn resolve<S: System>(
+/// `roles` has the role of each node, or `None` if it is down.
+pub(super) fn resolve(
     target: &Target,
-    hosts: &Hosts<S>,
+    roles: &[Option<Role>],
     last_leader: Option<NodeId>,
     plan: &Plan,
     draws: &mut Draws,
 ) -> Vec<usize> {
-    let (nodes, cluster, topology) = (hosts.nodes(), &plan.cluster, plan.topology.as_ref());
-    let count = nodes.len();
-    let role = |node: usize| nodes[node].as_ref().map(S::Node::role);
+    let (cluster, topology) = (&plan.cluster, plan.topology.as_ref());
+    let count = roles.len();
+    let role = |node: usize| roles[node];
     let mut some = |wanted: usize, fits: &dyn Fn(usize) -> bool| {
         let mut found: Vec<usize> = (0..count).filter(|&node| fits(node)).collect();
         draws.shuffle(&mut found);
-        sort_by_number(&mut found, |&node| u64::from(hosts.is_down(node as u32)));
+        sort_by_number(&mut found, |&node| u64::from(roles[node].is_none()));
         found.truncate(wanted);
         found
     };

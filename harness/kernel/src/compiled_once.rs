@@ -1,0 +1,45 @@
+//! Copies of state that does not depend on the system.
+//!
+//! A derived `Clone` is inlined, so each crate that copies a world would compile it again, for disks, the network and all that they
+//! contain.
+
+use std::ops::{Deref, DerefMut};
+
+use stormglass_core::disk::Disk;
+
+use crate::hosts::{DiskFaults, HostClock};
+use crate::injected_faults::InjectedFaults;
+use crate::network::Network;
+use crate::trace_buffer::TraceBuffer;
+
+/// A value whose `Clone` is compiled in this crate.
+pub(crate) struct CompiledOnce<T>(pub(crate) T);
+
+macro_rules! clone {
+    ($($state:ty),*) => {$(
+        impl Clone for CompiledOnce<$state> {
+            #[inline(never)]
+            fn clone(&self) -> Self {
+                CompiledOnce(self.0.clone())
+            }
+        }
+    )*};
+}
+
+clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer);
+
+impl<T> Deref for CompiledOnce<T> {
+    type Target = T;
+
+    #[inline(always)]
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl<T> DerefMut for CompiledOnce<T> {
+    #[inline(always)]
+    fn deref_mut(&mut self) -> &mut T {
+        &mut self.0
+    }
+}
