@@ -8,34 +8,49 @@ use stormglass_core::time::Duration;
 
 /// What one fault changed, or all faults of a kind together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct Effect {
     /// Messages lost.
+    #[serde(skip_serializing_if = "is_zero")]
     pub dropped: u64,
     /// Messages delayed, duplicated, held back or changed.
+    #[serde(skip_serializing_if = "is_zero")]
     pub disturbed: u64,
     /// How often a machine went down.
+    #[serde(skip_serializing_if = "is_zero")]
     pub downs: u64,
     /// How long machines were down in total.
+    #[serde(skip_serializing_if = "is_zero")]
     pub down: Duration,
     /// Bytes lost or damaged on disks.
+    #[serde(skip_serializing_if = "is_zero")]
     pub bytes: u64,
     /// Torn writes: only a part reached the disk.
+    #[serde(skip_serializing_if = "is_zero")]
     pub torn: u64,
     /// Syncs that were slower, failed, or reported success wrongly.
+    #[serde(skip_serializing_if = "is_zero")]
     pub syncs: u64,
     /// Reads and writes that failed or went to the wrong place.
+    #[serde(skip_serializing_if = "is_zero")]
     pub accesses: u64,
     /// Inputs of nodes and clients that were delayed.
+    #[serde(skip_serializing_if = "is_zero")]
     pub inputs: u64,
     /// The total delay of these inputs.
+    #[serde(skip_serializing_if = "is_zero")]
     pub delay: Duration,
     /// Clocks changed.
+    #[serde(skip_serializing_if = "is_zero")]
     pub clocks: u64,
     /// Operations added, changed or aborted.
+    #[serde(skip_serializing_if = "is_zero")]
     pub operations: u64,
     /// Nodes that were not affected because of the fault budget.
+    #[serde(skip_serializing_if = "is_zero")]
     pub spared: u64,
     /// Operations that were open while the fault was active. This is not an effect.
+    #[serde(skip_serializing_if = "is_zero")]
     pub overlapped: u64,
 }
 
@@ -45,6 +60,11 @@ impl Effect {
     pub fn is_none(&self) -> bool {
         Effect { overlapped: 0, ..*self } == Effect::default()
     }
+}
+
+/// Most fields are zero. Without them, the result files of a sweep are read several times as fast.
+fn is_zero<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 impl AddAssign for Effect {
