@@ -12,7 +12,7 @@
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
-//! | protocols as parts of larger systems, with their monitors | `part`, `setup`, `part_monitor` |
+//! | protocols as parts of larger systems, with their monitors | `part`, `setup`, `part_monitor`, `merged_monitors` |
 //! | a complete system from a protocol and a state machine | `replicated` |
 //!
 //! Each system defines what an entry holds besides its command, such as a term or an epoch: see [`LogEntry`].
@@ -32,6 +32,7 @@ mod log;
 mod log_file;
 mod file_switch;
 mod machine_command;
+mod merged_monitors;
 mod part;
 mod part_monitor;
 mod record;
@@ -55,6 +56,7 @@ pub use entries::Entries;
 pub use exactly_once::{ExactlyOnce, OperationStatus};
 pub use log::Log;
 pub use machine_command::{MachineCommand, Word};
+pub use merged_monitors::merge_monitors;
 pub use part::{Embeds, Part};
 pub use part_monitor::{Group, GroupView, PartMonitor};
 pub use replicated::{Protocol, Replicated, ReplicatedNode};

@@ -14,16 +14,29 @@ use crate::part::{Embeds, Part};
 
 /// The nodes that run a part together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Group(Option<usize>);
+pub struct Group(Selection);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Selection {
+    All,
+    First(usize),
+    Shard { index: usize, shards: usize },
+}
 
 impl Group {
     /// All nodes of the cluster.
-    pub const ALL: Group = Group(None);
+    pub const ALL: Group = Group(Selection::All);
 
     /// The first `count` nodes. At least one node of the cluster stays outside the group, unless there is only one.
     #[must_use]
     pub const fn first(count: usize) -> Group {
-        Group(Some(count))
+        Group(Selection::First(count))
+    }
+
+    /// One of `shards` groups of about equal size, which together have all nodes. With fewer nodes than shards, the last groups are empty.
+    #[must_use]
+    pub const fn shard(index: usize, shards: usize) -> Group {
+        Group(Selection::Shard { index, shards })
     }
 
     /// The nodes of this group, in ascending order of id.
@@ -31,15 +44,20 @@ impl Group {
     pub fn nodes(self, cluster: &Cluster) -> &[NodeId] {
         let nodes = cluster.nodes();
         match self.0 {
-            Some(count) => &nodes[..count.min(nodes.len().saturating_sub(1)).max(1)],
-            None => nodes,
+            Selection::First(count) => &nodes[..count.min(nodes.len().saturating_sub(1)).max(1)],
+            Selection::Shard { index, shards } => {
+                let (size, larger) = (nodes.len() / shards, nodes.len() % shards);
+                let start = |index: usize| index * size + index.min(larger);
+                &nodes[start(index)..start(index + 1)]
+            }
+            Selection::All => nodes,
         }
     }
 
     /// Whether a node is in this group.
     #[inline]
     fn has<S: System>(&self, node: NodeId, world: &dyn View<S>) -> bool {
-        self.0.is_none() || self.nodes(world.cluster()).contains(&node)
+        matches!(self.0, Selection::All) || self.nodes(world.cluster()).contains(&node)
     }
 }
 
