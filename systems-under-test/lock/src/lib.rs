@@ -18,7 +18,8 @@
 //! believe that they hold a lock. The tokens make that harmless. *Availability*: the service works while a majority of its servers does.
 //!
 //! **Assumptions.** Clocks run at the same rate within 1 % (needed for exclusion in the view of clients, not for safety). Disks keep what
-//! they have synced. Each resource is a single node: the service does not protect against its loss.
+//! they have synced. The resources are not part of the service, and each is a single node. While one is down, its locks are still
+//! granted and released, but their uses time out.
 //!
 //! Sources: Gray and Cheriton, *Leases* (SOSP 1989); Burrows, *The Chubby lock service* (OSDI 2006), for sessions and sequencers; Hunt et
 //! al., *ZooKeeper* (ATC 2010), for locks as ordered queues; Kleppmann, *How to do distributed locking* (2016), for fencing.

@@ -7,11 +7,10 @@ mod fenced;
 mod grants;
 mod sessions;
 
-use std::collections::BTreeMap;
-
 use stormglass_consensus::raft::Raft;
 use stormglass_core::id::ClientId;
 use stormglass_core::monitor::Monitor;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_kit::{Command, Group, Index, Protocol};
@@ -41,7 +40,7 @@ pub(crate) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Lock>>> {
 #[derive(Clone, Debug, Default)]
 struct Log {
     last: Index,
-    sessions: BTreeMap<Session, ClientId>,
+    sessions: SortedMap<Session, ClientId>,
 }
 
 /// What one command of the log did.
@@ -59,18 +58,22 @@ struct Change {
 
 impl Log {
     /// What a command did; `None` if another server has reported it before.
+    #[inline]
     fn next(&mut self, event: &Event) -> Option<Change> {
-        let Event::Executed(executed) = event else { return None };
-        if executed.index <= self.last {
-            return None;
+        match event {
+            Event::Executed(executed) if executed.index > self.last => self.apply(executed),
+            _ => None,
         }
+    }
+
+    fn apply(&mut self, executed: &Executed) -> Option<Change> {
         self.last = executed.index;
         let mut change = Change { granted: grants(executed), ..Change::default() };
         let (Command::Client { op, .. } | Command::Leader(op)) = executed.command else { return None };
         match (op, executed.answer) {
             (LockCommand::Open { client, .. }, Some(LockAnswer::Opened(session))) => {
-                let earlier = self.sessions.extract_if(.., |_, other| *other == client);
-                change.ended = earlier.last().map(|(_, client)| client);
+                change.ended = self.sessions.values().copied().find(|other| *other == client);
+                self.sessions.retain(|_, other| *other != client);
                 self.sessions.insert(session, client);
             }
             (LockCommand::End { session }, _) => change.ended = self.sessions.remove(&session),

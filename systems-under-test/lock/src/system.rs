@@ -1,7 +1,7 @@
 //! The lock service as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::{Raft, RaftSetup};
+use stormglass_consensus::raft::RaftSetup;
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
@@ -10,7 +10,7 @@ use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::settings::{DrawnSetting, SettingsError};
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
-use stormglass_kit::{Group, Protocol};
+use stormglass_kit::Group;
 use stormglass_state_machines::LockTable;
 
 use crate::bugs::LockBug;
@@ -122,10 +122,10 @@ impl System for Lock {
 
     /// The servers elect a leader, the sessions of silent clients expire, and a client may wait for its full deadline behind others. An
     /// operation that is open at the end of a run counts as unanswered after a quarter of this time.
-    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
-        let Settings { session_ttl, margin, acquire_deadline, raft, .. } = self.settings;
-        let elected = Raft::<LockTable>::recovers_within(&raft, nodes, stopped)?;
-        (stopped == 0).then(|| elected + acquire_deadline.max(session_ttl + margin) * 3)
+    fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
+        let Settings { session_ttl, margin, acquire_deadline, deadline, raft, .. } = self.settings;
+        let longest_wait = acquire_deadline.max(deadline).max(session_ttl + margin);
+        (stopped == 0).then(|| raft.election_timeout_max * 4 + longest_wait * 4)
     }
 
     fn bugs() -> &'static [Bug] {

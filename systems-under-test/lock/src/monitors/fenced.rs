@@ -1,7 +1,5 @@
 //! Resource safety, which holds under all faults.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -16,7 +14,7 @@ use crate::event::Event;
 /// Tracks which client each token was granted to, and the greatest accepted token of each lock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fenced {
-    granted: BTreeMap<(u64, Token), ClientId>,
+    granted: SortedMap<(Token, u64), ClientId>,
     greatest: SortedMap<u64, (Token, ClientId)>,
 }
 
@@ -32,15 +30,15 @@ impl Monitor<Lock> for Fenced {
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Lock>) -> Verdict {
         let (lock, client, token) = match *event {
             Event::Executed(ref executed) => {
-                let granted =
-                    grants(executed).into_iter().map(|(client, lock, token)| ((lock, token), client));
-                self.granted.extend(granted);
+                for (client, lock, token) in grants(executed) {
+                    self.granted.insert((token, lock), client);
+                }
                 return Verdict::Ok;
             }
             Event::Accepted { lock, client, token } => (lock, client, token),
             _ => return Verdict::Ok,
         };
-        let owner = self.granted.get(&(lock, token));
+        let owner = self.granted.get(&(token, lock));
         let (greatest, other) = self.greatest.get(&lock).copied().unwrap_or((token, client));
         let summary = if owner != Some(&client) {
             let owner = owner.map_or("no client".to_owned(), ToString::to_string);

@@ -64,7 +64,8 @@ impl Monitor<Lock> for TokensGrow {
     }
 
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Lock>) -> Verdict {
-        for (client, lock, token) in self.log.next(event).unwrap_or_default().granted {
+        let Some(change) = self.log.next(event) else { return Verdict::Ok };
+        for (client, lock, token) in change.granted {
             if let Some(before) = self.last.insert(lock, token).filter(|before| *before >= token) {
                 let summary = format!("{client} was granted token {token} after token {before}");
                 return violated(self.name(), at, format!("lock {lock}"), summary);

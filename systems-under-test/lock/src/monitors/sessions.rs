@@ -91,11 +91,11 @@ impl Monitor<Lock> for SessionsLive {
         if let Event::Table(raft::Event::BecameLeader { term }) = *event {
             self.term = self.term.max(term);
         }
-        let leader = server(world, node).filter(|server| server.leads() == Some(self.term));
-        match (leader, event) {
-            (Some(_), Event::Heard { client }) => _ = self.heard.insert(*client, at),
-            (Some(leader), Event::Table(raft::Event::Appended { first, last })) => {
-                return self.on_appended(at, leader, *first, *last);
+        let leader = || server(world, node).filter(|server| server.leads() == Some(self.term));
+        match *event {
+            Event::Heard { client } if leader().is_some() => _ = self.heard.insert(client, at),
+            Event::Table(raft::Event::Appended { first, last }) => {
+                return leader().map_or(Verdict::Ok, |leader| self.on_appended(at, leader, first, last));
             }
             _ => {}
         }
