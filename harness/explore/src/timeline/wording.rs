@@ -11,6 +11,8 @@ const WIDTH: usize = 100;
 const BRIEF: usize = 48;
 /// A number with at least this many digits is a hash.
 const HASH_DIGITS: usize = 16;
+/// Two names are similar if they start with this many equal letters.
+const STEM: usize = 5;
 
 /// An event of a node, in lower-case words.
 pub(super) fn event(debug: &str) -> String {
@@ -37,9 +39,13 @@ fn shortened(debug: &str, name: impl Fn(&str) -> String, width: usize) -> String
             }
             _ => (name(&head), parts(&fields)),
         },
-        // Only the outer name is kept: `Configured(Configuration { … })`.
         Some(Value::Tuple(head, items)) if parser.rest.is_empty() => match &items[..] {
-            [Value::Struct(_, fields)] => (name(&head), parts(fields)),
+            // Only the outer of two similar names is kept: `Configured(Configuration { … })`.
+            [Value::Struct(inner, fields)] if inner.chars().take(STEM).eq(head.chars().take(STEM)) => {
+                (name(&head), parts(fields))
+            }
+            // The message or event of a part: `Shard(BecameLeader { … })`.
+            [Value::Struct(inner, fields)] => (format!("{} {}", name(&head), name(inner)), parts(fields)),
             [Value::Atom(flag)] if flag == "true" => (name(&head), Vec::new()),
             [Value::Atom(flag)] if flag == "false" => (format!("not {}", name(&head)), Vec::new()),
             // `Attempt(AttemptId(7))`
@@ -280,6 +286,8 @@ mod tests {
             ("Draining(true)", "draining"),
             ("Draining(false)", "not draining"),
             ("Attempt(AttemptId(7))", "attempt 7"),
+            ("Shard(BecameLeader { term: 1 })", "shard became leader term 1"),
+            ("Configured(Configuration { epoch: 1 })", "configured epoch 1"),
             ("Unreadable", "unreadable"),
             ("Polled { at: 7.400000000s, by: 2.5ms }", "polled at 7.4s, by 2.5ms"),
             (
