@@ -14,7 +14,7 @@ about = "Clients read what they wrote."
 system = "failover"
 
 [cluster]
-nodes = 7
+nodes = 8
 
 [workload.kv]
 

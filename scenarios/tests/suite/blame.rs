@@ -48,7 +48,7 @@ fn the_decisive_event_is_named_and_every_fault_is_needed() {
         // The coordinator decides the commit whose reply is lost.
         ("two-phase-commit.bug-ambiguous-retry-0", "decision commit"),
         // The controller restarts after it has begun an epoch.
-        ("failover.bug-epoch-volatile-2", "n2  crashes"),
+        ("failover.bug-epoch-volatile-2", "n1  starts"),
         // The balancer pauses after a server has gone down.
         ("balancing.bug-trust-after-pause-13", "fault pause begins on n1"),
         // The old primary has resumed, does not know about the new one, and gets a write.

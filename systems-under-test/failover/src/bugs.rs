@@ -1,5 +1,13 @@
 //! The planted bugs of the failover group. Search for a variant to find its code: a line that begins with `if
 //! self.has(…)`.
+//!
+//! Known mistakes that are left out:
+//! - Two active controllers, and an address that moves before the old primary is fenced: the correct group allows both,
+//!   because the resource fences. They do harm only together with `no-fence`.
+//! - A wrong duration or a foreign timestamp in a lease, and an error that skips the demotion: primaries have no leases.
+//!   A primary that continues to serve is `read-unconfirmed`.
+//! - A cooldown that hides a second failure: this is what `flap-limit` does by design.
+//! - A primary that hangs in a sync but sends heartbeats: replicas have no disks, and a slow copy is outvoted.
 
 stormglass_core::bugs! {
     /// The planted bugs of the failover group.
@@ -31,15 +39,15 @@ stormglass_core::bugs! {
         /// The epoch is kept in memory.
         EpochVolatile {
             name: "epoch-volatile",
-            defect: "the controller keeps the epoch only in memory, and starts again after a restart",
+            defect: "a controller counts epochs in memory instead of taking them from the directory",
             mirrors: "controllers that count epochs without a disk",
-            schedule: "the controller restarts after a failover",
+            schedule: "the leading controller restarts or changes, before or after a failover",
             caught_by: ["epochs-on-disk", "epochs-grow"],
         },
         /// The epoch is announced before it is durable.
         AnnouncedFirst {
             name: "announced-first",
-            defect: "a primary is appointed before its epoch is on the controller's disk",
+            defect: "a primary is appointed before the directory has committed its epoch",
             mirrors: "a missing write-ahead step",
             schedule: "the controller loses power just after a failover",
             caught_by: ["epochs-on-disk", "epochs-grow"],
@@ -49,7 +57,7 @@ stormglass_core::bugs! {
             name: "promoted-once",
             defect: "the promotion is sent once, and the controller does not check that it succeeded",
             mirrors: "a controller that crashed after it demoted the old primary and before it promoted the new one",
-            schedule: "the promotion is lost, or the replica restarts after it",
+            schedule: "the promotion is lost",
             caught_by: ["recovers"],
         },
         /// Failovers are not limited.
@@ -91,6 +99,54 @@ stormglass_core::bugs! {
             mirrors: "duplicates in Redis-Raft (redisraft#52, #54, Jepsen)",
             schedule: "the resource is slow, the client repeats its request, and another request for the same key is executed in between",
             caught_by: ["linearizable"],
+        },
+        /// The first copy that answers decides the takeover.
+        OneCopyFenced {
+            name: "one-copy-fenced",
+            defect: "a new primary serves as soon as one copy of the resource has confirmed its mount",
+            mirrors: "HDFS-3077, which requires a quorum for a new epoch to exclude this",
+            schedule: "the fastest copy has missed stores, or the old primary still reaches the others",
+            caught_by: ["takeover-complete", "linearizable"],
+        },
+        /// Versions are compared without their epochs.
+        LongestCopyWins {
+            name: "longest-copy-wins",
+            defect: "a new primary starts from the copy with the most stores, even if they are of an earlier epoch",
+            mirrors: "logs that are compared by length, as in Kafka before KIP-101",
+            schedule: "a copy misses a short epoch, and answers the next mount",
+            caught_by: ["takeover-complete", "linearizable"],
+        },
+        /// A duplicate acknowledgement counts twice.
+        CopyCountedTwice {
+            name: "copy-counted-twice",
+            defect: "a primary counts acknowledgements, not copies",
+            mirrors: "quorums that count messages instead of servers",
+            schedule: "the primary reaches only one copy and repeats its store, and the next primary mounts the others",
+            caught_by: ["takeover-complete", "linearizable"],
+        },
+        /// A copy continues after a gap.
+        GapAccepted {
+            name: "gap-accepted",
+            defect: "a copy of the resource accepts a store although it has missed the one before",
+            mirrors: "HDFS-3077, where a journal that has missed edits must leave the segment",
+            schedule: "a store to one copy is lost, and the next primary starts from this copy",
+            caught_by: ["linearizable"],
+        },
+        /// Clients depend on one controller.
+        OneControllerKnown {
+            name: "one-controller-known",
+            defect: "clients ask only the first controller for the primary",
+            mirrors: "a connection string with one server of an ensemble",
+            schedule: "the first controller is down during a failover",
+            caught_by: ["availability"],
+        },
+        /// The directory acknowledges what is not durable.
+        DirectoryNotDurable {
+            name: "directory-not-durable",
+            defect: "a controller confirms entries of the directory before they are on its disk",
+            mirrors: "ZooKeeper with forceSync=no as the store of a failover controller",
+            schedule: "the controllers lose power after an appointment",
+            caught_by: ["committed-on-durable-quorum", "epochs-grow"],
         },
     }
 }

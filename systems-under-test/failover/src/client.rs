@@ -1,4 +1,4 @@
-//! A client asks the controller for the primary, and sends its requests there. It never repeats a write that may have
+//! A client asks the controllers for the primary, and sends its requests there. It never repeats a write that may have
 //! happened.
 
 use stormglass_core::cluster::Cluster;
@@ -18,7 +18,9 @@ use crate::message::{Epoch, Message, Timer};
 #[derive(Clone, Debug)]
 pub struct FailoverClient {
     system: Failover,
-    controller: NodeId,
+    controllers: Vec<NodeId>,
+    /// The latest epoch that a controller has named. Other controllers may still name earlier ones.
+    latest: Epoch,
     route: Option<(Epoch, NodeId)>,
     /// When the route was last confirmed. The client asks again for a route that is too old.
     route_confirmed: Time,
@@ -35,10 +37,14 @@ struct Open {
 
 impl FailoverClient {
     pub(crate) fn new(system: Failover, cluster: &Cluster) -> FailoverClient {
-        let controller = Members::of(cluster).controller;
+        let mut controllers = Members::of(cluster).controllers;
+        if system.has(FailoverBug::OneControllerKnown) {
+            controllers.truncate(1);
+        }
         FailoverClient {
             system,
-            controller,
+            controllers,
+            latest: Epoch::default(),
             route: None,
             route_confirmed: Time::default(),
             open: None,
@@ -46,18 +52,15 @@ impl FailoverClient {
         }
     }
 
-    /// Sends the open request, and asks the controller for the primary if there is none or if this is a retry.
+    /// Sends the open request, and asks the controllers for the primary if there is none or if this is a retry.
     fn send_request(&mut self, again: bool, cx: &mut Context<'_, Failover>) {
         let Some(open) = &mut self.open else { return };
         open.sent = open.sent.or(self.route);
-        match open.sent {
-            Some((epoch, primary)) => {
-                cx.send(primary, Message::Request { epoch, number: self.number, op: open.op });
-                if again {
-                    cx.send(self.controller, Message::Where);
-                }
-            }
-            None => cx.send(self.controller, Message::Where),
+        if let Some((epoch, primary)) = open.sent {
+            cx.send(primary, Message::Request { epoch, number: self.number, op: open.op });
+        }
+        if again || open.sent.is_none() {
+            self.controllers.iter().for_each(|&controller| cx.send(controller, Message::Where));
         }
         cx.set_timer(Timer::Attempt, self.system.settings().attempt_timeout);
     }
@@ -90,9 +93,10 @@ impl FailoverClient {
     }
 
     fn routed(&mut self, epoch: Epoch, primary: NodeId, cx: &mut Context<'_, Failover>) {
-        if self.route.is_some_and(|(known, _)| known > epoch) {
+        if epoch < self.latest {
             return;
         }
+        self.latest = epoch;
         self.route = Some((epoch, primary));
         self.route_confirmed = cx.elapsed();
         match self.open {
@@ -148,7 +152,7 @@ impl Client<Failover> for FailoverClient {
         match timer {
             Timer::Attempt => self.send_request(true, cx),
             Timer::Deadline => self.give_up(cx),
-            Timer::Round | Timer::Disk => {}
+            Timer::Directory(_) | Timer::Round | Timer::Disk => {}
         }
     }
 }

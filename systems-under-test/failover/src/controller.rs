@@ -1,45 +1,45 @@
-//! The controller: a loop that evaluates the observers' reports and appoints a primary.
+//! A controller: a server of the replicated directory, and an observer. The leader of the directory also runs the loop
+//! that evaluates the observers' reports and appoints a primary.
 //!
-//! The epoch and its primary are on disk before they are announced. The controller repeats the appointment in every
-//! round until an observer reports that the replica serves. If that takes too long, the next epoch begins.
+//! Each round compares the directory with the reports, so a new leader continues where the old one stopped. A leader with
+//! an outdated directory does no harm: the directory rejects its appointments, and the resource rejects its epochs.
+//!
+//! The leader repeats the promotion until an observer reports that the replica serves. If that takes too long, the next
+//! epoch begins.
 
-use std::collections::VecDeque;
-
+use stormglass_consensus::raft::Raft;
 use stormglass_core::context::Context;
-use stormglass_core::disk::{Disk, DiskError, SyncId};
-use stormglass_core::durable_counters::DurableCounters;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::journal::RecoveryError;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
 use stormglass_core::time::Time;
+use stormglass_kit::Protocol;
+use stormglass_state_machines::{Directory, DirectoryCommand, View};
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
+use crate::detector::Observer;
 use crate::event::Event;
-use crate::members::Members;
-use crate::message::{Epoch, Message, Opinion, Timer};
+use crate::members::{Members, majority};
+use crate::message::{Epoch, Message, Opinion, Status, Timer};
 
-/// The word on the disk that holds the epoch and its primary. One word keeps them consistent.
-const APPOINTMENT: u64 = 0;
-/// How many different replicas the word can hold.
-const MAX_REPLICAS: u64 = 256;
-
-/// The state of the controller.
+/// The state of a controller.
 #[derive(Clone, Debug)]
 pub(crate) struct Controller {
     system: Failover,
+    me: NodeId,
     members: Members,
-    words: DurableCounters,
+    pub(crate) directory: Raft<Directory>,
+    observer: Observer,
     reports: SortedMap<NodeId, Report>,
-    /// The current appointment. It may not be on disk yet.
-    appointment: Appointment,
-    /// Whether the appointment has been announced.
-    announced: bool,
+    /// The latest epoch that this controller has announced.
+    announced: Epoch,
+    /// How many appointments this incarnation has announced. Only a planted bug reads it.
+    announcements: u64,
     /// Since when no observer has reported that the primary serves.
     not_serving_since: Option<Time>,
-    /// The times of the recent failovers.
-    failovers: VecDeque<Time>,
+    /// The recent failovers: the epoch that each one ends, and when it began.
+    failovers: SortedMap<Epoch, Time>,
 }
 
 #[derive(Clone, Debug)]
@@ -49,40 +49,79 @@ struct Report {
     opinions: Vec<Opinion>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Appointment {
-    epoch: Epoch,
-    primary: NodeId,
-}
-
-impl Appointment {
-    /// Decodes a word from the disk.
-    fn from_word(word: u64, members: &Members) -> Appointment {
-        let first = members.replicas.first().copied().unwrap_or(members.controller);
-        let primary = members.replicas.get((word % MAX_REPLICAS) as usize).copied().unwrap_or(first);
-        Appointment { epoch: Epoch(word / MAX_REPLICAS), primary }
-    }
-}
-
 impl Controller {
-    pub(crate) fn recover(
+    pub(crate) fn begin(
         system: Failover,
+        me: NodeId,
         members: Members,
         cx: &mut Context<'_, Failover>,
-    ) -> Result<Controller, RecoveryError> {
-        let words = DurableCounters::open(cx)?;
-        let word = if system.has(FailoverBug::EpochVolatile) { 0 } else { words.get(APPOINTMENT) };
-        let appointment = Appointment::from_word(word, &members);
+    ) -> Controller {
+        let mut directory = Raft::new(system.directory_setup(), me, &members.controllers);
+        directory.on_start(cx);
         cx.set_timer(Timer::Round, system.settings().heartbeat);
-        Ok(Controller {
+        Controller {
             system,
+            me,
+            observer: Observer::new(&system, &members.replicas, cx.elapsed()),
             members,
-            words,
+            directory,
             reports: SortedMap::new(),
-            appointment,
-            announced: appointment.epoch > Epoch::default(),
+            announced: Epoch::default(),
+            announcements: 0,
             not_serving_since: None,
-            failovers: VecDeque::new(),
+            failovers: SortedMap::new(),
+        }
+    }
+
+    pub(crate) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Failover>) {
+        match (from, message) {
+            (_, Message::Directory(message)) => {
+                self.directory.on_message(from, message, cx);
+                self.announce(self.view(), cx);
+            }
+            (Address::Node(replica), Message::Heartbeat { status }) => {
+                self.observer.on_heartbeat(replica, status, cx)
+            }
+            (_, Message::Poll { at }) => {
+                cx.send(from, Message::Report { polled: at, opinions: self.observer.opinions() });
+            }
+            (Address::Node(observer), Message::Report { polled, opinions })
+                if self.reports.get(&observer).is_none_or(|report| report.polled <= polled) =>
+            {
+                self.reports.insert(observer, Report { polled, opinions });
+            }
+            // Followers answer too. An outdated route leads to a primary that is fenced.
+            (_, Message::Where) => {
+                if let View { epoch, primary: Some(primary), .. } = self.view() {
+                    cx.send(from, Message::Route { epoch, primary });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Failover>) {
+        if let Timer::Directory(timer) = timer {
+            return self.directory.on_timer(timer, cx);
+        }
+        cx.set_timer(Timer::Round, self.system.settings().heartbeat);
+        self.observer.on_round(cx);
+        if self.directory.leads().is_none() {
+            self.not_serving_since = None;
+            return;
+        }
+        self.poll(cx);
+        self.announce(self.view(), cx);
+        self.register_replicas(cx);
+        self.supervise(cx);
+    }
+
+    /// What the controller waits for: the directory, or a report that the primary serves.
+    pub(crate) fn awaits(&self) -> Option<Awaited> {
+        self.directory.awaits().or_else(|| {
+            let (since, View { epoch, primary, .. }) = (self.not_serving_since?, self.view());
+            let what = format!("waits for an observer to see {} serve in epoch {epoch}", primary?);
+            Some(Awaited { what, since })
         })
     }
 
@@ -90,53 +129,57 @@ impl Controller {
         self.system.has(bug)
     }
 
-    pub(crate) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Failover>) {
-        match (from, message) {
-            (Address::Node(observer), Message::Report { polled, opinions })
-                if self.members.observers.contains(&observer) =>
-            {
-                let older = self.reports.get(&observer).is_some_and(|report| report.polled > polled);
-                if !older {
-                    self.reports.insert(observer, Report { polled, opinions });
-                }
-            }
-            (Address::Client(client), Message::Where) if self.announced && self.is_durable() => {
-                let Appointment { epoch, primary } = self.appointment;
-                cx.send(client, Message::Route { epoch, primary });
-            }
-            _ => {}
+    /// The committed state of the directory, as far as this controller knows it.
+    fn view(&self) -> View {
+        self.directory.machine().map(Directory::view).unwrap_or_default()
+    }
+
+    fn poll(&mut self, cx: &mut Context<'_, Failover>) {
+        let at = cx.elapsed();
+        self.reports.insert(self.me, Report { polled: at, opinions: self.observer.opinions() });
+        for &observer in self.members.controllers.iter().filter(|&&other| other != self.me) {
+            cx.send(observer, Message::Poll { at });
         }
     }
 
-    /// Runs one round of the loop.
-    pub(crate) fn on_timer(&mut self, cx: &mut Context<'_, Failover>) {
-        cx.set_timer(Timer::Round, self.system.settings().heartbeat);
-        for &observer in &self.members.observers {
-            cx.send(observer, Message::Poll { at: cx.elapsed() });
+    /// Enters new incarnations of replicas in the directory. This ends the appointment of a primary that has restarted.
+    fn register_replicas(&mut self, cx: &mut Context<'_, Failover>) {
+        for &member in &self.members.replicas {
+            let reported = self.statuses_of(member, cx.elapsed()).map(|status| status.boot.0).max();
+            if let Some(boot) = reported
+                && reported > self.registered(member)
+            {
+                self.directory.propose(DirectoryCommand::Join { member, boot }, cx);
+            }
         }
-        if self.appointment.epoch == Epoch::default() {
-            return self.appoint(self.appointment.primary, cx);
-        }
-        if !self.announced {
-            return self.announce(cx);
-        }
-        if !self.is_durable() {
-            // After a restart the appointment may be only in the page cache.
-            let _ = self.words.raise(APPOINTMENT, self.word(), cx);
+    }
+
+    /// The incarnation of a replica in the directory.
+    fn registered(&self, replica: NodeId) -> Option<u64> {
+        self.directory.machine()?.members().find(|(member, _)| *member == replica).map(|(_, boot)| boot)
+    }
+
+    /// Takes the next step towards a primary that serves.
+    fn supervise(&mut self, cx: &mut Context<'_, Failover>) {
+        let (now, View { epoch, primary, .. }) = (cx.elapsed(), self.view());
+        let successor = self.successor(primary, now);
+        let Some(primary) = primary else {
+            if let Some(next) = successor {
+                self.appoint(next, cx);
+            }
             return;
-        }
-        let now = cx.elapsed();
-        let primary = self.appointment.primary;
+        };
         if self.believed_dead(primary, now)
-            && let Some(next) = self.successor(primary, now)
-            && self.may_fail_over(now)
+            && let Some(next) = successor
+            && self.may_fail_over(epoch, now)
         {
-            self.failovers.push_back(now);
-            tracing::warn!(from = %primary, to = %next, "the primary is believed to be dead");
-            cx.emit(Event::FailingOver { from: primary, to: next });
+            if self.failovers.insert(epoch, now).is_none() {
+                tracing::warn!(from = %primary, to = %next, "the primary is believed to be dead");
+                cx.emit(Event::FailingOver { from: primary, to: next });
+            }
             return self.appoint(next, cx);
         }
-        if self.is_serving(now) {
+        if self.statuses_of(primary, now).any(|status| status.serves == Some(self.announced_epoch())) {
             self.not_serving_since = None;
             return;
         }
@@ -145,18 +188,21 @@ impl Controller {
             return;
         }
         if now >= since + self.system.settings().takeover && self.believed_alive(primary, now) {
-            // The primary is alive but does not serve: it has restarted since its appointment, or was fenced. It needs
-            // a new epoch.
+            // The primary is alive but does not serve: it may have been fenced. It needs a new epoch.
             return self.appoint(primary, cx);
         }
-        self.send_promote(cx);
+        cx.send(primary, Message::Promote { epoch: self.announced_epoch() });
     }
 
     /// The opinions on a replica in all recent reports.
     fn opinions_of(&self, replica: NodeId, now: Time) -> impl Iterator<Item = &Opinion> {
         let valid = self.system.settings().report_valid;
         let fresh = self.reports.values().filter(move |report| now < report.polled + valid);
-        fresh.flat_map(|report| &report.opinions).filter(move |opinion| opinion.replica == replica)
+        fresh.filter_map(move |report| report.opinions.iter().find(|opinion| opinion.replica == replica))
+    }
+
+    fn statuses_of(&self, replica: NodeId, now: Time) -> impl Iterator<Item = Status> {
+        self.opinions_of(replica, now).filter_map(|opinion| opinion.status)
     }
 
     fn believed_dead(&self, replica: NodeId, now: Time) -> bool {
@@ -164,103 +210,63 @@ impl Controller {
         if self.has(FailoverBug::SingleObserver) {
             return dead > 0;
         }
-        dead >= self.members.majority()
+        dead >= majority(&self.members.controllers)
     }
 
     fn believed_alive(&self, replica: NodeId, now: Time) -> bool {
-        self.opinions_of(replica, now).filter(|opinion| opinion.alive).count() >= self.members.majority()
+        self.opinions_of(replica, now).filter(|opinion| opinion.alive).count()
+            >= majority(&self.members.controllers)
     }
 
-    fn is_serving(&self, now: Time) -> bool {
-        let serves = |opinion: &&Opinion| opinion.status.serves == Some(self.appointment.epoch);
-        self.opinions_of(self.appointment.primary, now).any(|opinion| serves(&opinion))
+    /// A member other than the primary that a majority of observers considers alive.
+    fn successor(&self, primary: Option<NodeId>, now: Time) -> Option<NodeId> {
+        let mut members = self.directory.machine()?.members().map(|(member, _)| member);
+        members.find(|&member| Some(member) != primary && self.believed_alive(member, now))
     }
 
-    /// Another replica that a majority of observers considers alive.
-    fn successor(&self, dead: NodeId, now: Time) -> Option<NodeId> {
-        let others = self.members.replicas.iter().copied().filter(|&replica| replica != dead);
-        others.into_iter().find(|&replica| self.believed_alive(replica, now))
-    }
-
-    /// Whether the limit on recent failovers allows another one.
-    fn may_fail_over(&mut self, now: Time) -> bool {
+    /// Whether the limit on recent failovers allows one that ends this epoch. A repeated proposal counts once.
+    fn may_fail_over(&mut self, epoch: Epoch, now: Time) -> bool {
         if self.has(FailoverBug::NoCooldown) {
             return true;
         }
         let settings = self.system.settings();
-        while self.failovers.front().is_some_and(|&at| now >= at + settings.flap_window) {
-            self.failovers.pop_front();
-        }
-        self.failovers.len() < settings.flap_limit as usize
+        self.failovers.retain(|_, at| now < *at + settings.flap_window);
+        self.failovers.contains_key(&epoch) || self.failovers.len() < settings.flap_limit as usize
     }
 
-    /// Begins the next epoch. It is written to disk before it is announced.
-    fn appoint(&mut self, primary: NodeId, cx: &mut Context<'_, Failover>) {
-        self.appointment = Appointment { epoch: Epoch(self.appointment.epoch.0 + 1), primary };
-        self.announced = false;
-        self.not_serving_since = None;
-        let word = self.word();
-        // After a disk error the next round tries again.
-        let _ = self.words.raise(APPOINTMENT, word, cx);
+    /// Proposes the next epoch. It is announced after the directory has committed it.
+    fn appoint(&mut self, member: NodeId, cx: &mut Context<'_, Failover>) {
+        let View { version, epoch: after, .. } = self.view();
+        self.directory.propose(DirectoryCommand::Appoint { member, after }, cx);
         cx.point("before-announcement");
-        self.announce(cx);
-    }
-
-    /// Whether the appointment would survive a power failure now. It is not announced before.
-    fn is_durable(&self) -> bool {
-        let early = self.has(FailoverBug::AnnouncedFirst) || self.has(FailoverBug::EpochVolatile);
-        early || self.words.durable(APPOINTMENT) >= self.word()
-    }
-
-    /// The appointment as a word on the disk.
-    fn word(&self) -> u64 {
-        let place = self.members.replicas.iter().position(|&replica| replica == self.appointment.primary);
-        self.appointment.epoch.0 * MAX_REPLICAS + place.unwrap_or(0) as u64
-    }
-
-    /// The epoch and the primary that would survive a power failure now, for monitors.
-    pub(crate) fn on_disk(disk: &Disk, members: &Members) -> (Epoch, NodeId) {
-        let Appointment { epoch, primary } =
-            Appointment::from_word(DurableCounters::on_disk(disk, APPOINTMENT), members);
-        (epoch, primary)
-    }
-
-    /// What the controller waits for: a report that the primary serves.
-    pub(crate) fn awaits(&self) -> Option<Awaited> {
-        let Appointment { epoch, primary } = self.appointment;
-        let what = format!("waits for an observer to see {primary} serve in epoch {}", epoch.0);
-        Some(Awaited { what, since: self.not_serving_since? })
-    }
-
-    /// Announces the appointment, once it is on disk.
-    fn announce(&mut self, cx: &mut Context<'_, Failover>) {
-        if !self.is_durable() {
-            // After a disk error the next round tries again.
-            let _ = self.words.raise(APPOINTMENT, self.word(), cx);
-            return;
+        if self.has(FailoverBug::AnnouncedFirst) {
+            self.announce(
+                View { version: version + 1, epoch: Epoch(after.0 + 1), primary: Some(member) },
+                cx,
+            );
         }
-        self.announced = true;
-        let Appointment { epoch, primary } = self.appointment;
-        tracing::info!(?epoch, %primary, "appoints");
-        cx.emit(Event::Appointed { epoch, primary });
-        self.send_promote(cx);
     }
 
-    fn send_promote(&mut self, cx: &mut Context<'_, Failover>) {
-        cx.send(self.appointment.primary, Message::Promote { epoch: self.appointment.epoch });
-    }
-
-    pub(crate) fn on_synced(
-        &mut self,
-        sync: SyncId,
-        result: &Result<(), DiskError>,
-        cx: &mut Context<'_, Failover>,
-    ) {
-        if self.words.on_synced(sync, result, cx)
-            && !self.announced
-            && self.appointment.epoch > Epoch::default()
+    /// Announces the appointment in `view`, if this controller leads and has not done so yet.
+    fn announce(&mut self, view: View, cx: &mut Context<'_, Failover>) {
+        if let Some(primary) = view.primary
+            && view.epoch > self.announced
+            && self.directory.leads().is_some()
         {
-            self.announce(cx);
+            self.announced = view.epoch;
+            self.announcements += 1;
+            self.not_serving_since = None;
+            let epoch = self.announced_epoch();
+            tracing::info!(%epoch, %primary, "appoints");
+            cx.emit(Event::Appointed { epoch, primary, directory: view.version });
+            cx.send(primary, Message::Promote { epoch });
         }
+    }
+
+    fn announced_epoch(&self) -> Epoch {
+        if self.has(FailoverBug::EpochVolatile) {
+            return Epoch(self.announcements);
+        }
+        self.announced
     }
 }

@@ -1,75 +1,65 @@
 //! A timeout-based failure detector: a replica counts as alive while its heartbeats, pushed or pulled, are recent.
 
 use stormglass_core::context::Context;
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 
 use crate::Failover;
 use crate::event::Event;
-use crate::members::Members;
-use crate::message::{Message, Opinion, Status, Timer};
-use crate::settings::Settings;
+use crate::message::{Message, Opinion, Status};
 
 /// The state of an observer.
 #[derive(Clone, Debug)]
 pub(crate) struct Observer {
-    settings: Settings,
-    members: Members,
+    heartbeat: Duration,
+    detection: Duration,
     last_seen: SortedMap<NodeId, LastSeen>,
-    /// The time in the controller's latest poll.
-    polled: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct LastSeen {
     at: Time,
-    status: Status,
+    status: Option<Status>,
     alive: bool,
 }
 
 impl Observer {
-    pub(crate) fn begin(settings: Settings, members: Members, cx: &mut Context<'_, Failover>) -> Observer {
-        // All replicas count as alive at first. Their silence is measured from now.
-        let last_seen = LastSeen { at: cx.elapsed(), status: Status::default(), alive: true };
-        let last_seen = members.replicas.iter().map(|&replica| (replica, last_seen)).collect();
-        cx.set_timer(Timer::Round, settings.heartbeat);
-        Observer { settings, members, last_seen, polled: None }
+    /// All replicas count as alive at first. Their silence is measured from `now`.
+    pub(crate) fn new(system: &Failover, replicas: &[NodeId], now: Time) -> Observer {
+        let last_seen = LastSeen { at: now, status: None, alive: true };
+        Observer {
+            heartbeat: system.settings().heartbeat,
+            detection: system.settings().detection,
+            last_seen: replicas.iter().map(|&replica| (replica, last_seen)).collect(),
+        }
     }
 
-    pub(crate) fn on_message(&mut self, from: Address, message: &Message, cx: &mut Context<'_, Failover>) {
-        if let Message::Poll { at } = message {
-            self.polled = self.polled.max(Some(*at));
-        }
-        let (Some(replica), Message::Heartbeat { status }) = (from.node(), message) else { return };
+    pub(crate) fn on_heartbeat(&mut self, replica: NodeId, status: Status, cx: &mut Context<'_, Failover>) {
         let Some(last_seen) = self.last_seen.get_mut(&replica) else { return };
-        last_seen.at = cx.elapsed();
-        last_seen.status = *status;
         if !last_seen.alive {
-            last_seen.alive = true;
             cx.emit(Event::Trusted { replica });
         }
+        *last_seen = LastSeen { at: cx.elapsed(), status: Some(status), alive: true };
     }
 
-    /// Suspects silent replicas, probes all of them, and reports to the controller.
-    pub(crate) fn on_timer(&mut self, cx: &mut Context<'_, Failover>) {
-        let now = cx.elapsed();
+    /// Probes the replicas whose heartbeat is late, and suspects those that stay silent.
+    pub(crate) fn on_round(&mut self, cx: &mut Context<'_, Failover>) {
         for (&replica, last_seen) in &mut self.last_seen {
-            let silence = now.since(last_seen.at);
-            if last_seen.alive && silence >= self.settings.detection {
+            let silence = cx.elapsed().since(last_seen.at);
+            if last_seen.alive && silence >= self.detection {
                 last_seen.alive = false;
                 cx.emit(Event::Suspected { replica, silence });
             }
-            cx.send(replica, Message::Probe);
+            if silence > self.heartbeat {
+                cx.send(replica, Message::Probe);
+            }
         }
-        let opinion = |(&replica, last_seen): (&NodeId, &LastSeen)| {
-            let LastSeen { alive, status, .. } = *last_seen;
-            Opinion { replica, alive, status }
-        };
-        let opinions = self.last_seen.iter().map(opinion).collect();
-        if let Some(polled) = self.polled {
-            cx.send(self.members.controller, Message::Report { polled, opinions });
-        }
-        cx.set_timer(Timer::Round, self.settings.heartbeat);
+    }
+
+    /// One opinion for each replica.
+    pub(crate) fn opinions(&self) -> Vec<Opinion> {
+        let opinion = |(&replica, &LastSeen { alive, status, .. })| Opinion { replica, alive, status };
+        self.last_seen.iter().map(opinion).collect()
     }
 }

@@ -1,14 +1,26 @@
 //! Events that nodes emit, for monitors and timelines.
 
 use serde::Serialize;
+use stormglass_consensus::raft;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
+use stormglass_kit::Index;
+use stormglass_state_machines::DirectoryCommand;
 
-use crate::message::{Boot, Epoch};
+use crate::message::{Boot, Epoch, Version};
 
 /// An event of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub enum Event {
+    /// An event of the replicated directory.
+    Directory(raft::Event),
+    /// A controller has executed a committed command of the directory.
+    Executed {
+        /// The place of the command in the log.
+        index: Index,
+        /// The command.
+        command: DirectoryCommand,
+    },
     /// An observer suspects a replica, because it has received nothing from it for the detection time.
     Suspected {
         /// The replica.
@@ -21,12 +33,14 @@ pub enum Event {
         /// The replica.
         replica: NodeId,
     },
-    /// The controller appoints a replica as the primary.
+    /// A controller announces an appointment. A new leader announces the current one again.
     Appointed {
         /// The epoch.
         epoch: Epoch,
         /// The replica.
         primary: NodeId,
+        /// The version of the directory that the controller knows.
+        directory: u64,
     },
     /// The controller considers the primary dead, and chooses a replacement.
     FailingOver {
@@ -40,14 +54,14 @@ pub enum Event {
         /// The epoch.
         epoch: Epoch,
     },
-    /// The resource belongs to a replica, and this is on its disk.
+    /// A copy of the resource belongs to a replica, and this is on its disk.
     Mounted {
         /// The epoch.
         epoch: Epoch,
         /// The incarnation of the replica.
         boot: Boot,
     },
-    /// The resource accepts a store.
+    /// A copy of the resource accepts a store.
     Accepted {
         /// The epoch.
         epoch: Epoch,
@@ -58,7 +72,9 @@ pub enum Event {
     Serving {
         /// The epoch.
         epoch: Epoch,
+        /// The version of the content that it starts with.
+        from: Version,
     },
-    /// The node's files are corrupt in a way that no crash explains. The node stops for good.
-    Unreadable,
+    /// A primary answers the requests of this store.
+    Acknowledged(Version),
 }

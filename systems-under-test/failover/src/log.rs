@@ -9,7 +9,7 @@ use stormglass_core::disk::{Disk, DiskError, FileId, SyncId};
 use stormglass_core::random::mix;
 
 use crate::Failover;
-use crate::message::{Boot, Epoch, Write};
+use crate::message::{Boot, Epoch, Version, Write};
 
 const FILE: &str = "log";
 const RECORD: usize = 32;
@@ -21,8 +21,10 @@ pub(crate) enum Record {
     Mount { epoch: Epoch, boot: Boot },
     /// A new value for a key, valid if the `Store` record follows.
     Write(Write),
+    /// Removes all keys, valid if the `Store` record follows.
+    Clear,
     /// The end of a store.
-    Store { number: u64 },
+    Store(Version),
 }
 
 /// The disk returned an error. A later attempt may succeed.
@@ -63,7 +65,7 @@ impl Log {
         let (records, _) = decode_all(disk.durable(FILE)?);
         records.iter().rev().find_map(|record| match *record {
             Record::Mount { epoch, boot } => Some((epoch, boot)),
-            Record::Write(_) | Record::Store { .. } => None,
+            Record::Write(_) | Record::Clear | Record::Store(_) => None,
         })
     }
 
@@ -115,7 +117,8 @@ fn encode(record: Record) -> [u8; RECORD] {
     let (tag, a, b) = match record {
         Record::Mount { epoch, boot } => (1, epoch.0, boot.0),
         Record::Write(Write { key, value }) => (2, key, value),
-        Record::Store { number } => (3, number, 0),
+        Record::Store(Version { epoch, number }) => (3, epoch.0, number),
+        Record::Clear => (4, 0, 0),
     };
     let mut bytes = [0; RECORD];
     for (place, word) in [tag, a, b, check(tag, a, b)].into_iter().enumerate() {
@@ -133,7 +136,8 @@ fn decode(bytes: &[u8]) -> Option<Record> {
     match tag {
         1 => Some(Record::Mount { epoch: Epoch(a), boot: Boot(b) }),
         2 => Some(Record::Write(Write { key: a, value: b })),
-        3 => Some(Record::Store { number: a }),
+        3 => Some(Record::Store(Version { epoch: Epoch(a), number: b })),
+        4 => Some(Record::Clear),
         _ => None,
     }
 }
@@ -145,7 +149,8 @@ const fn check(tag: u64, a: u64, b: u64) -> u64 {
 /// The records up to the last complete mount or store, and their length in bytes.
 fn decode_all(bytes: &[u8]) -> (Vec<Record>, usize) {
     let mut records: Vec<Record> = bytes.chunks(RECORD).map_while(decode).collect();
-    let open = records.iter().rev().take_while(|record| matches!(record, Record::Write(_))).count();
+    let open =
+        records.iter().rev().take_while(|record| matches!(record, Record::Write(_) | Record::Clear)).count();
     records.truncate(records.len() - open);
     let whole = records.len() * RECORD;
     (records, whole)
@@ -159,9 +164,9 @@ mod tests {
     #[test]
     fn a_truncated_log_ends_with_its_last_complete_store() {
         let write = |value| Record::Write(Write { key: 1, value });
+        let store = |number| Record::Store(Version { epoch: Epoch(1), number });
         let mount = Record::Mount { epoch: Epoch(1), boot: Boot(7) };
-        let records =
-            [mount, write(5), write(6), Record::Store { number: 1 }, write(8), Record::Store { number: 2 }];
+        let records = [mount, Record::Clear, write(6), store(1), write(8), store(2)];
         let bytes: Vec<u8> = records.iter().flat_map(|&record| encode(record)).collect();
         for cut in 0..=bytes.len() {
             let whole = match cut / RECORD {

@@ -2,31 +2,36 @@
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
+use stormglass_kit::Group;
 
-/// The members of a group: one resource, one controller, two replicas where there are enough nodes, and observers.
+/// The nodes that replicate the directory and observe the replicas.
+pub(crate) const CONTROLLERS: Group = Group::first(3);
+
+/// The members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Members {
-    pub(crate) resource: NodeId,
-    pub(crate) controller: NodeId,
+    pub(crate) controllers: Vec<NodeId>,
     pub(crate) replicas: Vec<NodeId>,
-    pub(crate) observers: Vec<NodeId>,
+    /// The copies of the resource.
+    pub(crate) copies: Vec<NodeId>,
 }
 
 impl Members {
-    /// The third and the fifth node are replicas, so that two regions of four and three have one each.
+    /// The fourth and the sixth node are replicas, so that five nodes can serve and six can fail over.
     pub(crate) fn of(cluster: &Cluster) -> Members {
-        let nodes = cluster.nodes();
-        let at = |place: usize| nodes[place.min(nodes.len() - 1)];
-        let replica = |place: usize| place == 2 || place == 4;
-        let rest = |wanted: bool| {
-            let places = nodes.iter().enumerate().skip(2);
-            places.filter(|&(place, _)| replica(place) == wanted).map(|(_, &node)| node).collect()
-        };
-        Members { resource: at(0), controller: at(1), replicas: rest(true), observers: rest(false) }
+        let controllers = CONTROLLERS.nodes(cluster).to_vec();
+        let (mut replicas, mut copies) = (Vec::new(), Vec::new());
+        for (place, &node) in cluster.nodes()[controllers.len()..].iter().enumerate() {
+            match place {
+                0 | 2 => replicas.push(node),
+                _ => copies.push(node),
+            }
+        }
+        Members { controllers, replicas, copies }
     }
+}
 
-    /// How many observers form a majority.
-    pub(crate) fn majority(&self) -> usize {
-        self.observers.len() / 2 + 1
-    }
+/// How many of these nodes form a majority.
+pub(crate) const fn majority(nodes: &[NodeId]) -> usize {
+    nodes.len() / 2 + 1
 }

@@ -1,13 +1,16 @@
 //! Messages and timers.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{self, Raft};
 use stormglass_core::id::NodeId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::Time;
+use stormglass_kit::Part;
+use stormglass_state_machines::Directory;
 
-/// The number of an appointment. Each epoch has one primary.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Epoch(pub u64);
+pub use stormglass_state_machines::Epoch;
 
 /// The incarnation of a replica: its monotonic clock when it started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -16,6 +19,8 @@ pub struct Boot(pub u64);
 /// What a replica reports about itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
+    /// Its incarnation.
+    pub boot: Boot,
     /// The epoch in which it serves as the primary, if it does.
     pub serves: Option<Epoch>,
 }
@@ -27,8 +32,8 @@ pub struct Opinion {
     pub replica: NodeId,
     /// Whether a heartbeat arrived within the detection time.
     pub alive: bool,
-    /// Its last reported status.
-    pub status: Status,
+    /// Its last reported status; `None` before the first heartbeat.
+    pub status: Option<Status>,
 }
 
 /// A key's new value.
@@ -40,9 +45,39 @@ pub struct Write {
     pub value: u64,
 }
 
-/// A message between nodes, or between a client and a node.
+/// Identifies a store, and the content of the resource after it. A later epoch counts more than a greater number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Version {
+    /// The epoch of the primary.
+    pub epoch: Epoch,
+    /// The number of the store in this epoch, from 1.
+    pub number: u64,
+}
+
+impl fmt::Display for Version {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "store {} of epoch {}", self.number, self.epoch)
+    }
+}
+
+/// A new version of the resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Store {
+    /// The version.
+    pub version: Version,
+    /// The incarnation of the primary.
+    pub boot: Boot,
+    /// Whether the writes replace the content. Otherwise they change the previous version.
+    pub replaces: bool,
+    /// The writes.
+    pub writes: Vec<Write>,
+}
+
+/// A message between nodes, or between a client and a node.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Message {
+    /// A message of the replicated directory.
+    Directory(<Raft<Directory> as Part>::Message),
     /// A replica is alive (push).
     Heartbeat {
         /// The status of the replica.
@@ -50,14 +85,14 @@ pub enum Message {
     },
     /// An observer asks a replica for a heartbeat (pull).
     Probe,
-    /// The controller asks the observers for reports.
+    /// The leading controller asks the observers for reports.
     Poll {
         /// The time on the controller's clock.
         at: Time,
     },
     /// An observer reports to the controller. The repeated poll time tells the controller how old the report can be.
     Report {
-        /// The time in the latest poll that the observer received.
+        /// The time in the poll.
         polled: Time,
         /// One opinion for each replica.
         opinions: Vec<Opinion>,
@@ -74,12 +109,14 @@ pub enum Message {
         /// The incarnation of the replica.
         boot: Boot,
     },
-    /// The reply to `Mount`: the resource belongs to the replica.
+    /// The reply to `Mount`: this copy of the resource belongs to the replica.
     Mounted {
         /// The epoch.
         epoch: Epoch,
         /// The incarnation of the replica.
         boot: Boot,
+        /// The version of the content.
+        version: Version,
         /// The value of every key that was ever written.
         content: Vec<Write>,
     },
@@ -91,22 +128,15 @@ pub enum Message {
     },
     /// A primary writes. Stores are applied in the order of their numbers. A store without writes only checks that the
     /// primary still owns the resource.
-    Store {
-        /// The epoch of the primary.
+    Store(Store),
+    /// The reply to `Store`: this version is on disk.
+    Stored(Version),
+    /// The reply to `Store`: the copy lacks the previous version, and needs the whole content.
+    Behind {
+        /// The epoch of the store.
         epoch: Epoch,
-        /// The number of the store in this epoch.
-        number: u64,
-        /// The writes.
-        writes: Vec<Write>,
     },
-    /// The reply to `Store`: the writes are on disk.
-    Stored {
-        /// The epoch.
-        epoch: Epoch,
-        /// The number of the store.
-        number: u64,
-    },
-    /// A client asks the controller for the primary.
+    /// A client asks a controller for the primary.
     Where,
     /// The reply to `Where`.
     Route {
@@ -141,6 +171,8 @@ pub enum Message {
 /// The timers of nodes and clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Timer {
+    /// A timer of the replicated directory.
+    Directory(raft::Timer),
     /// The next round of heartbeats, probes, reports or decisions.
     Round,
     /// A client or a replica has received no reply, and sends its message again.

@@ -3,24 +3,32 @@
 mod epochs;
 mod failovers;
 mod on_disk;
+mod takeovers;
 
+use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_kit::Protocol;
+use stormglass_state_machines::Directory;
 
 use crate::Failover;
+use crate::members::CONTROLLERS;
 use crate::settings::Settings;
 
 /// New monitors for one run.
 pub(crate) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Failover>>> {
-    vec![
+    let mut monitors: Vec<Box<dyn Monitor<Failover>>> = vec![
         Box::new(epochs::OneWriterPerEpoch::default()),
         Box::new(epochs::MountedOnce::default()),
         Box::new(epochs::EpochsGrow::default()),
-        Box::new(on_disk::EpochsOnDisk),
+        Box::new(on_disk::EpochsOnDisk::default()),
+        Box::new(takeovers::TakeoverComplete::default()),
         Box::new(failovers::MajoritySuspects::new(settings)),
         Box::new(failovers::NoFlapping::new(settings)),
-    ]
+    ];
+    monitors.extend(Raft::<Directory>::monitors(&settings.raft, &CONTROLLERS));
+    monitors
 }
 
 /// A violation that concerns one epoch or node.

@@ -1,17 +1,18 @@
 //! A node: one member of the group, once it has read its disk.
 
+use stormglass_consensus::raft::{self, Raft};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::journal::RecoveryError;
 use stormglass_core::system::{Awaited, Node, Role};
 use stormglass_core::time::Duration;
+use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
+use stormglass_state_machines::{Directory, DirectoryAnswer, DirectoryCommand};
 
 use crate::Failover;
 use crate::controller::Controller;
-use crate::detector::Observer;
 use crate::event::Event;
 use crate::members::Members;
 use crate::message::{Message, Timer};
@@ -21,11 +22,11 @@ use crate::resource::Resource;
 /// How long a node waits after a disk error before it tries again.
 pub(crate) const DISK_RETRY: Duration = Duration::from_millis(20);
 
-/// The role of the resource in scenarios and plans.
+/// The role of a copy of the resource in scenarios and plans.
 pub(crate) const RESOURCE: Role = Role("resource");
-/// The role of the controller in scenarios and plans.
+/// The role of the leading controller in scenarios and plans.
 pub(crate) const CONTROLLER: Role = Role("controller");
-/// The role of an observer in scenarios and plans.
+/// The role of the other controllers in scenarios and plans.
 pub(crate) const OBSERVER: Role = Role("observer");
 
 /// A node of a failover group.
@@ -41,12 +42,9 @@ pub struct FailoverNode {
 enum State {
     /// The disk has not been read.
     Unread,
-    Controller(Controller),
-    Observer(Observer),
-    Replica(Replica),
-    Resource(Resource),
-    /// The files are corrupt in a way that no crash explains. The node stops for good.
-    Unreadable,
+    Controller(Box<Controller>),
+    Replica(Box<Replica>),
+    Resource(Box<Resource>),
 }
 
 impl FailoverNode {
@@ -56,23 +54,51 @@ impl FailoverNode {
 
     fn begin(&mut self, cx: &mut Context<'_, Failover>) {
         let (system, members) = (self.system, self.members.clone());
-        let begun = if self.id == members.resource {
-            Resource::recover(system, cx).map(State::Resource).map_err(|_| RecoveryError::Refused)
-        } else if self.id == members.controller {
-            Controller::recover(system, members, cx).map(State::Controller)
+        if members.controllers.contains(&self.id) {
+            self.state = State::Controller(Box::new(Controller::begin(system, self.id, members, cx)));
         } else if members.replicas.contains(&self.id) {
-            Ok(State::Replica(Replica::begin(system, members, cx)))
+            self.state = State::Replica(Box::new(Replica::begin(system, members, cx)));
+        } else if let Ok(resource) = Resource::recover(system, cx) {
+            self.state = State::Resource(Box::new(resource));
         } else {
-            Ok(State::Observer(Observer::begin(*system.settings(), members, cx)))
-        };
-        match begun {
-            Ok(state) => self.state = state,
-            Err(RecoveryError::Refused) => cx.set_timer(Timer::Disk, DISK_RETRY),
-            Err(RecoveryError::Corrupt) => {
-                self.state = State::Unreadable;
-                cx.emit(Event::Unreadable);
-            }
+            cx.set_timer(Timer::Disk, DISK_RETRY);
         }
+    }
+}
+
+impl Embeds<Raft<Directory>> for Failover {
+    #[inline]
+    fn message(message: <Raft<Directory> as Part>::Message) -> Message {
+        Message::Directory(message)
+    }
+
+    #[inline]
+    fn timer(timer: raft::Timer) -> Timer {
+        Timer::Directory(timer)
+    }
+
+    #[inline]
+    fn event(event: raft::Event) -> Event {
+        Event::Directory(event)
+    }
+
+    #[inline]
+    fn event_of(event: &Event) -> Option<&raft::Event> {
+        if let Event::Directory(event) = event { Some(event) } else { None }
+    }
+
+    fn part_of(node: &FailoverNode) -> Option<&Raft<Directory>> {
+        if let State::Controller(controller) = &node.state { Some(&controller.directory) } else { None }
+    }
+
+    fn executed(
+        index: Index,
+        command: Command<DirectoryCommand>,
+        _answer: Option<DirectoryAnswer>,
+        _notices: &[(Address, DirectoryAnswer)],
+    ) -> Option<Event> {
+        let Command::Leader(command) = command else { return None };
+        Some(Event::Executed { index, command })
     }
 }
 
@@ -85,29 +111,26 @@ impl Node<Failover> for FailoverNode {
         cx.work(cost::MESSAGE);
         match &mut self.state {
             State::Controller(controller) => controller.on_message(from, message, cx),
-            State::Observer(observer) => observer.on_message(from, &message, cx),
             State::Replica(replica) => replica.on_message(from, message, cx),
             State::Resource(resource) => resource.on_message(from, message, cx),
-            State::Unread | State::Unreadable => {}
+            State::Unread => {}
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Failover>) {
         match &mut self.state {
-            State::Controller(controller) => controller.on_timer(cx),
-            State::Observer(observer) => observer.on_timer(cx),
+            State::Controller(controller) => controller.on_timer(timer, cx),
             State::Replica(replica) => replica.on_timer(timer, cx),
             State::Resource(resource) => resource.on_timer(cx),
             State::Unread => self.begin(cx),
-            State::Unreadable => {}
         }
     }
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, Failover>) {
         match &mut self.state {
-            State::Controller(controller) => controller.on_synced(sync, &result, cx),
+            State::Controller(controller) => controller.directory.on_synced(sync, &result, cx),
             State::Resource(resource) => resource.on_synced(sync, &result, cx),
-            State::Observer(_) | State::Replica(_) | State::Unread | State::Unreadable => {}
+            State::Replica(_) | State::Unread => {}
         }
     }
 
@@ -121,9 +144,10 @@ impl Node<Failover> for FailoverNode {
     fn role(&self) -> Role {
         match &self.state {
             State::Replica(replica) => replica.role(),
-            State::Unreadable => Role::STOPPED,
-            _ if self.id == self.members.resource => RESOURCE,
-            _ if self.id == self.members.controller => CONTROLLER,
+            State::Controller(controller) if controller.directory.leads().is_some() => CONTROLLER,
+            State::Controller(controller) if controller.directory.role() == Role::STOPPED => Role::STOPPED,
+            State::Controller(_) => OBSERVER,
+            _ if self.members.copies.contains(&self.id) => RESOURCE,
             _ if self.members.replicas.contains(&self.id) => Role::FOLLOWER,
             _ => OBSERVER,
         }

@@ -2,21 +2,26 @@
 //!
 //! The primary executes requests in memory, one batch at a time, and replies after the resource has stored the batch.
 //! Reads wait as well: a batch without writes confirms that the primary still owns the resource.
+//!
+//! Mounts and stores need a majority of the copies, so every mount meets every acknowledged store. The primary starts with
+//! the latest version that it finds. Its first store replaces the content of the copies, because only a minority may
+//! have that version.
 
 use std::collections::BTreeMap;
 
 use stormglass_core::context::Context;
 use stormglass_core::cost;
-use stormglass_core::id::{Address, ClientId};
+use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
+use stormglass_kit::Votes;
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
 use crate::event::Event;
-use crate::members::Members;
-use crate::message::{Boot, Epoch, Message, Status, Timer, Write};
+use crate::members::{Members, majority};
+use crate::message::{Boot, Epoch, Message, Status, Store, Timer, Version, Write};
 
 /// The state of a replica.
 #[derive(Clone, Debug)]
@@ -42,8 +47,17 @@ struct ReplyCache {
 enum State {
     Passive,
     /// It waits for the resource to confirm the mount.
-    Mounting(Epoch),
+    Mounting(Mount),
     Primary(Primary),
+}
+
+#[derive(Clone, Debug)]
+struct Mount {
+    epoch: Epoch,
+    confirmed: Votes,
+    /// The latest version among the copies that have confirmed, and its content.
+    version: Version,
+    content: Vec<Write>,
 }
 
 #[derive(Clone, Debug)]
@@ -66,6 +80,7 @@ struct Request {
 /// The batch that the resource is storing.
 #[derive(Clone, Debug)]
 struct Batch {
+    confirmed: Votes,
     writes: Vec<Write>,
     answers: Vec<(ClientId, u64, KvRet)>,
 }
@@ -94,8 +109,8 @@ impl Replica {
 
     fn status(&self) -> Status {
         match &self.state {
-            State::Primary(primary) => Status { serves: Some(primary.epoch) },
-            State::Passive | State::Mounting(_) => Status::default(),
+            State::Primary(primary) => Status { boot: self.boot, serves: Some(primary.epoch) },
+            State::Passive | State::Mounting(_) => Status { boot: self.boot, serves: None },
         }
     }
 
@@ -103,11 +118,20 @@ impl Replica {
         match (from, message) {
             (from, Message::Probe) => cx.send(from, Message::Heartbeat { status: self.status() }),
             (_, Message::Promote { epoch }) => self.promote(epoch, cx),
-            (_, Message::Mounted { epoch, boot, content }) if boot == self.boot => {
-                self.mounted(epoch, &content, cx);
+            (Address::Node(copy), Message::Mounted { epoch, boot, version, content })
+                if boot == self.boot =>
+            {
+                self.mounted(copy, epoch, version, content, cx);
             }
             (_, Message::Fenced { epoch }) => self.fenced(epoch, cx),
-            (_, Message::Stored { epoch, number }) => self.stored(epoch, number, cx),
+            (Address::Node(copy), Message::Stored(version)) => self.stored(copy, version, cx),
+            (copy, Message::Behind { epoch }) => {
+                if let State::Primary(primary) = &self.state
+                    && primary.epoch == epoch
+                {
+                    cx.send(copy, primary.store(self.boot, None));
+                }
+            }
             (Address::Client(client), Message::Request { epoch, number, op }) => {
                 self.request(epoch, Request { client, number, op }, cx);
             }
@@ -119,7 +143,7 @@ impl Replica {
         if timer == Timer::Attempt {
             return self.send_pending(cx);
         }
-        for &observer in &self.members.observers {
+        for &observer in &self.members.controllers {
             cx.send(observer, Message::Heartbeat { status: self.status() });
         }
         cx.set_timer(Timer::Round, self.system.settings().heartbeat);
@@ -131,7 +155,12 @@ impl Replica {
         }
         self.latest = epoch;
         self.step_down(cx);
-        self.state = State::Mounting(epoch);
+        self.state = State::Mounting(Mount {
+            epoch,
+            confirmed: Votes::default(),
+            version: Version::default(),
+            content: Vec::new(),
+        });
         cx.emit(Event::TakingOver { epoch });
         cx.point("before-mount");
         self.send_pending(cx);
@@ -140,32 +169,53 @@ impl Replica {
     /// Sends the unanswered mount or store to the resource, now and after each timeout.
     fn send_pending(&mut self, cx: &mut Context<'_, Failover>) {
         let message = match &self.state {
-            State::Mounting(epoch) => Message::Mount { epoch: *epoch, boot: self.boot },
-            State::Primary(Primary { epoch, number, in_flight: Some(batch), .. }) => {
-                Message::Store { epoch: *epoch, number: *number, writes: batch.writes.clone() }
+            State::Mounting(mount) => Message::Mount { epoch: mount.epoch, boot: self.boot },
+            State::Primary(primary @ Primary { in_flight: Some(batch), .. }) => {
+                primary.store(self.boot, (primary.number > 1).then_some(batch))
             }
             State::Primary(_) | State::Passive => return,
         };
-        cx.send(self.members.resource, message);
+        self.members.copies.iter().for_each(|&copy| cx.send(copy, message.clone()));
         cx.set_timer(Timer::Attempt, self.system.settings().attempt_timeout);
     }
 
-    fn mounted(&mut self, epoch: Epoch, content: &[Write], cx: &mut Context<'_, Failover>) {
-        if !matches!(self.state, State::Mounting(mounting) if mounting == epoch) {
+    fn mounted(
+        &mut self,
+        copy: NodeId,
+        epoch: Epoch,
+        version: Version,
+        content: Vec<Write>,
+        cx: &mut Context<'_, Failover>,
+    ) {
+        let State::Mounting(mount) = &mut self.state else { return };
+        if mount.epoch != epoch {
             return;
         }
-        let content = content.iter().map(|write| (write.key, write.value)).collect();
+        let later = match self.system.has(FailoverBug::LongestCopyWins) {
+            true => version.number > mount.version.number,
+            false => version > mount.version,
+        };
+        if later {
+            (mount.version, mount.content) = (version, content);
+        }
+        let needed =
+            if self.system.has(FailoverBug::OneCopyFenced) { 1 } else { majority(&self.members.copies) };
+        if mount.confirmed.add(copy, false) < needed {
+            return;
+        }
+        let from = mount.version;
+        let content = mount.content.iter().map(|write| (write.key, write.value)).collect();
         self.state =
             State::Primary(Primary { epoch, content, number: 0, waiting: Vec::new(), in_flight: None });
         self.reply_cache = ReplyCache { epoch, last: SortedMap::new() };
         tracing::info!(?epoch, "serves");
-        cx.emit(Event::Serving { epoch });
+        cx.emit(Event::Serving { epoch, from });
     }
 
     fn fenced(&mut self, epoch: Epoch, cx: &mut Context<'_, Failover>) {
         let mine = match &self.state {
             State::Passive => return,
-            State::Mounting(mounting) => *mounting,
+            State::Mounting(mount) => mount.epoch,
             State::Primary(primary) => primary.epoch,
         };
         if mine == epoch {
@@ -217,12 +267,18 @@ impl Replica {
         }
     }
 
-    fn stored(&mut self, epoch: Epoch, number: u64, cx: &mut Context<'_, Failover>) {
+    fn stored(&mut self, copy: NodeId, version: Version, cx: &mut Context<'_, Failover>) {
         let State::Primary(primary) = &mut self.state else { return };
-        if (epoch, number) != (primary.epoch, primary.number) {
+        if version != primary.version() {
             return;
         }
-        let Some(batch) = primary.in_flight.take() else { return };
+        let (needed, twice) =
+            (majority(&self.members.copies), self.system.has(FailoverBug::CopyCountedTwice));
+        let Some(batch) = primary.in_flight.take_if(|batch| batch.confirmed.add(copy, twice) >= needed)
+        else {
+            return;
+        };
+        cx.emit(Event::Acknowledged(version));
         cx.point("before-reply");
         for (client, number, ret) in batch.answers {
             // The client may have given up and sent a new request, which is still open.
@@ -239,9 +295,23 @@ impl Replica {
 }
 
 impl Primary {
+    /// The version of the content in memory.
+    const fn version(&self) -> Version {
+        Version { epoch: self.epoch, number: self.number }
+    }
+
+    /// The store of the current version: the writes of its batch, or without a batch the whole content.
+    fn store(&self, boot: Boot, batch: Option<&Batch>) -> Message {
+        let writes = match batch {
+            Some(batch) => batch.writes.clone(),
+            None => self.content.iter().map(|(&key, &value)| Write { key, value }).collect(),
+        };
+        Message::Store(Store { version: self.version(), boot, replaces: batch.is_none(), writes })
+    }
+
     /// Executes all waiting requests in memory, as one batch.
     fn begin(&mut self) {
-        let mut batch = Batch { writes: Vec::new(), answers: Vec::new() };
+        let mut batch = Batch { confirmed: Votes::default(), writes: Vec::new(), answers: Vec::new() };
         for Request { client, number, op } in std::mem::take(&mut self.waiting) {
             batch.answers.push((client, number, self.execute(op, &mut batch.writes)));
         }

@@ -1,5 +1,5 @@
-//! The resource that the replicas share. It belongs to one incarnation of one replica in each epoch, and rejects all
-//! others.
+//! One copy of the resource that the replicas share. It belongs to one incarnation of one replica in each epoch, and
+//! rejects earlier epochs. Copies do not talk to each other: the primary updates those that are behind.
 //!
 //! Every accepted change is a log record, and is on disk before it is acknowledged.
 
@@ -12,17 +12,17 @@ use crate::Failover;
 use crate::bugs::FailoverBug;
 use crate::event::Event;
 use crate::log::{Log, Record, Unreadable};
-use crate::message::{Boot, Epoch, Message, Timer, Write};
+use crate::message::{Boot, Epoch, Message, Store, Timer, Version, Write};
 use crate::node::DISK_RETRY;
 
-/// The state of the resource.
+/// The state of one copy of the resource.
 #[derive(Clone, Debug)]
 pub(crate) struct Resource {
     system: Failover,
     log: Log,
     owner: Owner,
-    /// The number of the last store in this epoch.
-    number: u64,
+    /// The version of the content. It can be of an earlier epoch than the owner.
+    version: Version,
     content: SortedMap<u64, u64>,
     /// The acknowledgement to send after each sync.
     pending_acks: SortedMap<SyncId, (NodeId, Ack)>,
@@ -37,7 +37,7 @@ struct Owner {
 #[derive(Clone, Copy, Debug)]
 enum Ack {
     Mounted(Owner),
-    Stored(Epoch, u64),
+    Stored(Version),
 }
 
 impl Resource {
@@ -47,7 +47,7 @@ impl Resource {
             system,
             log,
             owner: Owner::default(),
-            number: 0,
+            version: Version::default(),
             content: SortedMap::new(),
             pending_acks: SortedMap::new(),
         };
@@ -59,12 +59,10 @@ impl Resource {
 
     fn apply(&mut self, record: Record) {
         match record {
-            Record::Mount { epoch, boot } => {
-                self.owner = Owner { epoch, boot };
-                self.number = 0;
-            }
+            Record::Mount { epoch, boot } => self.owner = Owner { epoch, boot },
+            Record::Clear => self.content.clear(),
             Record::Write(Write { key, value }) => _ = self.content.insert(key, value),
-            Record::Store { number } => self.number = number,
+            Record::Store(version) => self.version = version,
         }
     }
 
@@ -72,7 +70,7 @@ impl Resource {
         let (Some(from), true) = (from.node(), self.log.usable()) else { return };
         match message {
             Message::Mount { epoch, boot } => self.mount(from, Owner { epoch, boot }, cx),
-            Message::Store { epoch, number, writes } => self.store(from, epoch, number, &writes, cx),
+            Message::Store(store) => self.store(from, &store, cx),
             _ => {}
         }
     }
@@ -108,33 +106,42 @@ impl Resource {
         wanted.epoch > self.owner.epoch
     }
 
-    fn store(
-        &mut self,
-        from: NodeId,
-        epoch: Epoch,
-        number: u64,
-        writes: &[Write],
-        cx: &mut Context<'_, Failover>,
-    ) {
+    fn store(&mut self, from: NodeId, store: &Store, cx: &mut Context<'_, Failover>) {
+        let (version, epoch) = (store.version, store.version.epoch);
         if epoch < self.owner.epoch && !self.has(FailoverBug::NoFence) {
             return cx.send(from, Message::Fenced { epoch });
         }
-        let stale = epoch < self.owner.epoch;
-        if epoch > self.owner.epoch || (number <= self.number && !stale) {
+        if epoch == self.version.epoch && version <= self.version {
             // A repeated store is acknowledged again if it is on disk.
-            if epoch == self.owner.epoch && self.log.durable() {
-                self.send_ack(from, Ack::Stored(epoch, number), cx);
+            if self.log.durable() {
+                self.send_ack(from, Ack::Stored(version), cx);
             }
             return;
         }
-        if number > self.number + 1 && !stale {
-            return;
+        if !store.replaces && !self.is_next(version) {
+            return cx.send(from, Message::Behind { epoch });
         }
-        let mut records: Vec<Record> = writes.iter().copied().map(Record::Write).collect();
-        records.push(Record::Store { number: if stale { self.number } else { number } });
-        if self.append(&records, from, Ack::Stored(epoch, number), cx) {
+        let mut records = Vec::new();
+        if epoch > self.owner.epoch {
+            // This copy has missed the mount, but a majority has confirmed it.
+            records.push(Record::Mount { epoch, boot: store.boot });
+        }
+        if store.replaces {
+            records.push(Record::Clear);
+        }
+        records.extend(store.writes.iter().copied().map(Record::Write));
+        records.push(Record::Store(version));
+        if self.append(&records, from, Ack::Stored(version), cx) {
             cx.emit(Event::Accepted { epoch, from });
         }
+    }
+
+    /// Whether `version` directly follows the version of this copy.
+    fn is_next(&self, version: Version) -> bool {
+        if self.has(FailoverBug::GapAccepted) {
+            return version.epoch == self.version.epoch;
+        }
+        version == Version { number: self.version.number + 1, ..self.version }
     }
 
     /// Appends records and returns true. After a disk error nothing has changed, and the sender will try again.
@@ -151,9 +158,9 @@ impl Resource {
             Ack::Mounted(Owner { epoch, boot }) => {
                 cx.emit(Event::Mounted { epoch, boot });
                 let content = self.content.iter().map(|(&key, &value)| Write { key, value }).collect();
-                Message::Mounted { epoch, boot, content }
+                Message::Mounted { epoch, boot, version: self.version, content }
             }
-            Ack::Stored(epoch, number) => Message::Stored { epoch, number },
+            Ack::Stored(version) => Message::Stored(version),
         };
         cx.send(to, message);
     }
@@ -174,7 +181,7 @@ impl Resource {
             // A replica that has been replaced since gets no acknowledgement.
             let epoch = match ack {
                 Ack::Mounted(owner) => owner.epoch,
-                Ack::Stored(epoch, _) => epoch,
+                Ack::Stored(version) => version.epoch,
             };
             if epoch == self.owner.epoch || self.has(FailoverBug::NoFence) {
                 self.send_ack(to, ack, cx);

@@ -1,14 +1,16 @@
 //! The settings of a failover group, which scenarios can change in `[params]`.
 
 use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_spans};
 use stormglass_core::time::Duration;
+use stormglass_kit::ProtocolSettings;
 
 /// The settings of a failover group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Settings {
-    /// How often replicas send heartbeats (push), observers probe them (pull) and report.
+    /// How often replicas send heartbeats (push), observers probe late ones (pull) and report.
     pub heartbeat: Duration,
     /// How long a replica must be silent before an observer suspects it.
     pub detection: Duration,
@@ -18,12 +20,14 @@ pub struct Settings {
     pub takeover: Duration,
     /// The time window for `flap_limit`.
     pub flap_window: Duration,
-    /// How many failovers the controller may start within `flap_window`.
+    /// How many failovers a controller may start within `flap_window`.
     pub flap_limit: u32,
     /// How long a client or a replica waits for a reply before it sends its message again.
     pub attempt_timeout: Duration,
     /// How long a client waits for the result of an operation.
     pub client_deadline: Duration,
+    /// The settings of the protocol that replicates the directory.
+    pub raft: raft::Settings,
 }
 
 impl Default for Settings {
@@ -37,6 +41,7 @@ impl Default for Settings {
             flap_limit: 2,
             attempt_timeout: Duration::from_millis(300),
             client_deadline: Duration::from_secs(2),
+            raft: raft::Settings::default(),
         }
     }
 }
@@ -76,6 +81,6 @@ impl Settings {
         if self.flap_limit == 0 {
             return wrong("flap-limit is zero: the group could never fail over".to_owned());
         }
-        Ok(())
+        self.raft.check()
     }
 }

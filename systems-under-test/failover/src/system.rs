@@ -1,6 +1,7 @@
 //! The failover group as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{RaftBug, RaftSetup};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
@@ -18,8 +19,8 @@ use crate::monitors;
 use crate::node::{CONTROLLER, FailoverNode, OBSERVER, RESOURCE};
 use crate::settings::Settings;
 
-/// A failover group. The first node is the resource and the second the controller. The third and the fifth are
-/// replicas, and all others are observers.
+/// A failover group. The first three nodes are controllers, the fourth and the sixth are replicas, and all others are
+/// copies of the resource.
 ///
 /// ```
 /// use stormglass_core::prelude::*;
@@ -50,6 +51,12 @@ impl Failover {
     #[must_use]
     pub const fn settings(&self) -> &Settings {
         &self.settings
+    }
+
+    /// How each controller runs Raft.
+    pub(crate) fn directory_setup(&self) -> RaftSetup {
+        let bug = self.has(FailoverBug::DirectoryNotDurable).then_some(RaftBug::AckBeforeFsync);
+        RaftSetup { settings: self.settings.raft, bug }
     }
 
     /// Whether this bug is planted.
@@ -98,10 +105,13 @@ impl System for Failover {
         monitors::all(self.settings)
     }
 
-    /// The time for detection, a few appointments, and clients that find the new primary.
+    /// The time for detection or a few elections, a few appointments, and clients that find the new primary.
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
-        let Settings { detection, takeover, attempt_timeout, client_deadline, .. } = self.settings;
-        let wait = detection + takeover * 4 + attempt_timeout * 4 + client_deadline;
+        let Settings { detection, takeover, attempt_timeout, client_deadline, raft, .. } = self.settings;
+        let wait = detection.max(raft.election_timeout_max * 4)
+            + takeover * 3
+            + attempt_timeout * 4
+            + client_deadline;
         (stopped == 0).then_some(wait)
     }
 

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::sorted::{SortedMap, SortedSet};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
@@ -11,10 +11,10 @@ use crate::Failover;
 use crate::event::Event;
 use crate::message::Epoch;
 
-/// Tracks the writer of each epoch, and the latest epoch of the resource.
+/// Tracks the writer of each epoch, and the latest epoch of each copy of the resource.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneWriterPerEpoch {
-    latest: Epoch,
+    latest: SortedMap<NodeId, Epoch>,
     writers: SortedMap<Epoch, NodeId>,
 }
 
@@ -27,15 +27,19 @@ impl Monitor<Failover> for OneWriterPerEpoch {
         "in each epoch the resource accepts stores from one replica only, and none from an earlier epoch"
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
         match *event {
-            Event::Mounted { epoch, .. } => self.latest = self.latest.max(epoch),
+            Event::Mounted { epoch, .. } => {
+                let latest = self.latest.entry(node).or_default();
+                *latest = epoch.max(*latest);
+            }
             Event::Accepted { epoch, from } => {
                 let writer = *self.writers.entry(epoch).or_insert(from);
-                if epoch < self.latest || writer != from {
+                let latest = self.latest.get(&node).copied().unwrap_or_default();
+                if epoch < latest || writer != from {
                     let summary = match writer == from {
                         true => {
-                            format!("a store of epoch {} was accepted in epoch {}", epoch.0, self.latest.0)
+                            format!("a store of epoch {} was accepted in epoch {}", epoch.0, latest.0)
                         }
                         false => format!("both {writer} and {from} wrote in epoch {}", epoch.0),
                     };
@@ -48,10 +52,10 @@ impl Monitor<Failover> for OneWriterPerEpoch {
     }
 }
 
-/// Tracks which incarnation has mounted the resource in each epoch.
+/// Tracks which incarnation has mounted each copy in each epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MountedOnce {
-    mounted: SortedMap<Epoch, u64>,
+    mounted: SortedMap<(Epoch, NodeId), u64>,
 }
 
 impl Monitor<Failover> for MountedOnce {
@@ -60,12 +64,12 @@ impl Monitor<Failover> for MountedOnce {
     }
 
     fn about(&self) -> &'static str {
-        "in each epoch the resource belongs to one incarnation of one replica, because a restarted replica has forgotten what it sent"
+        "in each epoch a copy of the resource belongs to one incarnation of one replica, because a restarted replica has forgotten what it sent"
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
         let Event::Mounted { epoch, boot } = *event else { return Verdict::Ok };
-        let first = *self.mounted.entry(epoch).or_insert(boot.0);
+        let first = *self.mounted.entry((epoch, node)).or_insert(boot.0);
         if first == boot.0 {
             return Verdict::Ok;
         }
@@ -74,10 +78,10 @@ impl Monitor<Failover> for MountedOnce {
     }
 }
 
-/// Tracks the announced epochs.
+/// Tracks the announced appointments, by the version of the directory. A deposed leader may announce an old one late.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EpochsGrow {
-    announced: SortedSet<Epoch>,
+    announced: SortedMap<u64, (Epoch, NodeId)>,
 }
 
 impl Monitor<Failover> for EpochsGrow {
@@ -86,21 +90,20 @@ impl Monitor<Failover> for EpochsGrow {
     }
 
     fn about(&self) -> &'static str {
-        "every appointment has a greater epoch than all earlier ones, also across restarts of the controller"
+        "every appointment has a greater epoch than all earlier ones, also across restarts and changes of the controller"
     }
 
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
-        let Event::Appointed { epoch, primary, .. } = *event else { return Verdict::Ok };
-        let latest = self.announced.last().copied();
-        self.announced.insert(epoch);
-        match latest.filter(|&latest| latest >= epoch) {
-            Some(latest) => {
-                let (epoch, latest) = (epoch.0, latest.0);
+        let Event::Appointed { epoch, primary, directory } = *event else { return Verdict::Ok };
+        let earlier = self.announced.range(..=directory).next_back().map(|(_, earlier)| *earlier);
+        self.announced.insert(directory, (epoch, primary));
+        match earlier {
+            Some((latest, other)) if latest >= epoch && (latest, other) != (epoch, primary) => {
                 let summary =
-                    format!("{primary} was appointed in epoch {epoch}, after epoch {latest} had begun");
+                    format!("{primary} was appointed in epoch {epoch}, after {other} in epoch {latest}");
                 violated(self.name(), at, format!("epoch {epoch}"), summary)
             }
-            None => Verdict::Ok,
+            _ => Verdict::Ok,
         }
     }
 }

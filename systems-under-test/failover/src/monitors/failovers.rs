@@ -1,7 +1,5 @@
 //! Checks that failovers are justified, and that they are not too frequent.
 
-use std::collections::VecDeque;
-
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::{SortedMap, SortedSet};
@@ -11,7 +9,7 @@ use stormglass_core::verdict::Verdict;
 use super::violated;
 use crate::Failover;
 use crate::event::Event;
-use crate::members::Members;
+use crate::members::{CONTROLLERS, majority};
 use crate::settings::Settings;
 
 /// Tracks which observers suspect which replicas, and which did recently.
@@ -56,7 +54,7 @@ impl Monitor<Failover> for MajoritySuspects {
                 self.trusted.insert((replica, node), at);
             }
             Event::FailingOver { from, .. } => {
-                let members = Members::of(world.cluster());
+                let observers = CONTROLLERS.nodes(world.cluster());
                 let suspecting = self.suspects.get(&from);
                 let lately = |observer: &&NodeId| {
                     suspecting.is_some_and(|suspecting| suspecting.contains(observer))
@@ -65,9 +63,9 @@ impl Monitor<Failover> for MajoritySuspects {
                             .get(&(from, **observer))
                             .is_some_and(|&trusted| at < trusted + self.grace)
                 };
-                let count = members.observers.iter().filter(lately).count();
-                if count < members.majority() {
-                    let (all, needed) = (members.observers.len(), members.majority());
+                let count = observers.iter().filter(lately).count();
+                if count < majority(observers) {
+                    let (all, needed) = (observers.len(), majority(observers));
                     let summary = format!(
                         "{from} was replaced although only {count} of {all} observers suspected it; {needed} are needed"
                     );
@@ -80,19 +78,19 @@ impl Monitor<Failover> for MajoritySuspects {
     }
 }
 
-/// Tracks the recent failovers of this incarnation of the controller.
+/// Tracks the recent failovers of the current incarnation of each controller.
 #[derive(Clone, Debug)]
 pub(super) struct NoFlapping {
     window: Duration,
     limit: usize,
-    last: VecDeque<Time>,
+    last: Vec<(NodeId, Time)>,
 }
 
 impl NoFlapping {
     pub(super) fn new(settings: Settings) -> NoFlapping {
         // Clocks run at the same rate within 1 %.
         let window = settings.flap_window / 100 * 99;
-        NoFlapping { window, limit: settings.flap_limit as usize, last: VecDeque::new() }
+        NoFlapping { window, limit: settings.flap_limit as usize, last: Vec::new() }
     }
 }
 
@@ -102,26 +100,23 @@ impl Monitor<Failover> for NoFlapping {
     }
 
     fn about(&self) -> &'static str {
-        "one incarnation of the controller starts at most `flap-limit` failovers within `flap-window`"
+        "one incarnation of a controller starts at most `flap-limit` failovers within `flap-window`"
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, world: &dyn View<Failover>) -> Verdict {
-        if node == Members::of(world.cluster()).controller {
-            self.last.clear();
-        }
+    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Failover>) -> Verdict {
+        self.last.retain(|(controller, _)| *controller != node);
         Verdict::Ok
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
         let Event::FailingOver { from, .. } = *event else { return Verdict::Ok };
-        self.last.push_back(at);
-        while self.last.front().is_some_and(|&first| at >= first + self.window) {
-            self.last.pop_front();
-        }
-        if self.last.len() <= self.limit {
+        self.last.push((node, at));
+        self.last.retain(|&(_, began)| at < began + self.window);
+        let count = self.last.iter().filter(|(controller, _)| *controller == node).count();
+        if count <= self.limit {
             return Verdict::Ok;
         }
-        let (count, window, limit) = (self.last.len(), self.window, self.limit);
+        let (window, limit) = (self.window, self.limit);
         let summary = format!("the group failed over {count} times within {window}; the limit is {limit}");
         violated(self.name(), at, from.to_string(), summary)
     }

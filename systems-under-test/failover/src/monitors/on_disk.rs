@@ -1,5 +1,5 @@
-//! Epochs are on disk before they take effect: on the controller's disk when it appoints a primary, on the resource's
-//! disk when it confirms a mount.
+//! Epochs are on disk before they take effect: committed in the directory when a controller announces them, and on the
+//! disk of a copy when it confirms a mount. The monitors of Raft check that committed entries are on a majority of disks.
 //!
 //! A missing epoch does harm only if a node loses power at that moment. This check finds the mistake without a crash.
 
@@ -7,35 +7,25 @@ use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{Index, StateMachine};
+use stormglass_state_machines::Directory;
 
 use super::violated;
 use crate::Failover;
-use crate::controller::Controller;
 use crate::event::Event;
 use crate::log::Log;
-use crate::members::Members;
 use crate::message::{Boot, Epoch};
 
-/// Compares the events of the controller and the resource with their disks.
-#[derive(Clone, Debug)]
-pub(super) struct EpochsOnDisk;
-
-// If the node crashes in the same step, its disk may already hold a later epoch.
-
-fn appointed(
-    controller: NodeId,
-    epoch: Epoch,
-    primary: NodeId,
-    world: &dyn View<Failover>,
-) -> Option<String> {
-    let (on_disk, holder) = Controller::on_disk(world.disk(controller), &Members::of(world.cluster()));
-    if on_disk > epoch || (on_disk, holder) == (epoch, primary) {
-        return None;
-    }
-    let (epoch, on_disk) = (epoch.0, on_disk.0);
-    Some(format!("{primary} was appointed in epoch {epoch}, but the controller's disk holds epoch {on_disk}"))
+/// Executes the committed commands of the directory, and reads the disks of the resource.
+#[derive(Clone, Debug, Default)]
+pub(super) struct EpochsOnDisk {
+    directory: Directory,
+    executed: Index,
+    /// The committed appointments.
+    appointments: Vec<(Epoch, Option<NodeId>)>,
 }
 
+/// If the node crashes in the same step, its disk may already hold a later epoch.
 fn mounted(resource: NodeId, epoch: Epoch, boot: Boot, world: &dyn View<Failover>) -> Option<String> {
     let owner = Log::owner_on_disk(world.disk(resource));
     if owner.is_some_and(|(on_disk, _)| on_disk > epoch) || owner == Some((epoch, boot)) {
@@ -51,12 +41,27 @@ impl Monitor<Failover> for EpochsOnDisk {
     }
 
     fn about(&self) -> &'static str {
-        "when a node announces an appointment or a mount, the epoch is on its disk"
+        "an announced appointment is committed in the directory, and a confirmed mount is on the disk of its copy"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Failover>) -> Verdict {
         let (epoch, wrong) = match *event {
-            Event::Appointed { epoch, primary } => (epoch, appointed(node, epoch, primary, world)),
+            Event::Executed { index, command } if index > self.executed => {
+                self.executed = index;
+                self.directory.apply(command);
+                self.appointments.push((self.directory.view().epoch, self.directory.view().primary));
+                return Verdict::Ok;
+            }
+            Event::Appointed { epoch, primary, .. }
+                if !self.appointments.contains(&(epoch, Some(primary))) =>
+            {
+                (
+                    epoch,
+                    Some(format!(
+                        "{primary} was appointed in epoch {epoch}, but the directory has not committed this"
+                    )),
+                )
+            }
             Event::Mounted { epoch, boot } => (epoch, mounted(node, epoch, boot, world)),
             _ => return Verdict::Ok,
         };
