@@ -1,12 +1,13 @@
 //! Protocols of atomic commitment as systems under test.
 //!
-//! They are written to be read next to their papers. A protocol depends only on the interface of `stormglass-core`. All
-//! protocols implement the same bank (`bank`) and are checked against the same rules (`monitors` during the run, `judges`
+//! They are written to be read next to their papers.
+//! All protocols implement the same bank (`bank`) and are checked against the same rules (`monitors` during the run, `judges`
 //! on the histories of clients).
 
 pub mod bank;
 pub mod two_phase_commit;
 pub mod three_phase_commit;
+pub mod replicated_commit;
 mod journal;
 mod monitors;
 mod judges;
@@ -17,6 +18,7 @@ use std::sync::Arc;
 
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
 
+use replicated_commit::ReplicatedCommit;
 use three_phase_commit::ThreePhaseCommit;
 use two_phase_commit::TwoPhaseCommit;
 
@@ -32,5 +34,6 @@ pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     vec![
         engines.add_to(judges::judged_as_bank::<TwoPhaseCommit>()).erased(),
         engines.add_to(judges::judged_as_bank::<ThreePhaseCommit>()).erased(),
+        engines.add_to(judges::judged_as_bank::<ReplicatedCommit>()).erased(),
     ]
 }

@@ -90,7 +90,7 @@ impl<R> BankClient<R> {
     {
         self.backing_off = false;
         self.requests.begin(op, self.aborts > 0, cx);
-        cx.set_timer(Timer::Attempt, self.timeouts.attempt);
+        cx.set_timer(Timer::Attempt.into(), self.timeouts.attempt);
     }
 
     /// Waits for a random time, so that two conflicting clients do not collide again. The limit doubles with each abort:
@@ -100,21 +100,21 @@ impl<R> BankClient<R> {
         let longest = self.timeouts.rest * (1 << self.aborts.min(MOST_DOUBLINGS));
         self.aborts += 1;
         let back_off = cx.rng().between(1, longest.as_nanos());
-        cx.set_timer(Timer::Attempt, Duration::from_nanos(back_off));
+        cx.set_timer(Timer::Attempt.into(), Duration::from_nanos(back_off));
     }
 
     fn complete<S: BankSystem>(&mut self, outcome: Outcome<BankRet>, cx: &mut Context<'_, S>) {
         self.open = None;
-        cx.cancel_timer(Timer::Attempt);
-        cx.cancel_timer(Timer::Deadline);
+        cx.cancel_timer(Timer::Attempt.into());
+        cx.cancel_timer(Timer::Deadline.into());
         cx.complete(outcome);
     }
 }
 
 /// A system whose clients are those of a bank.
-pub trait BankSystem: System<Op = BankOp, Ret = BankRet, Timer = Timer> {}
+pub trait BankSystem: System<Op = BankOp, Ret = BankRet, Timer: From<Timer> + TryInto<Timer>> {}
 
-impl<S: System<Op = BankOp, Ret = BankRet, Timer = Timer>> BankSystem for S {}
+impl<S: System<Op = BankOp, Ret = BankRet, Timer: From<Timer> + TryInto<Timer>>> BankSystem for S {}
 
 impl<S: BankSystem, R: Requests<S>> Client<S> for BankClient<R> {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
@@ -124,7 +124,7 @@ impl<S: BankSystem, R: Requests<S>> Client<S> for BankClient<R> {
     fn on_invoke(&mut self, op: BankOp, cx: &mut Context<'_, S>) {
         self.open = Some(op);
         self.aborts = 0;
-        cx.set_timer(Timer::Deadline, self.timeouts.deadline);
+        cx.set_timer(Timer::Deadline.into(), self.timeouts.deadline);
         self.begin(op, cx);
     }
 
@@ -141,15 +141,15 @@ impl<S: BankSystem, R: Requests<S>> Client<S> for BankClient<R> {
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
-        let Some(op) = self.open else {
+    fn on_timer(&mut self, timer: S::Timer, cx: &mut Context<'_, S>) {
+        let (Some(op), Ok(timer)) = (self.open, timer.try_into()) else {
             return;
         };
         match timer {
             Timer::Attempt if self.backing_off => self.begin(op, cx),
             Timer::Attempt => {
                 self.requests.repeat(op, self.aborts > 0, cx);
-                cx.set_timer(Timer::Attempt, self.timeouts.attempt);
+                cx.set_timer(Timer::Attempt.into(), self.timeouts.attempt);
             }
             Timer::Deadline => {
                 let outcome = match op {

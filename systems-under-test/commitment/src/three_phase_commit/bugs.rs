@@ -1,5 +1,13 @@
 //! The planted bugs of three-phase commit. Each is as small as the real mistake was. Search for a variant to find its
 //! code.
+//!
+//! Known mistakes that are left out:
+//! - The split decision of the textbook protocol under a partition. It is no defect of an implementation, so the scenario
+//!   `textbook-partition` expects it of the correct code.
+//! - One half of the swapped timeout transitions, an abort after PRECOMMIT. Sites never decide on a timeout here: they
+//!   start the termination protocol. The other half, a commit while all sites wait, is `commits-by-default`.
+//! - Quorums of different sizes for commit and abort that do not intersect. Both are majorities here, and
+//!   `half-is-quorum` is this mistake for equal sizes.
 
 stormglass_core::bugs! {
     /// The planted bugs of three-phase commit.

@@ -1,0 +1,114 @@
+//! Two-phase commit over replicated groups as a system under test.
+
+use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{RaftBug, RaftSetup};
+use stormglass_core::bug::Bug;
+use stormglass_core::cluster::Cluster;
+use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::monitor::Monitor;
+use stormglass_core::op::bank::{BankOp, BankRet};
+use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::system::{Role, System};
+use stormglass_core::time::Duration;
+
+use super::bugs::ReplicatedCommitBug;
+use super::client::ClientSession;
+use super::event::Event;
+use super::message::{Message, Timer};
+use super::node::{GroupNode, SHARD_LEADER};
+use super::settings::Settings;
+use crate::bank::BankClient;
+
+/// A bank whose nodes are divided into shards. The first three nodes also replicate the coordinator.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Settings", into = "Settings")]
+pub struct ReplicatedCommit {
+    settings: Settings,
+    planted: Option<ReplicatedCommitBug>,
+}
+
+impl ReplicatedCommit {
+    /// The settings.
+    #[must_use]
+    pub const fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    /// Whether this bug is planted.
+    pub(super) fn has(&self, bug: ReplicatedCommitBug) -> bool {
+        self.planted == Some(bug)
+    }
+
+    pub(super) fn coordinator_setup(&self) -> RaftSetup {
+        let bug =
+            self.has(ReplicatedCommitBug::CoordinatorNotDurable).then_some(RaftBug::LeaderCountsVolatileSelf);
+        RaftSetup { settings: self.settings.raft, bug }
+    }
+
+    pub(super) fn shard_setup(&self) -> RaftSetup {
+        let bug = self.has(ReplicatedCommitBug::ShardNotDurable).then_some(RaftBug::AckBeforeFsync);
+        RaftSetup { settings: self.settings.raft, bug }
+    }
+}
+
+impl TryFrom<Settings> for ReplicatedCommit {
+    type Error = SettingsError;
+
+    fn try_from(settings: Settings) -> Result<ReplicatedCommit, SettingsError> {
+        settings.check()?;
+        Ok(ReplicatedCommit { settings, planted: None })
+    }
+}
+
+impl From<ReplicatedCommit> for Settings {
+    fn from(bank: ReplicatedCommit) -> Settings {
+        bank.settings
+    }
+}
+
+impl System for ReplicatedCommit {
+    const NAME: &'static str = "replicated-commit";
+    type Node = GroupNode;
+    type Client = BankClient<ClientSession>;
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+    type Op = BankOp;
+    type Ret = BankRet;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> GroupNode {
+        GroupNode::new(*self, id, cluster)
+    }
+
+    fn client(&self, _id: ClientId, cluster: &Cluster) -> BankClient<ClientSession> {
+        BankClient::new(ClientSession::new(cluster), self.settings.client_timeouts())
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        self.settings.drawn()
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<ReplicatedCommit>>> {
+        super::monitors::all(&self.settings)
+    }
+
+    /// The groups elect leaders, the coordinator finishes the open transactions, and clients end their operations.
+    fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
+        let Settings { vote_timeout, resend_interval, client_deadline, raft, .. } = self.settings;
+        (stopped == 0)
+            .then(|| raft.election_timeout_max * 5 + (vote_timeout + resend_interval) * 2 + client_deadline)
+    }
+
+    fn roles() -> &'static [Role] {
+        &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, SHARD_LEADER, Role::STOPPED]
+    }
+
+    fn bugs() -> &'static [Bug] {
+        ReplicatedCommitBug::TABLE
+    }
+
+    fn plant(&mut self, bug: &str) -> bool {
+        self.planted = ReplicatedCommitBug::named(bug);
+        self.planted.is_some()
+    }
+}
