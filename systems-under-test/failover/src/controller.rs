@@ -80,7 +80,7 @@ impl Controller {
                 self.announce(self.view(), cx);
             }
             (Address::Node(replica), Message::Heartbeat { status }) => {
-                self.observer.on_heartbeat(replica, status, cx)
+                self.observer.on_heartbeat(replica, status, cx);
             }
             (_, Message::Poll { at }) => {
                 cx.send(from, Message::Report { polled: at, opinions: self.observer.opinions() });

@@ -77,7 +77,7 @@ stormglass_core::bugs! {
             defect: "a client that waits for a lock accepts a late notice of an earlier grant",
             mirrors: "CURATOR-498: the node of an earlier attempt is taken for that of the current one",
             schedule: "a notice arrives twice or late, while its client waits for the lock again",
-            caught_by: ["fencing-tokens", "fenced", "fenced-resource"],
+            caught_by: ["fencing-tokens", "tokens-grow", "fenced", "fenced-resource"],
         },
         /// The leader acknowledges locks that only it knows.
         GrantedByOne {

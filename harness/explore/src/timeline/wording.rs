@@ -32,20 +32,18 @@ pub(super) fn brief(debug: &str) -> String {
 fn shortened(debug: &str, name: impl Fn(&str) -> String, width: usize) -> String {
     let mut parser = Parser { rest: debug.trim() };
     let (head, parts) = match parser.value() {
-        Some(Value::Struct(head, fields)) if parser.rest.is_empty() => match &fields[..] {
-            // `EnteredTerm { term: 1 }`
-            [(field, value)] if lower(&head).ends_with(&format!(" {field}")) => {
-                (name(&head), vec![inline(value)])
-            }
-            _ => (name(&head), parts(&fields)),
-        },
+        Some(Value::Struct(head, fields)) if parser.rest.is_empty() => {
+            (name(&head), parts_after(&head, &fields))
+        }
         Some(Value::Tuple(head, items)) if parser.rest.is_empty() => match &items[..] {
             // Only the outer of two similar names is kept: `Configured(Configuration { … })`.
             [Value::Struct(inner, fields)] if inner.chars().take(STEM).eq(head.chars().take(STEM)) => {
                 (name(&head), parts(fields))
             }
             // The message or event of a part: `Shard(BecameLeader { … })`.
-            [Value::Struct(inner, fields)] => (format!("{} {}", name(&head), name(inner)), parts(fields)),
+            [Value::Struct(inner, fields)] => {
+                (format!("{} {}", name(&head), name(inner)), parts_after(inner, fields))
+            }
             [Value::Atom(flag)] if flag == "true" => (name(&head), Vec::new()),
             [Value::Atom(flag)] if flag == "false" => (format!("not {}", name(&head)), Vec::new()),
             // `Attempt(AttemptId(7))`
@@ -208,6 +206,14 @@ fn lower(name: &str) -> String {
 
 fn is_hash(value: &Value) -> bool {
     matches!(value, Value::Atom(atom) if atom.len() >= HASH_DIGITS && atom.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
+/// The parts of a struct, without a word that its name ends with: `EnteredTerm { term: 1 }`.
+fn parts_after(name: &str, fields: &[(String, Value)]) -> Vec<String> {
+    match fields {
+        [(field, value)] if lower(name).ends_with(&format!(" {field}")) => vec![inline(value)],
+        _ => parts(fields),
+    }
 }
 
 fn parts(fields: &[(String, Value)]) -> Vec<String> {
