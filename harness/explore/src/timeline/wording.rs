@@ -11,6 +11,8 @@ const WIDTH: usize = 100;
 const BRIEF: usize = 48;
 /// A number with at least this many digits is a hash.
 const HASH_DIGITS: usize = 16;
+/// Two names are similar if they start with this many equal letters.
+const STEM: usize = 5;
 
 /// An event of a node, in lower-case words.
 pub(super) fn event(debug: &str) -> String {
@@ -30,16 +32,18 @@ pub(super) fn brief(debug: &str) -> String {
 fn shortened(debug: &str, name: impl Fn(&str) -> String, width: usize) -> String {
     let mut parser = Parser { rest: debug.trim() };
     let (head, parts) = match parser.value() {
-        Some(Value::Struct(head, fields)) if parser.rest.is_empty() => match &fields[..] {
-            // `EnteredTerm { term: 1 }`
-            [(field, value)] if lower(&head).ends_with(&format!(" {field}")) => {
-                (name(&head), vec![inline(value)])
-            }
-            _ => (name(&head), parts(&fields)),
-        },
-        // Only the outer name is kept: `Configured(Configuration { … })`.
+        Some(Value::Struct(head, fields)) if parser.rest.is_empty() => {
+            (name(&head), parts_after(&head, &fields))
+        }
         Some(Value::Tuple(head, items)) if parser.rest.is_empty() => match &items[..] {
-            [Value::Struct(_, fields)] => (name(&head), parts(fields)),
+            // Only the outer of two similar names is kept: `Configured(Configuration { … })`.
+            [Value::Struct(inner, fields)] if inner.chars().take(STEM).eq(head.chars().take(STEM)) => {
+                (name(&head), parts(fields))
+            }
+            // The message or event of a part: `Shard(BecameLeader { … })`.
+            [Value::Struct(inner, fields)] => {
+                (format!("{} {}", name(&head), name(inner)), parts_after(inner, fields))
+            }
             [Value::Atom(flag)] if flag == "true" => (name(&head), Vec::new()),
             [Value::Atom(flag)] if flag == "false" => (format!("not {}", name(&head)), Vec::new()),
             // `Attempt(AttemptId(7))`
@@ -204,6 +208,14 @@ fn is_hash(value: &Value) -> bool {
     matches!(value, Value::Atom(atom) if atom.len() >= HASH_DIGITS && atom.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
+/// The parts of a struct, without a word that its name ends with: `EnteredTerm { term: 1 }`.
+fn parts_after(name: &str, fields: &[(String, Value)]) -> Vec<String> {
+    match fields {
+        [(field, value)] if lower(name).ends_with(&format!(" {field}")) => vec![inline(value)],
+        _ => parts(fields),
+    }
+}
+
 fn parts(fields: &[(String, Value)]) -> Vec<String> {
     let shown = fields.iter().filter(|(name, value)| name != "digest" && name != "hash" && !is_hash(value));
     let shown = shown.map(|(name, value)| field(&name.replace('_', " "), value));
@@ -280,6 +292,8 @@ mod tests {
             ("Draining(true)", "draining"),
             ("Draining(false)", "not draining"),
             ("Attempt(AttemptId(7))", "attempt 7"),
+            ("Shard(BecameLeader { term: 1 })", "shard became leader term 1"),
+            ("Configured(Configuration { epoch: 1 })", "configured epoch 1"),
             ("Unreadable", "unreadable"),
             ("Polled { at: 7.400000000s, by: 2.5ms }", "polled at 7.4s, by 2.5ms"),
             (
