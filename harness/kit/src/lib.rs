@@ -12,6 +12,7 @@
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
+//! | administrative operations, and the configuration of a group | `admin` |
 //! | protocols as parts of larger systems, with their monitors | `part`, `setup`, `part_monitor` |
 //! | a complete system from a protocol and a state machine | `replicated` |
 //!
@@ -19,6 +20,7 @@
 //!
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
 
+mod admin;
 mod client;
 mod command;
 mod connection;
@@ -44,6 +46,7 @@ mod votes;
 
 pub use stormglass_core::journal::RecoveryError;
 
+pub use admin::{AdminAction, AdminAnswer, AdminOp, Configuration, MemberStatus};
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
 pub use connection::{Answered, Connection};

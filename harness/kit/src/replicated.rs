@@ -121,7 +121,8 @@ impl<P: Protocol> Replicated<P> {
         &self.0.settings
     }
 
-    const JOINED: &'static JoinedNames = &JoinedNames::new(P::NAME, P::Machine::NAME);
+    const JOINED: &'static JoinedNames = &JoinedNames::new(P::NAME, P::Machine::NAME)
+        .with(if P::Machine::ADMINISTERED { "-admin" } else { "" });
 }
 
 impl<P: Protocol> Default for Replicated<P> {

@@ -9,6 +9,7 @@ use stormglass_core::id::Address;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
+use crate::admin::{AdminAnswer, AdminOp, Configuration};
 use crate::digest_map::Digest;
 use crate::machine_command::MachineCommand;
 
@@ -74,6 +75,32 @@ pub trait StateMachine: Clone + Debug + Default + Serialize + DeserializeOwned +
     /// The next command that the leader should propose by itself, such as the expiry of a silent session. `None` if there is none.
     /// Protocols ask only if [`StateMachine::PROPOSES`] is true.
     fn due(&self, _contacts: &Contacts) -> Option<Self::Command> {
+        None
+    }
+
+    /// Whether the state contains the [`Configuration`] of its group, and some commands are administrative operations. Only then do the
+    /// following methods have an effect. Protocols test this constant, so a group with fixed members pays nothing.
+    const ADMINISTERED: bool = false;
+
+    /// Sets the configuration at the start of the log. The protocol calls this.
+    #[must_use]
+    fn with_configuration(self, _configuration: Configuration) -> Self {
+        self
+    }
+
+    /// The configuration after all applied commands.
+    fn configuration(&self) -> Option<&Configuration> {
+        None
+    }
+
+    /// The administrative operation in a command, if it is one.
+    #[inline]
+    fn admin_op(_command: Self::Command) -> Option<AdminOp> {
+        None
+    }
+
+    /// Wraps an answer that the protocol gives to an administrative operation without applying it.
+    fn admin_answer(_answer: AdminAnswer) -> Option<Self::Answer> {
         None
     }
 }

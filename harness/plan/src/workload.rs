@@ -33,6 +33,7 @@ mod bank;
 mod lock;
 mod numbers;
 mod requests;
+mod combined;
 
 /// The operations that clients invoke. In files, the name of the section is the workload: `[workload.kv]`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -134,8 +134,8 @@ where
     )
 }
 
-/// Not generic over the system, so that the search is compiled only once.
-fn is_linearizable(history: &History<KvOp, KvRet>) -> Verdict {
+/// The judge of [`linearizable_kv`]. It is not generic over the system, so that the search is compiled only once.
+pub fn is_linearizable(history: &History<KvOp, KvRet>) -> Verdict {
     linearizable(&KvModel, history)
 }
 

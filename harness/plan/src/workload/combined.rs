@@ -1,0 +1,59 @@
+//! Workloads that contain other workloads.
+
+use std::marker::PhantomData;
+use std::mem;
+
+use stormglass_core::random::Draws;
+
+use super::{OperationSlot, Operations, Schedule, Workload, sort_by_time};
+use crate::problem::Problem;
+use crate::scenario::Scenario;
+
+impl<O: Operations> Schedule<'_, O> {
+    /// Adds all operations of another workload, converted by `wrap`. `path` is the place of this workload in the scenario.
+    ///
+    /// # Errors
+    /// If the workload does not describe operations of the type `I`, or a setting is invalid.
+    pub fn embed<I: Operations>(
+        &mut self,
+        path: &str,
+        workload: &Workload,
+        wrap: fn(I) -> O,
+    ) -> Result<(), Problem> {
+        let mut inner = Schedule::<I> {
+            seed: self.seed,
+            root: self.root,
+            timeline: self.timeline,
+            clients: self.clients,
+            next_id: self.next_id,
+            operations: Vec::new(),
+            kind: PhantomData,
+            load_faults: mem::take(&mut self.load_faults),
+            too_many: self.too_many.take(),
+        };
+        check(workload)
+            .and_then(|()| I::draw(workload, &mut inner))
+            .map_err(|problem| Problem { path: problem.path.replacen("workload", path, 1), ..problem })?;
+        (self.next_id, self.load_faults, self.too_many) = (inner.next_id, inner.load_faults, inner.too_many);
+        for mut planned in inner.operations {
+            planned.op = wrap(planned.op.get::<I>().clone()).into();
+            self.operations.push(planned);
+        }
+        sort_by_time(&mut self.operations);
+        Ok(())
+    }
+
+    /// Adds operations between the existing ones, like [`Schedule::traffic`]. Surges and hot keys do not affect them.
+    pub fn background(&mut self, rate: u32, op: impl FnMut(OperationSlot, &mut Draws) -> O) {
+        let load_faults = mem::take(&mut self.load_faults);
+        self.traffic(rate, op);
+        self.load_faults = load_faults;
+        sort_by_time(&mut self.operations);
+    }
+}
+
+/// Checks the settings of a workload as if it were that of a scenario.
+fn check(workload: &Workload) -> Result<(), Problem> {
+    let problems = Scenario::named("embedded").workload(workload.clone()).problems();
+    problems.into_iter().find(|problem| problem.path.starts_with("workload.")).map_or(Ok(()), Err)
+}
