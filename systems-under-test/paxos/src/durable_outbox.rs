@@ -2,6 +2,9 @@
 //!
 //! An acceptor must remember its promises after a crash. So it writes a promise to its journal first, and the message that gives the
 //! promise leaves when the journal is durable up to this record.
+//!
+//! A shorter journal can replace the file. It is written and synced next to the old one, and then takes its name. So a power failure
+//! leaves the whole old file or the whole new one. No message leaves until the new name is durable.
 
 use std::collections::VecDeque;
 
@@ -10,12 +13,23 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::{Journal, Position, RecoveryError};
 use stormglass_core::system::System;
+use stormglass_kit::DirectorySync;
 
 /// A journal with records of `N` integers, and the messages that wait for it.
 #[derive(Clone, Debug)]
 pub(crate) struct DurableOutbox<const N: usize, M> {
     journal: Journal<N>,
     waiting: VecDeque<(Position, NodeId, M)>,
+    name: String,
+    replacement: Option<Replacement>,
+}
+
+/// What a new file waits for.
+#[derive(Clone, Debug)]
+enum Replacement {
+    /// Its records up to this position.
+    Content(Position),
+    Name(DirectorySync),
 }
 
 impl<const N: usize, M> DurableOutbox<N, M> {
@@ -25,7 +39,36 @@ impl<const N: usize, M> DurableOutbox<N, M> {
         cx: &mut Context<'_, S>,
         keep: impl FnMut(&[u64; N]) -> Option<()>,
     ) -> Result<DurableOutbox<N, M>, RecoveryError> {
-        Ok(DurableOutbox { journal: Journal::open(name, cx, keep)?, waiting: VecDeque::new() })
+        let journal = Journal::open(name, cx, keep)?;
+        Ok(DurableOutbox { journal, waiting: VecDeque::new(), name: name.to_owned(), replacement: None })
+    }
+
+    /// Starts to replace the journal by these records. After an error, the old journal continues.
+    pub(crate) fn replace<S: System>(
+        &mut self,
+        records: &[[u64; N]],
+        cx: &mut Context<'_, S>,
+    ) -> Result<(), RecoveryError> {
+        let next = format!("{}.next", self.name);
+        // A crash may have left an unfinished file.
+        if cx.disk().exists(&next) {
+            cx.disk().remove(&next)?;
+        }
+        self.journal = Journal::open(&next, cx, |_| None)?;
+        records.iter().for_each(|record| self.record(record));
+        self.waiting.iter_mut().for_each(|(position, ..)| *position = self.journal.end());
+        self.replacement = Some(Replacement::Content(self.journal.end()));
+        Ok(())
+    }
+
+    /// The new file takes its name without waiting for its content. This is a planted bug.
+    pub(crate) fn rename_before_sync(&mut self) {
+        self.replacement = Some(Replacement::Content(Position::default()));
+    }
+
+    /// Whether a replacement is in progress.
+    pub(crate) const fn is_replacing(&self) -> bool {
+        self.replacement.is_some()
     }
 
     /// Adds a record to the journal.
@@ -40,6 +83,9 @@ impl<const N: usize, M> DurableOutbox<N, M> {
 
     /// The next message whose records are durable, with its receiver.
     pub(crate) fn next_durable(&mut self) -> Option<(NodeId, M)> {
+        if self.is_replacing() {
+            return None;
+        }
         let durable = self.journal.durable();
         let (_, to, message) = self.waiting.pop_front_if(|(position, ..)| *position <= durable)?;
         Some((to, message))
@@ -47,11 +93,27 @@ impl<const N: usize, M> DurableOutbox<N, M> {
 
     /// Writes new records, and starts a sync.
     pub(crate) fn flush<S: System>(&mut self, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
+        if matches!(self.replacement, Some(Replacement::Content(end)) if end <= self.journal.durable()) {
+            cx.disk().rename(&format!("{}.next", self.name), &self.name)?;
+            cx.point("log-compacted");
+            self.replacement = Some(Replacement::Name(DirectorySync::start(cx)));
+        }
         self.journal.flush(cx)
     }
 
     /// Handles a completed sync.
-    pub(crate) fn on_synced(&mut self, sync: SyncId, result: &Result<(), DiskError>) {
+    pub(crate) fn on_synced<S: System>(
+        &mut self,
+        sync: SyncId,
+        result: &Result<(), DiskError>,
+        cx: &mut Context<'_, S>,
+    ) {
+        if let Some(Replacement::Name(name)) = &mut self.replacement {
+            name.on_synced(sync, result, cx);
+            if name.durable() {
+                self.replacement = None;
+            }
+        }
         self.journal.on_synced(sync, result);
     }
 }

@@ -16,7 +16,7 @@ mod durable_outbox;
 use std::sync::Arc;
 
 use stormglass_kit::Replicated;
-use stormglass_state_machines::KeyValueStore;
+use stormglass_state_machines::{Administered, KeyValueStore, administered_kv};
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
 
 pub use ballot::Ballot;
@@ -31,6 +31,9 @@ pub use ballot::Ballot;
 /// ```
 pub type MultiPaxosKv = Replicated<multi_paxos::MultiPaxos<KeyValueStore>>;
 
+/// The same store with an administrator, who changes the acceptors.
+pub type MultiPaxosAdmin = Replicated<multi_paxos::MultiPaxos<Administered<KeyValueStore>>>;
+
 /// The systems of this crate, on the kernel.
 #[must_use]
 pub fn systems() -> Vec<Arc<dyn AnySystem>> {
@@ -43,5 +46,6 @@ pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     vec![
         engines.add_to(paxos::judge::subject()).erased(),
         engines.add_to(linearizable_kv::<MultiPaxosKv>()).erased(),
+        engines.add_to(administered_kv::<MultiPaxosAdmin>()).erased(),
     ]
 }

@@ -1,9 +1,10 @@
-//! Multi-Paxos: a replicated key-value store, after Lamport, *Paxos Made Simple* (2001), §3 "Implementing a State Machine". "§" refers
+//! Multi-Paxos: a replicated state machine, after Lamport, *Paxos Made Simple* (2001), §3 "Implementing a State Machine". "§" refers
 //! to this paper. [`paxos`](crate::paxos) shows the algorithm for a single value.
 //!
 //! # Guarantees
 //! - The system is linearizable, and executes every operation at most once.
-//! - If a majority of the servers is running and connected, they elect a leader and serve all clients.
+//! - If a majority of the acceptors is running and connected, they elect a leader and serve all clients. During a reconfiguration, this
+//!   takes majorities of the old and the new acceptors.
 //!
 //! # Assumptions
 //! - Servers can crash and restart. Disks keep all synced data.
@@ -22,6 +23,7 @@
 //!      client ◀─ Reply ───── leader                       after it has executed all commands up to i
 //!
 //!                            leader ── Heartbeat b, chosen ──▶ all others        they execute what is chosen, and ask for what they lack
+//!                            leader ── Snapshot ──▶ a server                     if the leader has trimmed what the server lacks
 //! ```
 //! A new leader finishes the instances that its predecessor left open. It proposes the commands that a majority has reported, and fills
 //! the gaps between them with no-ops.
@@ -33,13 +35,15 @@
 //! | a server becomes leader | `take_over` | §2.2, phase 1a; §3 |
 //! | the leader proposes commands, and sends them again | `leader` | §2.2, phase 2a; §3 |
 //! | learning and executing chosen commands | `learner` | §2.3, §3 |
+//! | snapshots replace executed instances | `trimming` | *Paxos Made Live*, §5.5 |
+//! | commands change the set of acceptors | `reconfiguration` | §3, last paragraph |
 //! | the state machine; the client | [`stormglass_kit`] | |
 //! | planted bugs | `bugs` | real incidents |
 //! | monitors for the invariants | `monitors` | §2.2 |
 //!
 //! The most important rule: **an acceptor sends a promise, or says that it has accepted a proposal, only after it is on disk.**
 //!
-//! Not implemented: reconfiguration, snapshots and trimming, leases for reads.
+//! Not implemented: leases for reads, and snapshots that are too large for one message.
 
 mod part;
 mod settings;
@@ -51,6 +55,8 @@ mod acceptor;
 mod take_over;
 mod leader;
 mod learner;
+mod trimming;
+mod reconfiguration;
 mod bugs;
 mod monitors;
 
@@ -59,4 +65,4 @@ pub use event::Event;
 pub use message::{Message, Timer};
 pub use part::{MultiPaxos, MultiPaxosSetup};
 pub use settings::Settings;
-pub use types::Proposal;
+pub use types::{Proposal, Snapshot};

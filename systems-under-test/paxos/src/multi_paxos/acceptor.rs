@@ -3,7 +3,6 @@
 //! fails and then restarts."
 
 use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::RecoveryError;
 use stormglass_core::sorted::SortedMap;
@@ -12,9 +11,9 @@ use stormglass_kit::{Command, Embeds, Entries, Index, MachineCommand, StateMachi
 use super::bugs::MultiPaxosBug;
 use super::event::Event;
 use super::message::{Message, MessageOf};
-use super::part::MultiPaxos;
+use super::part::{MultiPaxos, MultiPaxosSetup};
 use super::replica::Replica;
-use super::types::Proposal;
+use super::types::{Proposal, Snapshot};
 use crate::Ballot;
 use crate::durable_outbox::DurableOutbox;
 
@@ -26,6 +25,9 @@ pub(super) fn acceptor_file(folder: &str) -> String {
 /// A record of the file: an instance, or 0 for a promise; the index up to which commands are known to be chosen; and a proposal.
 pub(super) type Record = [u64; 8];
 
+/// Marks the index in the records of a snapshot, with which a trimmed file begins. Their other words are the state.
+const SNAPSHOT: u64 = 1 << 63;
+
 /// What an acceptor remembers.
 #[derive(Clone, Debug)]
 pub(super) struct Memory<C> {
@@ -36,11 +38,18 @@ pub(super) struct Memory<C> {
     /// The accepted commands up to this index are the chosen ones. The file contains this index so that a restarted server need not learn
     /// all commands again.
     pub(super) chosen: Index,
+    /// A snapshot has replaced the instances up to this index.
+    pub(super) trimmed: Index,
 }
 
 impl<C> Default for Memory<C> {
     fn default() -> Memory<C> {
-        Memory { promised: Ballot::ZERO, accepted: SortedMap::new(), chosen: Index::ZERO }
+        Memory {
+            promised: Ballot::ZERO,
+            accepted: SortedMap::new(),
+            chosen: Index::ZERO,
+            trimmed: Index::ZERO,
+        }
     }
 }
 
@@ -48,6 +57,10 @@ impl<C: MachineCommand> Memory<C> {
     /// Adds what a record says; `None` if the record is invalid.
     pub(super) fn remember(&mut self, record: &Record) -> Option<()> {
         let [index, chosen, proposal @ ..] = *record;
+        if index & SNAPSHOT != 0 {
+            self.trim(Index(index ^ SNAPSHOT));
+            return Some(());
+        }
         let (index, proposal) = (Index(index), Proposal::decode(proposal)?);
         self.promised = self.promised.max(proposal.ballot);
         self.chosen = self.chosen.max(Index(chosen));
@@ -56,28 +69,54 @@ impl<C: MachineCommand> Memory<C> {
         }
         Some(())
     }
+
+    fn trim(&mut self, last: Index) {
+        (self.trimmed, self.chosen) = (last, last);
+        self.accepted.retain(|&index, _| index > last);
+    }
+}
+
+fn encode<C: MachineCommand>(index: Index, chosen: Index, proposal: Proposal<C>) -> Record {
+    let [ballot, kind, sequence, first, second, third] = proposal.encode();
+    [index.0, chosen.0, ballot, kind, sequence, first, second, third]
+}
+
+fn encode_snapshot(snapshot: &Snapshot) -> Vec<Record> {
+    let record = |bytes: &[u8]| {
+        let mut record = [snapshot.index.0 | SNAPSHOT, 0, 0, 0, 0, 0, 0, 0];
+        bytes
+            .iter()
+            .enumerate()
+            .for_each(|(at, &byte)| record[1 + at / 8] |= u64::from(byte) << (at % 8 * 8));
+        record
+    };
+    snapshot.state.as_slice().chunks(7 * 8).map(record).collect()
 }
 
 /// The acceptor of one server.
 #[derive(Clone, Debug)]
 pub(super) struct Acceptor<M: StateMachine> {
     pub(super) memory: Memory<M::Command>,
-    outbox: DurableOutbox<8, MessageOf<M>>,
+    pub(super) outbox: DurableOutbox<8, MessageOf<M>>,
 }
 
 impl<M: StateMachine> Acceptor<M> {
-    /// Reads the file.
+    /// Reads the file. Also returns the state in its snapshot, which is empty if there is none.
     pub(super) fn open<S: Embeds<MultiPaxos<M>>>(
         cx: &mut Context<'_, S>,
-    ) -> Result<Acceptor<M>, RecoveryError> {
-        let mut memory = Memory::default();
-        let outbox = DurableOutbox::open(&acceptor_file(S::FOLDER), cx, |record| memory.remember(record))?;
-        Ok(Acceptor { memory, outbox })
+    ) -> Result<(Acceptor<M>, Vec<u8>), RecoveryError> {
+        let (mut memory, mut state) = (Memory::default(), Vec::new());
+        let outbox = DurableOutbox::open(&acceptor_file(S::FOLDER), cx, |record: &Record| {
+            if record[0] & SNAPSHOT != 0 {
+                record[1..].iter().for_each(|word| state.extend(word.to_le_bytes()));
+            }
+            memory.remember(record)
+        })?;
+        Ok((Acceptor { memory, outbox }, state))
     }
 
     fn record(&mut self, index: Index, proposal: Proposal<M::Command>) {
-        let [ballot, kind, sequence, key, expect, value] = proposal.encode();
-        let record = [index.0, self.memory.chosen.0, ballot, kind, sequence, key, expect, value];
+        let record = encode(index, self.memory.chosen, proposal);
         self.outbox.record(&record);
         self.memory.remember(&record).expect("an encoded proposal can be decoded");
     }
@@ -89,22 +128,33 @@ impl<M: StateMachine> Acceptor<M> {
         }
     }
 
-    /// Sends a message as soon as everything that this acceptor remembers is on disk.
-    pub(super) fn send_when_durable(&mut self, to: NodeId, message: MessageOf<M>) {
-        self.outbox.send(to, message);
+    /// Whether the file of the last snapshot is complete.
+    pub(super) const fn can_trim(&self) -> bool {
+        !self.outbox.is_replacing()
     }
 
-    /// Writes new records, and starts a sync.
-    pub(super) fn flush<S: Embeds<MultiPaxos<M>>>(
+    /// Starts a new file with the snapshot, the promise, and the proposals of later instances. An error changes nothing.
+    pub(super) fn trim<S: Embeds<MultiPaxos<M>>>(
         &mut self,
+        snapshot: &Snapshot,
+        setup: &MultiPaxosSetup,
         cx: &mut Context<'_, S>,
-    ) -> Result<(), DiskError> {
-        self.outbox.flush(cx)
-    }
-
-    /// Handles a completed sync.
-    pub(super) fn on_synced(&mut self, sync: SyncId, result: &Result<(), DiskError>) {
-        self.outbox.on_synced(sync, result);
+    ) -> Result<(), RecoveryError> {
+        let (last, mut records) = (snapshot.index, encode_snapshot(snapshot));
+        if !setup.has(MultiPaxosBug::TrimDropsPromise) {
+            let promise = Proposal::<M::Command> { ballot: self.memory.promised, command: Command::Noop };
+            records.push(encode(Index::ZERO, last, promise));
+        }
+        if !setup.has(MultiPaxosBug::TrimDropsOpen) {
+            let open = self.memory.accepted.range(last.next()..);
+            records.extend(open.map(|(&index, &proposal)| encode(index, last, proposal)));
+        }
+        self.outbox.replace(&records, cx)?;
+        if setup.has(MultiPaxosBug::RenameBeforeSync) {
+            self.outbox.rename_before_sync();
+        }
+        self.memory.trim(last);
+        Ok(())
     }
 }
 
@@ -125,6 +175,9 @@ impl<M: StateMachine> Replica<M> {
         if ballot < self.acceptor.memory.promised {
             return self.refuse(candidate, cx);
         }
+        if first <= self.acceptor.memory.trimmed && !self.has(MultiPaxosBug::PromiseOmitsTrimmed) {
+            return self.send_snapshot(candidate, cx);
+        }
         if candidate != self.me {
             self.become_follower(None, cx);
         }
@@ -139,14 +192,9 @@ impl<M: StateMachine> Replica<M> {
         if self.has(MultiPaxosBug::PromiseOmitsChosen) {
             first = first.max(self.acceptor.memory.chosen.next());
         }
-        let accepted: Vec<(Index, Proposal<M::Command>)> = self
-            .acceptor
-            .memory
-            .accepted
-            .range(first..)
-            .map(|(&index, &proposal)| (index, proposal))
-            .collect();
-        Entries::new(accepted.into_iter())
+        Entries::new(
+            self.acceptor.memory.accepted.range(first..).map(|(&index, &proposal)| (index, proposal)),
+        )
     }
 
     /// Phase 2b: "If an acceptor receives an accept request for a proposal numbered n, it accepts the proposal unless it has already
@@ -168,7 +216,15 @@ impl<M: StateMachine> Replica<M> {
         for (&command, index) in commands.as_slice().iter().zip(first.0..) {
             last = Index(index);
             let proposal = Proposal { ballot, command };
-            if self.acceptor.memory.accepted.get(&last) != Some(&proposal) {
+            let Memory { accepted, chosen, trimmed, .. } = &self.acceptor.memory;
+            let held = accepted.get(&last);
+            // An outdated leader must not replace a chosen command. This server can have learned it from a leader of later acceptors,
+            // without promising the ballot that chose it.
+            if last <= *chosen && held.is_some_and(|held| held.command != command) {
+                return;
+            }
+            // A trimmed instance needs no record, because no promise of this acceptor will cover it again.
+            if last > *trimmed && held != Some(&proposal) {
                 self.acceptor.record(last, proposal);
             }
         }
@@ -200,7 +256,7 @@ impl<M: StateMachine> Replica<M> {
         if volatile {
             return send_response(to, message, cx);
         }
-        self.acceptor.send_when_durable(to, message);
+        self.acceptor.outbox.send(to, message);
     }
 
     /// Sends the messages whose records are on disk.

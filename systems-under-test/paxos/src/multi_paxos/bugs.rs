@@ -1,4 +1,13 @@
 //! The planted bugs of Multi-Paxos. Each is as small as the real mistake, and the code contains it at one place: `grep` for the variant.
+//!
+//! Known mistakes that are left out:
+//! - A stored promise is sent again after the log has changed (omnipaxos e6ddc52). Promises are not stored here, and a leader ignores them.
+//! - A candidate raises its own last ballot instead of the promised one (omnipaxos#154). A server has only one ballot here: its promise.
+//! - Peers are numbered from 1 to n (omnipaxos#156). The system that embeds the protocol supplies the ids. The storms use sparse ones.
+//! - A command appears after a read has shown that it is absent. Reads are commands of the log, and a write without a reply has an unknown
+//!   outcome, so this is linearizable.
+//! - A forwarded request is proposed twice. Servers redirect clients instead of forwarding; `no-dedupe` has the same effect.
+//! - An acceptor promises before a lease has expired. There are no leases.
 
 stormglass_core::bugs! {
     /// The planted bugs of Multi-Paxos.
@@ -57,7 +66,7 @@ stormglass_core::bugs! {
             defect: "a leader whose ballot is refused raises it, and continues with phase 2",
             mirrors: "a retry that repeats the last request instead of the whole operation",
             schedule: "another server has started to take over, and may have got commands chosen",
-            caught_by: ["chosen-is-final", "chosen-on-majority", "same-commands", "linearizable", "recovers"],
+            caught_by: ["prepared-by-majority", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable", "recovers"],
         },
         /// A server takes an old proposal for the chosen one.
         LearnOldProposal {
@@ -114,6 +123,102 @@ stormglass_core::bugs! {
             mirrors: "openraft#1828: a follower that was reset never catches up with a leader that has nothing new",
             schedule: "a server is isolated while commands are chosen",
             caught_by: ["servers-catch-up"],
+        },
+        /// A lagging server gets no snapshot.
+        TrimWithoutTransfer {
+            name: "trim-without-transfer",
+            defect: "a leader trims commands that a server still lacks, and sends no snapshot instead",
+            mirrors: "omnipaxos ac7d40d and 36f6913, fixes of trimming and snapshots",
+            schedule: "a server is away while the leader trims",
+            caught_by: ["servers-catch-up", "recovers"],
+        },
+        /// A promise treats trimmed instances as empty.
+        PromiseOmitsTrimmed {
+            name: "promise-omits-trimmed",
+            defect: "an acceptor promises for instances that it has trimmed, and reports nothing for them",
+            mirrors: "section 4.2 of Paxos Made Moderately Complex: a leader must not take collected instances for empty ones",
+            schedule: "a server that lags behind the snapshots of a majority becomes leader",
+            caught_by: ["chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The trimmed file lacks the promise.
+        TrimDropsPromise {
+            name: "trim-drops-promise",
+            defect: "the file that replaces a trimmed one lacks the promise",
+            mirrors: "a log that also holds metadata, and a compaction that copies only entries",
+            schedule: "an acceptor trims, and restarts before it accepts the next proposal",
+            caught_by: ["promises-on-disk", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The trimmed file lacks the open instances.
+        TrimDropsOpen {
+            name: "trim-drops-open",
+            defect: "the file that replaces a trimmed one lacks the accepted proposals after the snapshot",
+            mirrors: "section 5.5 of Paxos Made Live: the snapshot and the log must be consistent with each other",
+            schedule: "an acceptor trims while later instances are open",
+            caught_by: ["promises-on-disk", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The trimmed file gets its name too early.
+        RenameBeforeSync {
+            name: "rename-before-sync",
+            defect: "a trimmed file replaces the old one before its content is on disk",
+            mirrors: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014)",
+            schedule: "an acceptor loses power right after the renaming",
+            caught_by: ["promises-on-disk", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable", "recovers"],
+        },
+        /// A snapshot lacks the sessions.
+        SnapshotWithoutSessions {
+            name: "snapshot-without-sessions",
+            defect: "a snapshot contains the state machine, but not the sessions of its clients",
+            mirrors: "a table of duplicates that is kept outside the replicated state",
+            schedule: "a server starts from a snapshot, and a client repeats a request",
+            caught_by: ["same-commands", "linearizable"],
+        },
+        /// A late snapshot replaces a newer state.
+        InstallOldSnapshot {
+            name: "install-old-snapshot",
+            defect: "a server installs a snapshot that is older than its own state",
+            mirrors: "a handler that assumes that its request is still open when the response arrives",
+            schedule: "a snapshot is delayed or duplicated",
+            caught_by: ["promises-on-disk", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// A snapshot lacks the configuration.
+        SnapshotWithoutAcceptors {
+            name: "snapshot-without-acceptors",
+            defect: "a server that starts from a snapshot uses the initial set of acceptors",
+            mirrors: "section 5.5 of Paxos Made Live: a snapshot handle must contain the group membership",
+            schedule: "the acceptors change, and a snapshot replaces this command",
+            caught_by: ["prepared-by-majority", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// A new configuration takes effect too early.
+        ReconfigureAtOnce {
+            name: "reconfigure-at-once",
+            defect: "new acceptors take over right after the command that names them, although the old ones may have chosen later commands",
+            mirrors: "section 3 of Paxos Made Simple, which delays the change by the window of the leader",
+            schedule: "the acceptors change while later instances are open",
+            caught_by: ["prepared-by-majority", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The leader gets too far ahead.
+        ProposeBeyondWindow {
+            name: "propose-beyond-window",
+            defect: "a leader proposes in instances whose acceptors an open command may still change",
+            mirrors: "section 3 of Paxos Made Simple, which limits how far a leader gets ahead",
+            schedule: "more requests arrive than the window holds",
+            caught_by: ["prepared-by-majority", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The leader does not prepare the new acceptors.
+        KeepOldPromises {
+            name: "keep-old-promises",
+            defect: "a leader continues with new acceptors on the promises of the old ones",
+            mirrors: "Lamport, Malkhi and Zhou, Reconfiguring a State Machine (2010): each instance has its own configuration",
+            schedule: "the acceptors change until those that have promised are no majority",
+            caught_by: ["prepared-by-majority", "chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
+        },
+        /// The leader counts a server that is no acceptor.
+        LearnerCounted {
+            name: "learner-counted",
+            defect: "a leader counts the response of a server that only catches up, and is no acceptor",
+            mirrors: "quorums that count all known servers instead of the members",
+            schedule: "a learner responds before the acceptors do",
+            caught_by: ["chosen-is-final", "chosen-on-majority", "same-commands", "linearizable"],
         },
     }
 }

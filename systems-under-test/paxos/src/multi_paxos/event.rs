@@ -1,13 +1,14 @@
 //! Events that a server reports to monitors and timelines. Other servers do not receive them.
 
 use serde::Serialize;
+use stormglass_core::id::NodeId;
 use stormglass_kit::Index;
 
 use super::types::Proposal;
 use crate::Ballot;
 
 /// Something that a server did. `C` is the command of the state machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Event<C> {
     /// The server started with this state on its disk.
@@ -56,6 +57,20 @@ pub enum Event<C> {
         index: Index,
         /// The proposal.
         proposal: Proposal<C>,
+    },
+    /// The server executed a command that changes the set of acceptors.
+    Reconfigured {
+        /// The index of the command.
+        index: Index,
+        /// The new set.
+        acceptors: Vec<NodeId>,
+    },
+    /// The server replaced its state by the snapshot of another server.
+    Installed {
+        /// The index of the snapshot.
+        index: Index,
+        /// The same hash as in [`Event::Applied`].
+        digest: u64,
     },
     /// The server executed a chosen command.
     Applied {

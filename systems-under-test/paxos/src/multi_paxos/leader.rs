@@ -1,8 +1,10 @@
-//! The leader proposes commands (§2.2, phase 2a), each in the next instance. It need not wait for earlier instances (§3).
+//! The leader proposes commands (§2.2, phase 2a), each in the next instance. It can get `window` instances ahead (§3).
 //!
 //! Messages can be lost. With each heartbeat, the leader sends the commands again that an acceptor has not accepted, and the chosen
 //! commands that a server lacks. This is safe: the leader proposes only one command in each instance, and a chosen command is the only one
 //! that it could propose.
+
+use std::collections::VecDeque;
 
 use stormglass_core::context::Context;
 use stormglass_core::id::{Address, ClientId, NodeId};
@@ -23,6 +25,10 @@ use crate::Ballot;
 #[derive(Clone, Debug)]
 pub(super) struct Leader<C> {
     pub(super) ballot: Ballot,
+    /// The acceptors that were asked to promise the ballot.
+    pub(super) acceptors: Vec<NodeId>,
+    /// The commands for the next free instances.
+    waiting: VecDeque<Command<C>>,
     /// The next free instance.
     next: Index,
     /// The next free instance at the last heartbeat. Responses for earlier instances are overdue.
@@ -31,7 +37,7 @@ pub(super) struct Leader<C> {
     pub(super) chosen: Index,
     /// The later instances.
     pub(super) open: SortedMap<Index, Instance<C>>,
-    /// The servers that have responded to a heartbeat since the last check.
+    /// The acceptors that have responded to a heartbeat since the last check.
     following: Votes,
     /// When the leader last heard from clients and servers.
     contacts: Contacts,
@@ -48,11 +54,11 @@ pub(super) struct Instance<C> {
 }
 
 impl<M: StateMachine> Replica<M> {
-    /// The server leads with a ballot that a majority has promised. Its predecessors left instances open up to `last_open`.
+    /// The server leads with a ballot that a majority has promised. `waiting` has the commands for the instances that are left open.
     pub(super) fn become_leader<S: Embeds<MultiPaxos<M>>>(
         &mut self,
         ballot: Ballot,
-        last_open: Index,
+        waiting: VecDeque<Command<M::Command>>,
         cx: &mut Context<'_, S>,
     ) {
         tracing::info!(?ballot, "became leader");
@@ -65,7 +71,9 @@ impl<M: StateMachine> Replica<M> {
             open: SortedMap::new(),
             following: Votes::default(),
             contacts: Contacts::new(cx.elapsed()),
-            current: last_open,
+            current: chosen.plus(waiting.len() as u64),
+            acceptors: self.acceptors().to_vec(),
+            waiting,
         });
         self.leader = Some(self.me);
         cx.emit(S::event(Event::BecameLeader { ballot }));
@@ -87,34 +95,51 @@ impl<M: StateMachine> Replica<M> {
             return cx.send(client, S::message(Message::NotLeader { sequence, leader }));
         }
         if self.has(MultiPaxosBug::ReadFromMemory)
-            && let Some(ret) = self.machine.machine().read(op)
+            && let Some(ret) = self.learner.machine.machine().read(op)
         {
             return cx.send(client, S::message(Message::Reply { sequence, ret }));
         }
-        match self.machine.status(client, sequence) {
+        match self.learner.machine.status(client, sequence) {
             OperationStatus::Done(_, ret) => cx.send(client, S::message(Message::Reply { sequence, ret })),
             OperationStatus::Superseded => {}
-            OperationStatus::New => self.propose(&[Command::Client { client, sequence, op }], cx),
+            OperationStatus::New => self.queue(Command::Client { client, sequence, op }),
         }
     }
 
-    /// Proposes commands in the next free instances.
-    pub(super) fn propose<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        commands: &[Command<M::Command>],
-        cx: &mut Context<'_, S>,
-    ) {
-        let RoleState::Leader(Leader { ballot, next, chosen, open, .. }) = &mut self.role else {
+    /// Adds a command to those that wait for an instance.
+    pub(super) fn queue(&mut self, command: Command<M::Command>) {
+        if let RoleState::Leader(leader) = &mut self.role
+            && !leader.waiting.contains(&command)
+        {
+            leader.waiting.push_back(command);
+        }
+    }
+
+    /// Proposes a batch of waiting commands, in instances that are known to have the acceptors of this leader. No-ops fill the instances
+    /// before a new configuration, so that it takes effect without further requests.
+    pub(super) fn propose<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        let RoleState::Leader(Leader { ballot, acceptors, waiting, next, chosen, open, .. }) = &mut self.role
+        else {
             return;
         };
         let (ballot, chosen, first) = (*ballot, *chosen, *next);
-        for &command in commands {
+        let (settings, configurations) = (&self.setup.settings, &self.learner.configurations);
+        let known = self.learner.applied.plus(settings.window.into());
+        while (!waiting.is_empty() || *next < configurations.latest().0)
+            && (*next <= known || self.setup.has(MultiPaxosBug::ProposeBeyondWindow))
+            && configurations.at(*next) == acceptors
+            && *next < first.plus(settings.max_commands_per_message.into())
+        {
+            let command = waiting.pop_front().unwrap_or(Command::Noop);
             cx.emit(S::event(Event::Proposed { index: *next, proposal: Proposal { ballot, command } }));
             open.insert(*next, Instance { command, acceptors: Votes::default() });
             *next = next.next();
         }
-        let commands = Entries::new(commands.iter().copied());
-        for &acceptor in &self.servers {
+        if *next == first {
+            return;
+        }
+        let commands = Entries::new(open.range(first..).map(|(_, instance)| instance.command));
+        for &acceptor in &*acceptors {
             cx.send(
                 acceptor,
                 S::message(Message::Accept { ballot, first, commands: commands.clone(), chosen }),
@@ -136,6 +161,9 @@ impl<M: StateMachine> Replica<M> {
             return;
         };
         if ballot != leader.ballot && !setup.has(MultiPaxosBug::StaleAccepted) {
+            return;
+        }
+        if !leader.acceptors.contains(&acceptor) && !setup.has(MultiPaxosBug::LearnerCounted) {
             return;
         }
         for (index, instance) in &mut leader.open {
@@ -163,10 +191,10 @@ impl<M: StateMachine> Replica<M> {
         cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
         let (ballot, chosen) = (leader.ballot, leader.chosen);
         let mut resend = Vec::new();
-        for &acceptor in &self.servers {
-            if acceptor != self.me {
-                cx.send(acceptor, S::message(Message::Heartbeat { ballot, chosen }));
-            }
+        for &server in self.servers.iter().filter(|&&server| server != self.me) {
+            cx.send(server, S::message(Message::Heartbeat { ballot, chosen }));
+        }
+        for &acceptor in &leader.acceptors {
             let mut overdue = leader.open.range(..leader.overdue);
             let missing = overdue.find(|(_, instance)| !instance.acceptors.contains(acceptor));
             resend.extend(missing.map(|(&index, _)| (acceptor, index)));
@@ -191,20 +219,26 @@ impl<M: StateMachine> Replica<M> {
         if ballot != leader.ballot {
             return;
         }
-        leader.following.add(server, false);
+        if leader.acceptors.contains(&server) {
+            leader.following.add(server, false);
+        }
         if let Some(first) = missing
+            && self.is_member(server)
             && !self.has(MultiPaxosBug::NoCatchUp)
         {
             self.send_again(server, first, cx);
         }
     }
 
-    /// Sends one batch of commands, from `first` on: chosen ones, and proposals of this leader.
+    /// Sends one batch of commands, from `first` on: chosen ones, and proposals of this leader. A snapshot replaces trimmed ones.
     fn send_again<S: Embeds<MultiPaxos<M>>>(&self, to: NodeId, first: Index, cx: &mut Context<'_, S>) {
         let RoleState::Leader(leader) = &self.role else {
             return;
         };
         let memory = &self.acceptor.memory;
+        if first <= memory.trimmed && !self.has(MultiPaxosBug::TrimWithoutTransfer) {
+            return self.send_snapshot(to, cx);
+        }
         let command = |index| match leader.open.get(&index) {
             Some(instance) => Some(instance.command),
             None if index <= memory.chosen => Some(memory.accepted.get(&index)?.command),
@@ -242,22 +276,22 @@ impl<M: StateMachine> Replica<M> {
         }
     }
 
-    /// Proposes the next command that the state machine asks for, such as the end of a silent session. The other servers execute it like
+    /// Queues the next command that the state machine asks for, such as the end of a silent session. The other servers execute it like
     /// all commands, so they need no clock.
-    pub(super) fn propose_due_command<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn queue_due_command<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &Context<'_, S>) {
         if !M::PROPOSES {
             return;
         }
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
-        if self.applied < leader.current {
+        if self.learner.applied < leader.current {
             return;
         }
         leader.contacts.advance(cx.elapsed());
-        if let Some(command) = self.machine.machine().due(&leader.contacts) {
-            leader.current = leader.next;
-            self.propose(&[Command::Leader(command)], cx);
+        if let Some(command) = self.learner.machine.machine().due(&leader.contacts) {
+            leader.current = leader.next.plus(leader.waiting.len() as u64);
+            leader.waiting.push_back(Command::Leader(command));
         }
     }
 }

@@ -1,17 +1,49 @@
 //! Every server is a learner: it learns which commands are chosen, and executes them in order (§2.3, §3).
 
+use serde::{Deserialize, Serialize};
 use stormglass_core::context::Context;
 use stormglass_core::cost;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::mix;
-use stormglass_kit::{Command, Embeds, Index, StateMachine};
+use stormglass_kit::{Command, Configuration, Embeds, ExactlyOnce, Index, StateMachine};
 
 use super::bugs::MultiPaxosBug;
 use super::event::Event;
 use super::message::Message;
 use super::part::MultiPaxos;
+use super::reconfiguration::Configurations;
 use super::replica::{Replica, RoleState};
+use super::settings::Settings;
 use crate::Ballot;
+
+/// The result of the commands that a server has executed. A snapshot contains all of it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(bound = "")]
+pub(super) struct Learner<M: StateMachine> {
+    pub(super) applied: Index,
+    pub(super) machine: ExactlyOnce<M>,
+    pub(super) configurations: Configurations,
+    /// A hash of the executed commands.
+    commands_digest: u64,
+}
+
+impl<M: StateMachine> Learner<M> {
+    pub(super) fn new(servers: &[NodeId], settings: &Settings) -> Learner<M> {
+        let configuration = Configuration::new(servers, settings.spares as usize);
+        let configurations = Configurations::new(configuration.voters().collect());
+        let machine = ExactlyOnce::new(M::default().with_configuration(configuration));
+        Learner { applied: Index::ZERO, machine, configurations, commands_digest: 0 }
+    }
+
+    /// Decodes the state in a snapshot; `None` if it is invalid.
+    pub(super) fn restore(state: &[u8]) -> Option<Learner<M>> {
+        postcard::from_bytes(state).ok()
+    }
+
+    pub(super) fn digest(&self) -> u64 {
+        mix(mix(self.commands_digest, self.machine.digest()), self.configurations.latest().0.0)
+    }
+}
 
 impl<M: StateMachine> Replica<M> {
     /// Handles a heartbeat. It promises nothing, so the response need not wait for the disk.
@@ -55,32 +87,44 @@ impl<M: StateMachine> Replica<M> {
         }
     }
 
-    /// Executes the chosen commands in order. The leader replies to their clients.
+    /// Executes the chosen commands in order. The leader replies to their clients, and sends the notices of the state machine.
     pub(super) fn apply<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        while self.applied < self.acceptor.memory.chosen {
-            self.applied = self.applied.next();
+        while self.learner.applied < self.acceptor.memory.chosen {
+            self.learner.applied = self.learner.applied.next();
             // Only with a planted bug is there no command.
-            let accepted = self.acceptor.memory.accepted.get(&self.applied);
+            let accepted = self.acceptor.memory.accepted.get(&self.learner.applied);
             let command = accepted.map_or(Command::Noop, |proposal| proposal.command);
             cx.work(cost::COMMAND);
             let answer = self.execute(command);
+            if M::ADMINISTERED && self.learner.machine.executed() {
+                self.administer(command, cx);
+            }
             if let (Command::Client { client, sequence, .. }, Some(ret)) = (command, answer)
                 && matches!(self.role, RoleState::Leader(_))
             {
                 cx.point("before-reply");
                 cx.send(client, S::message(Message::Reply { sequence, ret }));
             }
-            self.commands_digest = command.encode(0).into_iter().fold(self.commands_digest, mix);
-            let digest = mix(self.commands_digest, self.machine.digest());
-            cx.emit(S::event(Event::Applied { index: self.applied, digest }));
+            self.learner.commands_digest =
+                command.encode(0).into_iter().fold(self.learner.commands_digest, mix);
+            cx.emit(S::event(Event::Applied { index: self.learner.applied, digest: self.learner.digest() }));
+            if self.learner.machine.executed() {
+                let notices = self.learner.machine.machine().notices();
+                if let Some(event) = S::executed(self.learner.applied, command, answer, notices) {
+                    cx.emit(event);
+                }
+                if let RoleState::Leader(_) = self.role {
+                    notices.iter().for_each(|&(to, notice)| cx.send(to, S::message(Message::Notice(notice))));
+                }
+            }
         }
     }
 
     /// Executes a client's operation only once, even if it was chosen in several instances.
     fn execute(&mut self, command: Command<M::Command>) -> Option<M::Answer> {
         if let (Command::Client { op, .. }, true) = (command, self.has(MultiPaxosBug::NoDedupe)) {
-            return Some(self.machine.apply_again(op));
+            return Some(self.learner.machine.apply_again(op));
         }
-        self.machine.apply(self.applied, command)
+        self.learner.machine.apply(self.learner.applied, command)
     }
 }

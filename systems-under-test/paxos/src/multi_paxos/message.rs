@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
 use stormglass_kit::{Command, Entries, Index, Sequence, StateMachine};
 
-use super::types::Proposal;
+use super::types::{Proposal, Snapshot};
 use crate::Ballot;
 
 /// The messages of a Multi-Paxos that replicates the state machine `M`.
@@ -68,6 +68,15 @@ pub enum Message<C, A> {
         /// The first chosen command that the server lacks.
         missing: Option<Index>,
     },
+    /// The state of the sender, for a server that lags behind.
+    Snapshot(Snapshot),
+    /// The leader steps down, because an administrator wants another one.
+    Resign {
+        /// The server that should take over.
+        successor: NodeId,
+    },
+    /// A notice of the state machine, from the leader.
+    Notice(A),
     /// The request of a client.
     Request {
         /// The client's number for the operation.

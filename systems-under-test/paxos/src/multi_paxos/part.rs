@@ -66,7 +66,12 @@ impl<M: StateMachine> Part for MultiPaxos<M> {
 impl<M: StateMachine> Protocol for MultiPaxos<M> {
     const NAME: &'static str = "multi-paxos";
     const ROLES: &'static [Role] = &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, Role::STOPPED];
-    const BUGS: &'static [Bug] = MultiPaxosBug::TABLE;
+    /// The bugs of reconfiguration come last. Only a system with an administrator lists them, and it lists no others.
+    const BUGS: &'static [Bug] = {
+        let (fixed, changing) =
+            MultiPaxosBug::TABLE.split_at(MultiPaxosBug::SnapshotWithoutAcceptors as usize);
+        if M::ADMINISTERED { changing } else { fixed }
+    };
     const ATTEMPT: Timer = Timer::Attempt;
     const DEADLINE: Timer = Timer::Deadline;
 
@@ -139,7 +144,10 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
     /// If a majority is running, a server leads after a few election timeouts, and serves all clients.
     fn recovers_within(settings: &Settings, nodes: usize, stopped: usize) -> Option<Duration> {
         let wait = settings.election_timeout_max * 10 + settings.client_deadline;
-        (stopped * 2 < nodes).then_some(wait)
+        // An administrator can leave a single acceptor.
+        let acceptors =
+            if M::ADMINISTERED { 1 } else { nodes.saturating_sub(settings.spares as usize).max(1) };
+        (stopped * 2 < acceptors).then_some(wait)
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {
@@ -150,6 +158,7 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         match message {
             Message::Reply { sequence, ret } => Some(Response::Completed(sequence, ret)),
             Message::NotLeader { sequence, leader } => Some(Response::Redirect(sequence, leader)),
+            Message::Notice(answer) => Some(Response::Notice(answer)),
             _ => None,
         }
     }

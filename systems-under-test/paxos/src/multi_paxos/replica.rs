@@ -5,12 +5,13 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Role};
 use stormglass_core::time::Time;
-use stormglass_kit::{Embeds, ExactlyOnce, Index, RecoveryError, StateMachine};
+use stormglass_kit::{Embeds, RecoveryError, StateMachine};
 
 use super::acceptor::Acceptor;
 use super::bugs::MultiPaxosBug;
 use super::event::Event;
 use super::leader::Leader;
+use super::learner::Learner;
 use super::message::{Message, MessageOf, Timer};
 use super::part::{DISK_RETRY, MultiPaxos, MultiPaxosSetup};
 use super::take_over::TakeOver;
@@ -33,12 +34,7 @@ pub(super) struct Replica<M: StateMachine> {
     /// All servers, including this one.
     pub(super) servers: Vec<NodeId>,
     pub(super) acceptor: Acceptor<M>,
-
-    // The learner.
-    pub(super) applied: Index,
-    pub(super) machine: ExactlyOnce<M>,
-    /// A hash of the executed commands.
-    pub(super) commands_digest: u64,
+    pub(super) learner: Learner<M>,
 
     // The proposer.
     pub(super) role: RoleState<M::Command>,
@@ -49,14 +45,18 @@ pub(super) struct Replica<M: StateMachine> {
 }
 
 impl<M: StateMachine> Replica<M> {
-    /// Reads the state of the acceptor from disk. The learner executes all commands again that are known to be chosen.
+    /// Reads the state of the acceptor from disk. The learner starts from the snapshot, and executes the commands known to be chosen.
     pub(super) fn recover<S: Embeds<MultiPaxos<M>>>(
         setup: MultiPaxosSetup,
         me: NodeId,
         servers: Vec<NodeId>,
         cx: &mut Context<'_, S>,
     ) -> Result<Replica<M>, RecoveryError> {
-        let acceptor = Acceptor::<M>::open(cx)?;
+        let (acceptor, state) = Acceptor::<M>::open(cx)?;
+        let learner = match state.is_empty() {
+            true => Learner::new(&servers, &setup.settings),
+            false => Learner::restore(&state).ok_or(RecoveryError::Corrupt)?,
+        };
         cx.emit(S::event(Event::Started {
             promised: acceptor.memory.promised,
             chosen: acceptor.memory.chosen,
@@ -67,9 +67,7 @@ impl<M: StateMachine> Replica<M> {
             me,
             servers,
             acceptor,
-            applied: Index::ZERO,
-            machine: ExactlyOnce::default(),
-            commands_digest: 0,
+            learner,
             role: RoleState::Follower,
             leader: None,
             contact: Time::ZERO,
@@ -114,7 +112,12 @@ impl<M: StateMachine> Replica<M> {
             Message::Refused { promised } => self.on_refused(promised, cx),
             Message::Heartbeat { ballot, chosen } => self.on_heartbeat(from, ballot, chosen, cx),
             Message::Following { ballot, missing } => self.on_following(from, ballot, missing, cx),
-            Message::Request { .. } | Message::Reply { .. } | Message::NotLeader { .. } => {}
+            Message::Snapshot(snapshot) => self.on_snapshot(&snapshot, cx),
+            Message::Resign { successor } => self.on_resign(from, successor, cx),
+            Message::Notice(_)
+            | Message::Request { .. }
+            | Message::Reply { .. }
+            | Message::NotLeader { .. } => {}
         }
     }
 
@@ -135,22 +138,25 @@ impl<M: StateMachine> Replica<M> {
         result: &Result<(), DiskError>,
         cx: &mut Context<'_, S>,
     ) {
-        self.acceptor.on_synced(sync, result);
+        self.acceptor.outbox.on_synced(sync, result, cx);
         self.persist_and_respond(cx);
     }
 
-    /// Runs after every input: sends the messages whose records are durable, and writes new records.
+    /// Runs after every input: proposes waiting commands, sends the messages whose records are durable, and writes new records.
     fn persist_and_respond<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        self.propose_due_command(cx);
+        self.enter_next_configuration(cx);
+        self.queue_due_command(cx);
+        self.propose(cx);
         self.send_durable(cx);
-        if self.acceptor.flush(cx).is_err() {
+        self.trim(cx);
+        if self.acceptor.outbox.flush(cx).is_err() {
             cx.set_timer(S::timer(Timer::Disk), DISK_RETRY);
         }
     }
 
-    /// How many servers are a majority.
+    /// How many acceptors are a majority.
     pub(super) fn majority(&self) -> usize {
-        self.servers.len() / 2 + 1
+        self.acceptors().len() / 2 + 1
     }
 
     /// Whether this bug is planted.

@@ -18,6 +18,13 @@ pub struct Settings {
     pub heartbeat_interval: Duration,
     /// The maximum number of commands in one message. A server that lags behind receives one such message with each heartbeat.
     pub max_commands_per_message: u32,
+    /// How many instances a leader may get ahead of the commands that it has executed: α in §3. A change of the acceptors takes effect
+    /// so many instances later.
+    pub window: u32,
+    /// How many commands a server executes before a snapshot replaces them; 0 for never.
+    pub snapshot_after: u32,
+    /// How many servers, those with the highest ids, are no acceptors at first. An administrator can add them.
+    pub spares: u32,
     /// How long a client waits for one server before it tries another.
     pub client_attempt_timeout: Duration,
     /// How long a client waits in total before it gives up.
@@ -33,6 +40,9 @@ impl Default for Settings {
             election_timeout_max: Duration::from_millis(300),
             heartbeat_interval: Duration::from_millis(50),
             max_commands_per_message: 64,
+            window: 32,
+            snapshot_after: 1000,
+            spares: 0,
             client_attempt_timeout: Duration::from_millis(200),
             client_deadline: Duration::from_secs(2),
             retry: Backoff::None,
@@ -58,6 +68,8 @@ impl ProtocolSettings for Settings {
             DrawnSetting::span("election-timeout-max", (min + max) / 2..=max),
             DrawnSetting::span("heartbeat-interval", self.heartbeat_interval / 2..=self.heartbeat_interval),
             DrawnSetting::count("max-commands-per-message", 8..=128),
+            DrawnSetting::count("window", 2..=16),
+            DrawnSetting::count("snapshot-after", 4..=200),
             DrawnSetting::span(
                 "client-attempt-timeout",
                 self.client_attempt_timeout / 2..=self.client_attempt_timeout,
@@ -73,7 +85,10 @@ impl ProtocolSettings for Settings {
             ("client-attempt-timeout", self.client_attempt_timeout),
             ("client-deadline", self.client_deadline),
         ])?;
-        nonzero_counts(&[("max-commands-per-message", self.max_commands_per_message)])?;
+        nonzero_counts(&[
+            ("max-commands-per-message", self.max_commands_per_message),
+            ("window", self.window),
+        ])?;
         if self.election_timeout_max < self.election_timeout_min {
             return Err(SettingsError::new(format!(
                 "`election-timeout-max` is {}, less than `election-timeout-min` of {}",

@@ -48,7 +48,10 @@ impl<M: StateMachine> Replica<M> {
 
     /// Phase 1a. The requests are sent when the server has promised its own ballot on disk. Otherwise it could forget the ballot in a
     /// crash, and use it again with other commands.
-    fn take_over<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn take_over<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        if !self.acceptors().contains(&self.me) {
+            return self.hand_over(cx);
+        }
         let ballot = self.acceptor.memory.promised.next(self.me);
         tracing::debug!(?ballot, "takes over");
         self.leader = None;
@@ -57,8 +60,8 @@ impl<M: StateMachine> Replica<M> {
         self.reset_election_timer(cx);
         self.acceptor.promise(ballot);
         let first = self.acceptor.memory.chosen.next();
-        for &acceptor in &self.servers {
-            self.acceptor.send_when_durable(acceptor, Message::Prepare { ballot, first });
+        for &acceptor in self.learner.configurations.at(first) {
+            self.acceptor.outbox.send(acceptor, Message::Prepare { ballot, first });
         }
     }
 
@@ -111,13 +114,9 @@ impl<M: StateMachine> Replica<M> {
         };
         let chosen = self.acceptor.memory.chosen;
         let last = take_over.accepted.last_key_value().map_or(chosen, |(&index, _)| index);
-        let open: Vec<Command<M::Command>> =
+        let open =
             (chosen.next().0..=last.0).map(|index| self.command_for(Index(index), &take_over)).collect();
-        self.become_leader(take_over.ballot, last, cx);
-        let batch = self.setup.settings.max_commands_per_message as usize;
-        for commands in open.chunks(batch) {
-            self.propose(commands, cx);
-        }
+        self.become_leader(take_over.ballot, open, cx);
     }
 
     /// The command that the new leader proposes for an open instance.

@@ -1,9 +1,9 @@
-//! Proposals.
+//! Proposals and snapshots.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use stormglass_kit::{Command, EncodedEntry, MachineCommand};
+use stormglass_kit::{Command, EncodedEntry, Entries, Index, MachineCommand};
 
 use crate::Ballot;
 
@@ -14,6 +14,21 @@ pub struct Proposal<C> {
     pub ballot: Ballot,
     /// The value of the proposal.
     pub command: Command<C>,
+}
+
+/// The state of a server after the commands up to an index.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Snapshot {
+    /// The index of the last executed command.
+    pub index: Index,
+    /// The encoded state machine, sessions and sets of acceptors.
+    pub state: Entries<u8>,
+}
+
+impl fmt::Debug for Snapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "up to index {}, {} bytes", self.index, self.state.as_slice().len())
+    }
 }
 
 impl<C: MachineCommand> Proposal<C> {

@@ -1,4 +1,10 @@
 //! The planted bugs of Paxos. Each is as small as the real mistake, and the code contains it at one place: `grep` for the variant.
+//!
+//! Known mistakes that are left out:
+//! - Promises are ordered by the length of their logs before their ballots (omnipaxos b67716a). A single value has no length.
+//! - A restarted proposer uses a ballot again. A proposer remembers its ballots only as promises of its own acceptor, so there is no
+//!   separate write to forget. `ballot-without-server` has the same effect: two values with one ballot.
+//! - Flexible quorums that do not intersect. Quorums are not configurable; `half-is-enough` is the smallest case.
 
 stormglass_core::bugs! {
     /// The planted bugs of Paxos.

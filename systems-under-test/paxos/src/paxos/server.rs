@@ -201,7 +201,7 @@ impl Server {
         result: &Result<(), DiskError>,
         cx: &mut Context<'_, Paxos>,
     ) {
-        self.outbox.on_synced(sync, result);
+        self.outbox.on_synced(sync, result, cx);
         self.persist_and_respond(cx);
     }
 

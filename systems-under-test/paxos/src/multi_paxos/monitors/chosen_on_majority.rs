@@ -1,4 +1,5 @@
-//! A chosen command is on the disks of a majority, and stays there. This includes the disks of crashed servers.
+//! A chosen command is on the disks of a majority of its acceptors, and stays there until a snapshot replaces it. This includes the disks
+//! of crashed servers.
 //!
 //! A client notices a lost command late, and only if certain servers fail. This monitor detects the danger at once.
 
@@ -8,8 +9,8 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, MachineCommand, PartMonitor, StateMachine};
 
-use super::{Disks, violated};
-use crate::multi_paxos::{Event, MultiPaxos, Proposal};
+use super::{Acceptors, Disks, violated};
+use crate::multi_paxos::{Event, MultiPaxos, Proposal, Settings};
 
 const NAME: &str = "chosen-on-majority";
 
@@ -18,15 +19,18 @@ const NAME: &str = "chosen-on-majority";
 pub(super) struct ChosenOnMajority<C> {
     chosen: SortedMap<Index, Proposal<C>>,
     disks: Disks<C>,
-}
-
-impl<C> Default for ChosenOnMajority<C> {
-    fn default() -> ChosenOnMajority<C> {
-        ChosenOnMajority { chosen: SortedMap::new(), disks: Disks::default() }
-    }
+    acceptors: Acceptors,
 }
 
 impl<C: MachineCommand> ChosenOnMajority<C> {
+    pub(super) fn new(settings: &Settings) -> ChosenOnMajority<C> {
+        ChosenOnMajority {
+            chosen: SortedMap::new(),
+            disks: Disks::default(),
+            acceptors: Acceptors::new(settings),
+        }
+    }
+
     /// Checks the chosen proposals from `first` on.
     fn check<M: StateMachine<Command = C>>(
         &mut self,
@@ -34,14 +38,16 @@ impl<C: MachineCommand> ChosenOnMajority<C> {
         at: Time,
         group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
-        let (servers, majority) = (group.nodes(), group.nodes().len() / 2 + 1);
         for (&index, chosen) in self.chosen.range(first..) {
-            let mut holders = 0;
+            let servers = self.acceptors.at(index, group.nodes());
+            let (mut holders, majority) = (0, servers.len() / 2 + 1);
             for &server in servers {
-                let accepted = self.disks.memory(server, group).accepted.get(&index);
-                let holds = accepted
+                let memory = self.disks.memory(server, group);
+                let holds = memory
+                    .accepted
+                    .get(&index)
                     .is_some_and(|held| held.command == chosen.command && held.ballot >= chosen.ballot);
-                holders += usize::from(holds);
+                holders += usize::from(holds || index <= memory.trimmed);
             }
             if holders < majority {
                 let summary = format!(
@@ -72,6 +78,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ChosenOnMajority<M::Command
         event: &Event<M::Command>,
         group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
+        self.acceptors.observe(event);
         let Event::Chosen { index, proposal } = *event else {
             return Verdict::Ok;
         };

@@ -3,11 +3,13 @@
 //! A promise that is not on disk does harm only if the server crashes at that moment. This monitor needs no crash.
 
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::{Disks, violated};
+use crate::Ballot;
 use crate::multi_paxos::{Event, MultiPaxos};
 
 const NAME: &str = "promises-on-disk";
@@ -16,11 +18,13 @@ const NAME: &str = "promises-on-disk";
 #[derive(Clone, Debug)]
 pub(super) struct PromisesOnDisk<C> {
     disks: Disks<C>,
+    /// The highest ballot that each acceptor has promised.
+    promised: SortedMap<NodeId, Ballot>,
 }
 
 impl<C> Default for PromisesOnDisk<C> {
     fn default() -> PromisesOnDisk<C> {
-        PromisesOnDisk { disks: Disks::default() }
+        PromisesOnDisk { disks: Disks::default(), promised: SortedMap::new() }
     }
 }
 
@@ -30,7 +34,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
     }
 
     fn about(&self) -> &'static str {
-        "promises and accepted proposals are on the acceptor's disk before it sends them"
+        "promises and accepted proposals are on the acceptor's disk before it sends them, and a restart keeps the promise"
     }
 
     fn on_event(
@@ -41,7 +45,17 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
         group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
         match *event {
+            Event::Started { promised, .. } => match self.promised.get(&node) {
+                Some(&ballot) if ballot > promised => {
+                    let summary = format!(
+                        "{node} promised ballot {ballot}, but restarted with a promise for ballot {promised}"
+                    );
+                    violated(NAME, at, Index::ZERO, summary)
+                }
+                _ => Verdict::Ok,
+            },
             Event::Promised { ballot } => {
+                self.promised.insert(node, ballot);
                 let promised = self.disks.memory(node, group).promised;
                 if promised >= ballot {
                     return Verdict::Ok;
@@ -52,9 +66,11 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
                 violated(NAME, at, Index::ZERO, summary)
             }
             Event::Accepted { ballot, first, last } => {
-                let accepted = &self.disks.memory(node, group).accepted;
-                let on_disk =
-                    |index: &Index| accepted.get(index).is_some_and(|proposal| proposal.ballot >= ballot);
+                let memory = self.disks.memory(node, group);
+                let on_disk = |index: &Index| {
+                    *index <= memory.trimmed
+                        || memory.accepted.get(index).is_some_and(|proposal| proposal.ballot >= ballot)
+                };
                 let Some(index) = (first.0..=last.0).map(Index).find(|index| !on_disk(index)) else {
                     return Verdict::Ok;
                 };

@@ -1,9 +1,11 @@
-//! All servers execute the same commands in the same order, and so have the same states (§3).
+//! All servers execute the same commands in the same order, and so have the same states (§3). A running server never returns to an
+//! earlier state.
 
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_kit::{GroupView, PartMonitor, StateMachine};
+use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::violated;
 use crate::multi_paxos::{Event, MultiPaxos};
@@ -14,6 +16,8 @@ const NAME: &str = "same-commands";
 #[derive(Clone, Debug, Default)]
 pub(super) struct SameCommands {
     applied: Vec<(u64, NodeId)>,
+    /// The last index of each server since its start.
+    last: SortedMap<NodeId, Index>,
 }
 
 impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
@@ -32,9 +36,15 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
         event: &Event<M::Command>,
         _group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
-        let Event::Applied { index, digest } = *event else {
+        if let Event::Started { .. } = event {
+            self.last.remove(&node);
+        }
+        let (Event::Applied { index, digest } | Event::Installed { index, digest }) = *event else {
             return Verdict::Ok;
         };
+        if let Some(last) = self.last.insert(node, index).filter(|&last| last > index) {
+            return violated(NAME, at, index, format!("{node} went back from index {last} to index {index}"));
+        }
         match self.applied.get(index.previous().0 as usize) {
             None => self.applied.push((digest, node)),
             Some(&(first, by)) if first != digest => {

@@ -31,7 +31,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
     }
 
     fn about(&self) -> &'static str {
-        "at the end of a run, long after the last fault, all running servers have executed what was chosen"
+        "at the end of a run, long after the last fault, all running members have executed what was chosen"
     }
 
     fn on_event(
@@ -52,13 +52,16 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
         let Some(due) = old.map(|&(_, index)| index).max() else {
             return Verdict::Ok;
         };
+        let replicas = group.nodes().iter().filter_map(|&server| group.part(server)?.replica());
+        let latest = replicas.max_by_key(|replica| replica.learner.applied);
         for &server in group.nodes() {
             if let Some(replica) = group.part(server).and_then(MultiPaxos::replica)
-                && replica.applied < due
+                && replica.learner.applied < due
+                && latest.is_some_and(|latest| latest.is_member(server))
             {
                 let summary = format!(
                     "{server} has executed the commands up to index {}, but index {due} was chosen more than {} before the end",
-                    replica.applied, self.within
+                    replica.learner.applied, self.within
                 );
                 return violated(NAME, at, due, summary);
             }
