@@ -28,6 +28,17 @@ bugs *arguments:
 bugs-docs:
     (echo '# Planted bugs: seeds to first detection'; echo; echo 'Written by `just bugs-docs`. Each bug is searched for ten times, each time from another first seed and with at most 5,000 seeds. The table shows the median number of seeds, and the largest.'; echo; echo '```text'; cargo run -q --release -- bugs --limit 5000; echo '```') > scenarios/BUGS.md
 
+# Runs the storm of every state machine on every protocol, and prints the table: `just pairs 20000`.
+pairs seeds="100": (pair "table" seeds)
+
+# Runs the command with these storms: `just pair replay raft/ledger --seed 7`.
+pair *arguments:
+    @STORMGLASS_COMMAND="just pair" cargo run -q -p stormglass-pairs --features pairs -- {{arguments}}
+
+# Counts the lines of code of each protocol and state machine.
+sizes:
+    @.ci/sizes
+
 # Finds every planted bug once, minimizes the failure, and prints how small it becomes: `just shrink-table raft`.
 shrink-table *arguments:
     cargo run --release -- bugs --shrink {{arguments}}
