@@ -11,6 +11,7 @@ use stormglass_core::retry::Backoff;
 use stormglass_core::system::{Client, System};
 use stormglass_core::time::Duration;
 
+use crate::tentative::{TentativeReplies, TentativeReply};
 use crate::values::Sequence;
 
 /// How many redirects a client follows per attempt. Without a limit, two nodes could redirect it to each other forever.
@@ -42,6 +43,8 @@ pub enum Response<R> {
     Redirect(Sequence, Option<NodeId>),
     /// Something has happened that the client waits for: see [`StateMachine::notices`](crate::StateMachine::notices).
     Notice(R),
+    /// The result on one replica. The client accepts it when enough replicas agree.
+    Tentative(TentativeReply<R>),
 }
 
 /// The timeouts of a client.
@@ -71,6 +74,7 @@ pub struct LogClient<O = KvOp> {
     failures: u32,
     /// Whether the client is waiting before its next attempt.
     backing_off: bool,
+    replies: TentativeReplies,
 }
 
 impl<O: Copy> LogClient<O> {
@@ -86,6 +90,7 @@ impl<O: Copy> LogClient<O> {
             redirects_followed: 0,
             failures: 0,
             backing_off: false,
+            replies: TentativeReplies::default(),
         }
     }
 
@@ -159,6 +164,13 @@ impl<S: LogSystem> Client<S> for LogClient<S::Op> {
             {
                 self.target = from.node();
                 self.complete(Outcome::Ok(ret), cx);
+            }
+            Some(Response::Tentative(reply)) if self.pending.is_some() && reply.sequence == self.sequence => {
+                let stable = self.replies.add(from, &reply);
+                if stable {
+                    self.target = Some(reply.leader);
+                    self.complete(Outcome::Ok(reply.ret), cx);
+                }
             }
             // Follow a redirect only if it comes from the current target. A redirect without a node is ignored, and the
             // attempt times out. A late redirect does not end a backoff.

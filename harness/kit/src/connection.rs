@@ -14,6 +14,7 @@ use crate::client::Response;
 use crate::part::Embeds;
 use crate::replicated::Protocol;
 use crate::state_machine::StateMachine;
+use crate::tentative::TentativeReplies;
 use crate::values::Sequence;
 
 /// How many redirects a connection follows before it waits for its timer. Two servers could redirect it to each other forever.
@@ -47,6 +48,7 @@ pub struct Connection<P: Protocol> {
     waiting: bool,
     /// Whether a request was answered since the timer was set.
     answered: bool,
+    replies: TentativeReplies,
 }
 
 /// A request with its answer.
@@ -75,6 +77,7 @@ impl<P: Protocol> Connection<P> {
             redirects: 0,
             waiting: false,
             answered: false,
+            replies: TentativeReplies::default(),
         }
     }
 
@@ -97,8 +100,14 @@ impl<P: Protocol> Connection<P> {
         }
     }
 
-    /// Sends a read at once. It is not repeated.
+    /// Sends a read at once. It is not repeated. With [`Protocol::READS_IN_SESSION`], it is sent like a command instead.
     pub fn read<S: Embeds<P>>(&mut self, command: CommandOf<P>, cx: &mut Context<'_, S>) {
+        if P::READS_IN_SESSION {
+            if !self.awaits(command) {
+                self.send(command, cx);
+            }
+            return;
+        }
         self.sequence = self.sequence.next();
         self.reads.insert(self.sequence, (command, cx.elapsed()));
         if self.reads.len() > READS {
@@ -143,6 +152,12 @@ impl<P: Protocol> Connection<P> {
                 self.commands.pop_front();
                 self.begin_first(cx);
                 Some(Answered { command, answer, sent })
+            }
+            Response::Tentative(reply) => {
+                if reply.sequence != self.first.0 || !self.replies.add(from, &reply) {
+                    return None;
+                }
+                self.on_response(reply.leader.into(), Response::Completed(reply.sequence, reply.ret), cx)
             }
             Response::Redirect(_, Some(leader))
                 if from.node() == Some(self.server) && self.redirects < REDIRECTS =>

@@ -8,6 +8,9 @@
 //! | a few integers on disk that change together: a vote, an epoch | `durable_register` |
 //! | whether the names of the files are durable | `directory_sync` |
 //! | the log that a disk would hold after a power failure, for monitors | `durable_log` |
+//! | monitors for any replicated log: equal states, durable entries and promises | [`monitors`] |
+//! | a node that has not read its disk yet | `boot` |
+//! | replies that count only if enough replicas agree | `tentative` |
 //! | the servers that have voted for a leader or a proposal | `votes` |
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
@@ -19,6 +22,7 @@
 //!
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
 
+mod boot;
 mod client;
 mod command;
 mod connection;
@@ -39,11 +43,15 @@ mod replicated;
 mod setup;
 mod snapshot;
 mod state_machine;
+mod tentative;
 mod values;
 mod votes;
 
+pub mod monitors;
+
 pub use stormglass_core::journal::RecoveryError;
 
+pub use boot::{Boot, DISK_RETRY};
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
 pub use connection::{Answered, Connection};
@@ -61,6 +69,7 @@ pub use replicated::{Protocol, Replicated, ReplicatedNode};
 pub use setup::{ProtocolSettings, Setup};
 pub use snapshot::Snapshot;
 pub use state_machine::{Contacts, InvalidSnapshot, StateMachine};
+pub use tentative::{TentativeReplies, TentativeReply};
 pub use values::{Index, Sequence};
 pub use votes::Votes;
 

@@ -37,6 +37,8 @@ pub trait Protocol: Part {
     const ATTEMPT: Self::Timer;
     /// A client's timeout for the whole operation.
     const DEADLINE: Self::Timer;
+    /// Whether a read can become the latest operation of its client's session. Then it must not overtake a command of this client.
+    const READS_IN_SESSION: bool = false;
 
     /// The state machine.
     type Machine: StateMachine;

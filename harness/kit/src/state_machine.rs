@@ -46,6 +46,11 @@ pub trait StateMachine: Clone + Debug + Default + Serialize + DeserializeOwned +
     /// not on the state.
     fn read(&self, command: Self::Command) -> Option<Self::Answer>;
 
+    /// Whether `command` can change the answer to `read`, in any state. If not, the read need not wait for the command.
+    fn affects(_command: Self::Command, _read: Self::Command) -> bool {
+        true
+    }
+
     /// A digest of the state, in constant time. Monitors compare the digests of replicas.
     fn digest(&self) -> u64;
 

@@ -2,7 +2,8 @@
 //!
 //! They check client histories. The monitors of each system check its internal state.
 
-use crate::passive::{Acknowledged, Level, Passive};
+use crate::PassiveKv;
+use crate::passive::{Acknowledged, Level};
 use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::numbered::sort_pairs;
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -17,7 +18,7 @@ type ClientHistory = History<KvOp, Acknowledged>;
 type KvHistory = History<KvOp, KvRet>;
 
 /// Passive replication with its judges.
-pub(crate) fn passive() -> SystemUnderTest<Passive> {
+pub(crate) fn passive() -> SystemUnderTest<PassiveKv> {
     SystemUnderTest::unjudged()
         .lost_writes_found_by(|history: &ClientHistory, settled_at| {
             let unswapped =

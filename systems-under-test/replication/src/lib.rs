@@ -1,13 +1,45 @@
 //! Replication protocols as systems under test.
 //!
-//! A protocol depends only on `stormglass-core`. The module `judges` checks the histories of its clients.
+//! | protocol | orders operations | replies | replaces failed nodes |
+//! |---|---|---|---|
+//! | [`passive`] | the primary | the primary | an arbiter |
+//! | [`active`] | the sequencer | all replicas; the client compares | a majority of the replicas |
+//! | [`chain`] | the head | any member of the chain | a master |
+//!
+//! Each is a [`Protocol`](stormglass_kit::Protocol), and replicates any [`StateMachine`](stormglass_kit::StateMachine).
 
 pub mod passive;
+pub mod active;
+pub mod chain;
+mod common;
 mod judges;
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+use stormglass_kit::Replicated;
+use stormglass_state_machines::KeyValueStore;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+
+pub use common::{Entry, Epoch, Position, Timer, Transfer};
+
+/// A key-value store with a primary and backups.
+///
+/// ```
+/// use stormglass_core::prelude::*;
+/// use stormglass_replication::PassiveKv;
+/// use stormglass_replication::passive::{Mode, Settings};
+///
+/// let mut passive = PassiveKv::new(Settings { mode: Mode::Asynchronous, ..Settings::default() })?;
+/// assert!(passive.plant("ack-before-send"));
+/// # Ok::<(), SettingsError>(())
+/// ```
+pub type PassiveKv = Replicated<passive::Passive<KeyValueStore>>;
+
+/// A key-value store whose replicas all execute and answer each operation.
+pub type ActiveKv = Replicated<active::Active<KeyValueStore>>;
+
+/// A key-value store on a chain of replicas.
+pub type ChainKv = Replicated<chain::Chain<KeyValueStore>>;
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -18,5 +50,9 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(judges::passive()).erased()]
+    vec![
+        engines.add_to(judges::passive()).erased(),
+        engines.add_to(linearizable_kv::<ActiveKv>()).erased(),
+        engines.add_to(linearizable_kv::<ChainKv>()).erased(),
+    ]
 }

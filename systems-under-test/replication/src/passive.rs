@@ -40,13 +40,11 @@
 //!
 //! Not implemented: reads from backups, a second arbiter, snapshots, membership changes.
 
-mod system;
+mod part;
 mod settings;
 mod types;
-mod members;
 mod message;
 mod event;
-mod node;
 mod arbiter;
 mod configuration;
 mod replica;
@@ -54,16 +52,13 @@ mod primary;
 mod in_sync;
 mod stream;
 mod backup;
-mod client;
 mod bugs;
 mod monitors;
 
+pub use crate::common::ReplicaSet;
 pub use bugs::PassiveBug;
 pub use event::Event;
-pub use members::ReplicaSet;
-pub use message::{Configuration, Entries, Message, ReplicaRole, Timer};
-pub use node::PassiveNode;
+pub use message::{Configuration, Message, ReplicaRole, Timer};
+pub use part::Passive;
 pub use settings::{Mode, Settings};
-pub use stormglass_kit::LogClient;
-pub use system::Passive;
 pub use types::{Acknowledged, Command, Entry, Epoch, Level, Lsn, Position, Sequence};

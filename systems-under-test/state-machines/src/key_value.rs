@@ -30,6 +30,11 @@ impl StateMachine for KeyValueStore {
     }
 
     #[inline]
+    fn affects(command: KvOp, read: KvOp) -> bool {
+        command.key() == read.key() && !matches!(command, KvOp::Read { .. })
+    }
+
+    #[inline]
     fn digest(&self) -> u64 {
         self.values.digest()
     }

@@ -18,7 +18,7 @@ use stormglass_plan::configure::configure;
 use stormglass_plan::engine::{Engine, Tracing};
 use stormglass_plan::scenario::{Phases, Scenario};
 use stormglass_plan::workload::Operations;
-use stormglass_replication::passive::Passive;
+use stormglass_replication::PassiveKv;
 use stormglass_turmoil::Turmoil;
 
 /// Runs 20 seeds of the system's storm twice each. Histories must be equal, and neighbouring seeds must give different runs.
@@ -79,7 +79,7 @@ fn balancing_is_deterministic() {
 
 #[test]
 fn replication_is_deterministic() {
-    repeats::<Passive>();
+    repeats::<PassiveKv>();
 }
 
 #[test]

@@ -19,17 +19,17 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::{Awaited, Role};
 use stormglass_core::time::Time;
-use stormglass_kit::{DirectorySync, RecoveryError};
+use stormglass_kit::{DISK_RETRY, DirectorySync, Embeds, RecoveryError, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
 use super::configuration::StoredConfiguration;
 use super::event::Event;
-use super::members::{Members, ReplicaSet};
-use super::message::{Configuration, Message, ReplicaRole, Timer};
-use super::node::DISK_RETRY;
+use super::message::{Configuration, Message, MessageOf, ReplicaRole, Timer};
+use super::part::PassiveSetup;
 use super::settings::Mode;
 use super::types::{Epoch, Position};
+use crate::common::{Members, ReplicaSet};
 
 /// The arbiter doubles its waiting time after each epoch with too few answers. This is the maximum factor.
 pub(super) const MAX_WAIT_FACTOR: u64 = 8;
@@ -37,7 +37,7 @@ pub(super) const MAX_WAIT_FACTOR: u64 = 8;
 /// The state of the arbiter.
 #[derive(Clone, Debug)]
 pub(super) struct Arbiter {
-    passive: Passive,
+    setup: PassiveSetup,
     members: Members,
     directory: DirectorySync,
     stored: StoredConfiguration,
@@ -61,17 +61,17 @@ impl Arbiter {
 
     /// Reads the configuration from disk. If the latest epoch has no primary, the arbiter starts a new epoch, because it has lost the
     /// answers.
-    pub(super) fn recover(
-        passive: Passive,
+    pub(super) fn recover<M: StateMachine, S: Embeds<Passive<M>>>(
+        setup: PassiveSetup,
         members: Members,
-        cx: &mut Context<'_, Passive>,
+        cx: &mut Context<'_, S>,
     ) -> Result<Arbiter, RecoveryError> {
-        let stored = StoredConfiguration::open(members.all(), cx)?;
+        let stored = StoredConfiguration::open(S::FOLDER, members.all(), cx)?;
         let now = cx.elapsed();
-        cx.emit(Event::Started { epoch: stored.current().epoch, last: Position::default() });
+        cx.emit(S::event(Event::Started { epoch: stored.current().epoch, last: Position::default() }));
         cx.point("recovered");
         let mut arbiter = Arbiter {
-            passive,
+            setup,
             members,
             directory: DirectorySync::start(cx),
             stored,
@@ -82,16 +82,21 @@ impl Arbiter {
         if arbiter.stored.current().primary.is_none() {
             arbiter.seal(arbiter.stored.current().epoch, cx);
         }
-        cx.set_timer(Timer::Heartbeat, arbiter.passive.settings().heartbeat_interval);
+        cx.set_timer(S::timer(Timer::Heartbeat), arbiter.setup.settings.heartbeat_interval);
         arbiter.persist_and_respond(cx);
         Ok(arbiter)
     }
 
-    pub(super) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Passive>) {
+    pub(super) fn on_message<M: StateMachine, S: Embeds<Passive<M>>>(
+        &mut self,
+        from: Address,
+        message: MessageOf<M>,
+        cx: &mut Context<'_, S>,
+    ) {
         match (from, message) {
             (Address::Client(client), Message::Request { sequence, .. }) => {
                 let primary = self.stored.current().primary;
-                cx.send(client, Message::NotPrimary { sequence, primary });
+                cx.send(client, S::message(Message::NotPrimary { sequence, primary }));
             }
             (Address::Node(id), Message::Report { epoch, role }) => {
                 self.on_report(id, epoch, role, cx);
@@ -105,7 +110,11 @@ impl Arbiter {
         self.persist_and_respond(cx);
     }
 
-    pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Passive>) {
+    pub(super) fn on_timer<M: StateMachine, S: Embeds<Passive<M>>>(
+        &mut self,
+        timer: Timer,
+        cx: &mut Context<'_, S>,
+    ) {
         match timer {
             Timer::Heartbeat => self.check_primary(cx),
             Timer::SealTimeout => self.try_to_appoint(cx),
@@ -115,11 +124,11 @@ impl Arbiter {
         self.persist_and_respond(cx);
     }
 
-    pub(super) fn on_synced(
+    pub(super) fn on_synced<M: StateMachine, S: Embeds<Passive<M>>>(
         &mut self,
         sync: SyncId,
         result: &Result<(), DiskError>,
-        cx: &mut Context<'_, Passive>,
+        cx: &mut Context<'_, S>,
     ) {
         self.directory.on_synced(sync, result, cx);
         self.stored.on_synced(sync, result);
@@ -127,9 +136,9 @@ impl Arbiter {
     }
 
     /// Runs after every input: writes changes to disk, and announces the configuration when it is durable.
-    fn persist_and_respond(&mut self, cx: &mut Context<'_, Passive>) {
+    fn persist_and_respond<M: StateMachine, S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
         if self.stored.flush(cx).is_err() {
-            cx.set_timer(Timer::Disk, DISK_RETRY);
+            cx.set_timer(S::timer(Timer::Disk), DISK_RETRY);
         }
         let Configuration { epoch, version, primary, .. } = self.stored.current();
         let announcement = (epoch, version, primary.is_some());
@@ -140,9 +149,9 @@ impl Arbiter {
             match (primary, &self.state) {
                 (Some(primary), ArbiterState::Watching { .. }) if self.announced.is_some() => {
                     let answered = self.stored.answered();
-                    cx.emit(Event::Appointed { epoch, primary, answered });
+                    cx.emit(S::event(Event::Appointed { epoch, primary, answered }));
                 }
-                (None, _) => cx.emit(Event::Sealing { epoch }),
+                (None, _) => cx.emit(S::event(Event::Sealing { epoch })),
                 _ => {}
             }
         }
@@ -154,23 +163,33 @@ impl Arbiter {
 
     /// Whether the configuration may be announced: only when it is durable.
     fn may_announce(&self) -> bool {
-        if self.passive.has(PassiveBug::AppointBeforeDurable) {
+        if self.setup.has(PassiveBug::AppointBeforeDurable) {
             return true;
         }
         self.directory.durable() && self.stored.durable()
     }
 
     /// Sends the current configuration to a replica.
-    fn send_configuration(&self, replica: NodeId, cx: &mut Context<'_, Passive>) {
+    fn send_configuration<M: StateMachine, S: Embeds<Passive<M>>>(
+        &self,
+        replica: NodeId,
+        cx: &mut Context<'_, S>,
+    ) {
         let configuration = self.stored.current();
         match configuration.primary {
-            Some(_) => cx.send(replica, Message::Configured(configuration)),
-            None => cx.send(replica, Message::Seal { epoch: configuration.epoch }),
+            Some(_) => cx.send(replica, S::message(Message::Configured(configuration))),
+            None => cx.send(replica, S::message(Message::Seal { epoch: configuration.epoch })),
         }
     }
 
     /// Handles the report of a replica, and sends it the current configuration again.
-    fn on_report(&mut self, from: NodeId, epoch: Epoch, role: ReplicaRole, cx: &mut Context<'_, Passive>) {
+    fn on_report<M: StateMachine, S: Embeds<Passive<M>>>(
+        &mut self,
+        from: NodeId,
+        epoch: Epoch,
+        role: ReplicaRole,
+        cx: &mut Context<'_, S>,
+    ) {
         let Configuration { epoch: current, primary, .. } = self.stored.current();
         if epoch > current {
             // The arbiter's disk has lost an epoch. Continue after the latest epoch that a replica knows.
@@ -188,10 +207,10 @@ impl Arbiter {
     }
 
     /// Starts a failover if the primary has not reported for too long.
-    fn check_primary(&mut self, cx: &mut Context<'_, Passive>) {
-        cx.set_timer(Timer::Heartbeat, self.passive.settings().heartbeat_interval);
+    fn check_primary<M: StateMachine, S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
         if let ArbiterState::Watching { last_report } = self.state
-            && cx.elapsed().since(last_report) > self.passive.settings().failover_after
+            && cx.elapsed().since(last_report) > self.setup.settings.failover_after
         {
             self.wait_factor = 1;
             self.seal(self.stored.current().epoch, cx);
@@ -199,13 +218,19 @@ impl Arbiter {
     }
 
     /// Starts the epoch after `last`, without a primary.
-    fn seal(&mut self, last: Epoch, cx: &mut Context<'_, Passive>) {
+    fn seal<M: StateMachine, S: Embeds<Passive<M>>>(&mut self, last: Epoch, cx: &mut Context<'_, S>) {
         self.stored.seal(last.next());
         self.state = ArbiterState::Sealing { answers: SortedMap::new(), since: cx.elapsed() };
-        cx.set_timer(Timer::SealTimeout, self.passive.settings().promotion_patience * self.wait_factor);
+        cx.set_timer(S::timer(Timer::SealTimeout), self.setup.settings.promotion_patience * self.wait_factor);
     }
 
-    fn on_sealed(&mut self, from: NodeId, epoch: Epoch, last: Position, cx: &mut Context<'_, Passive>) {
+    fn on_sealed<M: StateMachine, S: Embeds<Passive<M>>>(
+        &mut self,
+        from: NodeId,
+        epoch: Epoch,
+        last: Position,
+        cx: &mut Context<'_, S>,
+    ) {
         if let ArbiterState::Sealing { answers, .. } = &mut self.state
             && epoch == self.stored.current().epoch
         {
@@ -218,7 +243,7 @@ impl Arbiter {
 
     /// Appoints a primary if enough replicas have answered. Otherwise starts another epoch, because a replica that has restarted does
     /// not answer again in the same epoch.
-    fn try_to_appoint(&mut self, cx: &mut Context<'_, Passive>) {
+    fn try_to_appoint<M: StateMachine, S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let ArbiterState::Sealing { answers, .. } = &self.state else { return };
         let (answers, answered) = (self.eligible(answers), self.answered_set(answers));
         let Some(primary) = self.most_advanced(&answers) else {
@@ -228,7 +253,7 @@ impl Arbiter {
         let in_sync = self.answered_set(&answers);
         self.stored.appoint(primary, in_sync, answered);
         self.state = ArbiterState::Watching { last_report: cx.elapsed() };
-        cx.cancel_timer(Timer::SealTimeout);
+        cx.cancel_timer(S::timer(Timer::SealTimeout));
         cx.point("appointed");
     }
 
@@ -240,7 +265,7 @@ impl Arbiter {
     /// The replicas that may be appointed. None, if an acknowledged operation may be only on replicas that have not answered.
     fn eligible(&self, answers: &SortedMap<NodeId, Position>) -> SortedMap<NodeId, Position> {
         let missing = self.members.replicas.len() - answers.len();
-        match self.passive.settings().mode {
+        match self.setup.settings.mode {
             Mode::Asynchronous => answers.clone(),
             Mode::SemiSynchronous { backups, .. } if missing <= usize::from(backups) => answers.clone(),
             Mode::SemiSynchronous { .. } => SortedMap::new(),
@@ -254,10 +279,10 @@ impl Arbiter {
 
     /// The replica whose last entry has the latest epoch. If there are several: the one with the longest log, then the lowest id.
     fn most_advanced(&self, answers: &SortedMap<NodeId, Position>) -> Option<NodeId> {
-        if self.passive.has(PassiveBug::PromoteLagging) {
+        if self.setup.has(PassiveBug::PromoteLagging) {
             return answers.keys().next().copied();
         }
-        if self.passive.has(PassiveBug::PromoteLongest) {
+        if self.setup.has(PassiveBug::PromoteLongest) {
             return answers.iter().max_by_key(|&(&id, last)| (last.lsn, Reverse(id))).map(|(&id, _)| id);
         }
         answers.iter().max_by_key(|&(&id, last)| (*last, Reverse(id))).map(|(&id, _)| id)
@@ -266,7 +291,7 @@ impl Arbiter {
     /// Handles a request of the primary to replace the in-sync set.
     fn on_reconfigure(&mut self, from: NodeId, epoch: Epoch, version: u64, in_sync: ReplicaSet) {
         let Configuration { epoch: current, version: known, primary, .. } = self.stored.current();
-        let based_on_this = version == known || self.passive.has(PassiveBug::ReconfiguredLate);
+        let based_on_this = version == known || self.setup.has(PassiveBug::ReconfiguredLate);
         if (Some(from), epoch) == (primary, current) && based_on_this {
             self.stored.reconfigure(in_sync);
         }

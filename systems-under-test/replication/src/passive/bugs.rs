@@ -114,7 +114,7 @@ stormglass_core::bugs! {
             defect: "a replica answers the seal of an epoch before the epoch is on its disk",
             mirrors: "ZOOKEEPER-4646: a follower acknowledges a new leader before its data is on disk",
             schedule: "a replica loses power right after its answer, and then stores entries of the old primary",
-            caught_by: ["epochs-on-disk", "epochs-never-regress", "level-on-disks", "acknowledged-survive"],
+            caught_by: ["promises-on-disk", "epochs-never-regress", "level-on-disks", "acknowledged-survive"],
         },
         /// The state keeps the effects of removed entries.
         StateNotRewound {

@@ -3,12 +3,12 @@
 use stormglass_core::context::Context;
 use stormglass_core::disk::{Disk, DiskError, SyncId};
 use stormglass_core::id::NodeId;
+use stormglass_core::system::System;
 use stormglass_kit::{DurableRegister, RecoveryError};
 
-use super::Passive;
-use super::members::ReplicaSet;
 use super::message::Configuration;
 use super::types::Epoch;
+use crate::common::ReplicaSet;
 
 /// The file with the arbiter's configuration.
 const CONFIGURATION_FILE: &str = "configuration";
@@ -27,11 +27,15 @@ pub(super) struct StoredConfiguration {
 
 impl StoredConfiguration {
     /// Reads the configuration from disk.
-    pub(super) fn open(
+    pub(super) fn open<S: System>(
+        folder: &str,
         initial_in_sync: ReplicaSet,
-        cx: &mut Context<'_, Passive>,
+        cx: &mut Context<'_, S>,
     ) -> Result<StoredConfiguration, RecoveryError> {
-        Ok(StoredConfiguration { register: DurableRegister::open(CONFIGURATION_FILE, cx)?, initial_in_sync })
+        Ok(StoredConfiguration {
+            register: DurableRegister::open(&[folder, CONFIGURATION_FILE].concat(), cx)?,
+            initial_in_sync,
+        })
     }
 
     /// The current configuration.
@@ -72,7 +76,7 @@ impl StoredConfiguration {
     }
 
     /// Writes changes, and starts a sync.
-    pub(super) fn flush(&mut self, cx: &mut Context<'_, Passive>) -> Result<(), DiskError> {
+    pub(super) fn flush<S: System>(&mut self, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
         self.register.flush(cx)
     }
 
@@ -83,8 +87,8 @@ impl StoredConfiguration {
 }
 
 /// The configuration that would survive a power failure now, for monitors. It is empty on a new disk.
-pub(super) fn durable_configuration(disk: &Disk) -> Configuration {
-    decode(DurableRegister::on_disk(disk, CONFIGURATION_FILE))
+pub(super) fn durable_configuration(disk: &Disk, folder: &str) -> Configuration {
+    decode(DurableRegister::on_disk(disk, &[folder, CONFIGURATION_FILE].concat()))
 }
 
 fn decode([epoch, version, primary, in_sync, _]: EncodedConfiguration) -> Configuration {

@@ -2,15 +2,14 @@
 
 use serde::Serialize;
 use stormglass_core::id::NodeId;
-use stormglass_core::op::kv::KvOp;
 
-use super::members::ReplicaSet;
 use super::types::{Epoch, Level, Lsn, Position};
+use crate::common::ReplicaSet;
 
 /// Something that a node did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Event {
+pub enum Event<C> {
     /// The node started with this state on its disk.
     Started {
         /// The epoch.
@@ -76,6 +75,6 @@ pub enum Event {
         /// The durability level.
         level: Level,
         /// The operation.
-        op: KvOp,
+        op: C,
     },
 }

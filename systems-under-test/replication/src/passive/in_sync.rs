@@ -5,15 +5,16 @@
 //! confirmed the removal, and for a new backup as soon as it has requested the addition.
 
 use stormglass_core::context::Context;
+use stormglass_kit::{Embeds, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
-use super::members::ReplicaSet;
 use super::message::{Configuration, Message};
 use super::primary::Primary;
 use super::replica::{Replica, RoleState};
 use super::settings::Mode;
 use super::types::Lsn;
+use crate::common::ReplicaSet;
 
 /// The in-sync set, and a requested change.
 #[derive(Clone, Copy, Debug)]
@@ -51,11 +52,11 @@ impl InSync {
     }
 }
 
-impl Replica {
+impl<M: StateMachine> Replica<M> {
     /// Requests a change of the in-sync set from the arbiter if one is needed, and repeats the request until it is confirmed.
-    pub(super) fn update_in_sync(&mut self, cx: &mut Context<'_, Passive>) {
+    pub(super) fn update_in_sync<S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let RoleState::Primary(primary) = &self.role else { return };
-        let Mode::Synchronous { min_in_sync } = self.passive.settings().mode else { return };
+        let Mode::Synchronous { min_in_sync } = self.setup.settings.mode else { return };
         let mut in_sync = primary.in_sync;
         if in_sync.requested.is_none() {
             let lagging_backups = self.lagging_backups(primary, cx);
@@ -69,7 +70,7 @@ impl Replica {
         }
         if let Some(set) = in_sync.requested {
             let (epoch, version) = (self.epoch(), in_sync.version);
-            cx.send(self.members.arbiter, Message::Reconfigure { epoch, version, in_sync: set });
+            cx.send(self.members.arbiter, S::message(Message::Reconfigure { epoch, version, in_sync: set }));
         }
         if let RoleState::Primary(primary) = &mut self.role {
             primary.in_sync = in_sync;
@@ -77,23 +78,27 @@ impl Replica {
     }
 
     /// The backups that have delayed a client for too long.
-    fn lagging_backups(&self, primary: &Primary, cx: &Context<'_, Passive>) -> ReplicaSet {
+    fn lagging_backups<S: Embeds<Passive<M>>>(
+        &self,
+        primary: &Primary<M>,
+        cx: &Context<'_, S>,
+    ) -> ReplicaSet {
         let Some((since, lsn)) = primary.longest_waiting() else { return ReplicaSet::default() };
-        if cx.elapsed().since(since) < self.passive.settings().in_sync_patience {
+        if cx.elapsed().since(since) < self.setup.settings.in_sync_patience {
             return ReplicaSet::default();
         }
         let behind = primary.streams.iter().filter(|stream| stream.matched < lsn);
-        behind.fold(ReplicaSet::default(), |set, stream| set.with(stream.rank))
+        behind.fold(ReplicaSet::default(), |set, stream| set.or(self.members.only(stream.id)))
     }
 
     /// The backups that have all acknowledged entries, and the first entry of the epoch.
-    fn backups_to_add(&self, primary: &Primary) -> ReplicaSet {
+    fn backups_to_add(&self, primary: &Primary<M>) -> ReplicaSet {
         let ready = primary.streams.iter().filter(|stream| stream.matched >= self.caught_up(primary));
-        ready.fold(ReplicaSet::default(), |set, stream| set.with(stream.rank))
+        ready.fold(ReplicaSet::default(), |set, stream| set.or(self.members.only(stream.id)))
     }
 
     /// The position that a backup must reach to join the set.
-    fn caught_up(&self, primary: &Primary) -> Lsn {
+    fn caught_up(&self, primary: &Primary<M>) -> Lsn {
         if self.has(PassiveBug::JoinBeforeCaughtUp) {
             return Lsn::ZERO;
         }

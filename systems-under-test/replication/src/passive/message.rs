@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
-use stormglass_core::op::kv::KvOp;
+use stormglass_kit::{Entries, StateMachine};
 
-use super::members::ReplicaSet;
 use super::types::{Acknowledged, Entry, Epoch, Lsn, Position, Sequence};
+use crate::common::ReplicaSet;
 
 /// The role that a replica reports to the arbiter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,10 +30,13 @@ pub struct Configuration {
     pub in_sync: ReplicaSet,
 }
 
-/// A message.
+/// A message for the state machine `M`.
+pub(super) type MessageOf<M> = Message<<M as StateMachine>::Command, <M as StateMachine>::Answer>;
+
+/// A message. `C` and `A` are the commands and answers of the state machine.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Message {
+pub enum Message<C, A> {
     /// Replica to arbiter: a heartbeat.
     Report {
         /// The replica's epoch.
@@ -71,7 +74,7 @@ pub enum Message {
         /// The entry before the first of `entries`.
         previous: Position,
         /// The entries to store.
-        entries: Entries,
+        entries: Entries<Entry<C>>,
     },
     /// The response to a successful Append: up to `matched`, the backup's log *on disk* equals the primary's log.
     Appended {
@@ -99,14 +102,14 @@ pub enum Message {
         /// The client's number for the operation.
         sequence: Sequence,
         /// The operation.
-        op: KvOp,
+        op: C,
     },
     /// The primary's reply.
     Reply {
         /// The number of the operation.
         sequence: Sequence,
         /// The result and its durability level.
-        answer: Acknowledged,
+        answer: Acknowledged<A>,
     },
     /// The reply of a node that is not the primary.
     NotPrimary {
@@ -115,6 +118,8 @@ pub enum Message {
         /// The primary, if the node knows it.
         primary: Option<NodeId>,
     },
+    /// A notice of the state machine, with the durability of the command that caused it.
+    Notice(Acknowledged<A>),
 }
 
 /// The timers of nodes and clients.
@@ -132,15 +137,13 @@ pub enum Timer {
     Deadline,
 }
 
-/// A shared slice of entries.
-pub type Entries = stormglass_kit::Entries<Entry>;
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn a_message_fits_a_cache_line() {
-        assert!(size_of::<Message>() <= 64, "a message takes {} bytes", size_of::<Message>());
+        let size = size_of::<MessageOf<stormglass_state_machines::KeyValueStore>>();
+        assert!(size <= 64, "a message takes {size} bytes");
     }
 }

@@ -5,7 +5,6 @@
 
 mod one_primary_per_epoch;
 mod log_matching;
-mod equal_states;
 mod level_on_disks;
 mod acknowledged_survive;
 mod losses_explained;
@@ -13,41 +12,53 @@ mod epochs_never_regress;
 mod epochs_on_disk;
 mod replicas_equal;
 
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::prelude::*;
+use stormglass_kit::monitors::{Claim, EqualStates, Monitored, PromisesOnDisk, StateAt, violated};
+use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, StateMachine};
 
-use super::Passive;
-use super::settings::Settings;
-use super::types::Log;
+use super::{Event, Lsn, Passive, Settings};
+use crate::common::{Log, epoch_on_disk};
 
 /// New monitors for one run.
-pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Passive>>> {
+pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
+    settings: &Settings,
+    group: &Group,
+) -> Vec<Box<dyn Monitor<S>>> {
     vec![
-        Box::new(one_primary_per_epoch::OnePrimaryPerEpoch::default()),
-        Box::new(log_matching::LogMatching::default()),
-        Box::new(equal_states::EqualStates::default()),
-        Box::new(epochs_on_disk::EpochsOnDisk),
-        Box::new(level_on_disks::LevelOnDisks::default()),
-        Box::new(acknowledged_survive::AcknowledgedSurvive::default()),
-        Box::new(losses_explained::LossesExplained::default()),
-        Box::new(epochs_never_regress::EpochsNeverRegress::default()),
-        Box::new(replicas_equal::ReplicasEqual::new(settings.failover_after * 2)),
+        one_primary_per_epoch::OnePrimaryPerEpoch::default().lift(group),
+        log_matching::LogMatching::default().lift(group),
+        EqualStates::default().lift(group),
+        epochs_on_disk::EpochsOnDisk.lift(group),
+        PromisesOnDisk.lift(group),
+        level_on_disks::LevelOnDisks::default().lift(group),
+        acknowledged_survive::AcknowledgedSurvive::default().lift(group),
+        losses_explained::LossesExplained::default().lift(group),
+        epochs_never_regress::EpochsNeverRegress::default().lift(group),
+        replicas_equal::ReplicasEqual::new(settings.failover_after * 2).lift(group),
     ]
 }
 
-/// The log of a replica; `None` if the replica is down.
-fn log_of(world: &dyn View<Passive>, id: NodeId) -> Option<&Log> {
-    world.node(id)?.replica().map(|replica| &replica.log)
+impl<M: StateMachine> Monitored for Passive<M> {
+    fn claim(event: &Event<M::Command>) -> Option<Claim> {
+        match *event {
+            Event::Appended { last, digest, state } => {
+                Some(Claim::Tentative(StateAt { index: last.lsn, log: digest, state }))
+            }
+            Event::Sealed { epoch } => Some(Claim::Promised(epoch.0)),
+            _ => None,
+        }
+    }
+
+    fn promise_on_disk(node: NodeId, group: &dyn GroupView<Self>) -> u64 {
+        epoch_on_disk(group.disk(node), group.folder())
+    }
+
+    fn applied(&self) -> Option<Lsn> {
+        self.replica().map(|replica| replica.files.log.last_index())
+    }
 }
 
-/// A violation that concerns one subject.
-fn violated(check: &str, at: Time, subject: String, summary: String, evidence: Vec<String>) -> Verdict {
-    Verdict::Violated(Violation {
-        subject: Some(subject),
-        at: Some(at),
-        evidence,
-        ..Violation::new(check, summary)
-    })
+/// The log of a replica; `None` if the replica is down.
+fn log_of<M: StateMachine>(group: &dyn GroupView<Passive<M>>, id: NodeId) -> Option<&Log<M::Command>> {
+    group.part(id)?.replica().map(|replica| &replica.files.log)
 }

@@ -1,32 +1,28 @@
 //! The state of a replica, and the handling of its messages, timers and completed syncs.
 
 use stormglass_core::context::Context;
-use stormglass_core::disk::{Disk, DiskError, SyncId};
+use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Role};
 use stormglass_core::time::Time;
-use stormglass_kit::{DirectorySync, DurableRegister, ExactlyOnce, LOG_FILE, RecoveryError};
-use stormglass_state_machines::KeyValueStore;
+use stormglass_kit::{DISK_RETRY, Embeds, ExactlyOnce, RecoveryError, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
 use super::event::Event;
-use super::members::Members;
-use super::message::{Configuration, Message, ReplicaRole, Timer};
-use super::node::DISK_RETRY;
+use super::message::{Configuration, Message, MessageOf, ReplicaRole, Timer};
+use super::part::PassiveSetup;
 use super::primary::Primary;
-use super::types::{Entry, Epoch, Log, Lsn};
-
-/// The file with a replica's epoch.
-const EPOCH_FILE: &str = "epoch";
+use super::types::{Entry, Epoch, Lsn};
+use crate::common::{Log, Members, Storage};
 
 /// The role of a replica, and the state that only this role needs.
 #[derive(Clone, Debug)]
-pub(super) enum RoleState {
+pub(super) enum RoleState<M: StateMachine> {
     /// Stores the log of the primary.
     Backup(Backup),
     /// Serves clients.
-    Primary(Primary),
+    Primary(Box<Primary<M>>),
 }
 
 /// The state that only a backup needs.
@@ -43,45 +39,31 @@ pub(super) struct Backup {
 
 /// A replica that has read its disk.
 #[derive(Clone, Debug)]
-pub(super) struct Replica {
-    pub(super) passive: Passive,
+pub(super) struct Replica<M: StateMachine> {
+    pub(super) setup: PassiveSetup,
     pub(super) members: Members,
-
-    // On its disk.
-    epoch: DurableRegister<1>,
-    pub(super) log: Log,
-    directory: DirectorySync,
-
-    // In memory.
-    pub(super) machine: ExactlyOnce<KeyValueStore>,
-    pub(super) role: RoleState,
+    pub(super) files: Storage<M::Command>,
+    /// The state after the whole log.
+    pub(super) machine: ExactlyOnce<M>,
+    pub(super) role: RoleState<M>,
     /// The epoch at the start of the process. The replica may have forgotten what it sent in this epoch.
     started_in: Epoch,
 }
 
-impl Replica {
+impl<M: StateMachine> Replica<M> {
     /// Reads the persistent state from disk, and starts as a backup.
-    pub(super) fn recover(
-        passive: Passive,
+    pub(super) fn recover<S: Embeds<Passive<M>>>(
+        setup: PassiveSetup,
         members: Members,
-        cx: &mut Context<'_, Passive>,
-    ) -> Result<Replica, RecoveryError> {
-        let mut epoch: DurableRegister<1> = DurableRegister::open(EPOCH_FILE, cx)?;
-        let log = Log::open(LOG_FILE, cx)?;
-        // Entries of a new epoch can become durable before the epoch itself. The replica has not sent anything in that epoch yet.
-        if Epoch(epoch.get()[0]) < log.last().epoch {
-            epoch.set([log.last().epoch.0]);
-        }
-        let started_in = Epoch(epoch.get()[0]);
-        cx.emit(Event::Started { epoch: started_in, last: log.last() });
-        cx.point("recovered");
+        cx: &mut Context<'_, S>,
+    ) -> Result<Replica<M>, RecoveryError> {
+        let files = Storage::open(S::FOLDER, |epoch, last| S::event(Event::Started { epoch, last }), cx)?;
+        let started_in = files.epoch();
         let mut replica = Replica {
-            passive,
+            setup,
             members,
-            epoch,
-            directory: DirectorySync::start(cx),
-            machine: replay(&log),
-            log,
+            machine: replay(&files.log),
+            files,
             role: RoleState::Backup(Backup { since: cx.elapsed(), ..Backup::default() }),
             started_in,
         };
@@ -90,7 +72,13 @@ impl Replica {
         Ok(replica)
     }
 
-    pub(super) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Passive>) {
+    pub(super) fn on_message<S: Embeds<Passive<M>>>(
+        &mut self,
+        from: Address,
+        message: MessageOf<M>,
+        cx: &mut Context<'_, S>,
+    ) {
+        self.hear(from, cx.elapsed());
         match (from, message) {
             (Address::Client(client), Message::Request { sequence, op }) => {
                 self.on_request(client, sequence, op, cx);
@@ -116,7 +104,7 @@ impl Replica {
         self.persist_and_respond(cx);
     }
 
-    pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Passive>) {
+    pub(super) fn on_timer<S: Embeds<Passive<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match timer {
             Timer::Heartbeat => {
                 self.report(cx);
@@ -128,27 +116,26 @@ impl Replica {
         self.persist_and_respond(cx);
     }
 
-    pub(super) fn on_synced(
+    pub(super) fn on_synced<S: Embeds<Passive<M>>>(
         &mut self,
         sync: SyncId,
         result: &Result<(), DiskError>,
-        cx: &mut Context<'_, Passive>,
+        cx: &mut Context<'_, S>,
     ) {
-        self.directory.on_synced(sync, result, cx);
-        self.epoch.on_synced(sync, result);
-        self.log.on_synced(sync, result);
+        self.files.on_synced(sync, result, cx);
         self.persist_and_respond(cx);
     }
 
     /// Runs after every input: writes changes to disk, and sends the messages whose data is durable.
-    fn persist_and_respond(&mut self, cx: &mut Context<'_, Passive>) {
-        if self.epoch.flush(cx).and(self.log.flush(cx)).is_err() {
-            cx.set_timer(Timer::Disk, DISK_RETRY);
+    fn persist_and_respond<S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        self.propose_due_command(cx);
+        if self.files.flush(cx).is_err() {
+            cx.set_timer(S::timer(Timer::Disk), DISK_RETRY);
         }
         if self.may_answer_seal() {
             self.answer_seal(cx);
         }
-        if self.epoch_is_durable() {
+        if self.files.epoch_is_durable() {
             self.acknowledge_entries(cx);
             self.send_replies(cx);
         }
@@ -157,38 +144,28 @@ impl Replica {
     /// The latest known epoch. The replica accepts nothing from primaries of earlier epochs.
     #[inline]
     pub(super) fn epoch(&self) -> Epoch {
-        Epoch(self.epoch.get()[0])
-    }
-
-    fn epoch_is_durable(&self) -> bool {
-        self.directory.durable() && self.epoch.durable()
-    }
-
-    /// The position up to which the log would survive a power failure.
-    #[inline]
-    pub(super) fn durable(&self) -> Lsn {
-        if self.directory.durable() { self.log.durable() } else { Lsn::ZERO }
+        self.files.epoch()
     }
 
     /// Enters a later epoch. A primary steps down.
-    pub(super) fn enter_epoch(&mut self, epoch: Epoch, cx: &mut Context<'_, Passive>) {
+    pub(super) fn enter_epoch<S: Embeds<Passive<M>>>(&mut self, epoch: Epoch, cx: &mut Context<'_, S>) {
         if epoch <= self.epoch() {
             return;
         }
         let before = self.epoch();
-        self.epoch.set([epoch.0]);
+        self.files.set_epoch(epoch);
         if let RoleState::Primary(_) = self.role {
             if self.has(PassiveBug::OldPrimaryWrites) {
                 return;
             }
-            cx.emit(Event::SteppedDown { epoch: before });
+            cx.emit(S::event(Event::SteppedDown { epoch: before }));
         }
         self.role = RoleState::Backup(Backup { since: cx.elapsed(), ..Backup::default() });
     }
 
     /// Handles the seal of an epoch. A replica that has restarted in this epoch does not answer: it may have been its primary, or may
     /// have lost entries that it reported in an earlier answer.
-    fn on_seal(&mut self, epoch: Epoch, cx: &mut Context<'_, Passive>) {
+    fn on_seal<S: Embeds<Passive<M>>>(&mut self, epoch: Epoch, cx: &mut Context<'_, S>) {
         self.enter_epoch(epoch, cx);
         if epoch == self.epoch()
             && epoch > self.started_in
@@ -205,25 +182,30 @@ impl Replica {
         if self.has(PassiveBug::SealBeforeDurable) {
             return true;
         }
-        self.epoch_is_durable()
+        self.files.epoch_is_durable()
     }
 
     /// Answers a seal when the whole log is durable.
-    fn answer_seal(&mut self, cx: &mut Context<'_, Passive>) {
-        let (epoch, last, whole) = (self.epoch(), self.log.last(), self.durable() == self.log.last_index());
+    fn answer_seal<S: Embeds<Passive<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        let (epoch, last, whole) =
+            (self.epoch(), self.files.log.last(), self.files.durable() == self.files.log.last_index());
         if let RoleState::Backup(backup) = &mut self.role
             && backup.seal_pending
             && whole
         {
             backup.seal_pending = false;
-            cx.emit(Event::Sealed { epoch });
+            cx.emit(S::event(Event::Sealed { epoch }));
             cx.point("sealed");
-            cx.send(self.members.arbiter, Message::Sealed { epoch, last });
+            cx.send(self.members.arbiter, S::message(Message::Sealed { epoch, last }));
         }
     }
 
     /// Handles a configuration from the arbiter.
-    fn on_configured(&mut self, configuration: Configuration, cx: &mut Context<'_, Passive>) {
+    fn on_configured<S: Embeds<Passive<M>>>(
+        &mut self,
+        configuration: Configuration,
+        cx: &mut Context<'_, S>,
+    ) {
         self.enter_epoch(configuration.epoch, cx);
         if configuration.epoch != self.epoch() && !self.has(PassiveBug::ConfiguredLate) {
             return;
@@ -249,39 +231,33 @@ impl Replica {
     }
 
     /// Sends a report to the arbiter, and sets the timer for the next one.
-    fn report(&self, cx: &mut Context<'_, Passive>) {
+    fn report<S: Embeds<Passive<M>>>(&self, cx: &mut Context<'_, S>) {
         let role = match self.role {
             RoleState::Backup(_) => ReplicaRole::Backup,
             RoleState::Primary(_) => ReplicaRole::Primary,
         };
-        cx.send(self.members.arbiter, Message::Report { epoch: self.epoch(), role });
-        cx.set_timer(Timer::Heartbeat, self.passive.settings().heartbeat_interval);
+        cx.send(self.members.arbiter, S::message(Message::Report { epoch: self.epoch(), role }));
+        cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
     }
 
     /// Appends an entry to the log, and applies it.
-    pub(super) fn append(&mut self, entry: Entry) -> Lsn {
-        let lsn = self.log.append(entry);
+    pub(super) fn append(&mut self, entry: Entry<M::Command>) -> Lsn {
+        let lsn = self.files.log.append(entry);
         self.machine.apply(lsn, entry.command);
         lsn
     }
 
     /// Reports the end of the log and the resulting state in an event.
-    pub(super) fn emit_appended(&self, cx: &mut Context<'_, Passive>) {
-        let last = self.log.last();
-        let digest = self.log.digest(last.lsn).expect("a log has a digest at its end");
-        cx.emit(Event::Appended { last, digest, state: self.machine.digest() });
-    }
-
-    /// The epoch that would survive a power failure now, for monitors.
-    pub(super) fn epoch_on_disk(disk: &Disk) -> Epoch {
-        let [epoch] = DurableRegister::on_disk(disk, EPOCH_FILE);
-        Epoch(epoch)
+    pub(super) fn emit_appended<S: Embeds<Passive<M>>>(&self, cx: &mut Context<'_, S>) {
+        let last = self.files.log.last();
+        let digest = self.files.log.digest(last.lsn).expect("a log has a digest at its end");
+        cx.emit(S::event(Event::Appended { last, digest, state: self.machine.digest() }));
     }
 
     /// Whether this bug is planted.
     #[inline]
     pub(super) fn has(&self, bug: PassiveBug) -> bool {
-        self.passive.has(bug)
+        self.setup.has(bug)
     }
 
     pub(super) fn role(&self) -> Role {
@@ -305,7 +281,7 @@ impl Replica {
 }
 
 /// The state after all entries of a log.
-pub(super) fn replay(log: &Log) -> ExactlyOnce<KeyValueStore> {
+pub(super) fn replay<M: StateMachine>(log: &Log<M::Command>) -> ExactlyOnce<M> {
     let mut machine = ExactlyOnce::default();
     for (entry, lsn) in log.iter().zip(1..) {
         machine.apply(Lsn(lsn), entry.command);

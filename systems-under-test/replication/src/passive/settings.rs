@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::retry::Backoff;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_counts, nonzero_spans, possible_retry};
 use stormglass_core::time::Duration;
-use stormglass_kit::ClientTimeouts;
+use stormglass_kit::{ClientTimeouts, ProtocolSettings};
 
 /// When the primary acknowledges an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,9 +67,9 @@ impl Default for Settings {
     }
 }
 
-impl Settings {
+impl ProtocolSettings for Settings {
     /// The timeouts of clients.
-    pub(super) fn client_timeouts(&self) -> ClientTimeouts {
+    fn client_timeouts(&self) -> ClientTimeouts {
         ClientTimeouts {
             attempt: self.client_attempt_timeout,
             deadline: self.client_deadline,
@@ -78,7 +78,7 @@ impl Settings {
     }
 
     /// The settings that a storm draws at random for each seed. The system is correct with every combination.
-    pub(super) fn drawn(&self) -> Vec<DrawnSetting> {
+    fn drawn(&self) -> Vec<DrawnSetting> {
         let shorter = |span: Duration| span * 3 / 5..=span;
         vec![
             DrawnSetting::span("heartbeat-interval", self.heartbeat_interval / 2..=self.heartbeat_interval),
@@ -93,7 +93,7 @@ impl Settings {
 
     /// Returns an error if a cluster cannot run with these settings. Settings that are only unwise are allowed, such as a failover time
     /// below the heartbeat interval.
-    pub(super) fn check(&self) -> Result<(), SettingsError> {
+    fn check(&self) -> Result<(), SettingsError> {
         let degrade_after = match self.mode {
             Mode::SemiSynchronous { degrade_after: Some(span), .. } => span,
             _ => Duration::from_secs(1),

@@ -3,13 +3,15 @@
 //! Operations at [`Level::Primary`] can be lost. A judge counts them in the client history.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::{log_of, violated};
 use crate::passive::types::{Epoch, Level, Lsn};
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "acknowledged-survive";
 
 /// The latest primary, and the last acknowledged entry. The log up to this entry contains all other acknowledged ones.
 #[derive(Clone, Debug, Default)]
@@ -29,11 +31,16 @@ struct Promise {
 }
 
 impl AcknowledgedSurvive {
-    fn check_promise(&self, at: Time, promise: Option<Promise>, world: &dyn View<Passive>) -> Verdict {
+    fn check_promise<M: StateMachine>(
+        &self,
+        at: Time,
+        promise: Option<Promise>,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         let (Some((latest, primary)), Some(promise)) = (self.latest, promise) else {
             return Verdict::Ok;
         };
-        let Some(log) = log_of(world, primary) else { return Verdict::Ok };
+        let Some(log) = log_of(group, primary) else { return Verdict::Ok };
         let Promise { lsn, digest, level, by, epoch, at: when } = promise;
         let instead = match log.digest(lsn) {
             Some(held) if held == digest => return Verdict::Ok,
@@ -44,38 +51,44 @@ impl AcknowledgedSurvive {
             "entry {lsn}, which {by} acknowledged in epoch {epoch} at {when} as {level}, is lost: {primary}, the primary \
              of epoch {latest}, {instead}"
         );
-        violated(self.name(), at, format!("lsn {lsn}"), summary, Vec::new())
+        violated(NAME, at, format!("lsn {lsn}"), summary, Vec::new())
     }
 }
 
-impl Monitor<Passive> for AcknowledgedSurvive {
+impl<M: StateMachine> PartMonitor<Passive<M>> for AcknowledgedSurvive {
     fn name(&self) -> &'static str {
-        "acknowledged-survive"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "every new primary has all operations that earlier primaries acknowledged together with backups"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         match *event {
             Event::BecamePrimary { epoch } if self.latest.is_none_or(|(latest, _)| epoch > latest) => {
                 self.latest = Some((epoch, node));
-                self.check_promise(at, self.furthest, world)
+                self.check_promise(at, self.furthest, group)
             }
             Event::Acknowledged { epoch, lsn, digest, level, .. } if level > Level::Primary => {
                 let promise = Promise { lsn, digest, level, by: node, epoch, at };
                 if self.furthest.is_none_or(|furthest| lsn > furthest.lsn) {
                     self.furthest = Some(promise);
                 }
-                self.check_promise(at, Some(promise), world)
+                self.check_promise(at, Some(promise), group)
             }
-            Event::Rewound { .. } | Event::Started { .. } => self.check_promise(at, self.furthest, world),
+            Event::Rewound { .. } | Event::Started { .. } => self.check_promise(at, self.furthest, group),
             _ => Verdict::Ok,
         }
     }
 
-    fn on_end(&mut self, at: Time, world: &dyn View<Passive>) -> Verdict {
-        self.check_promise(at, self.furthest, world)
+    fn on_end(&mut self, at: Time, group: &dyn GroupView<Passive<M>>) -> Verdict {
+        self.check_promise(at, self.furthest, group)
     }
 }

@@ -1,14 +1,16 @@
 //! Epochs never decrease: a node never acts in an earlier epoch than before, even after a restart.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
 use crate::passive::types::Epoch;
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "epochs-never-regress";
 
 /// The latest epoch in which each node has acted.
 #[derive(Clone, Debug, Default)]
@@ -16,16 +18,22 @@ pub(super) struct EpochsNeverRegress {
     acted: SortedMap<NodeId, Epoch>,
 }
 
-impl Monitor<Passive> for EpochsNeverRegress {
+impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsNeverRegress {
     fn name(&self) -> &'static str {
-        "epochs-never-regress"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "the epoch of a node never decreases, even after a restart"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        _group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         let (epoch, what) = match *event {
             Event::Started { epoch, .. } => (epoch, "restarted in"),
             Event::Sealing { epoch } => (epoch, "sealed"),
@@ -37,7 +45,7 @@ impl Monitor<Passive> for EpochsNeverRegress {
         let acted = self.acted.entry(node).or_default();
         if epoch < *acted {
             let summary = format!("{node} {what} epoch {epoch} after it had acted in epoch {acted}");
-            return violated(self.name(), at, node.to_string(), summary, Vec::new());
+            return violated(NAME, at, node.to_string(), summary, Vec::new());
         }
         // A restarted node has not acted yet. The epoch that it read may be in the page cache alone.
         if !matches!(event, Event::Started { .. }) {

@@ -1,37 +1,31 @@
-//! An epoch is on disk before a node uses it: before the arbiter announces it or its primary, and before a replica answers its seal.
+//! An epoch is on disk before the arbiter announces it or its primary.
 //!
 //! An epoch that is not on disk does harm only if a node loses power at that moment. This monitor needs no crash.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
 use crate::passive::configuration::durable_configuration;
-use crate::passive::replica::Replica;
 use crate::passive::types::Epoch;
 use crate::passive::{Event, Passive};
 
-/// Compares the events of nodes with their disks.
+const NAME: &str = "epochs-on-disk";
+
+/// Compares the events of the arbiter with its disk.
 #[derive(Clone, Debug)]
 pub(super) struct EpochsOnDisk;
 
-/// Describes the difference between a replica's answer to a seal and its disk; `None` if the disk has the epoch.
-fn check_seal(node: NodeId, epoch: Epoch, world: &dyn View<Passive>) -> Option<String> {
-    let on_disk = Replica::epoch_on_disk(world.disk(node));
-    (on_disk < epoch)
-        .then(|| format!("{node} answered the seal of epoch {epoch}, but its disk has epoch {on_disk}"))
-}
-
 /// Describes the difference between an announcement of the arbiter and its disk; `None` if they match.
-fn check_appointment(
+fn check_appointment<M: StateMachine>(
     arbiter: NodeId,
     epoch: Epoch,
     primary: Option<NodeId>,
-    world: &dyn View<Passive>,
+    group: &dyn GroupView<Passive<M>>,
 ) -> Option<String> {
-    let stored = durable_configuration(world.disk(arbiter));
+    let stored = durable_configuration(group.disk(arbiter), group.folder());
     // After a crash in the same step, the disk can have a later epoch that was being written.
     if stored.epoch > epoch || stored.epoch == epoch && (primary.is_none() || stored.primary == primary) {
         return None;
@@ -47,25 +41,30 @@ fn check_appointment(
     Some(format!("{did}, but its disk has {on_disk}"))
 }
 
-impl Monitor<Passive> for EpochsOnDisk {
+impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsOnDisk {
     fn name(&self) -> &'static str {
-        "epochs-on-disk"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "epochs and appointments are on disk before a node announces them"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         let wrong = match *event {
-            Event::Sealing { epoch } => check_appointment(node, epoch, None, world),
-            Event::Appointed { epoch, primary, .. } => check_appointment(node, epoch, Some(primary), world),
-            Event::Sealed { epoch } => check_seal(node, epoch, world),
+            Event::Sealing { epoch } => check_appointment(node, epoch, None, group),
+            Event::Appointed { epoch, primary, .. } => check_appointment(node, epoch, Some(primary), group),
             _ => None,
         };
         match wrong {
             None => Verdict::Ok,
-            Some(summary) => violated(self.name(), at, node.to_string(), summary, Vec::new()),
+            Some(summary) => violated(NAME, at, node.to_string(), summary, Vec::new()),
         }
     }
 }

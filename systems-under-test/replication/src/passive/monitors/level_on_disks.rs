@@ -1,32 +1,37 @@
 //! An acknowledged operation is on as many disks as its level guarantees. Unsynced writes do not count.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_kit::{DurableLog, LOG_FILE};
+use stormglass_kit::monitors::DurableLogs;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
+use crate::common::{Members, ReplicaSet};
 use crate::passive::configuration::durable_configuration;
-use crate::passive::members::{Members, ReplicaSet};
 use crate::passive::types::{Level, Lsn};
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "level-on-disks";
 
 /// The log on each disk.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LevelOnDisks {
-    disks: SortedMap<NodeId, DurableLog>,
+    disks: DurableLogs,
 }
 
 impl LevelOnDisks {
     /// The replicas whose disks have this log up to `lsn`.
-    fn holders(&mut self, members: &Members, lsn: Lsn, digest: u64, world: &dyn View<Passive>) -> ReplicaSet {
+    fn holders<M: StateMachine>(
+        &mut self,
+        members: &Members,
+        lsn: Lsn,
+        digest: u64,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> ReplicaSet {
         let mut holders = ReplicaSet::default();
         for (rank, &id) in members.replicas.iter().enumerate() {
-            let disk = self.disks.entry(id).or_insert_with(|| DurableLog::in_file(LOG_FILE.to_owned()));
-            disk.update(world.disk(id));
-            if disk.digest(lsn) == Some(digest) {
+            if self.disks.has(id, lsn, digest, group) {
                 holders = holders.with(rank);
             }
         }
@@ -35,27 +40,33 @@ impl LevelOnDisks {
 }
 
 /// The in-sync set on the arbiter's disk.
-fn in_sync_on_record(members: &Members, world: &dyn View<Passive>) -> ReplicaSet {
-    let in_sync = durable_configuration(world.disk(members.arbiter)).in_sync;
+fn in_sync_on_record<M: StateMachine>(members: &Members, group: &dyn GroupView<Passive<M>>) -> ReplicaSet {
+    let in_sync = durable_configuration(group.disk(members.arbiter), group.folder()).in_sync;
     if in_sync == ReplicaSet::default() { members.all() } else { in_sync }
 }
 
-impl Monitor<Passive> for LevelOnDisks {
+impl<M: StateMachine> PartMonitor<Passive<M>> for LevelOnDisks {
     fn name(&self) -> &'static str {
-        "level-on-disks"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "an acknowledged operation is on as many disks as its level guarantees"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         let Event::Acknowledged { lsn, digest, level, op, epoch } = *event else {
             return Verdict::Ok;
         };
-        let members = Members::new(node, world.cluster());
-        let holders = self.holders(&members, lsn, digest, world);
-        let in_sync = in_sync_on_record(&members, world);
+        let members = Members::new(node, group.nodes());
+        let holders = self.holders(&members, lsn, digest, group);
+        let in_sync = in_sync_on_record(&members, group);
         let own = members.only(node);
         let missing = match level {
             _ if own.without(holders).count() > 0 => format!("{node} itself does not have it on disk"),
@@ -72,6 +83,6 @@ impl Monitor<Passive> for LevelOnDisks {
         };
         let summary =
             format!("{node} acknowledged `{op}`, entry {lsn}, in epoch {epoch} as {level}, but {missing}");
-        violated(self.name(), at, format!("lsn {lsn}"), summary, Vec::new())
+        violated(NAME, at, format!("lsn {lsn}"), summary, Vec::new())
     }
 }

@@ -3,15 +3,16 @@
 //! A judge measures the number of lost writes in the client history.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::op::kv::KvOp;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::{log_of, violated};
-use crate::passive::members::{Members, ReplicaSet};
+use crate::common::{Members, ReplicaSet};
 use crate::passive::types::{Epoch, Level, Lsn};
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "losses-explained";
 
 /// The operations that were acknowledged at [`Level::Primary`] and are not lost, and the last promotion.
 #[derive(Clone, Debug, Default)]
@@ -24,65 +25,70 @@ pub(super) struct LossesExplained {
 struct Promise {
     lsn: Lsn,
     digest: u64,
-    op: KvOp,
     by: NodeId,
     epoch: Epoch,
 }
 
-fn unexplained(check: &str, at: Time, promise: &Promise, promotion: Epoch) -> Verdict {
-    let Promise { lsn, op, by, epoch, .. } = promise;
+fn unexplained(at: Time, promise: &Promise, promotion: Epoch) -> Verdict {
+    let Promise { lsn, by, epoch, .. } = promise;
     let summary = format!(
-        "`{op}`, entry {lsn}, which {by} acknowledged in epoch {epoch}, is lost in epoch {promotion}, although {by} \
+        "entry {lsn}, which {by} acknowledged in epoch {epoch}, is lost in epoch {promotion}, although {by} \
          took part in that promotion"
     );
-    violated(check, at, format!("lsn {lsn}"), summary, Vec::new())
+    violated(NAME, at, format!("lsn {lsn}"), summary, Vec::new())
 }
 
 impl LossesExplained {
     /// Handles a promotion: entries that are not in the log of the new primary are lost.
-    fn promoted(
+    fn promoted<M: StateMachine>(
         &mut self,
         at: Time,
         (epoch, primary, answered): (Epoch, NodeId, ReplicaSet),
-        world: &dyn View<Passive>,
+        group: &dyn GroupView<Passive<M>>,
     ) -> Verdict {
         // If the arbiter crashes right after an appointment, it reports no event for it. Operations from before such an epoch may have
         // been lost legally, so they are not checked.
         let missed_promotion = self.latest.is_none_or(|(latest, _)| latest.0 + 1 < epoch.0);
         self.kept.retain(|promise| !missed_promotion || promise.epoch.0 + 1 >= epoch.0);
         self.latest = Some((epoch, answered));
-        let Some(log) = log_of(world, primary) else { return Verdict::Ok };
-        let members = Members::new(primary, world.cluster());
+        let Some(log) = log_of(group, primary) else { return Verdict::Ok };
+        let members = Members::new(primary, group.nodes());
         let took_part = |id| members.only(id).without(answered) == ReplicaSet::default();
         let lost = |promise: &Promise| log.digest(promise.lsn) != Some(promise.digest);
         let wrong = self.kept.iter().find(|promise| lost(promise) && took_part(promise.by)).copied();
         self.kept.retain(|promise| !lost(promise));
-        wrong.map_or(Verdict::Ok, |promise| unexplained(self.name(), at, &promise, epoch))
+        wrong.map_or(Verdict::Ok, |promise| unexplained(at, &promise, epoch))
     }
 }
 
-impl Monitor<Passive> for LossesExplained {
+impl<M: StateMachine> PartMonitor<Passive<M>> for LossesExplained {
     fn name(&self) -> &'static str {
-        "losses-explained"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "a promotion loses operations only if their primary acknowledged them alone and did not take part"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         match *event {
             Event::Appointed { epoch, primary, answered } => {
-                self.promoted(at, (epoch, primary, answered), world)
+                self.promoted(at, (epoch, primary, answered), group)
             }
-            Event::Acknowledged { epoch, lsn, digest, level: Level::Primary, op } => {
-                let promise = Promise { lsn, digest, op, by: node, epoch };
+            Event::Acknowledged { epoch, lsn, digest, level: Level::Primary, .. } => {
+                let promise = Promise { lsn, digest, by: node, epoch };
                 match self.latest {
                     // A replaced primary still acknowledges operations. They are lost at once.
                     Some((latest, answered)) if latest > epoch => {
-                        let own = Members::new(node, world.cluster()).only(node);
+                        let own = Members::new(node, group.nodes()).only(node);
                         match own.without(answered) == ReplicaSet::default() {
-                            true => unexplained(self.name(), at, &promise, latest),
+                            true => unexplained(at, &promise, latest),
                             false => Verdict::Ok,
                         }
                     }

@@ -1,14 +1,16 @@
 //! Each epoch has at most one primary, which starts to serve only once.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
 use crate::passive::types::Epoch;
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "one-primary-per-epoch";
 
 /// The primary of each epoch, and the time when it started to serve.
 #[derive(Clone, Debug, Default)]
@@ -16,16 +18,22 @@ pub(super) struct OnePrimaryPerEpoch {
     primaries: SortedMap<Epoch, (NodeId, Time)>,
 }
 
-impl Monitor<Passive> for OnePrimaryPerEpoch {
+impl<M: StateMachine> PartMonitor<Passive<M>> for OnePrimaryPerEpoch {
     fn name(&self) -> &'static str {
-        "one-primary-per-epoch"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "each epoch has at most one primary, and only this node acknowledges operations"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        _group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         let (epoch, summary) = match *event {
             Event::BecamePrimary { epoch } => match self.primaries.insert(epoch, (node, at)) {
                 None => return Verdict::Ok,
@@ -46,6 +54,6 @@ impl Monitor<Passive> for OnePrimaryPerEpoch {
             },
             _ => return Verdict::Ok,
         };
-        violated(self.name(), at, format!("epoch {epoch}"), summary, Vec::new())
+        violated(NAME, at, format!("epoch {epoch}"), summary, Vec::new())
     }
 }

@@ -1,13 +1,15 @@
 //! At the end of a run, long after the last fault, all running replicas have the log of the primary, except for entries in flight.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::{log_of, violated};
 use crate::passive::types::Lsn;
 use crate::passive::{Event, Passive};
+
+const NAME: &str = "replicas-equal";
 
 /// The primary, and the growth of its log.
 #[derive(Clone, Debug)]
@@ -30,16 +32,22 @@ impl ReplicasEqual {
     }
 }
 
-impl Monitor<Passive> for ReplicasEqual {
+impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
     fn name(&self) -> &'static str {
-        "replicas-equal"
+        NAME
     }
 
     fn about(&self) -> &'static str {
         "at the end of a run, long after the last fault, all replicas have the log of the primary"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Passive>) -> Verdict {
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event<M::Command>,
+        _group: &dyn GroupView<Passive<M>>,
+    ) -> Verdict {
         match *event {
             Event::BecamePrimary { .. } => {
                 self.primary = Some(node);
@@ -51,13 +59,13 @@ impl Monitor<Passive> for ReplicasEqual {
         Verdict::Ok
     }
 
-    fn on_end(&mut self, at: Time, world: &dyn View<Passive>) -> Verdict {
-        let Some((primary, log)) = self.primary.and_then(|id| Some((id, log_of(world, id)?))) else {
+    fn on_end(&mut self, at: Time, group: &dyn GroupView<Passive<M>>) -> Verdict {
+        let Some((primary, log)) = self.primary.and_then(|id| Some((id, log_of(group, id)?))) else {
             return Verdict::Ok;
         };
         let due = self.due(at);
         let differs = |&id: &NodeId| {
-            let other = log_of(world, id)?;
+            let other = log_of(group, id)?;
             let last = other.last_index();
             match log.digest(last) {
                 Some(digest) if other.digest(last) != Some(digest) => {
@@ -68,7 +76,7 @@ impl Monitor<Passive> for ReplicasEqual {
                 None => Some(format!("{id} ends at {last}, after the end of {primary}")),
             }
         };
-        let evidence: Vec<String> = world.cluster().nodes().iter().filter_map(differs).collect();
+        let evidence: Vec<String> = group.nodes().iter().filter_map(differs).collect();
         if evidence.is_empty() {
             return Verdict::Ok;
         }
@@ -77,6 +85,6 @@ impl Monitor<Passive> for ReplicasEqual {
             self.in_flight,
             evidence.len()
         );
-        violated(self.name(), at, "logs".to_owned(), summary, evidence)
+        violated(NAME, at, "logs".to_owned(), summary, evidence)
     }
 }

@@ -5,18 +5,17 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 
 /// The members of the cluster, from the view of one node.
 #[derive(Clone, Debug)]
-pub(super) struct Members {
+pub(crate) struct Members {
     /// This node.
-    pub(super) me: NodeId,
-    /// The arbiter.
-    pub(super) arbiter: NodeId,
+    pub(crate) me: NodeId,
+    /// The node that stores the configuration. Chain replication calls it the master.
+    pub(crate) arbiter: NodeId,
     /// The replicas, in ascending order of id.
-    pub(super) replicas: Vec<NodeId>,
+    pub(crate) replicas: Vec<NodeId>,
 }
 
 /// A set of replicas.
@@ -25,24 +24,24 @@ pub(super) struct Members {
 pub struct ReplicaSet(pub u64);
 
 impl Members {
-    pub(super) fn new(me: NodeId, cluster: &Cluster) -> Members {
-        let (&arbiter, replicas) = cluster.nodes().split_first().expect("a cluster contains its own node");
+    pub(crate) fn new(me: NodeId, group: &[NodeId]) -> Members {
+        let (&arbiter, replicas) = group.split_first().expect("a cluster contains its own node");
         assert!(replicas.len() <= 64, "a cluster can have at most 64 replicas, but has {}", replicas.len());
         Members { me, arbiter, replicas: replicas.to_vec() }
     }
 
     /// A replica's position in the list of replicas.
-    pub(super) fn rank(&self, id: NodeId) -> Option<usize> {
+    pub(crate) fn rank(&self, id: NodeId) -> Option<usize> {
         self.replicas.binary_search(&id).ok()
     }
 
     /// All replicas.
-    pub(super) fn all(&self) -> ReplicaSet {
+    pub(crate) fn all(&self) -> ReplicaSet {
         (0..self.replicas.len()).fold(ReplicaSet::default(), ReplicaSet::with)
     }
 
     /// The set with only this replica; empty if the node is no replica.
-    pub(super) fn only(&self, id: NodeId) -> ReplicaSet {
+    pub(crate) fn only(&self, id: NodeId) -> ReplicaSet {
         self.rank(id).map_or(ReplicaSet::default(), |rank| ReplicaSet::default().with(rank))
     }
 }

@@ -1,0 +1,129 @@
+//! The monitors of chain replication: those of every replicated log, and two for the membership.
+
+use stormglass_core::prelude::*;
+use stormglass_kit::monitors::{self, Claim, Monitored, violated};
+use stormglass_kit::{Embeds, Group, GroupView, Index, PartMonitor, StateMachine};
+
+use super::master::Master;
+use super::{Chain, Event, Settings};
+
+/// New monitors for one run.
+pub(super) fn all<M: StateMachine, S: Embeds<Chain<M>>>(
+    settings: &Settings,
+    group: &Group,
+) -> Vec<Box<dyn Monitor<S>>> {
+    let lag = settings.lease * 4;
+    let mut all = monitors::all(lag, group);
+    all.push(LeasesHold::default().lift(group));
+    all.push(ChainRestored { lag, chain: Vec::new(), since: Time::ZERO }.lift(group));
+    all
+}
+
+impl<M: StateMachine> Monitored for Chain<M> {
+    fn claim(event: &Event) -> Option<Claim> {
+        match *event {
+            Event::Claimed(claim) => Some(claim),
+            Event::Announced { epoch, .. } => Some(Claim::Promised(epoch.0)),
+            _ => None,
+        }
+    }
+
+    fn promise_on_disk(master: NodeId, group: &dyn GroupView<Self>) -> u64 {
+        Master::epoch_on_disk(group.disk(master), group.folder())
+    }
+
+    fn applied(&self) -> Option<Index> {
+        self.replica().map(|replica| replica.store.committed.applied)
+    }
+}
+
+const LEASES_HOLD: &str = "leases-hold";
+
+/// A replica that is out of date returns a wrong answer only if the read concerns a recent update. This monitor needs no such read.
+#[derive(Clone, Debug, Default)]
+struct LeasesHold {
+    chain: Vec<NodeId>,
+    committed: Index,
+}
+
+impl<M: StateMachine> PartMonitor<Chain<M>> for LeasesHold {
+    fn name(&self) -> &'static str {
+        LEASES_HOLD
+    }
+
+    fn about(&self) -> &'static str {
+        "a replica that reads without the others is a member of the chain, and has all committed entries"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        _group: &dyn GroupView<Chain<M>>,
+    ) -> Verdict {
+        let wrong = |summary| violated(LEASES_HOLD, at, node.to_string(), summary, Vec::new());
+        match event {
+            Event::Announced { chain, .. } => self.chain.clone_from(chain),
+            Event::Claimed(Claim::Applied(state)) => self.committed = self.committed.max(state.index),
+            Event::UsedLease { .. } if !self.chain.contains(&node) => {
+                return wrong(format!("{node} served a read after the master had removed it"));
+            }
+            Event::UsedLease { up_to } if *up_to < self.committed => {
+                return wrong(format!(
+                    "{node} served a read at entry {up_to}, but entry {} is committed",
+                    self.committed
+                ));
+            }
+            _ => {}
+        }
+        Verdict::Ok
+    }
+}
+
+const CHAIN_RESTORED: &str = "chain-restored";
+
+/// A short chain serves its clients well, until its last member fails.
+#[derive(Clone, Debug)]
+struct ChainRestored {
+    /// A chain that is younger than this at the end may still grow.
+    lag: Duration,
+    chain: Vec<NodeId>,
+    since: Time,
+}
+
+impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
+    fn name(&self) -> &'static str {
+        CHAIN_RESTORED
+    }
+
+    fn about(&self) -> &'static str {
+        "at the end of a run, long after the last fault, all replicas have rejoined the chain"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        _node: NodeId,
+        event: &Event,
+        _group: &dyn GroupView<Chain<M>>,
+    ) -> Verdict {
+        if let Event::Announced { chain, .. } = event {
+            self.chain.clone_from(chain);
+            self.since = at;
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, at: Time, group: &dyn GroupView<Chain<M>>) -> Verdict {
+        let running = |id| group.part(id).and_then(Chain::replica).is_some();
+        match group.nodes().iter().find(|&&id| running(id) && !self.chain.contains(&id)) {
+            Some(spare) if self.since + self.lag <= at => {
+                let summary =
+                    format!("{spare} is not in the chain, which has not changed since {}", self.since);
+                violated(CHAIN_RESTORED, at, spare.to_string(), summary, Vec::new())
+            }
+            _ => Verdict::Ok,
+        }
+    }
+}
