@@ -67,7 +67,7 @@ impl<M: StateMachine> Replica<M> {
             (Change::Extended, _) | (Change::Rewound, Some(ActiveBug::NoRollback)) => return Ok(()),
             (Change::Installed, Some(ActiveBug::TransferOffByOne)) => stable.applied = stable.applied.next(),
             (Change::Installed, Some(ActiveBug::TransferWithoutSessions)) => {
-                stable.state = stable.state.clone().without_sessions()
+                stable.state = stable.state.clone().without_sessions();
             }
             _ => {}
         }

@@ -79,7 +79,7 @@ impl<M: StateMachine> Replica<M> {
         self.hear(from, cx.elapsed());
         match (from, message) {
             (Address::Client(client), Message::Request { sequence, op }) => {
-                self.on_request(client, sequence, op, cx)
+                self.on_request(client, sequence, op, cx);
             }
             (Address::Node(peer), message) => self.on_peer_message(peer, message, cx),
             _ => {}

@@ -76,7 +76,7 @@ impl Master {
     ) {
         match (from, message) {
             (Address::Client(client), Message::Request { sequence, .. }) => {
-                redirect(client, sequence, &self.chain, cx)
+                redirect(client, sequence, &self.chain, cx);
             }
             (Address::Node(id), Message::Report(report)) if !self.leases.is_empty() => {
                 let configuration = self.configuration;

@@ -53,7 +53,7 @@ impl<M: StateMachine> Replica<M> {
         let (previous, verified, log) = (transfer.previous.lsn, transfer.last().lsn, self.store.log());
         match (self.setup.bug, log.term_at(previous)) {
             (Some(ChainBug::NoResend), _) if self.is_member() && previous > log.last_index() => {
-                transfer.previous = log.last()
+                transfer.previous = log.last();
             }
             (Some(ChainBug::RejoinKeepsEntries), Some(epoch)) => transfer.previous.epoch = epoch,
             (Some(ChainBug::SnapshotIgnored), _) => transfer.snapshot = None,

@@ -79,7 +79,7 @@ impl<M: StateMachine> Replica<M> {
         self.hear(from, cx.elapsed());
         match (from, message) {
             (Address::Client(client), Message::Request { sequence, op }) => {
-                self.on_request(Operation { client, sequence, op }, cx)
+                self.on_request(Operation { client, sequence, op }, cx);
             }
             (Address::Node(id), message) => self.on_node_message(id, message, cx),
             _ => {}
@@ -108,17 +108,17 @@ impl<M: StateMachine> Replica<M> {
                 self.on_forward(from, transfer, committed, cx);
             }
             Message::Ack { epoch, matched, committed } if epoch == current => {
-                self.on_ack(from, matched, committed, cx)
+                self.on_ack(from, matched, committed, cx);
             }
             Message::Mismatched { epoch, previous, until } if epoch == current => {
-                self.on_mismatched(from, previous, until)
+                self.on_mismatched(from, previous, until);
             }
             Message::Relay(operation) if self.is_head() => self.relay(operation, cx),
             Message::VersionQuery { epoch, read } if epoch == current => {
-                self.on_version_query(from, read, cx)
+                self.on_version_query(from, read, cx);
             }
             Message::Version { epoch, read, committed } if epoch == current => {
-                self.on_version(read, committed, cx)
+                self.on_version(read, committed, cx);
             }
             _ => {}
         }
