@@ -6,6 +6,7 @@ use stormglass_consensus::raft::Raft;
 use stormglass_core::history::History;
 use stormglass_kit::{Protocol, Replicated};
 use stormglass_paxos::multi_paxos::MultiPaxos;
+use stormglass_replication::{active::Active, chain::Chain, passive::Passive};
 use stormglass_subject::{AnySystem, SystemUnderTest};
 
 use crate::judges::{LINEARIZABLE, SESSIONS_EXPIRE, linearizable, sessions_expire};
@@ -25,6 +26,13 @@ pub struct Row {
 pub const PROTOCOLS: &[Row] = &[
     Row { name: "raft", bug: "no-dedupe", system: || system::<Raft<_>>(|ret| *ret) },
     Row { name: "multi-paxos", bug: "own-log-only", system: || system::<MultiPaxos<_>>(|ret| *ret) },
+    Row {
+        name: "passive",
+        bug: "ack-before-send",
+        system: || system::<Passive<_>>(|acknowledged| acknowledged.ret),
+    },
+    Row { name: "active", bug: "own-log-wins", system: || system::<Active<_>>(|ret| *ret) },
+    Row { name: "chain", bug: "dirty-read", system: || system::<Chain<_>>(|ret| *ret) },
 ];
 
 impl Row {

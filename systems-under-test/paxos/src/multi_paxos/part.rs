@@ -8,7 +8,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Awaited, Role};
 use stormglass_core::time::Duration;
-use stormglass_kit::{Embeds, Group, Part, Protocol, RecoveryError, Response, Sequence, Setup, StateMachine};
+use stormglass_kit::{Boot, Embeds, Group, Part, Protocol, Response, Sequence, Setup, StateMachine};
 
 use super::bugs::MultiPaxosBug;
 use super::event::Event;
@@ -16,9 +16,6 @@ use super::message::{Message, MessageOf, Timer};
 use super::monitors;
 use super::replica::Replica;
 use super::settings::Settings;
-
-/// How long to wait before a retry after a disk error.
-pub(super) const DISK_RETRY: Duration = Duration::from_millis(20);
 
 /// The settings of Multi-Paxos, and its planted bug.
 pub type MultiPaxosSetup = Setup<Settings, MultiPaxosBug>;
@@ -33,27 +30,13 @@ pub struct MultiPaxos<M: StateMachine> {
     me: NodeId,
     /// All servers, including this one.
     servers: Vec<NodeId>,
-    /// The state of the protocol, after the disk has been read.
-    replica: Option<Replica<M>>,
-    /// Whether the disk is corrupt. Then the server does nothing.
-    unreadable: bool,
+    boot: Boot<Replica<M>>,
 }
 
 impl<M: StateMachine> MultiPaxos<M> {
     /// The state of the protocol, for monitors; `None` before the disk has been read.
     pub(super) fn replica(&self) -> Option<&Replica<M>> {
-        self.replica.as_ref()
-    }
-
-    fn recover<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        match Replica::recover(self.setup, self.me, self.servers.clone(), cx) {
-            Ok(replica) => self.replica = Some(replica),
-            Err(RecoveryError::Refused) => cx.set_timer(S::timer(Timer::Disk), DISK_RETRY),
-            Err(RecoveryError::Corrupt) => {
-                self.unreadable = true;
-                cx.emit(S::event(Event::Unreadable));
-            }
-        }
+        self.boot.running()
     }
 }
 
@@ -85,59 +68,56 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
     }
 
     fn new(setup: MultiPaxosSetup, me: NodeId, group: &[NodeId]) -> MultiPaxos<M> {
-        MultiPaxos { setup, me, servers: group.to_vec(), replica: None, unreadable: false }
+        MultiPaxos { setup, me, servers: group.to_vec(), boot: Boot::Unread }
     }
 
-    fn on_start<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        self.recover(cx);
+    fn on_start<S: Embeds<Self>>(&mut self, cx: &mut Context<'_, S>) {
+        let attempt = Replica::recover(self.setup, self.me, self.servers.clone(), cx);
+        self.boot = Boot::after(attempt, S::timer(Timer::Disk), S::event(Event::Unreadable), cx);
     }
 
     #[inline]
-    fn on_message<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        from: Address,
-        message: MessageOf<M>,
-        cx: &mut Context<'_, S>,
-    ) {
-        if let Some(replica) = &mut self.replica {
+    fn on_message<S: Embeds<Self>>(&mut self, from: Address, message: MessageOf<M>, cx: &mut Context<'_, S>) {
+        if let Boot::Running(replica) = &mut self.boot {
             cx.work(cost::MESSAGE);
             replica.on_message(from, message, cx);
         }
     }
 
     #[inline]
-    fn on_timer<S: Embeds<MultiPaxos<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
-        match &mut self.replica {
-            Some(replica) => replica.on_timer(timer, cx),
-            None => self.recover(cx),
+    fn on_timer<S: Embeds<Self>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
+        match &mut self.boot {
+            Boot::Running(replica) => replica.on_timer(timer, cx),
+            Boot::Unread => self.on_start(cx),
+            Boot::Unreadable => {}
         }
     }
 
     #[inline]
-    fn on_synced<S: Embeds<MultiPaxos<M>>>(
+    fn on_synced<S: Embeds<Self>>(
         &mut self,
         sync: SyncId,
         result: &Result<(), DiskError>,
         cx: &mut Context<'_, S>,
     ) {
-        if let Some(replica) = &mut self.replica {
+        if let Boot::Running(replica) = &mut self.boot {
             replica.on_synced(sync, result, cx);
         }
     }
 
     fn awaits(&self) -> Option<Awaited> {
-        self.replica.as_ref().and_then(Replica::awaits)
+        self.replica()?.awaits()
     }
 
     fn role(&self) -> Role {
-        match &self.replica {
-            Some(replica) => replica.role(),
-            None if self.unreadable => Role::STOPPED,
-            None => Role::FOLLOWER,
+        match &self.boot {
+            Boot::Running(replica) => replica.role(),
+            Boot::Unread => Role::FOLLOWER,
+            Boot::Unreadable => Role::STOPPED,
         }
     }
 
-    fn monitors<S: Embeds<MultiPaxos<M>>>(settings: &Settings, group: &Group) -> Vec<Box<dyn Monitor<S>>> {
+    fn monitors<S: Embeds<Self>>(settings: &Settings, group: &Group) -> Vec<Box<dyn Monitor<S>>> {
         monitors::all::<M, S>(settings, group)
     }
 

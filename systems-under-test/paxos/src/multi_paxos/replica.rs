@@ -5,7 +5,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Role};
 use stormglass_core::time::Time;
-use stormglass_kit::{Embeds, RecoveryError, StateMachine};
+use stormglass_kit::{DISK_RETRY, Embeds, RecoveryError, StateMachine};
 
 use super::acceptor::Acceptor;
 use super::bugs::MultiPaxosBug;
@@ -13,7 +13,7 @@ use super::event::Event;
 use super::leader::Leader;
 use super::learner::Learner;
 use super::message::{Message, MessageOf, Timer};
-use super::part::{DISK_RETRY, MultiPaxos, MultiPaxosSetup};
+use super::part::{MultiPaxos, MultiPaxosSetup};
 use super::take_over::TakeOver;
 
 /// The role of a server, and the state that only this role needs.
