@@ -13,8 +13,6 @@ pub struct DurableLog {
     name: String,
     replay: Replay,
     length: usize,
-    /// The first bytes of the file, with the checksum of the first record. A new file has others.
-    start: [u8; 8],
     reader: SnapshotReader,
     /// How many entries before the first digest a snapshot has replaced.
     removed: u64,
@@ -29,7 +27,6 @@ impl DurableLog {
             name,
             replay: Replay::default(),
             length: 0,
-            start: [0; 8],
             reader: SnapshotReader::default(),
             removed: 0,
             digests: Vec::new(),
@@ -39,12 +36,11 @@ impl DurableLog {
     /// Reads the records that have become durable since the last call.
     pub fn update(&mut self, disk: &Disk) {
         let file = disk.durable(&self.name).unwrap_or_default();
-        let start = file.first_chunk().copied().unwrap_or_default();
-        if file.len() < self.length || self.length > 0 && start != self.start {
+        if file.len() < self.length || !self.replay.belongs_to(file) {
             // The file was truncated, lost or replaced. Start again.
             *self = DurableLog::in_file(std::mem::take(&mut self.name));
         }
-        (self.length, self.start) = (file.len(), start);
+        self.length = file.len();
         while let Some(record) = self.replay.next(file) {
             if SnapshotReader::is_part(&record) {
                 if let Some(snapshot) = self.reader.next(&record) {

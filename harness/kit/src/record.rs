@@ -96,6 +96,14 @@ impl Replay {
         Some(record)
     }
 
+    /// Whether `file` begins with the records that were read. The checksum of the last one covers all of them.
+    #[inline]
+    pub(crate) fn belongs_to(&self, file: &[u8]) -> bool {
+        let Some(last) = self.records.checked_sub(1) else { return true };
+        record_at(file, last).and_then(|record| record.first_chunk()).map(|check| u32::from_le_bytes(*check))
+            == Some(self.check)
+    }
+
     /// How many records have been read.
     pub(crate) fn records(&self) -> u32 {
         self.records
@@ -148,6 +156,13 @@ mod tests {
         let mut replay = Replay::default();
         while replay.next(bytes).is_some() {}
         replay
+    }
+
+    #[test]
+    fn another_file_with_the_same_first_record_is_noticed() {
+        let replay = read(&file(&[0, 0, 0]));
+        assert!(replay.belongs_to(&file(&[0, 0, 0, 0])));
+        assert!(!replay.belongs_to(&file(&[0, 1, 0])));
     }
 
     #[test]
