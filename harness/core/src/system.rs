@@ -81,6 +81,12 @@ pub trait System: Clone + Send + Sync + 'static {
         0
     }
 
+    /// The checksum of this system's messages, if they have one. With `wire = true`, it is appended to each encoded message, and a
+    /// message that arrives with a wrong one is dropped. Profiles draw the fault `corrupt` only for systems with a checksum.
+    fn checksum(&self) -> Option<Checksum> {
+        None
+    }
+
     /// The recovery time that the system promises: this long after all faults have ended, all new operations succeed. `stopped`
     /// of the `nodes` nodes have stopped permanently (see [`Role::STOPPED`]). `None` if there is no promise.
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
@@ -103,6 +109,9 @@ pub trait System: Clone + Send + Sync + 'static {
         false
     }
 }
+
+/// Computes the checksum of an encoded message.
+pub type Checksum = fn(&[u8]) -> u32;
 
 /// The state machine of one server.
 pub trait Node<S: System> {

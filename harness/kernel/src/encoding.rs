@@ -3,6 +3,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::system::Checksum;
 
 pub(crate) fn encode<M: Serialize>(message: &M) -> Vec<u8> {
     postcard::to_stdvec(message).unwrap_or_else(|error| {
@@ -18,6 +19,21 @@ pub(crate) fn decode<M: DeserializeOwned>(bytes: &[u8]) -> Option<M> {
 /// The number of bytes of an encoded message.
 pub(crate) fn encoded_size<M: Serialize>(message: &M) -> u64 {
     encode(message).len() as u64
+}
+
+/// Appends the checksum of the bytes, if the system has one.
+pub(crate) fn with_checksum(mut bytes: Vec<u8>, checksum: Option<Checksum>) -> Vec<u8> {
+    if let Some(checksum) = checksum {
+        bytes.extend_from_slice(&checksum(&bytes).to_le_bytes());
+    }
+    bytes
+}
+
+/// The bytes without their checksum; `None` if it is wrong.
+pub(crate) fn verified(bytes: &[u8], checksum: Option<Checksum>) -> Option<&[u8]> {
+    let Some(checksum) = checksum else { return Some(bytes) };
+    let (content, stored) = bytes.split_last_chunk()?;
+    (checksum(content).to_le_bytes() == *stored).then_some(content)
 }
 
 /// Flips this number of random bits.

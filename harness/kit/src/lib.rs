@@ -9,6 +9,7 @@
 //! | whether the names of the files are durable | `directory_sync` |
 //! | the log that a disk would hold after a power failure, for monitors | `durable_log` |
 //! | the servers that have voted for a leader or a proposal | `votes` |
+//! | a checksum for messages | `checksum` |
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
@@ -21,6 +22,7 @@
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
 
 mod admin;
+mod checksum;
 mod client;
 mod command;
 mod connection;
@@ -47,6 +49,7 @@ mod votes;
 pub use stormglass_core::journal::RecoveryError;
 
 pub use admin::{AdminAction, AdminAnswer, AdminOp, Configuration, MemberStatus};
+pub use checksum::crc32c;
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
 pub use connection::{Answered, Connection};

@@ -15,7 +15,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Awaited, Node, Role, System};
+use stormglass_core::system::{Awaited, Checksum, Node, Role, System};
 use stormglass_core::time::Duration;
 
 use crate::client::{LogClient, LogSystem, Response};
@@ -59,6 +59,14 @@ pub trait Protocol: Part {
     /// The planted bug with this name.
     fn bug(name: &str) -> Option<Self::Bug>;
 
+    /// Checks the settings for this state machine.
+    ///
+    /// # Errors
+    /// As [`ProtocolSettings::check`].
+    fn check(settings: &Self::Settings) -> Result<(), SettingsError> {
+        settings.check()
+    }
+
     /// Creates the part in the node `me`. `group` has all nodes that run it, in ascending order.
     fn new(setup: Setup<Self::Settings, Self::Bug>, me: NodeId, group: &[NodeId]) -> Self;
 
@@ -91,6 +99,11 @@ pub trait Protocol: Part {
     /// The recovery time that the protocol promises: see [`System::recovers_within`].
     fn recovers_within(settings: &Self::Settings, nodes: usize, stopped: usize) -> Option<Duration>;
 
+    /// The checksum of its messages: see [`System::checksum`].
+    fn checksum(_setup: &Setup<Self::Settings, Self::Bug>) -> Option<Checksum> {
+        None
+    }
+
     /// The request for an operation.
     fn request(sequence: Sequence, op: Op<Self>) -> Self::Message;
 
@@ -111,7 +124,7 @@ impl<P: Protocol> Replicated<P> {
     /// # Errors
     /// If it cannot run with these settings.
     pub fn new(settings: P::Settings) -> Result<Replicated<P>, SettingsError> {
-        settings.check()?;
+        P::check(&settings)?;
         Ok(Replicated(Setup { settings, bug: None }))
     }
 
@@ -171,6 +184,10 @@ impl<P: Protocol> System for Replicated<P> {
 
     fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
         P::recovers_within(self.settings(), nodes, stopped)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        P::checksum(&self.0)
     }
 
     fn roles() -> &'static [Role] {

@@ -5,7 +5,7 @@ use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 
 use crate::environment;
-use crate::nemesis::{Participants, draw_faults, end_of};
+use crate::nemesis::{Features, Participants, draw_faults, end_of};
 use crate::plan::{FORMAT, Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::scenario::{Scenario, TimedFault};
@@ -16,6 +16,8 @@ struct Declared {
     settings: Vec<DrawnSetting>,
     /// Whether a node of the system can be a leader. `true` if the system declares no roles.
     leaders: bool,
+    /// Whether its messages have checksums.
+    checksums: bool,
 }
 
 /// Draws a plan for any system with these operations. Equal arguments give equal plans on every platform.
@@ -23,7 +25,12 @@ struct Declared {
 /// # Errors
 /// The first of [`Scenario::problems`], or a workload that does not match the operations.
 pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
-    draw(scenario, seed, &Declared { settings: Vec::new(), leaders: true }, draw_operations::<O>)
+    draw(
+        scenario,
+        seed,
+        &Declared { settings: Vec::new(), leaders: true, checksums: false },
+        draw_operations::<O>,
+    )
 }
 
 /// Draws a plan for this system, which already has the settings of the scenario. Its other settings are drawn from the ranges that the
@@ -37,7 +44,9 @@ where
 {
     let roles = S::roles();
     let leaders = roles.is_empty() || roles.contains(&Role::LEADER);
-    draw(scenario, seed, &Declared { settings: system.drawn_settings(), leaders }, draw_operations::<S::Op>)
+    let declared =
+        Declared { settings: system.drawn_settings(), leaders, checksums: system.checksum().is_some() };
+    draw(scenario, seed, &declared, draw_operations::<S::Op>)
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
@@ -73,8 +82,9 @@ fn draw(
     let mut faults = timed_faults(&scenario.faults, &timeline);
     if let Some(nemesis) = &scenario.nemesis {
         let nodes = cluster.nodes().len() as u32;
-        let participants =
-            Participants { nodes, clients, leaders: system.leaders, features: scenario.features() };
+        // Without checksums, only a scenario that names `corrupt` gets it.
+        let features = Features { wire: scenario.wire && system.checksums, ..scenario.features() };
+        let participants = Participants { nodes, clients, leaders: system.leaders, features };
         faults.extend(draw_faults(nemesis, seed, &timeline, participants));
     }
     faults.sort_by_key(|fault| (fault.at, fault.id));

@@ -8,7 +8,7 @@ use stormglass_plan::fault::{Fault, Hold, Release};
 
 use super::World;
 use super::effects::Step;
-use crate::encoding::{decode, encode, encoded_size, flip_bits};
+use crate::encoding::{decode, encode, encoded_size, flip_bits, verified, with_checksum};
 use crate::network::{Corruption, Fate, HeldMessage, Loss};
 use crate::queue::{FOLLOW_UP, Key};
 use crate::schedule::Event;
@@ -35,7 +35,8 @@ impl<S: System> World<S> {
     /// Encodes a message and decodes it again. The receiver gets the same message, unless a fault flips bits.
     #[inline(never)]
     fn send_encoded(&mut self, step: Step, id: CausalId, to: u32, message: &S::Message) {
-        let mut bytes = encode(message);
+        let checksum = self.system.checksum();
+        let mut bytes = with_checksum(encode(message), checksum);
         let mut fate = match step.host == to {
             true => Fate::Arrives(Duration::ZERO),
             false => self.network.fate(step.host, to, id, bytes.len() as u64, self.now()),
@@ -45,7 +46,7 @@ impl<S: System> World<S> {
             flip_bits(&mut bytes, bits, id.child(self.plan.faults[fault].id).child(FOLLOW_UP));
             (fate, corrupted_by) = (Fate::Arrives(delay), Some(fault));
         }
-        match (decode::<S::Message>(&bytes), corrupted_by) {
+        match (verified(&bytes, checksum).and_then(decode::<S::Message>), corrupted_by) {
             (Some(message), _) => self.apply_fate(step, id, to, message, fate),
             (None, Some(fault)) => {
                 self.count_dropped(fault, 1);

@@ -25,8 +25,7 @@ pub enum Profile {
     Region,
     /// Gray failures: all parts run, but slowly or unreliably.
     Gray,
-    /// All kinds except `corrupt`. A message with flipped bits that still decodes is a Byzantine fault, and few systems promise to survive
-    /// those.
+    /// All kinds. Profiles draw `corrupt` only with `wire = true`, and only for systems whose messages have checksums.
     #[default]
     Everything,
 }
@@ -53,9 +52,7 @@ impl Profile {
         let family = kind.family();
         match self {
             Profile::Calm => false,
-            Profile::Network => {
-                (family == Family::Network && kind != Kind::Corrupt) || kind == Kind::StaleClient
-            }
+            Profile::Network => family == Family::Network || kind == Kind::StaleClient,
             Profile::Process => family == Family::Process || kind == Kind::ClientDeath,
             // A node notices lost data when it reads its disk after a crash.
             Profile::Disk => family == Family::Disk || kind == Kind::Crash,
@@ -79,7 +76,7 @@ impl Profile {
                     | Kind::Surge
                     | Kind::HotKey
             ),
-            Profile::Everything => kind != Kind::Corrupt,
+            Profile::Everything => true,
         }
     }
 }
