@@ -14,6 +14,7 @@ mod fleet;
 mod looking;
 mod mistakes;
 mod process;
+mod raft;
 mod schema;
 mod shrinking;
 mod timelines;

@@ -8,7 +8,7 @@ pub mod raft;
 use std::sync::Arc;
 
 use stormglass_kit::Replicated;
-use stormglass_state_machines::KeyValueStore;
+use stormglass_state_machines::{Administered, KeyValueStore, administered_kv};
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
 
 /// A key-value store, replicated by Raft.
@@ -24,6 +24,9 @@ use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
 /// ```
 pub type RaftKv = Replicated<raft::Raft<KeyValueStore>>;
 
+/// The same store with administrative operations: its members and its leader change on request.
+pub type RaftAdmin = Replicated<raft::Raft<Administered<KeyValueStore>>>;
+
 /// The systems of this crate, on the kernel.
 #[must_use]
 pub fn systems() -> Vec<Arc<dyn AnySystem>> {
@@ -33,5 +36,8 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(linearizable_kv::<RaftKv>()).erased()]
+    vec![
+        engines.add_to(linearizable_kv::<RaftKv>()).erased(),
+        engines.add_to(administered_kv::<RaftAdmin>()).erased(),
+    ]
 }

@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_counts, nonzero_spans};
 use stormglass_core::time::Duration;
-use stormglass_kit::ProtocolSettings;
+use stormglass_kit::Protocol;
+use stormglass_state_machines::LockTable;
 
 /// The settings of a lock service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,6 +73,6 @@ impl Settings {
                 "keep-alive ({keep_alive}) and margin ({margin}) together must be less than session-ttl ({session_ttl})"
             )));
         }
-        self.raft.check()
+        raft::Raft::<LockTable>::check(&self.raft)
     }
 }

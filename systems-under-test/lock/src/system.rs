@@ -8,7 +8,7 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Role, System};
+use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kit::{Group, Protocol};
 use stormglass_state_machines::LockTable;
@@ -114,6 +114,10 @@ impl System for Lock {
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lock>>> {
         monitors::all(&self.settings)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Raft::<LockTable>::checksum(&self.table_setup())
     }
 
     fn roles() -> &'static [Role] {

@@ -52,6 +52,11 @@ pub const BUGS: &[Bug] = &[
     Bug { name: "snapshot-chunks-mixed", text: shipped!("snapshot-chunks-mixed") },
     Bug { name: "snapshot-renamed-first", text: shipped!("snapshot-renamed-first") },
     Bug { name: "snapshot-sets-term", text: shipped!("snapshot-sets-term") },
+    Bug { name: "lease-no-drift-margin", text: shipped!("lease-no-drift-margin") },
+    Bug { name: "lease-from-response", text: shipped!("lease-from-response") },
+    Bug { name: "lease-without-stickiness", text: shipped!("lease-without-stickiness") },
+    Bug { name: "restart-forgets-lease", text: shipped!("restart-forgets-lease") },
+    Bug { name: "checksum-header-only", text: shipped!("checksum-header-only") },
 ];
 
 impl Bug {

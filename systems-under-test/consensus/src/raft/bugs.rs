@@ -1,6 +1,13 @@
 //! The planted bugs of Raft. Each is as small as the real mistake, and the code contains it at one place: `grep` for the variant.
-//! There, a small function starts with `if self.has(RaftBug::…)` and the wrong result. The last line of the function is the correct
-//! version.
+//!
+//! Known mistakes that are not planted:
+//! - This Raft lacks the mechanism: joint consensus, a shortcut for a single voter, applying in the background or in batches, reads at
+//!   followers, eviction of sessions, a responder for each write, reading entries from disk to send them, purging the whole log.
+//! - They break no promise here. Counting a snapshot before it is durable: it has only committed entries. A response from before a
+//!   removal: servers keep their logs. Promoting a slow learner, or leaving without announcing the commit: both only cost time.
+//! - They belong to code that all protocols share: offsets, index 0 and conflicting entries in a compacted log; clocks in state machines.
+
+use stormglass_core::bug::Bug;
 
 stormglass_core::bugs! {
     /// The planted bugs of Raft.
@@ -205,5 +212,180 @@ stormglass_core::bugs! {
             schedule: "a follower receives a snapshot that ends with an entry of an older term",
             caught_by: ["no-regress", "votes-on-disk", "one-leader-per-term"],
         },
+        /// A lease ignores drift.
+        LeaseNoDriftMargin {
+            name: "lease-no-drift-margin",
+            defect: "a lease lasts the whole minimum election timeout, whatever the declared drift",
+            mirrors: "section 6.4.1 of the Raft dissertation: the timeout is divided by the bound on drift",
+            schedule: "the clock of an isolated leader is slow, and those of the other servers are fast",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// A lease starts too late.
+        LeaseFromResponse {
+            name: "lease-from-response",
+            defect: "a lease starts when the responses to a heartbeat arrive, not when it was sent",
+            mirrors: "section 6.4.1 of the Raft dissertation: the lease counts from the start of the round",
+            schedule: "responses are delayed while the other servers elect a new leader",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// Voters do not respect a lease.
+        LeaseWithoutStickiness {
+            name: "lease-without-stickiness",
+            defect: "without check-quorum, followers vote for a candidate while their leader has a lease",
+            mirrors: "raft-rs#141",
+            schedule: "one follower loses its link to the leader, and the others elect it",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// A restart ends the promise to a leader.
+        RestartForgetsLease {
+            name: "restart-forgets-lease",
+            defect: "a restarted server votes at once, although it has just confirmed a lease",
+            mirrors: "Gray and Cheriton, Leases (1989): a recovering server must wait for the leases that it granted",
+            schedule: "a follower restarts quickly while another one cannot reach the leader",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// A checksum misses the entries.
+        ChecksumHeaderOnly {
+            name: "checksum-header-only",
+            defect: "the checksum of a message covers only its first bytes",
+            mirrors: "Amazon S3 on 20 July 2008: a flipped bit in internal state that no checksum covered",
+            schedule: "a bit of an entry flips on its way to a follower",
+            caught_by: ["log-matching", "state-machine-safety", "committed-on-durable-quorum", "linearizable"],
+        },
+        /// A new leader changes the members too early. The administrative bugs begin here.
+        ChangeBeforeTermCommit {
+            name: "change-before-term-commit",
+            defect: "a leader appends a change before it has committed an entry of its own term",
+            mirrors: "the algorithm of the Raft dissertation, corrected on raft-dev in 2015",
+            schedule: "a change arrives right after an election",
+            caught_by: ["one-change-at-a-time"],
+        },
+        /// Changes overlap.
+        ConcurrentChanges {
+            name: "concurrent-changes",
+            defect: "a leader appends a change before the previous one is committed",
+            mirrors: "section 4.1 of the Raft dissertation: only adjacent configurations have overlapping majorities",
+            schedule: "two changes arrive within one round trip",
+            caught_by: ["one-change-at-a-time"],
+        },
+        /// A retry changes the members again.
+        RetriedChangeAppended {
+            name: "retried-change-appended",
+            defect: "a leader leaves duplicate changes to the sessions, but a change takes effect before it is applied",
+            mirrors: "section 4.1 of the Raft dissertation: a configuration takes effect when it is appended",
+            schedule: "a client retries a change that is not committed yet",
+            caught_by: ["configuration-in-log", "committed-on-durable-quorum"],
+        },
+        /// Learners commit entries.
+        LearnerAckCounts {
+            name: "learner-ack-counts",
+            defect: "a leader counts the acknowledgements of learners",
+            mirrors: "section 4.2.1 of the Raft dissertation: new servers do not count in majorities",
+            schedule: "a learner stores an entry faster than the voters",
+            caught_by: ["committed-on-durable-quorum"],
+        },
+        /// Learners elect leaders.
+        LearnerVoteCounts {
+            name: "learner-vote-counts",
+            defect: "a candidate asks learners for votes, and counts them",
+            mirrors: "section 4.2.1 of the Raft dissertation: new servers do not count in majorities",
+            schedule: "a learner responds faster than the voters",
+            caught_by: ["elected-by-voters"],
+        },
+        /// Learners confirm reads.
+        LearnerConfirmsRead {
+            name: "learner-confirms-read",
+            defect: "the responses of learners count in the round of a read",
+            mirrors: "section 6.4 of the Raft dissertation: a read needs the same majority as an election",
+            schedule: "a leader and a learner are cut off from the voters, but not from clients",
+            caught_by: ["linearizable"],
+        },
+        /// A learner never votes.
+        LearnerRefusesVote {
+            name: "learner-refuses-vote",
+            defect: "a server denies its vote unless its own log makes it a voter",
+            mirrors: "section 4.1 of the Raft dissertation: servers vote without consulting their configuration",
+            schedule: "the leader fails before a learner hears of its promotion",
+            caught_by: ["recovers"],
+        },
+        /// A removed leader is still in the quorum.
+        RemovedLeaderCountsItself {
+            name: "removed-leader-counts-itself",
+            defect: "a leader that has removed itself counts its own log",
+            mirrors: "section 4.2.2 of the Raft dissertation: it replicates entries, but does not count itself",
+            schedule: "a leader removes itself",
+            caught_by: ["committed-on-durable-quorum"],
+        },
+        /// A removed leader gives up too early.
+        RemovedNeverCampaigns {
+            name: "removed-never-campaigns",
+            defect: "a server starts no election as soon as its log has its removal",
+            mirrors: "section 4.2.2 of the Raft dissertation: it is needed until the removal is committed",
+            schedule: "the leader of two voters removes itself, and fails before the other one has the entry",
+            caught_by: ["recovers"],
+        },
+        /// A configuration outlives its entry.
+        TruncateKeepsConfiguration {
+            name: "truncate-keeps-configuration",
+            defect: "a follower that truncates its log keeps the configuration of a deleted entry",
+            mirrors: "canonical/raft#250, #323",
+            schedule: "a new leader overwrites an uncommitted change",
+            caught_by: ["configuration-in-log"],
+        },
+        /// The configuration in a snapshot is ignored.
+        SnapshotKeepsConfiguration {
+            name: "snapshot-keeps-configuration",
+            defect: "a follower that installs a snapshot keeps its old configuration",
+            mirrors: "Figure 13 of the Raft paper, step 8",
+            schedule: "the members change while a follower falls behind",
+            caught_by: ["configuration-in-log"],
+        },
+        /// A restart goes back to an old configuration.
+        RestartForgetsChanges {
+            name: "restart-forgets-changes",
+            defect: "a restarted server uses the configuration that it has applied, and ignores the changes in its log",
+            mirrors: "etcd#7280: elections with changes that are not applied yet",
+            schedule: "a server restarts after a change",
+            caught_by: ["configuration-in-log"],
+        },
+        /// A failed transfer blocks the leader.
+        TransferNeverAborted {
+            name: "transfer-never-aborted",
+            defect: "a leader that hands over never accepts commands again",
+            mirrors: "section 3.10 of the Raft dissertation: a transfer is aborted after an election timeout",
+            schedule: "TimeoutNow is lost",
+            caught_by: ["recovers"],
+        },
+        /// A leader hands over and keeps its lease.
+        LeaseSurvivesTransfer {
+            name: "lease-survives-transfer",
+            defect: "a leader reads under its lease after it has sent TimeoutNow",
+            mirrors: "openraft#1747",
+            schedule: "the successor wins before its request for a vote reaches the old leader",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// A lease returns too early.
+        LeaseAfterAbortedTransfer {
+            name: "lease-after-aborted-transfer",
+            defect: "a leader uses its lease again when it aborts a transfer",
+            mirrors: "section 6.4.1 of the Raft dissertation: a transfer replaces the leader before its lease ends",
+            schedule: "TimeoutNow arrives after the transfer was aborted",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
+        /// An old leader can start an election.
+        StaleTimeoutNow {
+            name: "stale-timeout-now",
+            defect: "a server obeys a TimeoutNow of an earlier term",
+            mirrors: "section 5.1 of the Raft paper: requests with a stale term are rejected",
+            schedule: "TimeoutNow arrives while a later leader has a lease",
+            caught_by: ["one-leader-per-term", "linearizable"],
+        },
     }
+}
+
+impl RaftBug {
+    /// The bugs of a Raft with fixed members.
+    pub(super) const GENERAL: &[Bug] = Self::TABLE.split_at(Self::ChangeBeforeTermCommit as usize).0;
+    /// The bugs that need administrative operations.
+    pub(super) const ADMINISTRATIVE: &[Bug] = Self::TABLE.split_at(Self::GENERAL.len()).1;
 }

@@ -34,8 +34,13 @@ impl<M: StateMachine> Replica<M> {
             }
             self.reply(&entry, result, cx);
             self.send_notices(cx);
+            if M::ADMINISTERED {
+                self.start_handover(&entry, cx.elapsed());
+            }
         }
-        self.compact_log(cx);
+        if self.setup.settings.snapshot_after > 0 {
+            self.compact_log(cx);
+        }
         self.serve_reads(cx);
     }
 

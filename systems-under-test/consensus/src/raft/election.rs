@@ -45,61 +45,75 @@ impl<M: StateMachine> Replica<M> {
         }
         self.leader = None;
         self.reset_election_timer(cx);
+        if !self.may_campaign() {
+            return;
+        }
         if self.setup.settings.pre_vote {
             self.start_pre_vote(cx);
         } else {
-            self.become_candidate();
+            self.become_candidate(Ballot::Real);
         }
     }
 
     /// Asks the other servers whether they would vote for this one. A pre-vote changes no state, so nothing must be durable.
     fn start_pre_vote<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let mut votes = Votes::default();
-        let count = votes.add(self.members.me, false);
+        let count = if self.is_voter(self.members.me) { votes.add(self.members.me, false) } else { 0 };
         self.role = RoleState::PreCandidate(votes);
         if count >= self.majority() {
-            return self.become_candidate();
+            return self.become_candidate(Ballot::Real);
         }
         self.send_vote_requests(Ballot::Pre, self.term().next(), cx);
     }
 
     /// "Increment currentTerm, vote for self" (Figure 2, "Candidates"). [`request_votes`](Self::request_votes) follows when both are
     /// durable: otherwise the server could forget its vote in a crash, and vote twice in the same term.
-    fn become_candidate(&mut self) {
+    pub(super) fn become_candidate(&mut self, ballot: Ballot) {
         self.term_and_vote.enter(self.term().next(), Some(self.members.me));
         self.pending_vote = None;
         self.acknowledgement = None;
-        self.role = RoleState::Candidate { votes: Votes::default(), requested: false };
+        self.role = RoleState::Candidate { votes: Votes::default(), ballot, requested: false };
         tracing::debug!(term = ?self.term(), "became candidate");
     }
 
     /// Sends RequestVote to the other servers, if this candidate has not done so yet. Its term and vote are durable.
-    #[inline]
+    #[cold]
     pub(super) fn request_votes<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        let RoleState::Candidate { votes, requested } = &mut self.role else {
+        let voter = self.is_voter(self.members.me);
+        let RoleState::Candidate { votes, ballot, requested } = &mut self.role else {
             return;
         };
         if *requested {
             return;
         }
         *requested = true;
-        let count = votes.add(self.members.me, false);
+        let (ballot, count) = (*ballot, if voter { votes.add(self.members.me, false) } else { 0 });
         let (term, candidate) = (self.term(), self.members.me);
         cx.emit(S::event(Event::Voted { term, candidate }));
         cx.point("voting");
         if count >= self.majority() {
             return self.become_leader(cx);
         }
-        self.send_vote_requests(Ballot::Real, term, cx);
+        self.send_vote_requests(ballot, term, cx);
     }
 
     fn send_vote_requests<S: Embeds<Raft<M>>>(&self, ballot: Ballot, term: Term, cx: &mut Context<'_, S>) {
         let last = self.log.last();
-        for &peer in &self.members.peers {
+        for &peer in self.members.peers.iter().filter(|&&peer| self.vote_counts(peer)) {
             cx.send(peer, S::message(Message::RequestVote { ballot, term, last }));
         }
     }
 
+    /// Whether the vote of another server counts.
+    fn vote_counts(&self, peer: NodeId) -> bool {
+        if self.has(RaftBug::LearnerVoteCounts) {
+            return true;
+        }
+        self.is_voter(peer)
+    }
+
+    /// Every server votes, whatever its configuration says: it may have been promoted without knowing it (dissertation §4.1).
+    #[cold]
     pub(super) fn on_request_vote<S: Embeds<Raft<M>>>(
         &mut self,
         candidate: NodeId,
@@ -108,8 +122,13 @@ impl<M: StateMachine> Replica<M> {
         last: Position,
         cx: &mut Context<'_, S>,
     ) {
+        if !self.is_voter(self.members.me) && self.has(RaftBug::LearnerRefusesVote) {
+            return self.deny_vote(candidate, ballot, cx);
+        }
         // While there is a live leader, ignore the candidate and its term. Otherwise the higher term would make the leader step down.
-        if self.has_live_leader(cx.elapsed()) && term > self.term() {
+        // A lease depends on this even if another message has already brought the candidate's term.
+        let protected = term > self.term() || self.setup.settings.lease_reads;
+        if protected && ballot != Ballot::Transfer && self.has_live_leader(cx.elapsed()) {
             return self.deny_vote(candidate, ballot, cx);
         }
         match ballot {
@@ -118,7 +137,7 @@ impl<M: StateMachine> Replica<M> {
                 cx.send(candidate, S::message(Message::Vote { ballot, term, granted }));
             }
             Ballot::Pre => self.deny_vote(candidate, ballot, cx),
-            Ballot::Real => {
+            Ballot::Real | Ballot::Transfer => {
                 self.observe_term(term, cx);
                 let free = self.term_and_vote.vote().is_none_or(|vote| vote == candidate);
                 if term < self.term() || !free || !self.is_up_to_date(last) {
@@ -141,7 +160,8 @@ impl<M: StateMachine> Replica<M> {
     /// current leader, it does not update its term or grant its vote" (dissertation §4.2.3).
     fn has_live_leader(&self, now: Time) -> bool {
         let settings = &self.setup.settings;
-        if !settings.check_quorum {
+        let for_lease = settings.lease_reads && !self.has(RaftBug::LeaseWithoutStickiness);
+        if !settings.check_quorum && !for_lease {
             return false;
         }
         let contact = self.election_timer.leader_contact;
@@ -177,6 +197,7 @@ impl<M: StateMachine> Replica<M> {
         cx.send(candidate, S::message(Message::Vote { ballot, term, granted }));
     }
 
+    #[cold]
     pub(super) fn on_vote<S: Embeds<Raft<M>>>(
         &mut self,
         voter: NodeId,
@@ -188,7 +209,7 @@ impl<M: StateMachine> Replica<M> {
         if !granted {
             return self.observe_term(term, cx);
         }
-        if !self.is_current_vote(ballot, term) {
+        if !self.is_current_vote(ballot, term) || !self.vote_counts(voter) {
             return;
         }
         let (majority, allow_duplicate) = (self.majority(), self.has(RaftBug::VoteCountedTwice));
@@ -201,8 +222,8 @@ impl<M: StateMachine> Replica<M> {
             return;
         }
         match ballot {
-            Ballot::Pre => self.become_candidate(),
-            Ballot::Real => self.become_leader(cx),
+            Ballot::Pre => self.become_candidate(Ballot::Real),
+            Ballot::Real | Ballot::Transfer => self.become_leader(cx),
         }
     }
 
@@ -213,11 +234,12 @@ impl<M: StateMachine> Replica<M> {
         }
         match ballot {
             Ballot::Pre => term == self.term().next(),
-            Ballot::Real => term == self.term(),
+            Ballot::Real | Ballot::Transfer => term == self.term(),
         }
     }
 
     /// Becomes a follower, because there is a later term or another leader, or because a leader has lost its quorum.
+    #[cold]
     pub(super) fn become_follower<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         if let RoleState::Leader(_) = self.role {
             let term = self.term();
@@ -232,11 +254,11 @@ impl<M: StateMachine> Replica<M> {
 
     /// A leader steps down if it received no responses from a majority during an election timeout (dissertation §6.2).
     fn check_quorum<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        let majority = self.majority();
+        let (majority, own) = (self.majority(), usize::from(self.is_voter(self.members.me)));
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };
-        if leader.count_active() < majority {
+        if own + leader.count_active() < majority {
             self.leader = None;
             return self.become_follower(cx);
         }

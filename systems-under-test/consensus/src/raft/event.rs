@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use stormglass_core::id::NodeId;
+use stormglass_kit::AdminOp;
 
 use super::types::{Index, Term};
 
@@ -74,6 +75,23 @@ pub enum Event {
         index: Index,
         /// A hash of the log up to this index and of the state, as in `Applied`.
         digest: u64,
+    },
+    /// The leader appended an administrative operation, and uses the resulting configuration.
+    ChangeProposed {
+        /// The index of the entry.
+        index: Index,
+        /// The operation.
+        op: AdminOp,
+    },
+    /// The leader asked another server to take over.
+    HandedOver {
+        /// The successor.
+        to: NodeId,
+    },
+    /// The leader served a read under its lease.
+    LeaseRead {
+        /// The leader's term.
+        term: Term,
     },
     /// The server applied a committed entry to its state machine.
     Applied {

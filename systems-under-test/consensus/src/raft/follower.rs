@@ -6,6 +6,7 @@ use stormglass_kit::{Embeds, StateMachine};
 
 use super::bugs::RaftBug;
 use super::event::Event;
+use super::membership::admin_op;
 use super::message::{Entries, Message};
 use super::part::Raft;
 use super::replica::{Replica, RoleState};
@@ -84,9 +85,15 @@ impl<M: StateMachine> Replica<M> {
         if first <= self.log.last_index() {
             self.log.truncate(first);
             cx.emit(S::event(Event::Truncated { from: first }));
+            if !self.has(RaftBug::TruncateKeepsConfiguration) {
+                self.reconfigure();
+            }
         }
         for &entry in missing {
             self.log.append(entry);
+        }
+        if M::ADMINISTERED && missing.iter().any(|entry| admin_op::<M>(entry).is_some()) {
+            self.reconfigure();
         }
         cx.emit(S::event(Event::Appended { first, last: verified }));
         cx.point("stored");

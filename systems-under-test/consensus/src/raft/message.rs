@@ -12,7 +12,7 @@ use super::types::{Entry, Index, Position, Sequence, Term};
 /// The messages of a Raft that replicates the state machine `M`.
 pub(super) type MessageOf<M> = Message<<M as StateMachine>::Command, <M as StateMachine>::Answer>;
 
-/// The two rounds of an election.
+/// The kinds of requests for votes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Ballot {
@@ -20,6 +20,8 @@ pub enum Ballot {
     Pre,
     /// The real vote (§5.2).
     Real,
+    /// A real vote that the leader has allowed (dissertation §3.10, §4.2.3).
+    Transfer,
 }
 
 /// A message. `C` is the command of the state machine, and `A` its answer.
@@ -129,6 +131,16 @@ pub enum Message<C, A> {
         sequence: Sequence,
         /// The leader, if the server knows it.
         leader: Option<NodeId>,
+    },
+    /// TimeoutNow: the leader asks its successor to start an election (dissertation §3.10).
+    TimeoutNow {
+        /// The leader's term.
+        term: Term,
+    },
+    /// The heartbeat for a server that is not in the leader's configuration.
+    NotMember {
+        /// The leader's term.
+        term: Term,
     },
 }
 

@@ -10,6 +10,7 @@ mod state_machine_safety;
 mod committed_on_durable_quorum;
 mod votes_on_disk;
 mod no_regress;
+mod configurations;
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::Monitor;
@@ -22,7 +23,7 @@ use super::types::{Index, Log};
 
 /// New monitors of one group, for one run.
 pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(group: &Group) -> Vec<Box<dyn Monitor<S>>> {
-    vec![
+    let mut monitors = vec![
         one_leader_per_term::OneLeaderPerTerm::default().lift(group),
         log_matching::LogMatching::default().lift(group),
         leader_completeness::LeaderCompleteness::default().lift(group),
@@ -30,7 +31,13 @@ pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(group: &Group) -> Vec<Box
         committed_on_durable_quorum::CommittedOnDurableQuorum::default().lift(group),
         votes_on_disk::VotesOnDisk.lift(group),
         no_regress::NoRegress::default().lift(group),
-    ]
+    ];
+    if M::ADMINISTERED {
+        monitors.push(configurations::ConfigurationInLog.lift(group));
+        monitors.push(configurations::OneChangeAtATime::default().lift(group));
+        monitors.push(configurations::ElectedByVoters::default().lift(group));
+    }
+    monitors
 }
 
 /// The log of a server; `None` if the server is down.

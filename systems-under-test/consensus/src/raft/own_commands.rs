@@ -68,7 +68,7 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         if self.is_leader() {
-            self.propose(Command::Leader(command), cx);
+            self.submit(Command::Leader(command), command, cx);
             self.persist_and_respond(cx);
         }
     }

@@ -6,16 +6,21 @@ use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::monitor::Monitor;
-use stormglass_core::system::{Awaited, Role};
+use stormglass_core::settings::SettingsError;
+use stormglass_core::system::{Awaited, Checksum, Role};
 use stormglass_core::time::Duration;
-use stormglass_kit::{Embeds, Group, Part, Protocol, RecoveryError, Response, Sequence, Setup, StateMachine};
+use stormglass_kit::{
+    Configuration, Embeds, Group, Part, Protocol, ProtocolSettings, RecoveryError, Response, Sequence, Setup,
+    StateMachine, crc32c,
+};
 
 use super::bugs::RaftBug;
 use super::client;
 use super::event::Event;
+use super::membership::Members;
 use super::message::{Message, MessageOf, Timer};
 use super::monitors;
-use super::replica::{Members, Replica};
+use super::replica::Replica;
 use super::settings::Settings;
 use super::types::{Command, Index, Term};
 
@@ -80,7 +85,9 @@ impl<M: StateMachine> Raft<M> {
     }
 
     fn recover<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        match Replica::recover(self.setup, self.members.clone(), self.initial.clone(), cx) {
+        let configuration = Configuration::new(&self.members.group, self.setup.settings.spares as usize);
+        let initial = self.initial.clone().with_configuration(configuration);
+        match Replica::recover(self.setup, self.members.clone(), initial, cx) {
             Ok(replica) => self.replica = Some(replica),
             Err(RecoveryError::Refused) => cx.set_timer(S::timer(Timer::Disk), DISK_RETRY),
             Err(RecoveryError::Corrupt) => {
@@ -100,7 +107,7 @@ impl<M: StateMachine> Part for Raft<M> {
 impl<M: StateMachine> Protocol for Raft<M> {
     const NAME: &'static str = "raft";
     const ROLES: &'static [Role] = &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, Role::STOPPED];
-    const BUGS: &'static [Bug] = RaftBug::TABLE;
+    const BUGS: &'static [Bug] = if M::ADMINISTERED { RaftBug::ADMINISTRATIVE } else { RaftBug::GENERAL };
     const ATTEMPT: Timer = Timer::Attempt;
     const DEADLINE: Timer = Timer::Deadline;
 
@@ -110,7 +117,14 @@ impl<M: StateMachine> Protocol for Raft<M> {
     type Bug = RaftBug;
 
     fn bug(name: &str) -> Option<RaftBug> {
-        RaftBug::named(name)
+        RaftBug::named(name).filter(|_| Self::BUGS.iter().any(|bug| bug.name == name))
+    }
+
+    fn check(settings: &Settings) -> Result<(), SettingsError> {
+        if settings.spares > 0 && !M::ADMINISTERED {
+            return Err(SettingsError::new("`spares` must be 0, because no operation can add a server"));
+        }
+        settings.check()
     }
 
     fn new(setup: RaftSetup, me: NodeId, group: &[NodeId]) -> Raft<M> {
@@ -179,7 +193,17 @@ impl<M: StateMachine> Protocol for Raft<M> {
     /// If a majority is running, it elects a leader after a few election timeouts, and serves all clients.
     fn recovers_within(settings: &Settings, nodes: usize, stopped: usize) -> Option<Duration> {
         let wait = settings.election_timeout_max * 10 + settings.client_deadline;
-        (stopped * 2 < nodes).then_some(wait)
+        // If the members change, any server can be the only voter.
+        let has_majority = if M::ADMINISTERED { stopped == 0 } else { stopped * 2 < nodes };
+        has_majority.then_some(wait)
+    }
+
+    fn checksum(setup: &RaftSetup) -> Option<Checksum> {
+        let checksum: Checksum = match setup.has(RaftBug::ChecksumHeaderOnly) {
+            true => |bytes| crc32c(&bytes[..bytes.len().min(8)]),
+            false => crc32c,
+        };
+        setup.settings.checksums.then_some(checksum)
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {

@@ -6,12 +6,15 @@
 //!    can have been leader when the read arrived.
 //!    It is also at least the index of the last command that the leader proposed by itself.
 //! 3. The leader waits until it has applied the read index. Then it reads from its own state machine.
+//!
+//! A leader with a lease needs no round: see `lease`.
 
 use stormglass_core::context::Context;
 use stormglass_core::id::ClientId;
 use stormglass_kit::{Embeds, StateMachine};
 
 use super::bugs::RaftBug;
+use super::event::Event;
 use super::message::Message;
 use super::part::Raft;
 use super::replica::{Replica, RoleState};
@@ -36,7 +39,13 @@ impl<M: StateMachine> Replica<M> {
         op: M::Command,
         cx: &mut Context<'_, S>,
     ) {
-        if self.may_read_locally(cx) {
+        if self.has(RaftBug::ReadLocalLeader) {
+            return self.reply_to_read(client, sequence, op, cx);
+        }
+        if self.uses_lease() && self.lease_holds(cx) {
+            if self.setup.settings.lease_reads {
+                cx.emit(S::event(Event::LeaseRead { term: self.term() }));
+            }
             return self.reply_to_read(client, sequence, op, cx);
         }
         let index = self.read_index();
@@ -46,17 +55,6 @@ impl<M: StateMachine> Replica<M> {
         leader.round += 1;
         leader.reads.push_back(PendingRead { client, sequence, op, index, round: leader.round });
         self.broadcast(cx);
-    }
-
-    /// Whether the leader may serve a read without a round. The correct version never does.
-    fn may_read_locally<S: Embeds<Raft<M>>>(&self, cx: &Context<'_, S>) -> bool {
-        if self.has(RaftBug::ReadLocalLeader) {
-            return true;
-        }
-        if self.has(RaftBug::LeaseOnWallClock) {
-            return self.lease_holds(cx);
-        }
-        false
     }
 
     /// The index that must be applied before a new read is served.
@@ -84,7 +82,9 @@ impl<M: StateMachine> Replica<M> {
         let peer = &mut leader.peers[peer_index];
         if round > peer.round {
             peer.round = round;
-            self.extend_lease();
+            if self.uses_lease() {
+                self.extend_lease(cx);
+            }
             self.serve_reads(cx);
         }
     }
@@ -92,30 +92,15 @@ impl<M: StateMachine> Replica<M> {
     /// Replies to the reads whose round is confirmed and whose read index is applied. Both increase from read to read.
     #[inline]
     pub(super) fn serve_reads<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        let RoleState::Leader(leader) = &self.role else {
-            return;
-        };
-        if leader.reads.is_empty() {
-            return;
-        }
-        let confirmed = self.confirmed_round();
-        while let RoleState::Leader(leader) = &mut self.role
-            && let Some(&read) = leader.reads.front()
-            && read.round <= confirmed
-            && read.index <= self.last_applied
+        while let RoleState::Leader(leader) = &self.role
+            && leader
+                .reads
+                .front()
+                .is_some_and(|read| read.index <= self.last_applied && self.is_confirmed(leader, read.round))
+            && let RoleState::Leader(leader) = &mut self.role
+            && let Some(read) = leader.reads.pop_front()
         {
-            leader.reads.pop_front();
             self.reply_to_read(read.client, read.sequence, read.op, cx);
-        }
-    }
-
-    /// The latest round in which a majority confirmed that this server leads.
-    pub(super) fn confirmed_round(&mut self) -> u64 {
-        let (majority, own) = (self.majority(), self.has(RaftBug::ReadOwnRound));
-        match &mut self.role {
-            RoleState::Leader(leader) if own => leader.round,
-            RoleState::Leader(leader) => leader.quorum_round(majority),
-            _ => 0,
         }
     }
 

@@ -10,27 +10,13 @@ use super::bugs::RaftBug;
 use super::election::ElectionTimer;
 use super::event::Event;
 use super::follower::Acknowledgement;
-use super::message::{Message, MessageOf, Timer};
+use super::membership::Members;
+use super::message::{Ballot, Message, MessageOf, Timer};
 use super::part::{DISK_RETRY, Raft, RaftSetup};
 use super::replication::Leader;
 use super::snapshot::{Incoming, NextSnapshot, restore};
 use super::term_and_vote::TermAndVote;
 use super::types::{Index, Log, Term};
-
-/// The servers that run this Raft, from the view of one server.
-#[derive(Clone, Debug)]
-pub(super) struct Members {
-    /// This server.
-    pub(super) me: NodeId,
-    /// The others, in ascending order of id.
-    pub(super) peers: Vec<NodeId>,
-}
-
-impl Members {
-    pub(super) fn new(me: NodeId, group: &[NodeId]) -> Members {
-        Members { me, peers: group.iter().copied().filter(|&id| id != me).collect() }
-    }
-}
 
 /// The role of a server (Figure 4), and the state that only this role needs.
 #[derive(Clone, Debug)]
@@ -40,7 +26,7 @@ pub(super) enum RoleState<M: StateMachine> {
     /// Asks the other servers for a pre-vote.
     PreCandidate(Votes),
     /// Asks the other servers for their votes. It sends the requests when its own vote is durable.
-    Candidate { votes: Votes, requested: bool },
+    Candidate { votes: Votes, ballot: Ballot, requested: bool },
     /// Replicates its log to the followers.
     Leader(Leader<M>),
 }
@@ -127,6 +113,11 @@ impl<M: StateMachine> Replica<M> {
             acknowledgement: None,
             entered: None,
         };
+        replica.recover_configuration();
+        if setup.settings.lease_reads && !setup.has(RaftBug::RestartForgetsLease) {
+            // The server may have confirmed a lease just before it crashed.
+            replica.election_timer.leader_contact = Some(cx.elapsed());
+        }
         replica.reset_election_timer(cx);
         replica.persist_and_respond(cx);
         Ok(replica)
@@ -182,6 +173,16 @@ impl<M: StateMachine> Replica<M> {
                 self.on_request_vote(peer, ballot, term, last, cx);
             }
             Message::Vote { ballot, term, granted } => self.on_vote(peer, ballot, term, granted, cx),
+            Message::TimeoutNow { term } => {
+                if M::ADMINISTERED {
+                    self.on_timeout_now(term, cx);
+                }
+            }
+            Message::NotMember { term } => {
+                if M::ADMINISTERED {
+                    self.on_not_member(peer, term, cx);
+                }
+            }
             Message::Request { .. }
             | Message::Reply { .. }
             | Message::Notice { .. }
@@ -218,7 +219,12 @@ impl<M: StateMachine> Replica<M> {
     pub(super) fn persist_and_respond<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         if self.term_is_durable() {
             self.enter_term(cx);
-            self.request_votes(cx);
+            if matches!(self.role, RoleState::Candidate { .. }) {
+                self.request_votes(cx);
+            }
+        }
+        if M::ADMINISTERED && self.is_leader() {
+            self.administer(cx);
         }
         let written = self.term_and_vote.flush(cx).and(self.log.flush(cx));
         if written.is_err() {
@@ -273,14 +279,13 @@ impl<M: StateMachine> Replica<M> {
         if self.directory.durable() { self.log.durable() } else { Index::ZERO }
     }
 
-    /// The size of a majority of all servers, including this one.
+    /// The size of a majority of the voters.
     #[inline]
     pub(super) fn majority(&self) -> usize {
         if self.has(RaftBug::EvenQuorum) {
             return self.members.peers.len() / 2 + 1;
         }
-        let all = self.members.peers.len() + 1;
-        all / 2 + 1
+        self.members.majority
     }
 
     /// Whether this bug is planted.

@@ -5,18 +5,20 @@ use std::collections::VecDeque;
 
 use stormglass_core::context::Context;
 use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::numbered::sort_numbers;
 use stormglass_kit::{Embeds, Log, MachineCommand, OperationStatus, StateMachine};
 
+use super::admin::AdminQueue;
 use super::bugs::RaftBug;
 use super::event::Event;
+use super::handover::Handover;
 use super::lease::Lease;
+use super::membership::admin_op;
 use super::message::{Entries, Message, Timer};
 use super::own_commands::OwnCommands;
 use super::part::Raft;
+use super::progress::Peer;
 use super::read::PendingRead;
 use super::replica::{Replica, RoleState};
-use super::snapshot::Transfer;
 use super::types::{Command, Entry, Index, Position, Sequence, Term};
 
 /// "Volatile state on leaders (reinitialized after election)" (Figure 2).
@@ -32,26 +34,8 @@ pub(super) struct Leader<M: StateMachine> {
     pub(super) own_commands: OwnCommands,
     /// The last entries that were sent. Followers at the same index share them.
     batch: Batch<M::Command>,
-    /// A reused buffer for [`quorum`].
-    scratch: Vec<u64>,
-}
-
-/// A leader's state for one follower.
-#[derive(Clone, Debug)]
-pub(super) struct Peer {
-    pub(super) id: NodeId,
-    /// `nextIndex`: the next entry to send. It advances when entries are sent, not when they are acknowledged.
-    pub(super) next_index: Index,
-    /// `matchIndex`: the index up to which the follower's durable log equals the leader's.
-    pub(super) match_index: Index,
-    /// The index before the entries in flight. Their number is limited by `max-entries-in-flight`.
-    pub(super) window_start: Index,
-    /// The snapshot that the follower receives, if it needs one.
-    pub(super) transfer: Transfer,
-    /// The latest round that the follower has responded to.
-    pub(super) round: u64,
-    /// Whether the follower has responded since the last quorum check.
-    pub(super) active: bool,
+    pub(super) admin: AdminQueue<M::Command>,
+    pub(super) handover: Option<Handover>,
 }
 
 #[derive(Clone, Debug)]
@@ -60,35 +44,15 @@ struct Batch<C> {
     entries: Entries<C>,
 }
 
-/// The largest value that at least `majority` of the `values` have reached.
-fn quorum(scratch: &mut Vec<u64>, values: impl Iterator<Item = u64>, majority: usize) -> u64 {
-    scratch.clear();
-    scratch.extend(values);
-    sort_numbers(scratch);
-    scratch.len().checked_sub(majority).map_or(0, |at| scratch[at])
-}
-
 impl<M: StateMachine> Leader<M> {
-    /// The number of servers that have responded since the last call, including the leader.
+    /// The number of other voters that have responded since the last call.
     pub(super) fn count_active(&mut self) -> usize {
-        let mut active = 1;
+        let mut active = 0;
         for peer in &mut self.peers {
-            active += usize::from(peer.active);
+            active += usize::from(peer.active && peer.voter);
             peer.active = false;
         }
         active
-    }
-
-    /// The index up to which a majority has the log on disk. The leader itself has it up to `own`.
-    fn quorum_matched(&mut self, own: Index, majority: usize) -> Index {
-        let peers = self.peers.iter().map(|peer| peer.match_index.0);
-        Index(quorum(&mut self.scratch, peers.chain([own.0]), majority))
-    }
-
-    /// The latest round that a majority has confirmed, including the leader.
-    pub(super) fn quorum_round(&mut self, majority: usize) -> u64 {
-        let peers = self.peers.iter().map(|peer| peer.round);
-        quorum(&mut self.scratch, peers.chain([self.round]), majority)
     }
 
     pub(super) fn peer(&mut self, id: NodeId) -> Option<usize> {
@@ -110,30 +74,23 @@ impl<C: MachineCommand> Batch<C> {
 }
 
 impl<M: StateMachine> Replica<M> {
-    /// Becomes leader: "nextIndex initialized to leader last log index + 1, matchIndex to 0". The new leader appends a no-op, because
-    /// it learns what is committed only from an entry of its own term (§5.4.2, §8).
+    /// Becomes leader. The new leader appends a no-op, because it learns what is committed only from an entry of its own term (§5.4.2, §8).
+    #[cold]
     pub(super) fn become_leader<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         tracing::info!(term = ?self.term(), "became leader");
         let last = self.log.last_index();
-        let new_peer = |&id: &NodeId| Peer {
-            id,
-            next_index: last.next(),
-            match_index: Index::ZERO,
-            window_start: last,
-            transfer: Transfer::default(),
-            round: 0,
-            active: true,
-        };
         self.role = RoleState::Leader(Leader {
-            peers: self.members.peers.iter().map(new_peer).collect(),
+            peers: Vec::new(),
             term_start: last.next(),
             round: 0,
             reads: VecDeque::new(),
             lease: Lease::default(),
             own_commands: OwnCommands::new(cx.elapsed()),
             batch: Batch { first: Index::ZERO, entries: Entries::NONE },
-            scratch: Vec::new(),
+            admin: VecDeque::new(),
+            handover: None,
         });
+        self.update_peers();
         self.leader = Some(self.members.me);
         cx.emit(S::event(Event::BecameLeader { term: self.term() }));
         cx.point("elected");
@@ -152,9 +109,15 @@ impl<M: StateMachine> Replica<M> {
         command: Command<M::Command>,
         cx: &mut Context<'_, S>,
     ) {
-        let term = self.term();
-        let index = self.log.append(Entry { term, command });
+        let entry = Entry { term: self.term(), command };
+        let index = self.log.append(entry);
         cx.emit(S::event(Event::Appended { first: index, last: index }));
+        if M::ADMINISTERED
+            && let Some(op) = admin_op::<M>(&entry)
+        {
+            cx.emit(S::event(Event::ChangeProposed { index, op }));
+            self.reconfigure();
+        }
         self.replicate(cx);
     }
 
@@ -176,7 +139,7 @@ impl<M: StateMachine> Replica<M> {
         match self.machine.status(client, sequence) {
             OperationStatus::Done(_, ret) => cx.send(client, S::message(Message::Reply { sequence, ret })),
             OperationStatus::Superseded => {}
-            OperationStatus::New => self.propose(Command::Client { client, sequence, op }, cx),
+            OperationStatus::New => self.submit(Command::Client { client, sequence, op }, op, cx),
         }
     }
 
@@ -185,7 +148,12 @@ impl<M: StateMachine> Replica<M> {
         if !matches!(self.role, RoleState::Leader(_)) {
             return;
         }
-        self.start_lease_renewal(cx);
+        if self.uses_lease() {
+            self.start_lease_renewal(cx);
+        }
+        if M::ADMINISTERED {
+            self.notify_spares(cx);
+        }
         self.propose_due_command(cx);
         cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
         self.broadcast(cx);
@@ -214,14 +182,15 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// How many entries the leader can send to a follower now.
+    #[inline]
     fn sendable(&self, peer: &Peer) -> u64 {
-        if self.log.term_at(peer.next_index.previous()).is_none() {
-            // The follower needs a snapshot first.
+        let missing = self.log.last_index().next().0.saturating_sub(peer.next_index.0);
+        // Without the previous entry, the follower needs a snapshot first.
+        if missing == 0 || self.log.term_at(peer.next_index.previous()).is_none() {
             return 0;
         }
         let settings = &self.setup.settings;
         let in_flight = peer.next_index.0.saturating_sub(peer.window_start.next().0);
-        let missing = self.log.last_index().next().0.saturating_sub(peer.next_index.0);
         let room = u64::from(settings.max_entries_in_flight).saturating_sub(in_flight);
         missing.min(room).min(u64::from(settings.max_entries_per_append))
     }
@@ -272,7 +241,7 @@ impl<M: StateMachine> Replica<M> {
         let peer = &mut leader.peers[peer_index];
         peer.active = true;
         // Responses can arrive out of order, but matchIndex never decreases.
-        let news = matched > peer.match_index;
+        let news = matched > peer.match_index.max(self.commit_index);
         peer.match_index = peer.match_index.max(matched);
         peer.window_start = peer.window_start.max(matched);
         peer.next_index = peer.next_index.max(matched.next());
@@ -336,11 +305,10 @@ impl<M: StateMachine> Replica<M> {
     /// "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term ==
     /// currentTerm: set commitIndex = N" (Figure 2, "Leaders").
     pub(super) fn advance_commit<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        let (own, majority) = (self.own_match_index(), self.majority());
-        let RoleState::Leader(leader) = &mut self.role else {
+        let RoleState::Leader(leader) = &self.role else {
             return;
         };
-        let index = leader.quorum_matched(own, majority);
+        let index = self.quorum_matched(leader);
         if index > self.commit_index && self.may_commit(index) {
             self.commit_index = index;
             let (term, digest) = (self.term(), self.log.digest(index).unwrap_or_default());
@@ -355,14 +323,5 @@ impl<M: StateMachine> Replica<M> {
             return true;
         }
         self.log.term_at(index) == Some(self.term())
-    }
-
-    /// The leader's own matchIndex. The leader sends entries while it writes them to disk (dissertation §10.2.1), so only its durable
-    /// entries count.
-    fn own_match_index(&self) -> Index {
-        if self.has(RaftBug::LeaderCountsVolatileSelf) {
-            return self.log.last_index();
-        }
-        self.durable_index()
     }
 }

@@ -29,6 +29,14 @@ pub struct Settings {
     /// Whether a leader without a quorum steps down (dissertation §6.2), and followers with a live leader ignore candidates
     /// (dissertation §4.2.3).
     pub check_quorum: bool,
+    /// Whether a leader serves reads alone while it has a lease (dissertation §6.4.1). Followers with a live leader then ignore candidates.
+    pub lease_reads: bool,
+    /// How much faster or slower than true time any clock may run, in parts per million. With more drift, lease reads can be stale.
+    pub max_drift_ppm: u32,
+    /// Whether encoded messages have a checksum. Records on disk always have one.
+    pub checksums: bool,
+    /// How many servers are not members at first, if the system has administrative operations. At least one server is a voter.
+    pub spares: u32,
     /// How long a client waits for one server before it tries another.
     pub client_attempt_timeout: Duration,
     /// How long a client waits in total before it gives up.
@@ -49,10 +57,25 @@ impl Default for Settings {
             snapshot_chunk: 4096,
             pre_vote: true,
             check_quorum: true,
+            lease_reads: false,
+            max_drift_ppm: 200,
+            checksums: false,
+            spares: 0,
             client_attempt_timeout: Duration::from_millis(200),
             client_deadline: Duration::from_secs(2),
             retry: Backoff::None,
         }
+    }
+}
+
+const MILLION: u32 = 1_000_000;
+
+impl Settings {
+    /// The length of a lease. On the slowest clock it ends no later than the minimum election timeout on the fastest.
+    pub(super) fn lease_span(&self) -> Duration {
+        let (slow, fast) = (MILLION - self.max_drift_ppm, MILLION + self.max_drift_ppm);
+        let nanos = u128::from(self.election_timeout_min.as_nanos()) * u128::from(slow) / u128::from(fast);
+        Duration::from_nanos(nanos as u64)
     }
 }
 
@@ -104,6 +127,12 @@ impl ProtocolSettings for Settings {
             return reject(format!(
                 "`election-timeout-max` is {}, less than `election-timeout-min` of {}",
                 self.election_timeout_max, self.election_timeout_min
+            ));
+        }
+        if self.max_drift_ppm >= MILLION {
+            return reject(format!(
+                "`max-drift-ppm` is {}, and must be less than {MILLION}",
+                self.max_drift_ppm
             ));
         }
         possible_retry(self.retry)

@@ -63,11 +63,11 @@ pub(super) fn restore<M: StateMachine>(state: &[u8], setup: &RaftSetup) -> Optio
 
 impl<M: StateMachine> Replica<M> {
     /// Replaces the start of the log by a snapshot, if enough entries have been applied since it was taken. Then it takes the next one.
-    #[inline]
+    #[inline(never)]
     pub(super) fn compact_log<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let after = u64::from(self.setup.settings.snapshot_after);
         let taken = self.next_snapshot.as_ref().map_or(Index::ZERO, |next| next.index);
-        if after == 0 || self.last_applied < taken.plus(after) || !self.log.can_compact() {
+        if self.last_applied < taken.plus(after) || !self.log.can_compact() {
             return;
         }
         let state = self.machine.snapshot();
@@ -80,6 +80,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Sends the next chunk of the snapshot to a follower that needs entries which the snapshot has replaced.
+    #[cold]
     pub(super) fn send_chunk<S: Embeds<Raft<M>>>(&mut self, peer_index: usize, cx: &mut Context<'_, S>) {
         let term = self.term();
         let size = self.setup.settings.snapshot_chunk as usize;
@@ -98,6 +99,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Handles a chunk at a follower.
+    #[cold]
     pub(super) fn on_install_snapshot<S: Embeds<Raft<M>>>(
         &mut self,
         leader: NodeId,
@@ -173,6 +175,9 @@ impl<M: StateMachine> Replica<M> {
         self.machine = machine;
         self.next_snapshot = None;
         (self.commit_index, self.last_applied) = (part.index, part.index);
+        if !self.has(RaftBug::SnapshotKeepsConfiguration) {
+            self.reconfigure();
+        }
         if self.has(RaftBug::SnapshotSetsTerm) {
             self.term_and_vote.enter(part.entry.term, None);
         }
@@ -182,6 +187,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Handles the response to a chunk at the leader.
+    #[cold]
     pub(super) fn on_snapshot_received<S: Embeds<Raft<M>>>(
         &mut self,
         from: NodeId,

@@ -1,5 +1,5 @@
 //! Committed entries are on the disks of a majority, and stay there. This includes the disks of crashed servers, but not unsynced
-//! writes.
+//! writes. If the members change, it is a majority of the voters in the leader's log at the time of the commit.
 //!
 //! A client notices a lost write late, and only if certain servers fail. This monitor detects the danger at once.
 
@@ -7,8 +7,9 @@ use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_kit::{DurableLog, GroupView, LOG_FILE, PartMonitor, StateMachine};
+use stormglass_kit::{Configuration, DurableLog, GroupView, LOG_FILE, PartMonitor, StateMachine};
 
+use super::configurations::logged_configuration;
 use super::{log_of, violated};
 use crate::raft::types::{Index, Term};
 use crate::raft::{Event, Raft};
@@ -20,6 +21,9 @@ const NAME: &str = "committed-on-durable-quorum";
 pub(super) struct CommittedOnDurableQuorum {
     committed: Option<Committed>,
     disks: SortedMap<NodeId, DurableLog>,
+    /// If the members change: the configuration of each leader, and the voters that committed the last entry.
+    configurations: SortedMap<NodeId, Configuration>,
+    voters: Vec<NodeId>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -35,15 +39,32 @@ impl CommittedOnDurableQuorum {
         self.committed.map_or(Index::ZERO, |committed| committed.index)
     }
 
+    /// Follows the configurations of leaders by their events, because one step can commit a change and append the next.
+    fn track_voters<M: StateMachine>(&mut self, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) {
+        match *event {
+            Event::BecameLeader { .. } => {
+                self.configurations.insert(node, logged_configuration(group, node).unwrap_or_default());
+            }
+            Event::ChangeProposed { op, .. } => {
+                self.configurations.entry(node).or_default().apply(op);
+            }
+            Event::Committed { index, .. } if index > self.furthest() => {
+                self.voters = self.configurations.entry(node).or_default().voters().collect();
+            }
+            _ => {}
+        }
+    }
+
     /// Counts the disks with the committed entry. A running server that has removed the entry from its log in memory does not count:
     /// its disk will follow.
     fn check_disks<M: StateMachine>(&mut self, at: Time, group: &dyn GroupView<Raft<M>>) -> Verdict {
         let Some(Committed { index, digest, term, by }) = self.committed else {
             return Verdict::Ok;
         };
-        let majority = group.nodes().len() / 2 + 1;
+        let voters = if M::ADMINISTERED { &self.voters } else { group.nodes() };
+        let majority = voters.len() / 2 + 1;
         let mut holders = 0;
-        for &id in group.nodes() {
+        for &id in voters {
             let log_file = || DurableLog::in_file(format!("{}{LOG_FILE}", group.folder()));
             let disk = self.disks.entry(id).or_insert_with(log_file);
             disk.update(group.disk(id));
@@ -55,9 +76,9 @@ impl CommittedOnDurableQuorum {
         }
         let summary = format!(
             "index {index}, which {by} reported as committed in term {term}, is on {holders} of {} disks; it takes {majority}",
-            group.nodes().len()
+            voters.len()
         );
-        let evidence = self.disks.iter().map(|(id, disk)| {
+        let evidence = self.disks.iter().filter(|(id, _)| voters.contains(id)).map(|(id, disk)| {
             let last = disk.last_index();
             match disk.digest(index) {
                 Some(held) if held == digest => format!("the disk of {id} has this entry"),
@@ -79,6 +100,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for CommittedOnDurableQuorum {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
+        if M::ADMINISTERED {
+            self.track_voters(node, event, group);
+        }
         match *event {
             Event::Committed { index, digest, term } if index > self.furthest() => {
                 self.committed = Some(Committed { index, digest, term, by: node });

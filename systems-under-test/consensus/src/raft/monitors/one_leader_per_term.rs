@@ -1,4 +1,5 @@
-//! Election Safety: "at most one leader can be elected in a given term" (Figure 3).
+//! Election Safety: "at most one leader can be elected in a given term" (Figure 3). A lease promises more: while a leader uses it, no
+//! later term has a leader.
 
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
@@ -24,7 +25,7 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
     }
 
     fn about(&self) -> &'static str {
-        "each term has at most one leader"
+        "each term has at most one leader, and no earlier leader still uses a lease"
     }
 
     fn on_event(
@@ -34,9 +35,27 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
         event: &Event,
         _group: &dyn GroupView<Raft<M>>,
     ) -> Verdict {
-        let Event::BecameLeader { term } = *event else {
+        match *event {
+            Event::BecameLeader { term } => self.on_elected(at, node, term),
+            Event::LeaseRead { term } => self.on_lease_read(at, node, term),
+            _ => Verdict::Ok,
+        }
+    }
+}
+
+impl OneLeaderPerTerm {
+    #[inline(never)]
+    fn on_lease_read(&self, at: Time, node: NodeId, term: Term) -> Verdict {
+        let Some((later, (leader, won))) = self.leaders.range(term.next()..).next() else {
             return Verdict::Ok;
         };
+        let summary =
+            format!("{node} read under its lease of term {term}, but {leader} won term {later} at {won}");
+        violated(NAME, at, format!("term {later}"), summary, Vec::new())
+    }
+
+    #[cold]
+    fn on_elected(&mut self, at: Time, node: NodeId, term: Term) -> Verdict {
         let Some((first, won)) = self.leaders.insert(term, (node, at)) else {
             return Verdict::Ok;
         };
