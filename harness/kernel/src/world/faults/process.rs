@@ -188,6 +188,10 @@ impl<S: System> World<S> {
         let node = self.plan.cluster.nodes()[host as usize];
         self.faults.effect(stopped_by).down += self.ledger.node_restarted(node, now);
         self.hosts.replace_node(host, self.system.node(node, &self.plan.cluster));
+        if self.hosts.pending_crash(host).is_some() {
+            // Another fault may have reset the disk while the node was down.
+            self.hosts.disk_mut(host).keep_undo(true);
+        }
         self.accept(host, id, Input::Start);
     }
 }
