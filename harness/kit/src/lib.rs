@@ -12,6 +12,7 @@
 //! | a node that has not read its disk yet | `boot` |
 //! | replies that count only if enough replicas agree | `tentative` |
 //! | the servers that have voted for a leader or a proposal | `votes` |
+//! | a checksum for messages | `checksum` |
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
@@ -25,6 +26,7 @@
 
 mod admin;
 mod boot;
+mod checksum;
 mod client;
 mod command;
 mod connection;
@@ -55,6 +57,7 @@ pub use stormglass_core::journal::RecoveryError;
 
 pub use admin::{AdminAction, AdminAnswer, AdminOp, Configuration, MemberStatus};
 pub use boot::{Boot, DISK_RETRY};
+pub use checksum::crc32c;
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
 pub use connection::{Answered, Connection};
