@@ -16,5 +16,5 @@ mod protocols;
 mod judges;
 
 pub use judges::LINEARIZABLE;
-pub use protocols::{PROTOCOLS, Row};
+pub use protocols::{PROTOCOLS, Row, systems};
 pub use workload::{MACHINES, MachineWorkload};

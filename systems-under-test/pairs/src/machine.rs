@@ -147,6 +147,32 @@ impl StateMachine for AnyMachine {
     }
 }
 
+/// The same without commands of leaders. Chain replication apportions reads only for such a state machine.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct WithoutExpiry(AnyMachine);
+
+impl StateMachine for WithoutExpiry {
+    const NAME: &'static str = "any-without-expiry";
+    type Command = AnyCommand;
+    type Answer = AnyAnswer;
+
+    fn apply(&mut self, command: AnyCommand) -> AnyAnswer {
+        self.0.apply(command)
+    }
+
+    fn read(&self, command: AnyCommand) -> Option<AnyAnswer> {
+        self.0.read(command)
+    }
+
+    fn digest(&self) -> u64 {
+        self.0.digest()
+    }
+
+    fn notices(&self) -> &[(Address, AnyAnswer)] {
+        self.0.notices()
+    }
+}
+
 /// A client that is not in the cluster, so its session must expire. All other clients have lower ids.
 pub(crate) const ABSENT_CLIENT: ClientId = ClientId(31);
 

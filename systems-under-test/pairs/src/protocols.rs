@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::history::History;
-use stormglass_kit::{Protocol, Replicated};
+use stormglass_kit::{Protocol, Replicated, StateMachine};
 use stormglass_paxos::multi_paxos::MultiPaxos;
 use stormglass_replication::{active::Active, chain::Chain, passive::Passive};
 use stormglass_subject::{AnySystem, SystemUnderTest};
 
 use crate::judges::{LINEARIZABLE, SESSIONS_EXPIRE, linearizable, sessions_expire};
-use crate::machine::{AnyAnswer, AnyCommand, AnyMachine};
+use crate::machine::{AnyAnswer, AnyCommand, AnyMachine, WithoutExpiry};
 
 /// A row of the table.
 pub struct Row {
@@ -18,22 +18,28 @@ pub struct Row {
     pub name: &'static str,
     /// A planted bug that the judge must find with each state machine, without the help of monitors.
     pub bug: &'static str,
-    /// Creates the system.
-    pub system: fn() -> Arc<dyn AnySystem>,
 }
 
 /// The rows of the table.
 pub const PROTOCOLS: &[Row] = &[
-    Row { name: "raft", bug: "no-dedupe", system: || system::<Raft<_>>(|ret| *ret) },
-    Row { name: "multi-paxos", bug: "own-log-only", system: || system::<MultiPaxos<_>>(|ret| *ret) },
-    Row {
-        name: "passive",
-        bug: "ack-before-send",
-        system: || system::<Passive<_>>(|acknowledged| acknowledged.ret),
-    },
-    Row { name: "active", bug: "own-log-wins", system: || system::<Active<_>>(|ret| *ret) },
-    Row { name: "chain", bug: "dirty-read", system: || system::<Chain<_>>(|ret| *ret) },
+    Row { name: "raft", bug: "no-dedupe" },
+    Row { name: "multi-paxos", bug: "own-log-only" },
+    Row { name: "passive", bug: "ack-before-send" },
+    Row { name: "active", bug: "own-log-wins" },
+    Row { name: "chain", bug: "commit-before-tail" },
 ];
+
+/// The systems that the storms name.
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    vec![
+        system::<Raft<AnyMachine>>(|ret| *ret),
+        system::<MultiPaxos<AnyMachine>>(|ret| *ret),
+        system::<Passive<AnyMachine>>(|acknowledged| acknowledged.ret),
+        system::<Active<AnyMachine>>(|ret| *ret),
+        system::<Chain<AnyMachine>>(|ret| *ret),
+        system::<Chain<WithoutExpiry>>(|ret| *ret),
+    ]
+}
 
 impl Row {
     /// The names of the storm of a pair, and of the same storm with the planted bug.
@@ -43,7 +49,9 @@ impl Row {
 }
 
 /// A protocol with the judges. `answer` finds the answer of the state machine in what clients receive.
-fn system<P: Protocol<Machine = AnyMachine>>(answer: fn(&P::Ret) -> AnyAnswer) -> Arc<dyn AnySystem> {
+fn system<P: Protocol<Machine: StateMachine<Command = AnyCommand>>>(
+    answer: fn(&P::Ret) -> AnyAnswer,
+) -> Arc<dyn AnySystem> {
     let answers =
         move |history: &History<AnyCommand, P::Ret>| history.map(|one| one.op, |one| one.outcome.map(answer));
     SystemUnderTest::<Replicated<P>>::unjudged()

@@ -108,9 +108,6 @@ impl<S: System> World<S> {
         if self.hosts.is_down(host) {
             if unsynced.is_power_loss() {
                 self.lose_unsynced(index, host, unsynced, id);
-                // Another fault may still crash the host in the first step of its recovery.
-                let pending = self.hosts.pending_crash(host).is_some();
-                self.hosts.disk_mut(host).keep_undo(pending);
             }
             return;
         }

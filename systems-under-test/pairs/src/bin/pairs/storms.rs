@@ -1,21 +1,25 @@
-//! Each protocol has one file, with the storm for the key-value store. The other storms differ only in `workload.custom.machine`.
+//! Each protocol has one file, with the storm for the key-value store. The other storms differ in `workload.custom.machine`, and that of the
+//! lock table always uses the system whose leaders end sessions.
 
 use std::error::Error;
 
 use stormglass::plan::scenario::Expect;
 use stormglass::plan::workload::Workload;
 use stormglass::{App, Library, Registry, Scenario};
-use stormglass_pairs::{LINEARIZABLE, MACHINES, PROTOCOLS};
+use stormglass_pairs::{LINEARIZABLE, MACHINES, PROTOCOLS, systems};
 
 /// The command with all pairs.
 pub(crate) fn app() -> Result<App, Box<dyn Error>> {
-    let registry = PROTOCOLS.iter().map(|protocol| (protocol.system)()).fold(Registry::new(), Registry::with);
+    let registry = systems().into_iter().fold(Registry::new(), Registry::with);
     let mut library = Library::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/storms"));
     for protocol in PROTOCOLS {
         let file = library.load(&format!("{}/key-value", protocol.name), &registry)?.scenario;
         for machine in MACHINES {
             let [name, with_bug] = protocol.scenario_names(machine.name);
             let mut storm = Scenario { name, ..file.clone() };
+            if machine.name == "lock-table" {
+                storm.system = storm.system.replace("-without-expiry", "");
+            }
             if let Some(Workload::Custom(settings)) = &mut storm.workload {
                 settings.insert("machine".to_owned(), machine.name.into());
             }
