@@ -8,17 +8,25 @@
 //! | a few integers on disk that change together: a vote, an epoch | `durable_register` |
 //! | whether the names of the files are durable | `directory_sync` |
 //! | the log that a disk would hold after a power failure, for monitors | `durable_log` |
+//! | monitors for any replicated log: equal states, durable entries and promises | [`monitors`] |
+//! | a node that has not read its disk yet | `boot` |
+//! | replies that count only if enough replicas agree | `tentative` |
 //! | the servers that have voted for a leader or a proposal | `votes` |
+//! | a checksum for messages | `checksum` |
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
 //! | protocols as parts of larger systems, with their monitors | `part`, `setup`, `part_monitor`, `merged_monitors` |
+//! | administrative operations, and the configuration of a group | `admin` |
 //! | a complete system from a protocol and a state machine | `replicated` |
 //!
 //! Each system defines what an entry holds besides its command, such as a term or an epoch: see [`LogEntry`].
 //!
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
 
+mod admin;
+mod boot;
+mod checksum;
 mod client;
 mod command;
 mod connection;
@@ -40,11 +48,17 @@ mod replicated;
 mod setup;
 mod snapshot;
 mod state_machine;
+mod tentative;
 mod values;
 mod votes;
 
+pub mod monitors;
+
 pub use stormglass_core::journal::RecoveryError;
 
+pub use admin::{AdminAction, AdminAnswer, AdminOp, Configuration, MemberStatus};
+pub use boot::{Boot, DISK_RETRY};
+pub use checksum::crc32c;
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
 pub use connection::{Answered, Connection};
@@ -63,6 +77,7 @@ pub use replicated::{Protocol, Replicated, ReplicatedNode};
 pub use setup::{ProtocolSettings, Setup};
 pub use snapshot::Snapshot;
 pub use state_machine::{Contacts, InvalidSnapshot, StateMachine};
+pub use tentative::{TentativeReplies, TentativeReply};
 pub use values::{Index, Sequence};
 pub use votes::Votes;
 
