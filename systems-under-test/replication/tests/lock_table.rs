@@ -114,7 +114,7 @@ impl<P: Protocol<Machine = LockTable>> World<P> {
             (None, Input::Message(from, message)) if host == CLIENT.into() => match P::response(message) {
                 Some(Response::Notice(notice)) => self.notices.push(notice),
                 Some(response) => {
-                    self.answers.extend(self.connection.on_response(from, response, cx).map(|it| it.answer))
+                    self.answers.extend(self.connection.on_response(from, response, cx).map(|it| it.answer));
                 }
                 None => panic!("a client got a message for nodes"),
             },
