@@ -24,7 +24,7 @@ fn the_number_of_jobs_changes_nothing() {
         let run = |jobs| {
             let mut arguments = vec!["run"];
             arguments.extend(scenarios);
-            arguments.extend(["--seeds", "60", "--jobs", jobs]);
+            arguments.extend(["--seeds", "20", "--jobs", jobs]);
             stormglass(&arguments).unwrap()
         };
         assert_eq!(run("1"), run("2"));

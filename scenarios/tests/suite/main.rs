@@ -13,6 +13,7 @@ mod drawn;
 mod fleet;
 mod looking;
 mod mistakes;
+mod parts;
 mod process;
 mod raft;
 mod schema;

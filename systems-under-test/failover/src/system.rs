@@ -35,6 +35,7 @@ use crate::settings::Settings;
 pub struct Failover {
     settings: Settings,
     planted: Option<FailoverBug>,
+    planted_in_raft: Option<RaftBug>,
 }
 
 impl Failover {
@@ -44,7 +45,7 @@ impl Failover {
     /// Fails if the settings contradict each other.
     pub fn new(settings: Settings) -> Result<Failover, SettingsError> {
         settings.check()?;
-        Ok(Failover { settings, planted: None })
+        Ok(Failover { settings, planted: None, planted_in_raft: None })
     }
 
     /// The settings.
@@ -55,7 +56,10 @@ impl Failover {
 
     /// How each controller runs Raft.
     pub(crate) fn directory_setup(&self) -> RaftSetup {
-        let bug = self.has(FailoverBug::DirectoryNotDurable).then_some(RaftBug::AckBeforeFsync);
+        let bug = self
+            .has(FailoverBug::DirectoryNotDurable)
+            .then_some(RaftBug::AckBeforeFsync)
+            .or(self.planted_in_raft);
         RaftSetup { settings: self.settings.raft, bug }
     }
 
@@ -125,6 +129,7 @@ impl System for Failover {
 
     fn plant(&mut self, bug: &str) -> bool {
         self.planted = FailoverBug::named(bug);
-        self.planted.is_some()
+        self.planted_in_raft = RaftBug::of_part(bug);
+        self.planted.is_some() || self.planted_in_raft.is_some()
     }
 }

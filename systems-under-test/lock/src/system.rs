@@ -1,7 +1,7 @@
 //! The lock service as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::RaftSetup;
+use stormglass_consensus::raft::{RaftBug, RaftSetup};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
@@ -36,6 +36,7 @@ use crate::settings::Settings;
 pub struct Lock {
     settings: Settings,
     planted: Option<LockBug>,
+    planted_in_raft: Option<RaftBug>,
 }
 
 impl Lock {
@@ -45,7 +46,7 @@ impl Lock {
     /// Fails if the settings contradict each other.
     pub fn new(settings: Settings) -> Result<Lock, SettingsError> {
         settings.check()?;
-        Ok(Lock { settings, planted: None })
+        Ok(Lock { settings, planted: None, planted_in_raft: None })
     }
 
     /// The settings.
@@ -62,7 +63,10 @@ impl Lock {
 
     /// How each server runs Raft.
     pub(crate) fn table_setup(&self) -> RaftSetup {
-        RaftSetup { settings: self.settings.raft, bug: self.planted.and_then(LockBug::in_raft) }
+        RaftSetup {
+            settings: self.settings.raft,
+            bug: self.planted.and_then(LockBug::in_raft).or(self.planted_in_raft),
+        }
     }
 
     /// The lock table at the start of the log.
@@ -138,6 +142,7 @@ impl System for Lock {
 
     fn plant(&mut self, bug: &str) -> bool {
         self.planted = LockBug::named(bug);
-        self.planted.is_some()
+        self.planted_in_raft = RaftBug::of_part(bug);
+        self.planted.is_some() || self.planted_in_raft.is_some()
     }
 }

@@ -25,6 +25,7 @@ use crate::bank::BankClient;
 pub struct ReplicatedCommit {
     settings: Settings,
     planted: Option<ReplicatedCommitBug>,
+    planted_in_raft: Option<RaftBug>,
 }
 
 impl ReplicatedCommit {
@@ -40,13 +41,18 @@ impl ReplicatedCommit {
     }
 
     pub(super) fn coordinator_setup(&self) -> RaftSetup {
-        let bug =
-            self.has(ReplicatedCommitBug::CoordinatorNotDurable).then_some(RaftBug::LeaderCountsVolatileSelf);
+        let bug = self
+            .has(ReplicatedCommitBug::CoordinatorNotDurable)
+            .then_some(RaftBug::LeaderCountsVolatileSelf)
+            .or(self.planted_in_raft);
         RaftSetup { settings: self.settings.raft, bug }
     }
 
     pub(super) fn shard_setup(&self) -> RaftSetup {
-        let bug = self.has(ReplicatedCommitBug::ShardNotDurable).then_some(RaftBug::AckBeforeFsync);
+        let bug = self
+            .has(ReplicatedCommitBug::ShardNotDurable)
+            .then_some(RaftBug::AckBeforeFsync)
+            .or(self.planted_in_raft);
         RaftSetup { settings: self.settings.raft, bug }
     }
 }
@@ -56,7 +62,7 @@ impl TryFrom<Settings> for ReplicatedCommit {
 
     fn try_from(settings: Settings) -> Result<ReplicatedCommit, SettingsError> {
         settings.check()?;
-        Ok(ReplicatedCommit { settings, planted: None })
+        Ok(ReplicatedCommit { settings, planted: None, planted_in_raft: None })
     }
 }
 
@@ -109,6 +115,7 @@ impl System for ReplicatedCommit {
 
     fn plant(&mut self, bug: &str) -> bool {
         self.planted = ReplicatedCommitBug::named(bug);
-        self.planted.is_some()
+        self.planted_in_raft = RaftBug::of_part(bug);
+        self.planted.is_some() || self.planted_in_raft.is_some()
     }
 }
