@@ -274,7 +274,7 @@ stormglass_core::bugs! {
             defect: "a leader leaves duplicate changes to the sessions, but a change takes effect before it is applied",
             mirrors: "section 4.1 of the Raft dissertation: a configuration takes effect when it is appended",
             schedule: "a client retries a change that is not committed yet",
-            caught_by: ["configuration-in-log", "committed-on-durable-quorum"],
+            caught_by: ["configuration-in-log", "committed-on-durable-quorum", "elected-by-voters"],
         },
         /// Learners commit entries.
         LearnerAckCounts {
@@ -290,7 +290,7 @@ stormglass_core::bugs! {
             defect: "a candidate asks learners for votes, and counts them",
             mirrors: "section 4.2.1 of the Raft dissertation: new servers do not count in majorities",
             schedule: "a learner responds faster than the voters",
-            caught_by: ["elected-by-voters"],
+            caught_by: ["elected-by-voters", "leader-completeness"],
         },
         /// Learners confirm reads.
         LearnerConfirmsRead {
