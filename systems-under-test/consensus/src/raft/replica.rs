@@ -20,6 +20,7 @@ use super::types::{Index, Log, Term};
 
 /// The role of a server (Figure 4), and the state that only this role needs.
 #[derive(Clone, Debug)]
+#[allow(clippy::large_enum_variant, reason = "a server has one role, and a box would slow the leader down")]
 pub(super) enum RoleState<M: StateMachine> {
     /// Responds to leaders and candidates.
     Follower,
