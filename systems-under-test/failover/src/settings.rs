@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_spans};
 use stormglass_core::time::Duration;
-use stormglass_kit::ProtocolSettings;
+use stormglass_kit::Protocol;
+use stormglass_state_machines::Directory;
 
 /// The settings of a failover group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,6 +82,6 @@ impl Settings {
         if self.flap_limit == 0 {
             return wrong("flap-limit is zero: the group could never fail over".to_owned());
         }
-        self.raft.check()
+        raft::Raft::<Directory>::check(&self.raft)
     }
 }

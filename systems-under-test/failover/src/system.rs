@@ -1,15 +1,17 @@
 //! The failover group as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::{RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Role, System};
+use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
+use stormglass_kit::Protocol;
+use stormglass_state_machines::Directory;
 
 use crate::bugs::FailoverBug;
 use crate::client::FailoverClient;
@@ -117,6 +119,10 @@ impl System for Failover {
             + attempt_timeout * 4
             + client_deadline;
         (stopped == 0).then_some(wait)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Raft::<Directory>::checksum(&self.directory_setup())
     }
 
     fn roles() -> &'static [Role] {

@@ -1,7 +1,7 @@
 //! The lock service as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::{RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
@@ -10,7 +10,7 @@ use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::settings::{DrawnSetting, SettingsError};
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
-use stormglass_kit::Group;
+use stormglass_kit::{Group, Protocol};
 use stormglass_state_machines::LockTable;
 
 use crate::bugs::LockBug;

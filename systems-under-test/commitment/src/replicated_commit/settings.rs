@@ -4,7 +4,9 @@ use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_spans};
 use stormglass_core::time::Duration;
-use stormglass_kit::ProtocolSettings;
+use stormglass_kit::Protocol;
+
+use super::shard::Shard;
 
 use crate::bank::{ClientTimeouts, ParticipantSet, possible_accounts};
 
@@ -81,6 +83,6 @@ impl Settings {
             return Err(SettingsError::new(format!("`shards` is {shards}, and must be from 1 to {most}")));
         }
         possible_accounts(self.accounts.into(), self.initial_balance.into())?;
-        self.raft.check()
+        raft::Raft::<Shard>::check(&self.raft)
     }
 }

@@ -1,15 +1,16 @@
 //! Two-phase commit over replicated groups as a system under test.
 
 use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::{RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Role, System};
+use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
+use stormglass_kit::Protocol;
 
 use super::bugs::ReplicatedCommitBug;
 use super::client::ClientSession;
@@ -17,6 +18,7 @@ use super::event::Event;
 use super::message::{Message, Timer};
 use super::node::{GroupNode, SHARD_LEADER};
 use super::settings::Settings;
+use super::shard::Shard;
 use crate::bank::BankClient;
 
 /// A bank whose nodes are divided into shards. The first three nodes also replicate the coordinator.
@@ -103,6 +105,10 @@ impl System for ReplicatedCommit {
         let Settings { vote_timeout, resend_interval, client_deadline, raft, .. } = self.settings;
         (stopped == 0)
             .then(|| raft.election_timeout_max * 5 + (vote_timeout + resend_interval) * 2 + client_deadline)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Raft::<Shard>::checksum(&self.shard_setup())
     }
 
     fn roles() -> &'static [Role] {
