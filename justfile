@@ -161,7 +161,7 @@ engines-services *arguments:
 # Checks formatting, lints and documentation as CI does.
 lint:
     cargo fmt --all --check
-    cargo clippy --workspace --all-targets -- -D warnings
+    cargo clippy --workspace --all-targets --features stormglass-pairs/pairs -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
 # Updates the JSON Schema of scenario files.

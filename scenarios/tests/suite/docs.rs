@@ -136,7 +136,8 @@ fn the_guide_to_sweeps_on_many_machines_works() {
 }
 
 #[test]
-fn the_guides_to_faults_and_checks_work() {
+fn the_guides_to_faults_checks_and_systems_work() {
     follow("faults.md");
     follow("checks.md");
+    follow("systems.md");
 }
