@@ -59,7 +59,7 @@ impl Draft<'_> {
         }
         let Some(workload) = workload else { return Ok(()) };
         writeln!(text, "\n# The nodes and clients. Each seed draws a number from a range.")?;
-        writeln!(text, "[cluster]\nnodes = {{ min = 3, max = 5 }}\nclients = 3")?;
+        writeln!(text, "[cluster]\nnodes = {{ min = 5, max = 7 }}\nclients = 3")?;
         writeln!(text, "\n# The operations that clients invoke.\n[workload.{workload}]")?;
         for setting in parameters::of_workload(workload) {
             writeln!(text, "# {}", setting.meaning)?;

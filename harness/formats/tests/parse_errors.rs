@@ -261,7 +261,7 @@ const FRAGMENTS: &[&str] = &[
 ];
 
 fn config() -> Config {
-    Config { rng_seed: RngSeed::Fixed(7), failure_persistence: None, cases: 500, ..Config::default() }
+    Config { rng_seed: RngSeed::Fixed(7), failure_persistence: None, cases: 2000, ..Config::default() }
 }
 
 proptest! {

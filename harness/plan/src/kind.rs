@@ -62,24 +62,3 @@ impl JsonSchema for Kind {
         json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use serde::Deserialize;
-
-    use super::*;
-    use crate::fault::Fault;
-
-    #[test]
-    fn the_example_of_each_kind_is_valid() {
-        #[derive(Deserialize)]
-        struct File {
-            inject: Fault,
-        }
-        for &kind in Kind::ALL {
-            let file: File = toml::from_str(&format!("inject = {}", kind.example())).unwrap();
-            assert_eq!(file.inject.kind(), kind);
-            assert_eq!(toml::Value::try_from(kind).unwrap().as_str(), Some(kind.name()));
-        }
-    }
-}

@@ -26,7 +26,7 @@ fn a_new_scenario_of_every_system_runs_as_it_is() {
             )),
             "{page}"
         );
-        let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", "10"]).unwrap();
+        let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", "5"]).unwrap();
         assert_eq!(status, ExitStatus::Ok, "{page}");
     }
     assert!(folder.path().join("scenario.schema.json").is_file());

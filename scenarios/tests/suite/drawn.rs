@@ -10,7 +10,7 @@ use stormglass::plan::engine::Tracing;
 use stormglass::plan::fault::{Fault, Slow, Target};
 use stormglass::plan::nemesis::Nemesis;
 use stormglass::plan::plan::Plan;
-use stormglass::plan::scenario::TimedFault;
+use stormglass::plan::scenario::{Phases, TimedFault};
 use stormglass::prelude::Duration;
 use stormglass::subject::AnySystem;
 use stormglass_scenarios::{library, registry};
@@ -62,7 +62,7 @@ fn nodes_have_only_declared_roles() {
 fn every_system_is_slow_on_slow_machines() {
     for (system, storm) in storms() {
         let name = system.name();
-        let calm = Scenario { nemesis: None, ..storm };
+        let calm = Scenario { nemesis: None, phases: Phases::default(), ..storm };
         let slow = Fault::Slow(Slow { target: Target::All, factor: 1_000, step: Duration::ZERO });
         let slow = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(8)).inject(slow);
         let configured = system.configure(&calm.params, None).unwrap();

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use serde::{Deserialize, Serialize};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
-use stormglass_explore::shrink::{Effort, Options};
+use stormglass_explore::shrink::{Effort, Options, Progress};
 use stormglass_explore::{Case, Registry, Report, Sweep, audited, linearizable_kv};
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Kv;
@@ -191,7 +191,9 @@ fn a_panic_is_a_violation_of_its_seed() {
 #[test]
 fn a_panic_is_minimized() {
     let stop = AtomicBool::new(false);
-    let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &stop, watch: &|_| {} };
+    // No smaller plan panics, and the search for one takes seconds.
+    let watch = |progress: Progress| stop.store(progress.best.operations <= 10, Ordering::Relaxed);
+    let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &stop, watch: &watch };
     let minimized = case("panics").shrink(Seed(1), "panic", &options).unwrap().expect("it panics again");
     assert_eq!(minimized.change.after.operations, 10, "{}", minimized.change);
 }

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod fault_examples;
 mod random_input;
 mod saved_plans;
 mod scenario_errors;

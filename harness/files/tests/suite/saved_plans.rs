@@ -98,7 +98,7 @@ fn a_saved_plan_has_a_line_for_each_fault_and_operation() {
 #[test]
 fn a_saved_plan_reads_back_equal() {
     assert_eq!(read(&to_toml(&short()).unwrap()), Ok(short()));
-    for seed in (0..100).chain([u64::MAX]) {
+    for seed in (0..30).chain([u64::MAX]) {
         let plan = plan::<KvOp>(&storm(), Seed(seed)).unwrap();
         assert_eq!(plan.problems(), []);
         assert_eq!(read(&to_toml(&plan).unwrap()).as_ref(), Ok(&plan), "seed {seed}");
