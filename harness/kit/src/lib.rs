@@ -6,6 +6,7 @@
 //! | the log, in memory and in its file | `log`, `entries`; `log_file`, `record` |
 //! | snapshots, which replace the start of a log | `snapshot`, `file_switch` |
 //! | a few integers on disk that change together: a vote, an epoch | `durable_register` |
+//! | a journal, and messages that wait until its records are durable | `durable_outbox` |
 //! | whether the names of the files are durable | `directory_sync` |
 //! | the log that a disk would hold after a power failure, for monitors | `durable_log` |
 //! | monitors for any replicated log: equal states, durable entries and promises | [`monitors`] |
@@ -16,7 +17,7 @@
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
-//! | protocols as parts of larger systems, with their monitors | `part`, `setup`, `part_monitor`, `merged_monitors` |
+//! | protocols as parts of larger systems, with their monitors | `part`, `part_context`, `setup`, `part_monitor`, `merged_monitors` |
 //! | administrative operations, and the configuration of a group | `admin` |
 //! | a complete system from a protocol and a state machine | `replicated` |
 //!
@@ -33,6 +34,7 @@ mod connection;
 mod digest_map;
 mod directory_sync;
 mod durable_log;
+mod durable_outbox;
 mod durable_register;
 mod entries;
 mod exactly_once;
@@ -42,6 +44,7 @@ mod file_switch;
 mod machine_command;
 mod merged_monitors;
 mod part;
+mod part_context;
 mod part_monitor;
 mod record;
 mod replicated;
@@ -65,6 +68,7 @@ pub use connection::{Answered, Connection};
 pub use digest_map::{Digest, DigestMap, digest_encoded};
 pub use directory_sync::DirectorySync;
 pub use durable_log::DurableLog;
+pub use durable_outbox::{DurableOutbox, bytes_as_records};
 pub use durable_register::DurableRegister;
 pub use entries::Entries;
 pub use exactly_once::{ExactlyOnce, OperationStatus};
@@ -72,6 +76,7 @@ pub use log::Log;
 pub use machine_command::{MachineCommand, Word};
 pub use merged_monitors::merge_monitors;
 pub use part::{Embeds, Part};
+pub use part_context::PartContext;
 pub use part_monitor::{Group, GroupView, PartMonitor};
 pub use replicated::{Protocol, Replicated, ReplicatedNode};
 pub use setup::{ProtocolSettings, Setup};

@@ -11,7 +11,6 @@ pub mod paxos;
 pub mod multi_paxos;
 mod ballot;
 mod chosen_is_final;
-mod durable_outbox;
 
 use std::sync::Arc;
 

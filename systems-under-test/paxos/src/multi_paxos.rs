@@ -45,6 +45,7 @@
 //!
 //! Not implemented: leases for reads, and snapshots that are too large for one message.
 
+mod prelude;
 mod part;
 mod settings;
 mod types;

@@ -2,20 +2,9 @@
 //! the number of the highest-numbered prepare request to which it has responded. … An acceptor must remember this information even if it
 //! fails and then restarts."
 
-use stormglass_core::context::Context;
-use stormglass_core::id::NodeId;
-use stormglass_core::journal::RecoveryError;
-use stormglass_core::sorted::SortedMap;
-use stormglass_kit::{Command, Embeds, Entries, Index, MachineCommand, StateMachine};
+use stormglass_kit::{DurableOutbox, MachineCommand, RecoveryError, bytes_as_records};
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::{Message, MessageOf};
-use super::part::{MultiPaxos, MultiPaxosSetup};
-use super::replica::Replica;
-use super::types::{Proposal, Snapshot};
-use crate::Ballot;
-use crate::durable_outbox::DurableOutbox;
+use super::prelude::*;
 
 /// The file of the acceptor, in the folder of its part.
 pub(super) fn acceptor_file(folder: &str) -> String {
@@ -81,18 +70,6 @@ fn encode<C: MachineCommand>(index: Index, chosen: Index, proposal: Proposal<C>)
     [index.0, chosen.0, ballot, kind, sequence, first, second, third]
 }
 
-fn encode_snapshot(snapshot: &Snapshot) -> Vec<Record> {
-    let record = |bytes: &[u8]| {
-        let mut record = [snapshot.index.0 | SNAPSHOT, 0, 0, 0, 0, 0, 0, 0];
-        bytes
-            .iter()
-            .enumerate()
-            .for_each(|(at, &byte)| record[1 + at / 8] |= u64::from(byte) << (at % 8 * 8));
-        record
-    };
-    snapshot.state.as_slice().chunks(7 * 8).map(record).collect()
-}
-
 /// The acceptor of one server.
 #[derive(Clone, Debug)]
 pub(super) struct Acceptor<M: StateMachine> {
@@ -128,11 +105,6 @@ impl<M: StateMachine> Acceptor<M> {
         }
     }
 
-    /// Whether the file of the last snapshot is complete.
-    pub(super) const fn can_trim(&self) -> bool {
-        !self.outbox.is_replacing()
-    }
-
     /// Starts a new file with the snapshot, the promise, and the proposals of later instances. An error changes nothing.
     pub(super) fn trim<S: Embeds<MultiPaxos<M>>>(
         &mut self,
@@ -140,7 +112,8 @@ impl<M: StateMachine> Acceptor<M> {
         setup: &MultiPaxosSetup,
         cx: &mut Context<'_, S>,
     ) -> Result<(), RecoveryError> {
-        let (last, mut records) = (snapshot.index, encode_snapshot(snapshot));
+        let last = snapshot.index;
+        let mut records = bytes_as_records(last.0 | SNAPSHOT, snapshot.state.as_slice());
         if !setup.has(MultiPaxosBug::TrimDropsPromise) {
             let promise = Proposal::<M::Command> { ballot: self.memory.promised, command: Command::Noop };
             records.push(encode(Index::ZERO, last, promise));
@@ -162,51 +135,38 @@ impl<M: StateMachine> Replica<M> {
     /// Phase 1b: "If an acceptor receives a prepare request with number n greater than that of any prepare request to which it has already
     /// responded, then it responds to the request with a promise not to accept any more proposals numbered less than n and with the
     /// highest-numbered proposal (if any) that it has accepted."
-    pub(super) fn on_prepare<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        candidate: NodeId,
-        ballot: Ballot,
-        first: Index,
-        cx: &mut Context<'_, S>,
-    ) {
-        if self.has_live_leader(candidate, cx) {
+    pub(super) fn on_prepare(&mut self, from: NodeId, ballot: Ballot, mut first: Index, cx: &mut impl Cx<M>) {
+        if self.has_live_leader(from, cx) {
             return;
         }
         if ballot < self.acceptor.memory.promised {
-            return self.refuse(candidate, cx);
+            return self.refuse(from, cx);
         }
         if first <= self.acceptor.memory.trimmed && !self.has(MultiPaxosBug::PromiseOmitsTrimmed) {
-            return self.send_snapshot(candidate, cx);
+            return self.send_snapshot(from, cx);
         }
-        if candidate != self.me {
+        if from != self.me {
             self.become_follower(None, cx);
         }
         self.acceptor.promise(ballot);
-        let accepted = self.accepted_from(first);
-        self.respond(candidate, Message::Promise { ballot, accepted }, cx);
-    }
-
-    /// The proposals that a promise reports: those of all instances that the new leader asks for.
-    fn accepted_from(&self, first: Index) -> Entries<(Index, Proposal<M::Command>)> {
-        let mut first = first;
         if self.has(MultiPaxosBug::PromiseOmitsChosen) {
             first = first.max(self.acceptor.memory.chosen.next());
         }
-        Entries::new(
-            self.acceptor.memory.accepted.range(first..).map(|(&index, &proposal)| (index, proposal)),
-        )
+        let accepted = self.acceptor.memory.accepted.range(first..);
+        let accepted = Entries::new(accepted.map(|(&index, &proposal)| (index, proposal)));
+        self.respond(from, Message::Promise { ballot, accepted }, MultiPaxosBug::PromiseNotDurable, cx);
     }
 
     /// Phase 2b: "If an acceptor receives an accept request for a proposal numbered n, it accepts the proposal unless it has already
     /// responded to a prepare request having a number greater than n."
-    pub(super) fn on_accept<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_accept(
         &mut self,
         leader: NodeId,
         ballot: Ballot,
         first: Index,
         commands: &Entries<Command<M::Command>>,
         chosen: Index,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
         if !self.may_accept(ballot, first) {
             return self.refuse(leader, cx);
@@ -229,7 +189,8 @@ impl<M: StateMachine> Replica<M> {
             }
         }
         cx.point("accepted");
-        self.respond(leader, Message::Accepted { ballot, first, last }, cx);
+        let accepted = Message::Accepted { ballot, first, last };
+        self.respond(leader, accepted, MultiPaxosBug::AcceptedNotDurable, cx);
         self.learn(ballot, chosen, cx);
     }
 
@@ -242,48 +203,33 @@ impl<M: StateMachine> Replica<M> {
         ballot >= self.acceptor.memory.promised
     }
 
-    /// Sends a response that promises something, as soon as the promise is on disk.
-    fn respond<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        to: NodeId,
-        message: MessageOf<M>,
-        cx: &mut Context<'_, S>,
-    ) {
-        let volatile = match message {
-            Message::Promise { .. } => self.has(MultiPaxosBug::PromiseNotDurable),
-            _ => self.has(MultiPaxosBug::AcceptedNotDurable),
-        };
-        if volatile {
+    /// Sends a response that promises something, as soon as the promise is on disk. With `bug` it does not wait.
+    fn respond(&mut self, to: NodeId, message: MessageOf<M>, bug: MultiPaxosBug, cx: &mut impl Cx<M>) {
+        if self.has(bug) {
             return send_response(to, message, cx);
         }
         self.acceptor.outbox.send(to, message);
     }
 
     /// Sends the messages whose records are on disk.
-    pub(super) fn send_durable<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn send_durable(&mut self, cx: &mut impl Cx<M>) {
         while let Some((to, message)) = self.acceptor.outbox.next_durable() {
             send_response(to, message, cx);
         }
     }
 
     /// Tells a server that its ballot is too low.
-    pub(super) fn refuse<S: Embeds<MultiPaxos<M>>>(&self, to: NodeId, cx: &mut Context<'_, S>) {
-        cx.send(to, S::message(Message::Refused { promised: self.acceptor.memory.promised }));
+    pub(super) fn refuse(&self, to: NodeId, cx: &mut impl Cx<M>) {
+        cx.send(to, Message::Refused { promised: self.acceptor.memory.promised });
     }
 }
 
 /// Sends a message of the acceptor, and reports what it promises.
-fn send_response<M: StateMachine, S: Embeds<MultiPaxos<M>>>(
-    to: NodeId,
-    message: MessageOf<M>,
-    cx: &mut Context<'_, S>,
-) {
+fn send_response<M: StateMachine>(to: NodeId, message: MessageOf<M>, cx: &mut impl Cx<M>) {
     match message {
-        Message::Promise { ballot, .. } => cx.emit(S::event(Event::Promised { ballot })),
-        Message::Accepted { ballot, first, last } => {
-            cx.emit(S::event(Event::Accepted { ballot, first, last }));
-        }
+        Message::Promise { ballot, .. } => cx.emit(Event::Promised { ballot }),
+        Message::Accepted { ballot, first, last } => cx.emit(Event::Accepted { ballot, first, last }),
         _ => {}
     }
-    cx.send(to, S::message(message));
+    cx.send(to, message);
 }

@@ -6,20 +6,9 @@
 
 use std::collections::VecDeque;
 
-use stormglass_core::context::Context;
-use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::sorted::SortedMap;
-use stormglass_kit::{
-    Command, Contacts, Embeds, Entries, Index, OperationStatus, Sequence, StateMachine, Votes,
-};
+use stormglass_kit::{Contacts, OperationStatus, Sequence, Votes};
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::{Message, Timer};
-use super::part::MultiPaxos;
-use super::replica::{Replica, RoleState};
-use super::types::Proposal;
-use crate::Ballot;
+use super::prelude::*;
 
 /// The state of a leader.
 #[derive(Clone, Debug)]
@@ -55,11 +44,11 @@ pub(super) struct Instance<C> {
 
 impl<M: StateMachine> Replica<M> {
     /// The server leads with a ballot that a majority has promised. `waiting` has the commands for the instances that are left open.
-    pub(super) fn become_leader<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn become_leader(
         &mut self,
         ballot: Ballot,
         waiting: VecDeque<Command<M::Command>>,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
         tracing::info!(?ballot, "became leader");
         let chosen = self.acceptor.memory.chosen;
@@ -76,48 +65,39 @@ impl<M: StateMachine> Replica<M> {
             waiting,
         });
         self.leader = Some(self.me);
-        cx.emit(S::event(Event::BecameLeader { ballot }));
+        cx.emit(Event::BecameLeader { ballot });
         cx.point("elected");
-        cx.set_timer(S::timer(Timer::Election), self.setup.settings.election_timeout_max);
+        cx.set_timer(Timer::Election, self.setup.settings.election_timeout_max);
         self.on_heartbeat_timer(cx);
     }
 
     /// Handles the request of a client.
-    pub(super) fn on_request<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_request(
         &mut self,
         client: ClientId,
         sequence: Sequence,
         op: M::Command,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
-        if !matches!(self.role, RoleState::Leader(_)) {
-            let leader = self.leader;
-            return cx.send(client, S::message(Message::NotLeader { sequence, leader }));
-        }
-        if self.has(MultiPaxosBug::ReadFromMemory)
+        let RoleState::Leader(leader) = &mut self.role else {
+            return cx.send(client, Message::NotLeader { sequence, leader: self.leader });
+        };
+        if self.setup.has(MultiPaxosBug::ReadFromMemory)
             && let Some(ret) = self.learner.machine.machine().read(op)
         {
-            return cx.send(client, S::message(Message::Reply { sequence, ret }));
+            return cx.send(client, Message::Reply { sequence, ret });
         }
+        let command = Command::Client { client, sequence, op };
         match self.learner.machine.status(client, sequence) {
-            OperationStatus::Done(_, ret) => cx.send(client, S::message(Message::Reply { sequence, ret })),
-            OperationStatus::Superseded => {}
-            OperationStatus::New => self.queue(Command::Client { client, sequence, op }),
-        }
-    }
-
-    /// Adds a command to those that wait for an instance.
-    pub(super) fn queue(&mut self, command: Command<M::Command>) {
-        if let RoleState::Leader(leader) = &mut self.role
-            && !leader.waiting.contains(&command)
-        {
-            leader.waiting.push_back(command);
+            OperationStatus::Done(_, ret) => cx.send(client, Message::Reply { sequence, ret }),
+            OperationStatus::New if !leader.waiting.contains(&command) => leader.waiting.push_back(command),
+            OperationStatus::New | OperationStatus::Superseded => {}
         }
     }
 
     /// Proposes a batch of waiting commands, in instances that are known to have the acceptors of this leader. No-ops fill the instances
     /// before a new configuration, so that it takes effect without further requests.
-    pub(super) fn propose<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn propose(&mut self, cx: &mut impl Cx<M>) {
         let RoleState::Leader(Leader { ballot, acceptors, waiting, next, chosen, open, .. }) = &mut self.role
         else {
             return;
@@ -131,7 +111,7 @@ impl<M: StateMachine> Replica<M> {
             && *next < first.plus(settings.max_commands_per_message.into())
         {
             let command = waiting.pop_front().unwrap_or(Command::Noop);
-            cx.emit(S::event(Event::Proposed { index: *next, proposal: Proposal { ballot, command } }));
+            cx.emit(Event::Proposed { index: *next, proposal: Proposal { ballot, command } });
             open.insert(*next, Instance { command, acceptors: Votes::default() });
             *next = next.next();
         }
@@ -140,26 +120,21 @@ impl<M: StateMachine> Replica<M> {
         }
         let commands = Entries::new(open.range(first..).map(|(_, instance)| instance.command));
         for &acceptor in &*acceptors {
-            cx.send(
-                acceptor,
-                S::message(Message::Accept { ballot, first, commands: commands.clone(), chosen }),
-            );
+            cx.send(acceptor, Message::Accept { ballot, first, commands: commands.clone(), chosen });
         }
     }
 
     /// Counts the acceptors of each proposal. A command is chosen when a majority has accepted it with the same ballot.
-    pub(super) fn on_accepted<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_accepted(
         &mut self,
         acceptor: NodeId,
         ballot: Ballot,
         first: Index,
         last: Index,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
         let (majority, setup) = (self.majority(), self.setup);
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
+        let RoleState::Leader(leader) = &mut self.role else { return };
         if ballot != leader.ballot && !setup.has(MultiPaxosBug::StaleAccepted) {
             return;
         }
@@ -175,7 +150,7 @@ impl<M: StateMachine> Replica<M> {
             && instance.acceptors.count() >= majority
         {
             let proposal = Proposal { ballot: leader.ballot, command: instance.command };
-            cx.emit(S::event(Event::Chosen { index, proposal }));
+            cx.emit(Event::Chosen { index, proposal });
             leader.open.pop_first();
             leader.chosen = index;
         }
@@ -184,15 +159,13 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Sends heartbeats, and sends proposals again that are overdue.
-    pub(super) fn on_heartbeat_timer<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
-        cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
+    pub(super) fn on_heartbeat_timer(&mut self, cx: &mut impl Cx<M>) {
+        let RoleState::Leader(leader) = &mut self.role else { return };
+        cx.set_timer(Timer::Heartbeat, self.setup.settings.heartbeat_interval);
         let (ballot, chosen) = (leader.ballot, leader.chosen);
         let mut resend = Vec::new();
         for &server in self.servers.iter().filter(|&&server| server != self.me) {
-            cx.send(server, S::message(Message::Heartbeat { ballot, chosen }));
+            cx.send(server, Message::Heartbeat { ballot, chosen });
         }
         for &acceptor in &leader.acceptors {
             let mut overdue = leader.open.range(..leader.overdue);
@@ -206,16 +179,14 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Handles the response to a heartbeat.
-    pub(super) fn on_following<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_following(
         &mut self,
         server: NodeId,
         ballot: Ballot,
         missing: Option<Index>,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
+        let RoleState::Leader(leader) = &mut self.role else { return };
         if ballot != leader.ballot {
             return;
         }
@@ -231,10 +202,8 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Sends one batch of commands, from `first` on: chosen ones, and proposals of this leader. A snapshot replaces trimmed ones.
-    fn send_again<S: Embeds<MultiPaxos<M>>>(&self, to: NodeId, first: Index, cx: &mut Context<'_, S>) {
-        let RoleState::Leader(leader) = &self.role else {
-            return;
-        };
+    fn send_again(&self, to: NodeId, first: Index, cx: &mut impl Cx<M>) {
+        let RoleState::Leader(leader) = &self.role else { return };
         let memory = &self.acceptor.memory;
         if first <= memory.trimmed && !self.has(MultiPaxosBug::TrimWithoutTransfer) {
             return self.send_snapshot(to, cx);
@@ -250,25 +219,23 @@ impl<M: StateMachine> Replica<M> {
         if !commands.is_empty() {
             let (ballot, chosen) = (leader.ballot, leader.chosen);
             let commands = Entries::new(commands.into_iter());
-            cx.send(to, S::message(Message::Accept { ballot, first, commands, chosen }));
+            cx.send(to, Message::Accept { ballot, first, commands, chosen });
         }
     }
 
     /// A leader steps down if a majority has not responded to its heartbeats during an election timeout.
-    pub(super) fn check_quorum<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn check_quorum(&mut self, cx: &mut impl Cx<M>) {
         let majority = self.majority();
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
+        let RoleState::Leader(leader) = &mut self.role else { return };
         if leader.following.count() + 1 < majority {
             return self.become_follower(None, cx);
         }
         leader.following = Votes::default();
-        cx.set_timer(S::timer(Timer::Election), self.setup.settings.election_timeout_max);
+        cx.set_timer(Timer::Election, self.setup.settings.election_timeout_max);
     }
 
     /// Records a message from a client or a server.
-    pub(super) fn hear<S: Embeds<MultiPaxos<M>>>(&mut self, from: Address, cx: &Context<'_, S>) {
+    pub(super) fn hear(&mut self, from: Address, cx: &impl Cx<M>) {
         if M::PROPOSES
             && let RoleState::Leader(leader) = &mut self.role
         {
@@ -278,14 +245,9 @@ impl<M: StateMachine> Replica<M> {
 
     /// Queues the next command that the state machine asks for, such as the end of a silent session. The other servers execute it like
     /// all commands, so they need no clock.
-    pub(super) fn queue_due_command<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &Context<'_, S>) {
-        if !M::PROPOSES {
-            return;
-        }
-        let RoleState::Leader(leader) = &mut self.role else {
-            return;
-        };
-        if self.learner.applied < leader.current {
+    pub(super) fn queue_due_command(&mut self, cx: &impl Cx<M>) {
+        let RoleState::Leader(leader) = &mut self.role else { return };
+        if !M::PROPOSES || self.learner.applied < leader.current {
             return;
         }
         leader.contacts.advance(cx.elapsed());

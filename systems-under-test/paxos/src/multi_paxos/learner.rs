@@ -1,20 +1,11 @@
 //! Every server is a learner: it learns which commands are chosen, and executes them in order (§2.3, §3).
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::id::NodeId;
 use stormglass_core::random::mix;
-use stormglass_kit::{Command, Configuration, Embeds, ExactlyOnce, Index, StateMachine};
+use stormglass_kit::{Configuration, ExactlyOnce};
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::Message;
-use super::part::MultiPaxos;
+use super::prelude::*;
 use super::reconfiguration::Configurations;
-use super::replica::{Replica, RoleState};
-use super::settings::Settings;
-use crate::Ballot;
 
 /// The result of the commands that a server has executed. A snapshot contains all of it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -47,12 +38,12 @@ impl<M: StateMachine> Learner<M> {
 
 impl<M: StateMachine> Replica<M> {
     /// Handles a heartbeat. It promises nothing, so the response need not wait for the disk.
-    pub(super) fn on_heartbeat<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_heartbeat(
         &mut self,
         leader: NodeId,
         ballot: Ballot,
         chosen: Index,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
         if ballot < self.acceptor.memory.promised {
             return self.refuse(leader, cx);
@@ -61,17 +52,12 @@ impl<M: StateMachine> Replica<M> {
         self.learn(ballot, chosen, cx);
         let known = self.acceptor.memory.chosen;
         let missing = (known < chosen).then(|| known.next());
-        cx.send(leader, S::message(Message::Following { ballot, missing }));
+        cx.send(leader, Message::Following { ballot, missing });
     }
 
     /// The leader of `ballot` knows that the commands up to `chosen` are chosen. This server knows such a command if it has accepted it
     /// from this leader: an older proposal for the same instance can have another command.
-    pub(super) fn learn<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        ballot: Ballot,
-        chosen: Index,
-        cx: &mut Context<'_, S>,
-    ) {
+    pub(super) fn learn(&mut self, ballot: Ballot, chosen: Index, cx: &mut impl Cx<M>) {
         while self.acceptor.memory.chosen < chosen && self.knows_next(ballot) {
             self.acceptor.memory.chosen = self.acceptor.memory.chosen.next();
         }
@@ -88,7 +74,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Executes the chosen commands in order. The leader replies to their clients, and sends the notices of the state machine.
-    pub(super) fn apply<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn apply(&mut self, cx: &mut impl Cx<M>) {
         while self.learner.applied < self.acceptor.memory.chosen {
             self.learner.applied = self.learner.applied.next();
             // Only with a planted bug is there no command.
@@ -103,18 +89,16 @@ impl<M: StateMachine> Replica<M> {
                 && matches!(self.role, RoleState::Leader(_))
             {
                 cx.point("before-reply");
-                cx.send(client, S::message(Message::Reply { sequence, ret }));
+                cx.send(client, Message::Reply { sequence, ret });
             }
             self.learner.commands_digest =
                 command.encode(0).into_iter().fold(self.learner.commands_digest, mix);
-            cx.emit(S::event(Event::Applied { index: self.learner.applied, digest: self.learner.digest() }));
+            cx.emit(Event::Applied { index: self.learner.applied, digest: self.learner.digest() });
             if self.learner.machine.executed() {
                 let notices = self.learner.machine.machine().notices();
-                if let Some(event) = S::executed(self.learner.applied, command, answer, notices) {
-                    cx.emit(event);
-                }
+                cx.executed(self.learner.applied, command, answer, notices);
                 if let RoleState::Leader(_) = self.role {
-                    notices.iter().for_each(|&(to, notice)| cx.send(to, S::message(Message::Notice(notice))));
+                    notices.iter().for_each(|&(to, notice)| cx.send(to, Message::Notice(notice)));
                 }
             }
         }
@@ -122,7 +106,9 @@ impl<M: StateMachine> Replica<M> {
 
     /// Executes a client's operation only once, even if it was chosen in several instances.
     fn execute(&mut self, command: Command<M::Command>) -> Option<M::Answer> {
-        if let (Command::Client { op, .. }, true) = (command, self.has(MultiPaxosBug::NoDedupe)) {
+        if self.has(MultiPaxosBug::NoDedupe)
+            && let Command::Client { op, .. } = command
+        {
             return Some(self.learner.machine.apply_again(op));
         }
         self.learner.machine.apply(self.learner.applied, command)

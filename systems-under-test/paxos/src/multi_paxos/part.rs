@@ -1,21 +1,9 @@
 //! Multi-Paxos as a part of a system: it reads its file, and then runs a [`Replica`].
 
-use stormglass_core::bug::Bug;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::Monitor;
-use stormglass_core::system::{Awaited, Role};
-use stormglass_core::time::Duration;
-use stormglass_kit::{Boot, Embeds, Group, Part, Protocol, Response, Sequence, Setup, StateMachine};
+use stormglass_kit::{Boot, Group, Part, Protocol, Response, Sequence, Setup};
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::{Message, MessageOf, Timer};
 use super::monitors;
-use super::replica::Replica;
-use super::settings::Settings;
+use super::prelude::*;
 
 /// The settings of Multi-Paxos, and its planted bug.
 pub type MultiPaxosSetup = Setup<Settings, MultiPaxosBug>;
@@ -76,7 +64,6 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         self.boot = Boot::after(attempt, S::timer(Timer::Disk), S::event(Event::Unreadable), cx);
     }
 
-    #[inline]
     fn on_message<S: Embeds<Self>>(&mut self, from: Address, message: MessageOf<M>, cx: &mut Context<'_, S>) {
         if let Boot::Running(replica) = &mut self.boot {
             cx.work(cost::MESSAGE);
@@ -84,7 +71,6 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         }
     }
 
-    #[inline]
     fn on_timer<S: Embeds<Self>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match &mut self.boot {
             Boot::Running(replica) => replica.on_timer(timer, cx),
@@ -93,7 +79,6 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         }
     }
 
-    #[inline]
     fn on_synced<S: Embeds<Self>>(
         &mut self,
         sync: SyncId,
@@ -101,7 +86,8 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         cx: &mut Context<'_, S>,
     ) {
         if let Boot::Running(replica) = &mut self.boot {
-            replica.on_synced(sync, result, cx);
+            replica.acceptor.outbox.on_synced(sync, result, cx);
+            replica.persist_and_respond(cx);
         }
     }
 

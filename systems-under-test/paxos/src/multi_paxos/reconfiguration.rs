@@ -12,15 +12,9 @@
 //! heartbeat. Spare servers receive only heartbeats, so that they can redirect clients.
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::context::Context;
-use stormglass_core::id::NodeId;
-use stormglass_kit::{AdminAction, Command, Embeds, Index, StateMachine};
+use stormglass_kit::AdminAction;
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::Message;
-use super::part::MultiPaxos;
-use super::replica::{Replica, RoleState};
+use super::prelude::*;
 
 /// Sets of acceptors, each with its first instance, in ascending order.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -55,11 +49,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Acts on a command that was just executed, if it is an administrative one.
-    pub(super) fn administer<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        command: Command<M::Command>,
-        cx: &mut Context<'_, S>,
-    ) {
+    pub(super) fn administer(&mut self, command: Command<M::Command>, cx: &mut impl Cx<M>) {
         let (Command::Client { op, .. } | Command::Leader(op)) = command else { return };
         let (Some(op), Some(configuration)) =
             (M::admin_op(op), self.learner.machine.machine().configuration())
@@ -70,9 +60,7 @@ impl<M: StateMachine> Replica<M> {
             (op.action, &self.role, configuration.target(op))
             && successor != self.me
         {
-            self.servers
-                .iter()
-                .for_each(|&server| cx.send(server, S::message(Message::Resign { successor })));
+            self.servers.iter().for_each(|&server| cx.send(server, Message::Resign { successor }));
         }
         let (index, acceptors) = (self.learner.applied, configuration.voters().collect::<Vec<_>>());
         if acceptors != self.learner.configurations.latest().1 {
@@ -81,17 +69,12 @@ impl<M: StateMachine> Replica<M> {
             let configurations = &mut self.learner.configurations.0;
             configurations.drain(..configurations.partition_point(|(first, _)| *first <= index) - 1);
             configurations.push((index.plus(delay.into()), acceptors.clone()));
-            cx.emit(S::event(Event::Reconfigured { index, acceptors }));
+            cx.emit(Event::Reconfigured { index, acceptors });
         }
     }
 
     /// The leader and its followers stop ignoring candidates, and its successor does not wait for a timeout.
-    pub(super) fn on_resign<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        leader: NodeId,
-        successor: NodeId,
-        cx: &mut Context<'_, S>,
-    ) {
+    pub(super) fn on_resign(&mut self, leader: NodeId, successor: NodeId, cx: &mut impl Cx<M>) {
         if self.leader == Some(leader) {
             self.become_follower(None, cx);
             if successor == self.me {
@@ -101,7 +84,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// A leader has promises of one set of acceptors. When it has executed all their instances, it starts again with phase 1.
-    pub(super) fn enter_next_configuration<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn enter_next_configuration(&mut self, cx: &mut impl Cx<M>) {
         if M::ADMINISTERED
             && let RoleState::Leader(leader) = &mut self.role
             && let acceptors = self.learner.configurations.at(self.learner.applied.next())
@@ -116,7 +99,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// A server that is no acceptor does not try to lead. But it may be the only one that knows who the acceptors are, so it tells them.
-    pub(super) fn hand_over<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn hand_over(&mut self, cx: &mut impl Cx<M>) {
         self.become_follower(None, cx);
         for &acceptor in self.acceptors() {
             self.send_snapshot(acceptor, cx);

@@ -1,19 +1,11 @@
 //! A server that has read its disk: the state of its acceptor, its learner and its proposer, and the handling of its inputs.
 
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Role};
-use stormglass_core::time::Time;
-use stormglass_kit::{DISK_RETRY, Embeds, RecoveryError, StateMachine};
+use stormglass_kit::{DISK_RETRY, RecoveryError};
 
-use super::acceptor::Acceptor;
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
+use super::acceptor::{Acceptor, Memory};
 use super::leader::Leader;
 use super::learner::Learner;
-use super::message::{Message, MessageOf, Timer};
-use super::part::{MultiPaxos, MultiPaxosSetup};
+use super::prelude::*;
 use super::take_over::TakeOver;
 
 /// The role of a server, and the state that only this role needs.
@@ -57,10 +49,8 @@ impl<M: StateMachine> Replica<M> {
             true => Learner::new(&servers, &setup.settings),
             false => Learner::restore(&state).ok_or(RecoveryError::Corrupt)?,
         };
-        cx.emit(S::event(Event::Started {
-            promised: acceptor.memory.promised,
-            chosen: acceptor.memory.chosen,
-        }));
+        let Memory { promised, chosen, .. } = acceptor.memory;
+        cx.emit(S::event(Event::Started { promised, chosen }));
         cx.point("recovered");
         let mut replica = Replica {
             setup,
@@ -85,23 +75,18 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         self.hear(from, cx);
-        match from {
-            Address::Client(client) => {
-                if let Message::Request { sequence, op } = message {
-                    self.on_request(client, sequence, op, cx);
-                }
+        match (from, message) {
+            (Address::Node(_), Message::Snapshot(snapshot)) => self.on_snapshot(&snapshot, cx),
+            (Address::Node(server), message) => self.on_server_message(server, message, cx),
+            (Address::Client(client), Message::Request { sequence, op }) => {
+                self.on_request(client, sequence, op, cx);
             }
-            Address::Node(server) => self.on_server_message(server, message, cx),
+            (Address::Client(_), _) => {}
         }
         self.persist_and_respond(cx);
     }
 
-    fn on_server_message<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        from: NodeId,
-        message: MessageOf<M>,
-        cx: &mut Context<'_, S>,
-    ) {
+    fn on_server_message(&mut self, from: NodeId, message: MessageOf<M>, cx: &mut impl Cx<M>) {
         match message {
             Message::Prepare { ballot, first } => self.on_prepare(from, ballot, first, cx),
             Message::Promise { ballot, accepted } => self.on_promise(from, ballot, &accepted, cx),
@@ -112,18 +97,16 @@ impl<M: StateMachine> Replica<M> {
             Message::Refused { promised } => self.on_refused(promised, cx),
             Message::Heartbeat { ballot, chosen } => self.on_heartbeat(from, ballot, chosen, cx),
             Message::Following { ballot, missing } => self.on_following(from, ballot, missing, cx),
-            Message::Snapshot(snapshot) => self.on_snapshot(&snapshot, cx),
             Message::Resign { successor } => self.on_resign(from, successor, cx),
-            Message::Notice(_)
-            | Message::Request { .. }
-            | Message::Reply { .. }
-            | Message::NotLeader { .. } => {}
+            Message::Snapshot(_) | Message::Notice(_) => {}
+            Message::Request { .. } | Message::Reply { .. } | Message::NotLeader { .. } => {}
         }
     }
 
     pub(super) fn on_timer<S: Embeds<MultiPaxos<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match timer {
-            Timer::Election => self.on_election_timer(cx),
+            Timer::Election if self.role() == Role::LEADER => self.check_quorum(cx),
+            Timer::Election => self.take_over(cx),
             Timer::Heartbeat => self.on_heartbeat_timer(cx),
             // `persist_and_respond` tries again.
             Timer::Disk => {}
@@ -132,18 +115,8 @@ impl<M: StateMachine> Replica<M> {
         self.persist_and_respond(cx);
     }
 
-    pub(super) fn on_synced<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        sync: SyncId,
-        result: &Result<(), DiskError>,
-        cx: &mut Context<'_, S>,
-    ) {
-        self.acceptor.outbox.on_synced(sync, result, cx);
-        self.persist_and_respond(cx);
-    }
-
     /// Runs after every input: proposes waiting commands, sends the messages whose records are durable, and writes new records.
-    fn persist_and_respond<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn persist_and_respond<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
         self.enter_next_configuration(cx);
         self.queue_due_command(cx);
         self.propose(cx);

@@ -6,19 +6,9 @@
 
 use std::mem;
 
-use stormglass_core::context::Context;
-use stormglass_core::id::NodeId;
-use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Duration;
-use stormglass_kit::{Command, Embeds, Entries, Index, StateMachine, Votes};
+use stormglass_kit::Votes;
 
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
-use super::message::{Message, Timer};
-use super::part::MultiPaxos;
-use super::replica::{Replica, RoleState};
-use super::types::Proposal;
-use crate::Ballot;
+use super::prelude::*;
 
 /// The promises that a candidate has received.
 #[derive(Clone, Debug)]
@@ -31,24 +21,17 @@ pub(super) struct TakeOver<C> {
 
 impl<M: StateMachine> Replica<M> {
     /// Restarts the election timer with a new random timeout.
-    pub(super) fn reset_election_timer<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn reset_election_timer(&mut self, cx: &mut impl Cx<M>) {
         let settings = &self.setup.settings;
         let (min, max) = (settings.election_timeout_min, settings.election_timeout_max);
         self.contact = cx.elapsed();
         let timeout = cx.rng().between(min.as_nanos(), max.as_nanos());
-        cx.set_timer(S::timer(Timer::Election), Duration::from_nanos(timeout));
-    }
-
-    pub(super) fn on_election_timer<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
-        match self.role {
-            RoleState::Leader(_) => self.check_quorum(cx),
-            _ => self.take_over(cx),
-        }
+        cx.set_timer(Timer::Election, Duration::from_nanos(timeout));
     }
 
     /// Phase 1a. The requests are sent when the server has promised its own ballot on disk. Otherwise it could forget the ballot in a
     /// crash, and use it again with other commands.
-    pub(super) fn take_over<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn take_over(&mut self, cx: &mut impl Cx<M>) {
         if !self.acceptors().contains(&self.me) {
             return self.hand_over(cx);
         }
@@ -66,11 +49,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Whether this server knows a live leader other than the candidate.
-    pub(super) fn has_live_leader<S: Embeds<MultiPaxos<M>>>(
-        &self,
-        candidate: NodeId,
-        cx: &Context<'_, S>,
-    ) -> bool {
+    pub(super) fn has_live_leader(&self, candidate: NodeId, cx: &impl Cx<M>) -> bool {
         let silence = cx.elapsed().since(self.contact);
         match self.leader {
             None => false,
@@ -79,17 +58,15 @@ impl<M: StateMachine> Replica<M> {
         }
     }
 
-    pub(super) fn on_promise<S: Embeds<MultiPaxos<M>>>(
+    pub(super) fn on_promise(
         &mut self,
         acceptor: NodeId,
         ballot: Ballot,
         accepted: &Entries<(Index, Proposal<M::Command>)>,
-        cx: &mut Context<'_, S>,
+        cx: &mut impl Cx<M>,
     ) {
         let (me, majority, setup) = (self.me, self.majority(), self.setup);
-        let RoleState::Candidate(take_over) = &mut self.role else {
-            return;
-        };
+        let RoleState::Candidate(take_over) = &mut self.role else { return };
         if ballot != take_over.ballot {
             return;
         }
@@ -108,7 +85,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// A majority has promised. The leader proposes again what may have been chosen: in each instance "the value of the highest-numbered
     /// proposal among the responses". It fills the gaps with no-ops, so that the state machine can execute the commands after them (§3).
-    fn lead<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    fn lead(&mut self, cx: &mut impl Cx<M>) {
         let RoleState::Candidate(take_over) = mem::replace(&mut self.role, RoleState::Follower) else {
             return;
         };
@@ -132,15 +109,11 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Follows a leader, or waits for one.
-    pub(super) fn become_follower<S: Embeds<MultiPaxos<M>>>(
-        &mut self,
-        leader: Option<NodeId>,
-        cx: &mut Context<'_, S>,
-    ) {
+    pub(super) fn become_follower(&mut self, leader: Option<NodeId>, cx: &mut impl Cx<M>) {
         if let RoleState::Leader(leader) = &self.role {
             tracing::info!(ballot = ?leader.ballot, "stepped down");
-            cx.emit(S::event(Event::SteppedDown { ballot: leader.ballot }));
-            cx.cancel_timer(S::timer(Timer::Heartbeat));
+            cx.emit(Event::SteppedDown { ballot: leader.ballot });
+            cx.cancel_timer(Timer::Heartbeat);
         }
         self.role = RoleState::Follower;
         self.leader = leader;
@@ -148,7 +121,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Handles a message from a leader whose ballot is high enough.
-    pub(super) fn follow<S: Embeds<MultiPaxos<M>>>(&mut self, leader: NodeId, cx: &mut Context<'_, S>) {
+    pub(super) fn follow(&mut self, leader: NodeId, cx: &mut impl Cx<M>) {
         if leader != self.me {
             self.become_follower(Some(leader), cx);
         }
@@ -156,7 +129,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// An acceptor has promised a higher ballot. The server promises it, too, so that its own next ballot is higher. A leader takes over
     /// again at once: its followers still prefer it. A candidate waits, so that others can lead.
-    pub(super) fn on_refused<S: Embeds<MultiPaxos<M>>>(&mut self, promised: Ballot, cx: &mut Context<'_, S>) {
+    pub(super) fn on_refused(&mut self, promised: Ballot, cx: &mut impl Cx<M>) {
         if promised <= self.acceptor.memory.promised || matches!(self.role, RoleState::Follower) {
             return;
         }

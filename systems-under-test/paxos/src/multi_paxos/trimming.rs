@@ -3,17 +3,8 @@
 //! Each server trims by itself, and does not wait for servers that lag behind. It cannot report a trimmed instance any more, neither to
 //! a learner nor in a promise. So it sends its state instead.
 
-use stormglass_core::context::Context;
-use stormglass_core::id::NodeId;
-use stormglass_kit::{Embeds, Entries, StateMachine};
-
-use super::bugs::MultiPaxosBug;
-use super::event::Event;
 use super::learner::Learner;
-use super::message::Message;
-use super::part::MultiPaxos;
-use super::replica::{Replica, RoleState};
-use super::types::Snapshot;
+use super::prelude::*;
 
 impl<M: StateMachine> Replica<M> {
     /// Trims if the server has executed enough commands since the last time. After a disk error, the next input tries again.
@@ -21,15 +12,15 @@ impl<M: StateMachine> Replica<M> {
         let after = u64::from(self.setup.settings.snapshot_after);
         if after > 0
             && self.learner.applied >= self.acceptor.memory.trimmed.plus(after)
-            && self.acceptor.can_trim()
+            && !self.acceptor.outbox.is_replacing()
         {
             let _ = self.acceptor.trim(&self.snapshot(), &self.setup, cx);
         }
     }
 
     /// Sends the current state to a server that lags behind.
-    pub(super) fn send_snapshot<S: Embeds<MultiPaxos<M>>>(&self, to: NodeId, cx: &mut Context<'_, S>) {
-        cx.send(to, S::message(Message::Snapshot(self.snapshot())));
+    pub(super) fn send_snapshot(&self, to: NodeId, cx: &mut impl Cx<M>) {
+        cx.send(to, Message::Snapshot(self.snapshot()));
     }
 
     /// Installs the state of another server. It results from chosen commands, so the ballot of the sender does not matter. A server that
@@ -40,7 +31,7 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         let old = snapshot.index <= self.learner.applied && !self.has(MultiPaxosBug::InstallOldSnapshot);
-        if old || matches!(self.role, RoleState::Leader(_)) || !self.acceptor.can_trim() {
+        if old || matches!(self.role, RoleState::Leader(_)) || self.acceptor.outbox.is_replacing() {
             return;
         }
         if let Some(learner) = Learner::restore(snapshot.state.as_slice())

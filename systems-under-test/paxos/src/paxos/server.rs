@@ -10,6 +10,7 @@ use stormglass_core::journal::RecoveryError;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
 use stormglass_core::time::Duration;
+use stormglass_kit::DurableOutbox;
 
 use super::Paxos;
 use super::acceptor::{Acceptor, Proposal};
@@ -19,7 +20,6 @@ use super::message::{Message, Step, Timer};
 use super::operation::{Chosen, Propose};
 use super::proposer::Proposer;
 use crate::Ballot;
-use crate::durable_outbox::DurableOutbox;
 
 /// The file of the acceptors. Each record is a decree and the state of its acceptor.
 pub(super) const ACCEPTOR_FILE: &str = "acceptors";

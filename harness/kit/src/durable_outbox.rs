@@ -1,6 +1,6 @@
 //! Messages that wait for the disk.
 //!
-//! An acceptor must remember its promises after a crash. So it writes a promise to its journal first, and the message that gives the
+//! A node must remember its promises after a crash. So it writes a promise to its journal first, and the message that gives the
 //! promise leaves when the journal is durable up to this record.
 //!
 //! A shorter journal can replace the file. It is written and synced next to the old one, and then takes its name. So a power failure
@@ -13,15 +13,30 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::{Journal, Position, RecoveryError};
 use stormglass_core::system::System;
-use stormglass_kit::DirectorySync;
+
+use crate::DirectorySync;
 
 /// A journal with records of `N` integers, and the messages that wait for it.
 #[derive(Clone, Debug)]
-pub(crate) struct DurableOutbox<const N: usize, M> {
+pub struct DurableOutbox<const N: usize, M> {
     journal: Journal<N>,
     waiting: VecDeque<(Position, NodeId, M)>,
     name: String,
     replacement: Option<Replacement>,
+}
+
+/// Splits bytes into records that all begin with the word `head`. Zeros fill the last one.
+#[must_use]
+pub fn bytes_as_records<const N: usize>(head: u64, bytes: &[u8]) -> Vec<[u64; N]> {
+    let record = |bytes: &[u8]| {
+        let mut record = [0; N];
+        record[0] = head;
+        for (at, &byte) in bytes.iter().enumerate() {
+            record[1 + at / 8] |= u64::from(byte) << (at % 8 * 8);
+        }
+        record
+    };
+    bytes.chunks((N - 1) * 8).map(record).collect()
 }
 
 /// What a new file waits for.
@@ -34,7 +49,7 @@ enum Replacement {
 
 impl<const N: usize, M> DurableOutbox<N, M> {
     /// Opens the journal with this file name, and calls `keep` for each record.
-    pub(crate) fn open<S: System>(
+    pub fn open<S: System>(
         name: &str,
         cx: &mut Context<'_, S>,
         keep: impl FnMut(&[u64; N]) -> Option<()>,
@@ -44,7 +59,7 @@ impl<const N: usize, M> DurableOutbox<N, M> {
     }
 
     /// Starts to replace the journal by these records. After an error, the old journal continues.
-    pub(crate) fn replace<S: System>(
+    pub fn replace<S: System>(
         &mut self,
         records: &[[u64; N]],
         cx: &mut Context<'_, S>,
@@ -62,27 +77,27 @@ impl<const N: usize, M> DurableOutbox<N, M> {
     }
 
     /// The new file takes its name without waiting for its content. This is a planted bug.
-    pub(crate) fn rename_before_sync(&mut self) {
+    pub fn rename_before_sync(&mut self) {
         self.replacement = Some(Replacement::Content(Position::default()));
     }
 
     /// Whether a replacement is in progress.
-    pub(crate) const fn is_replacing(&self) -> bool {
+    pub const fn is_replacing(&self) -> bool {
         self.replacement.is_some()
     }
 
     /// Adds a record to the journal.
-    pub(crate) fn record(&mut self, words: &[u64; N]) {
+    pub fn record(&mut self, words: &[u64; N]) {
         self.journal.append(words);
     }
 
     /// Sends a message as soon as all records so far are durable.
-    pub(crate) fn send(&mut self, to: NodeId, message: M) {
+    pub fn send(&mut self, to: NodeId, message: M) {
         self.waiting.push_back((self.journal.end(), to, message));
     }
 
     /// The next message whose records are durable, with its receiver.
-    pub(crate) fn next_durable(&mut self) -> Option<(NodeId, M)> {
+    pub fn next_durable(&mut self) -> Option<(NodeId, M)> {
         if self.is_replacing() {
             return None;
         }
@@ -92,7 +107,7 @@ impl<const N: usize, M> DurableOutbox<N, M> {
     }
 
     /// Writes new records, and starts a sync.
-    pub(crate) fn flush<S: System>(&mut self, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
+    pub fn flush<S: System>(&mut self, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
         if matches!(self.replacement, Some(Replacement::Content(end)) if end <= self.journal.durable()) {
             cx.disk().rename(&format!("{}.next", self.name), &self.name)?;
             cx.point("log-compacted");
@@ -102,7 +117,7 @@ impl<const N: usize, M> DurableOutbox<N, M> {
     }
 
     /// Handles a completed sync.
-    pub(crate) fn on_synced<S: System>(
+    pub fn on_synced<S: System>(
         &mut self,
         sync: SyncId,
         result: &Result<(), DiskError>,
