@@ -22,7 +22,7 @@ pub struct Decisions {
     begins_twice: bool,
 }
 
-/// A request, and what became of it.
+/// A request and its outcome.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct Record {
     pub(super) client: ClientId,
