@@ -43,6 +43,11 @@ pub enum Message {
         /// The decision.
         decision: Decision,
     },
+    /// A participant asks for a decision that it may have missed. Only sites that know it answer.
+    Inquire {
+        /// The transaction.
+        txn: TxnId,
+    },
     /// The termination protocol: a backup coordinator was elected, and asks a site for its state.
     Elected {
         /// The transaction.

@@ -102,6 +102,7 @@ impl Node<ThreePhaseCommit> for BankNode {
                 for (transaction, election) in site.take_over(cx) {
                     self.coordinator.take_over(transaction, election, cx.elapsed());
                 }
+                site.inquire(cx);
                 self.coordinator.on_tick(cx);
             }
             State::Running(site) => site.advance(cx),

@@ -143,6 +143,11 @@ impl Site {
             Message::Decide { txn, decision } if !self.decided.contains_key(&txn) => {
                 self.decide(txn, decision, cx);
             }
+            Message::Inquire { txn } => {
+                if let Some(&decision) = self.decided.get(&txn) {
+                    self.tell(from, Message::Decide { txn, decision });
+                }
+            }
             _ => {}
         }
         self.advance(cx);
@@ -265,6 +270,17 @@ impl Site {
         self.asked.remove(&txn);
         self.decided.insert(txn, decision);
         self.append(txn, Fact::Decided(decision));
+    }
+
+    /// Asks the other sites for overdue decisions. Otherwise one lost message would keep accounts locked until an election.
+    pub(super) fn inquire(&self, cx: &mut Cx<'_>) {
+        let (now, overdue) = (cx.elapsed(), self.bank.settings().timeout / 4);
+        let silent = self.undecided.values().filter(|one| now.since(one.heard) >= overdue);
+        for Transaction { id: txn, op, .. } in silent.filter_map(|one| one.vote) {
+            for site in self.sites.of(&op).into_iter().filter(|&site| site != self.me) {
+                cx.send(site, Message::Inquire { txn });
+            }
+        }
     }
 
     /// The termination protocol: elects this site for every transaction whose coordinator is silent, and asks the other

@@ -97,12 +97,12 @@ fn a_refusal_is_no_decision_before_it_is_on_disk() {
     assert!(!sent(&site.sync()).contains(&YES), "it keeps its word");
 }
 
-/// A participant whose coordinator is silent takes over: it asks all sites for their states, and proposes what was
+/// A participant whose coordinator is silent first asks for the decision. Then it takes over: it asks all sites for their states, and proposes what was
 /// proposed last.
 #[test]
 fn a_participant_replaces_a_silent_coordinator() {
     let mut site = waiting_site(None);
-    assert_eq!(sent(&site.wait(Duration::from_millis(100))), []);
+    assert_eq!(sent(&site.wait(Duration::from_millis(100))), vec![Message::Inquire { txn: TXN }; 2]);
     let _ = site.wait(Duration::from_secs(1));
     let election = Election { number: 1, coordinator: NodeId(SITE) };
     assert_eq!(sent(&site.sync()), vec![Message::Elected { transaction: TRANSACTION, election }; 3]);
@@ -110,4 +110,15 @@ fn a_participant_replaces_a_silent_coordinator() {
     assert_eq!(sent(&site.receive(NodeId(SITE), state(election, SiteState::Waiting, true))), []);
     let proposed = site.receive(NodeId(3), state(election, ready_to_commit, true));
     assert_eq!(sent(&proposed), vec![pre_decide(election, Decision::Commit); 3]);
+}
+
+#[test]
+fn only_a_site_that_knows_the_decision_answers_an_inquiry() {
+    let (inquire, commit) =
+        (Message::Inquire { txn: TXN }, Message::Decide { txn: TXN, decision: Decision::Commit });
+    let mut site = waiting_site(None);
+    assert_eq!(sent(&site.receive(NodeId(3), inquire.clone())), []);
+    let _ = site.receive(COORDINATOR, commit.clone());
+    assert_eq!(sent(&site.receive(NodeId(3), inquire)), [], "the decision is not on disk");
+    assert_eq!(sent(&site.sync()), [commit]);
 }
