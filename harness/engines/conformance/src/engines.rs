@@ -1,8 +1,8 @@
 //! The engines that are compared, and the systems that run on them.
 
 use stormglass_explore::{Case, Registry};
-use stormglass_plan::scenario::Scenario;
 use stormglass_files::Source;
+use stormglass_plan::scenario::Scenario;
 
 /// An engine, in the order of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
