@@ -122,6 +122,14 @@ fn undecided(reason: impl Into<String>) -> Undecided {
     Undecided { check: CHECK.to_owned(), reason: reason.into() }
 }
 
+/// The value that Student's t distribution exceeds with the probability `tail`.
+#[must_use]
+pub fn student_quantile(tail: f64, degrees: u64) -> f64 {
+    // With more degrees of freedom, the result changes by less than a thousandth.
+    let degrees = degrees.min(10_000) as f64;
+    bisect(0.0, 1.0 / tail, |t| beta_below(degrees / 2.0, 0.5, degrees / (degrees + t * t)) <= 2.0 * tail)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

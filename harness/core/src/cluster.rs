@@ -1,8 +1,14 @@
 //! The nodes and clients of a run.
 
+mod regions;
+
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::id::{Address, ClientId, NodeId};
+
+pub use regions::Place;
 
 /// The members of one run: its nodes, in ascending order of id, and its clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,6 +19,9 @@ pub struct Cluster {
     /// Whether the nodes are `n1`, `n2`, … without gaps. The index of a node then needs no search.
     #[serde(skip)]
     dense: bool,
+    /// Engines add them from the topology of the plan.
+    #[serde(skip)]
+    regions: Option<Arc<regions::Regions>>,
 }
 
 /// A cluster as read from a file. It can contain duplicate nodes.
@@ -50,7 +59,7 @@ impl Cluster {
 
     fn of_sorted(nodes: Vec<NodeId>, clients: u32) -> Cluster {
         let dense = nodes.iter().zip(1..).all(|(&node, number)| node == NodeId(number));
-        Cluster { nodes, clients, dense }
+        Cluster { nodes, clients, dense, regions: None }
     }
 
     /// A cluster of the nodes `n1` to `n{nodes}` and of the clients `c0`, `c1`, ….

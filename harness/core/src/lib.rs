@@ -113,6 +113,7 @@
 //! | use time and randomness | [`time`], [`random`] |
 //! | reuse common parts | [`sorted`] and [`numbered`] (maps and sets), [`op`] (operations), [`retry`] (backoff), [`journal`] and [`durable_counters`] (storage) |
 //! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`] |
+//! | measure a run | [`figure`], [`metric`] |
 //! | plant bugs | [`bug`] |
 //!
 //! This crate does not depend on engines, scenarios or checkers, and it does not read or write files.
@@ -136,6 +137,8 @@ pub mod history;
 pub mod trace;
 pub mod monitor;
 pub mod verdict;
+pub mod figure;
+pub mod metric;
 pub mod op;
 pub mod bug;
 #[cfg(feature = "schema")]
@@ -149,8 +152,10 @@ pub mod prelude {
     pub use crate::context::{Context, Effect};
     pub use crate::cost;
     pub use crate::disk::{Disk, DiskError, FileId, SyncId};
+    pub use crate::figure::Figure;
     pub use crate::history::{History, Outcome};
     pub use crate::id::{Address, ClientId, NodeId, ProcessId};
+    pub use crate::metric::Metric;
     pub use crate::monitor::{Monitor, View};
     pub use crate::random::{CausalId, Draws, Purpose, Ratio, Seed};
     pub use crate::settings::{DrawnSetting, SettingsError};

@@ -5,6 +5,7 @@
 
 use crate::cluster::Cluster;
 use crate::disk::Disk;
+use crate::figure::Figure;
 use crate::id::NodeId;
 use crate::system::System;
 use crate::time::Time;
@@ -20,6 +21,25 @@ pub trait View<S: System> {
 
     /// The disk of a node, also while the node is down.
     fn disk(&self, id: NodeId) -> &Disk;
+
+    /// The faults that have begun, in order. Each call builds the list again.
+    fn faults(&self) -> Vec<KnownFault>;
+
+    /// When the last fault ended; `None` while one is active.
+    fn calm_since(&self) -> Option<Time>;
+}
+
+/// A fault that has begun.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KnownFault {
+    /// Its kind: `region-outage`.
+    pub kind: &'static str,
+    /// When it began.
+    pub at: Time,
+    /// When it ended; `None` while it is active.
+    pub until: Option<Time>,
+    /// The nodes that it affected.
+    pub nodes: Vec<NodeId>,
 }
 
 /// Checks one invariant during a run.
@@ -46,6 +66,11 @@ pub trait Monitor<S: System>: CloneMonitor<S> {
     /// The run has ended. Check what can be checked only at the end.
     fn on_end(&mut self, _at: Time, _world: &dyn View<S>) -> Verdict {
         Verdict::Ok
+    }
+
+    /// What this monitor has measured. Called once: after `on_end`, or after its verdict.
+    fn figures(&self) -> Vec<Figure> {
+        Vec::new()
     }
 }
 

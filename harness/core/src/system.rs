@@ -17,6 +17,7 @@ use crate::cluster::Cluster;
 use crate::context::Context;
 use crate::disk::{DiskError, SyncId};
 use crate::id::{Address, ClientId, NodeId};
+use crate::metric::Metric;
 use crate::monitor::Monitor;
 use crate::settings::DrawnSetting;
 use crate::time::{Duration, Time};
@@ -63,6 +64,14 @@ pub trait System: Clone + Send + Sync + 'static {
     /// Creates a client.
     fn client(&self, id: ClientId, cluster: &Cluster) -> Self::Client;
 
+    /// Checks that the system can run on this cluster. Other clusters are rejected in scenarios, and skipped when failures are minimized.
+    ///
+    /// # Errors
+    /// What the system needs, in one sentence.
+    fn check_cluster(&self, _cluster: &Cluster) -> Result<(), String> {
+        Ok(())
+    }
+
     /// Creates the monitors that check the invariants of this system during one run.
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         Vec::new()
@@ -79,6 +88,11 @@ pub trait System: Clone + Send + Sync + 'static {
     /// The default is 0.
     fn survives(&self, _nodes: usize) -> usize {
         0
+    }
+
+    /// Whether the copy on this node can be one of those that the system [survives](System::survives) losing. The only off-site backup cannot.
+    fn survives_loss_of(&self, _node: NodeId, _cluster: &Cluster) -> bool {
+        true
     }
 
     /// The checksum of this system's messages, if they have one. With `wire = true`, it is appended to each encoded message, and a
@@ -136,6 +150,11 @@ pub trait Node<S: System> {
     /// The role that this node currently believes it has: one of [`System::roles`]. Faults can target it. Checks do not use it.
     fn role(&self) -> Role {
         Role::MEMBER
+    }
+
+    /// The counters and gauges of this node. Alerting rules are tested with them.
+    fn metrics(&self) -> Vec<Metric> {
+        Vec::new()
     }
 }
 

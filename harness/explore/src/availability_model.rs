@@ -233,6 +233,7 @@ impl Subject for AvailabilityModel {
             ("nemesis", scenario.nemesis.is_some()),
             ("fault", !scenario.faults.is_empty()),
             ("topology", scenario.topology.is_some()),
+            ("alerts", scenario.alerts.is_some()),
             ("availability", scenario.availability.is_some()),
         ];
         if let Some((path, _)) = unused.into_iter().find(|&(_, said)| said) {
@@ -307,6 +308,7 @@ impl Case for Model {
             succeeded: 0,
             effects: std::collections::BTreeMap::new(),
             availability: None,
+            figures: Vec::new(),
             expected_loss: None,
             faults: usize::try_from(failures).expect("the number of simulated failures fits into memory"),
             timeline: Vec::new(),

@@ -172,6 +172,9 @@ struct ShrinkTrial<'h> {
 impl Trial for ShrinkTrial<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted.
     fn attempt(&self, plan: &Arc<Plan>) -> Attempt {
+        if self.check_case.system.check_cluster(plan).is_err() {
+            return Attempt { finding: None, work: 0 };
+        }
         let CheckResult { finding, cause, mut work } =
             self.run_check(self.check_case, plan, plan.bug.as_deref());
         let mut finding =

@@ -63,7 +63,11 @@ pub(crate) type Outline = History<&'static str, ()>;
 impl PreparedCase {
     pub(crate) fn plan_of(&self, seed: Seed) -> Result<Arc<Plan>, Problem> {
         match &self.source {
-            PlanSource::Scenario(scenario) => self.system.draw(scenario, seed).map(Arc::new),
+            PlanSource::Scenario(scenario) => {
+                let plan = self.system.draw(scenario, seed)?;
+                self.system.check_cluster(&plan)?;
+                Ok(Arc::new(plan))
+            }
             PlanSource::Plan(plan) => Ok(plan.clone()),
         }
     }
@@ -149,6 +153,7 @@ impl PreparedCase {
     }
 
     fn verdicts(&self, plan: &Plan, run: &mut FinishedRun, outline: &Outline) -> Vec<Verdict> {
+        self.system.evaluate(plan, run, &|name| self.is_enabled(name));
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if let Some(stood) = &run.recovery {
             verdicts.push(recovery::judge(&*self.system, plan, &*run.history, outline, stood));
@@ -238,6 +243,7 @@ impl Case for PreparedCase {
             verdicts,
             timeline,
             trace: run.trace,
+            figures: run.figures,
         })
     }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_availability::Measured;
+use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
@@ -32,6 +33,8 @@ pub struct Report {
     pub effects: BTreeMap<Kind, (u64, Effect)>,
     /// The availability, or why it could not be measured. Only for a case that [measures](crate::Case::measuring) it.
     pub availability: Option<Box<Result<Measured, Undecided>>>,
+    /// What the system and its monitors measured.
+    pub figures: Vec<Figure>,
     /// The loss that was expected, and why: faults exceeded the budget.
     pub expected_loss: Option<String>,
     /// How many faults affected at least one node or client.
@@ -56,6 +59,7 @@ impl Report {
             succeeded: 0,
             effects: BTreeMap::new(),
             availability: None,
+            figures: Vec::new(),
             expected_loss: None,
             faults: 0,
             timeline: Vec::new(),

@@ -202,6 +202,7 @@ impl SystemSubject {
         let configure =
             |bug| self.0.configure(&plan.params, bug).map_err(|problem| source.diagnose(&problem));
         let system = configure(plan.bug.as_deref())?;
+        system.check_cluster(&plan).map_err(|problem| source.diagnose(&problem))?;
         let faults = plan.faults.iter().map(|fault| &fault.inject);
         known_roles(self.name(), self.0.roles(), faults, |index| format!("faults[{index}].inject"))
             .map_err(|problem| source.diagnose(&problem))?;

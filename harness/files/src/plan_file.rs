@@ -57,6 +57,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         wire,
         budget,
         availability,
+        outages,
         checks,
         expect,
         limits,
@@ -80,6 +81,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
     line(&mut text, "cluster", cluster)?;
     if let Some(topology) = topology {
         line(&mut text, "topology", topology)?;
+    }
+    if let Some(outages) = outages {
+        line(&mut text, "outages", outages)?;
     }
     line(&mut text, "timeline", timeline)?;
     line(&mut text, "network", network)?;

@@ -40,7 +40,7 @@ pub struct RangeResult {
 }
 
 /// What the runs of a range showed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct RangeOutcome {
     /// The combined results.

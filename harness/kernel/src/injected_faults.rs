@@ -1,9 +1,11 @@
 //! The faults of the plan that have begun: which are active, and what each has done.
 
+use stormglass_core::monitor::KnownFault;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
+use stormglass_plan::plan::Plan;
 
 #[derive(Clone, Debug)]
 pub(crate) struct InjectedFaults {
@@ -35,6 +37,27 @@ impl InjectedFaults {
 
     pub(crate) fn all(&self) -> &[InjectedFault] {
         &self.injected
+    }
+
+    /// The faults that had a target, as monitors see them.
+    pub(crate) fn known(&self, plan: &Plan) -> Vec<KnownFault> {
+        let known =
+            self.injected.iter().filter(|injected| !injected.on.is_empty()).map(|injected| KnownFault {
+                kind: plan.faults[injected.fault].inject.name(),
+                at: injected.at,
+                until: injected.until,
+                nodes: injected
+                    .on
+                    .iter()
+                    .filter_map(|&host| plan.cluster.nodes().get(host).copied())
+                    .collect(),
+            });
+        known.collect()
+    }
+
+    /// When the last fault ended; `None` while one is active.
+    pub(crate) fn calm_since(&self) -> Option<Time> {
+        self.injected.iter().rev().try_fold(Time::ZERO, |last, injected| Some(last.max(injected.until?)))
     }
 
     pub(crate) fn into_all(self) -> (Vec<InjectedFault>, Option<BudgetExceeded>) {

@@ -136,6 +136,7 @@ impl<S: System> Ledger<S> {
             stats: Stats { ended, ..self.stats },
             injected_faults: Vec::new(),
             beyond_budget: None,
+            figures: Vec::new(),
             downs: self.downs,
             leadership: self.leadership,
             recovery: None,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::figure::Figure;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -18,6 +19,8 @@ pub struct MonitoredRun<S: System> {
     /// The monitors that have not reported a verdict yet.
     monitors: Vec<Box<dyn Monitor<S>>>,
     verdicts: Vec<Verdict>,
+    /// What the monitors that have reported a verdict had measured until then.
+    figures: Vec<Figure>,
     /// When the system must have recovered. `None` after this was checked.
     recovers_by: Option<Time>,
     recovery: Option<Recovery>,
@@ -36,6 +39,7 @@ impl<S: System> MonitoredRun<S> {
             world: World::new(system.clone(), plan.clone(), tracing),
             monitors,
             verdicts: Vec::new(),
+            figures: Vec::new(),
             recovers_by: within.map(|within| (plan.timeline.heal + within).min(plan.timeline.end)),
             recovery: None,
             stopped: false,
@@ -96,7 +100,7 @@ impl<S: System> MonitoredRun<S> {
     /// Ends the run now, without the monitors' final checks.
     #[must_use]
     pub fn stop(self) -> Run<S::Op, S::Ret> {
-        self.world.into_run(self.verdicts, self.recovery)
+        Run { figures: self.figures, ..self.world.into_run(self.verdicts, self.recovery) }
     }
 
     /// Processes all remaining events and ends the run.
@@ -117,9 +121,12 @@ impl<S: System> MonitoredRun<S> {
             );
             self.verdicts.push(Verdict::unknown("limits", reason));
         }
-        let (monitors, verdicts, world) = (&mut self.monitors, &mut self.verdicts, &self.world);
-        check(monitors, verdicts, |monitor| monitor.on_end(now, world));
-        self.world.into_run(self.verdicts, self.recovery)
+        let MonitoredRun { monitors, verdicts, figures, world, .. } = &mut self;
+        check(monitors, verdicts, figures, |monitor| monitor.on_end(now, world));
+        for monitor in monitors {
+            figures.append(&mut monitor.figures());
+        }
+        self.stop()
     }
 
     fn end_time(&self) -> Time {
@@ -145,15 +152,15 @@ impl<S: System> MonitoredRun<S> {
     }
 
     fn notify_monitors(&mut self) {
-        let (monitors, verdicts, world) = (&mut self.monitors, &mut self.verdicts, &self.world);
+        let MonitoredRun { monitors, verdicts, figures, world, .. } = self;
         let now = world.now();
         for observation in world.observations() {
             match observation {
                 Observation::Emitted(node, event) => {
-                    check(monitors, verdicts, |monitor| monitor.on_event(now, *node, event, world));
+                    check(monitors, verdicts, figures, |monitor| monitor.on_event(now, *node, event, world));
                 }
                 Observation::Crashed(node) => {
-                    check(monitors, verdicts, |monitor| monitor.on_crash(now, *node, world));
+                    check(monitors, verdicts, figures, |monitor| monitor.on_crash(now, *node, world));
                 }
                 Observation::Reset(_) => {}
             }
@@ -186,6 +193,7 @@ impl<S: System> MonitoredRun<S> {
 fn check<S: System>(
     monitors: &mut Vec<Box<dyn Monitor<S>>>,
     verdicts: &mut Vec<Verdict>,
+    figures: &mut Vec<Figure>,
     mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict,
 ) {
     let mut index = 0;
@@ -194,7 +202,7 @@ fn check<S: System>(
             Verdict::Ok => index += 1,
             verdict => {
                 verdicts.push(verdict);
-                monitors.remove(index);
+                figures.append(&mut monitors.remove(index).figures());
             }
         }
     }

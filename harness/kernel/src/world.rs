@@ -18,7 +18,7 @@ use stormglass_core::context::Effect;
 use stormglass_core::disk::Disk;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::View;
+use stormglass_core::monitor::{KnownFault, View};
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -86,6 +86,7 @@ impl<S: System> World<S> {
     /// If the plan is invalid. `Plan::validate` reports the reason without a panic.
     #[must_use]
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
+        let plan = plan.placed();
         let cluster = &plan.cluster;
         let mut world = World {
             schedule: first_events(&plan),
@@ -262,6 +263,14 @@ impl<S: System> View<S> for World<S> {
 
     fn disk(&self, id: NodeId) -> &Disk {
         self.hosts.disk(self.index_of(id.into()) as usize)
+    }
+
+    fn faults(&self) -> Vec<KnownFault> {
+        self.faults.known(&self.plan)
+    }
+
+    fn calm_since(&self) -> Option<Time> {
+        self.faults.calm_since()
     }
 }
 

@@ -1,5 +1,6 @@
 //! One check for all groups of a system that run the same protocol.
 
+use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::system::System;
@@ -56,5 +57,9 @@ impl<S: System> Monitor<S> for Merged<S> {
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         self.check(|monitor| monitor.on_end(at, world))
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.0.iter().flat_map(|monitor| monitor.figures()).collect()
     }
 }

@@ -4,8 +4,9 @@ use std::marker::PhantomData;
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::Disk;
+use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -21,6 +22,8 @@ enum Selection {
     All,
     First(usize),
     Shard { index: usize, shards: usize },
+    Range { region: Option<usize>, skip: usize, count: usize },
+    FirstOfEachRegion,
 }
 
 impl Group {
@@ -39,6 +42,30 @@ impl Group {
         Group(Selection::Shard { index, shards })
     }
 
+    /// At most `count` nodes after the first `skip`.
+    #[must_use]
+    pub const fn range(skip: usize, count: usize) -> Group {
+        Group(Selection::Range { region: None, skip, count })
+    }
+
+    /// All nodes of a region.
+    #[must_use]
+    pub const fn region(region: usize) -> Group {
+        Group::in_region(region, 0, usize::MAX)
+    }
+
+    /// At most `count` nodes of a region, after its first `skip`.
+    #[must_use]
+    pub const fn in_region(region: usize, skip: usize, count: usize) -> Group {
+        Group(Selection::Range { region: Some(region), skip, count })
+    }
+
+    /// The first node of each region.
+    #[must_use]
+    pub const fn first_of_each_region() -> Group {
+        Group(Selection::FirstOfEachRegion)
+    }
+
     /// The nodes of this group, in ascending order of id.
     #[must_use]
     pub fn nodes(self, cluster: &Cluster) -> &[NodeId] {
@@ -50,6 +77,12 @@ impl Group {
                 let start = |index: usize| index * size + index.min(larger);
                 &nodes[start(index)..start(index + 1)]
             }
+            Selection::Range { region, skip, count } => {
+                let rest =
+                    region.map_or(nodes, |region| cluster.nodes_in(region)).get(skip..).unwrap_or_default();
+                &rest[..count.min(rest.len())]
+            }
+            Selection::FirstOfEachRegion => cluster.first_of_each_region(),
             Selection::All => nodes,
         }
     }
@@ -74,6 +107,9 @@ pub trait GroupView<P> {
 
     /// The folder of the part's files: see [`Embeds::FOLDER`].
     fn folder(&self) -> &'static str;
+
+    /// As [`View::faults`].
+    fn faults(&self) -> Vec<KnownFault>;
 }
 
 /// Checks one invariant of a part. The methods are those of [`Monitor`].
@@ -90,6 +126,11 @@ pub trait PartMonitor<P: Part>: Clone + 'static {
     /// The run has ended.
     fn on_end(&mut self, _at: Time, _group: &dyn GroupView<P>) -> Verdict {
         Verdict::Ok
+    }
+
+    /// What this monitor has measured. Called once: after `on_end`, or after its verdict.
+    fn figures(&self) -> Vec<Figure> {
+        Vec::new()
     }
 
     /// Converts this monitor to one of a system that embeds the part.
@@ -133,6 +174,10 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         self.monitor.on_end(at, &Members { group: &self.group, world })
     }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.monitor.figures()
+    }
 }
 
 /// The nodes of a group in a system.
@@ -156,5 +201,9 @@ impl<S: Embeds<P>, P: Part> GroupView<P> for Members<'_, S> {
 
     fn folder(&self) -> &'static str {
         S::FOLDER
+    }
+
+    fn faults(&self) -> Vec<KnownFault> {
+        self.world.faults()
     }
 }

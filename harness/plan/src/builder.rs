@@ -56,6 +56,8 @@ impl Scenario {
             wire: false,
             budget: Budget::Declared,
             availability: None,
+            outages: None,
+            alerts: None,
             topology: None,
             limits: Limits::default(),
             faults: Vec::new(),

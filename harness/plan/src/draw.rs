@@ -87,6 +87,9 @@ fn draw(
         let participants = Participants { nodes, clients, leaders: system.leaders, features };
         faults.extend(draw_faults(nemesis, seed, &timeline, participants));
     }
+    if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
+        faults.extend(outages.draw(topology, seed, &timeline));
+    }
     faults.sort_by_key(|fault| (fault.at, fault.id));
     let (operations, changed) = draw_operations(scenario, seed, &timeline, clients, &faults)?;
     for (fault, count) in changed {
@@ -107,6 +110,7 @@ fn draw(
         topology: scenario.topology.clone(),
         availability: scenario.availability.clone(),
         checks: scenario.checks.clone(),
+        outages: scenario.outages,
         expect: None,
         limits: scenario.limits,
         cluster,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
+use stormglass_core::figure::Figure;
 use stormglass_core::history::History;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::CausalId;
@@ -99,6 +100,8 @@ pub struct Run<O, R> {
     pub history: History<O, R>,
     /// The verdicts of the monitors, in order; and a verdict of the engine, if it had to stop the run.
     pub verdicts: Vec<Verdict>,
+    /// What the monitors measured.
+    pub figures: Vec<Figure>,
     /// Identifies the run. Equal runs have equal digests on every platform.
     pub digest: Digest,
     /// Counters.

@@ -20,6 +20,8 @@ pub mod builder;
 pub mod count;
 pub mod workload;
 pub mod nemesis;
+pub mod outages;
+pub mod alerts;
 pub mod fault;
 pub mod kind;
 pub mod latency;

@@ -4,6 +4,8 @@
 //! the run remains: latencies, losses, and the nodes that targets such as `leader` match. It is keyed by the seed. A plan can be printed,
 //! saved, edited, minimized, and run on every engine.
 
+use std::sync::Arc;
+
 use std::fmt;
 
 use schemars::JsonSchema;
@@ -17,6 +19,7 @@ use stormglass_core::time::{Duration, Time};
 use crate::fault::Fault;
 use crate::latency::Latency;
 use crate::operation::Op;
+use crate::outages::Outages;
 use crate::scenario::{Budget, Expect, is_false};
 use crate::topology::Topology;
 
@@ -64,6 +67,9 @@ pub struct Plan {
     /// Bounds of the availability that clients measure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub availability: Option<Bounds>,
+    /// The mean times from which outages of regions were drawn. Formulas predict availability from them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outages: Option<Outages>,
     /// The checks that count. Default: all checks of the system.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<String>>,
@@ -99,11 +105,31 @@ impl Plan {
             wire: false,
             budget: Budget::Declared,
             availability: None,
+            outages: None,
             checks: None,
             expect: None,
             limits: Limits::default(),
             faults: Vec::new(),
             operations: Vec::new(),
+        }
+    }
+
+    /// The cluster as systems see it: with the regions of the topology.
+    #[must_use]
+    pub fn placed_cluster(&self) -> Cluster {
+        let Some(topology) = &self.topology else { return self.cluster.clone() };
+        let names: Vec<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
+        let count = names.len();
+        let latency = |pair: usize| topology.between(pair / count, pair % count).unwrap_or_default();
+        self.cluster.in_regions(names, topology.places(), (0..count * count).map(latency).collect())
+    }
+
+    /// The same plan with its [placed cluster](Plan::placed_cluster).
+    #[must_use]
+    pub fn placed(self: Arc<Plan>) -> Arc<Plan> {
+        match self.topology {
+            Some(_) => Arc::new(Plan { cluster: self.placed_cluster(), ..Arc::unwrap_or_clone(self) }),
+            None => self,
         }
     }
 

@@ -9,10 +9,12 @@ use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::time::{Duration, Time};
 
+use crate::alerts::Alerts;
 use crate::count::Count;
 use crate::fault::{Fault, is_default};
 use crate::latency::Latency;
 use crate::nemesis::{Features, Nemesis};
+use crate::outages::Outages;
 use crate::plan::{Limits, Network, Timeline, is_zero};
 use crate::topology::Topology;
 use crate::workload::Workload;
@@ -91,6 +93,12 @@ pub struct Scenario {
     /// Draws more faults for each seed. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nemesis: Option<Nemesis>,
+    /// Random outages of regions. Default: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outages: Option<Outages>,
+    /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alerts: Option<Alerts>,
 }
 
 /// The settings of disks that a scenario can fix.

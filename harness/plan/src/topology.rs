@@ -15,6 +15,7 @@ use stormglass_core::time::Duration;
 use crate::problem::Problem;
 
 pub use preset::Preset;
+pub use stormglass_core::cluster::Place;
 
 mod preset;
 
@@ -58,15 +59,6 @@ pub struct Region {
     /// The number of clients.
     #[serde(default)]
     pub clients: u32,
-}
-
-/// The region and zone of a node or client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
-    /// The index of the region.
-    pub region: usize,
-    /// The index of the zone in its region.
-    pub zone: u32,
 }
 
 impl Region {

@@ -6,6 +6,7 @@
 pub mod availability;
 pub mod blame;
 pub mod failure;
+pub mod figures;
 pub mod snapshot;
 pub mod page;
 pub mod result;

@@ -13,6 +13,7 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::availability::AvailabilitySummary;
+use crate::figures::Figures;
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default)]
@@ -41,6 +42,8 @@ pub struct Tally {
     pub effects: BTreeMap<Kind, (u64, Effect)>,
     /// The availability over all runs, if the sweep measures it.
     pub availability: Option<AvailabilitySummary>,
+    /// The figures of all runs.
+    pub figures: Figures,
     /// The virtual time of all runs. Of a billion runs it is more than a `Duration` of the simulation can hold.
     pub virtual_time: Duration,
     /// The violations, grouped by kind.
@@ -79,6 +82,7 @@ impl Tally {
         if let Some(run) = &report.availability {
             self.availability.get_or_insert_default().add(report.seed, run);
         }
+        self.figures.add(&report.figures);
         self.operations += report.invoked as u64;
         self.faults += report.faults as u64;
         for (&kind, &(faults, effect)) in &report.effects {

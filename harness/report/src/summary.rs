@@ -16,10 +16,11 @@ use stormglass_explore::sweep::ABORT;
 use stormglass_plan::effect::Effect;
 use stormglass_plan::kind::Kind;
 
+use crate::figures::Figures;
 use crate::result::Tally;
 
 /// The combined results of one scenario over many seeds.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Summary {
     /// The number of seeds that were run.
@@ -44,6 +45,9 @@ pub struct Summary {
     pub virtual_time: Duration,
     /// For each kind of fault, how often it was injected and its total effect.
     pub effects: BTreeMap<Kind, (u64, Effect)>,
+    /// The figures of all runs.
+    #[serde(default, skip_serializing_if = "Figures::is_empty")]
+    pub figures: Figures,
     /// The violations by kind, ordered by signature.
     pub kinds: Vec<FailureKind>,
     /// The first violation of a check that the scenario expects.
@@ -99,6 +103,7 @@ impl Summary {
             faults: tally.faults,
             virtual_time: tally.virtual_time,
             effects: tally.effects.clone(),
+            figures: tally.figures.clone(),
             kinds,
             found: tally.found.as_ref().map(found),
             first_unknown: tally.first_unknown.as_ref().map(|report| report.seed),
@@ -132,6 +137,7 @@ impl Summary {
             *sum += count;
             *all += effect;
         }
+        self.figures.merge(&other.figures);
         for kind in other.kinds {
             match self.kinds.binary_search_by(|own| own.signature.cmp(&kind.signature)) {
                 Ok(place) => self.kinds[place].merge(&kind),
@@ -162,6 +168,7 @@ impl Summary {
             operations: self.operations,
             faults: self.faults,
             effects: self.effects,
+            figures: self.figures,
             availability: None,
             virtual_time: self.virtual_time,
             failure_groups: groups.collect::<Result<FailureGroups, E>>()?,

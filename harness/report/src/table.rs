@@ -89,6 +89,16 @@ pub fn columns<const N: usize>(headings: [&str; N], rows: impl IntoIterator<Item
     trimmed(&table)
 }
 
+/// A table without those columns that are empty in all rows.
+pub(crate) fn filled_columns(headings: &[&str], rows: &[Vec<String>]) -> String {
+    let filled = (0..headings.len()).filter(|&column| rows.iter().any(|row| !row[column].is_empty()));
+    let mut table = plain(&filled.clone().map(|column| headings[column]).collect::<Vec<_>>());
+    for row in rows {
+        table.add_row(filled.clone().map(|column| &row[column]));
+    }
+    trimmed(&table)
+}
+
 /// A long duration in two units: `1 h 12 min`, `38 s`.
 #[must_use]
 pub fn long_time(span: Duration) -> String {

@@ -82,6 +82,15 @@ pub trait ConfiguredSystem: Send + Sync {
     /// If the scenario contradicts itself, or its workload does not fit this system.
     fn draw(&self, scenario: &Scenario, seed: Seed) -> Result<Plan, Problem>;
 
+    /// Checks that the system can run on the cluster of a plan.
+    ///
+    /// # Errors
+    /// If it cannot.
+    fn check_cluster(&self, plan: &Plan) -> Result<(), Problem>;
+
+    /// Adds the figures of the system to a run, and the verdicts of those judges of whole runs whose names are `wanted`.
+    fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool);
+
     /// Whether its simulations can be copied. Simulations of async functions cannot.
     fn copies(&self) -> bool;
 

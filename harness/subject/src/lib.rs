@@ -16,6 +16,7 @@ pub mod any_system;
 pub mod simulation;
 pub mod history;
 pub mod judge;
+pub mod whole_run;
 pub mod engines;
 pub mod system_under_test;
 
@@ -25,3 +26,4 @@ pub use history::ClientHistory;
 pub use judge::CheckInfo;
 pub use simulation::{FinishedRun, Simulation};
 pub use system_under_test::{SystemUnderTest, linearizable_kv, lost_kv_writes};
+pub use whole_run::WholeRun;

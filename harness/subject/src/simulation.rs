@@ -4,8 +4,11 @@ use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
 use stormglass_core::clock::LocalClock;
-use stormglass_core::id::Address;
-use stormglass_core::system::{Role, System};
+use stormglass_core::figure::Figure;
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::metric::Metric;
+use stormglass_core::monitor::View;
+use stormglass_core::system::{Node, Role, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
@@ -76,6 +79,9 @@ pub trait Simulation {
 
     /// The state machine at this address, printed with `Debug`; `None` while it is down.
     fn state(&self, address: Address) -> Option<String>;
+
+    /// The counters and gauges of a node; `None` while it is down.
+    fn metrics(&self, node: NodeId) -> Option<Vec<Metric>>;
 
     /// The clock of one machine.
     fn clock(&self, address: Address) -> Option<LocalClock>;
@@ -168,6 +174,10 @@ where
         self.world().state(address)
     }
 
+    fn metrics(&self, node: NodeId) -> Option<Vec<Metric>> {
+        View::node(self.world(), node).map(Node::metrics)
+    }
+
     fn clock(&self, address: Address) -> Option<LocalClock> {
         self.world().clock(address)
     }
@@ -179,6 +189,8 @@ pub struct FinishedRun {
     pub history: Box<dyn ClientHistory>,
     /// The verdicts of monitors and the engine, in order.
     pub verdicts: Vec<Verdict>,
+    /// What was measured.
+    pub figures: Vec<Figure>,
     /// Equal for equal runs.
     pub digest: Digest,
     /// Counts of what happened.
@@ -206,6 +218,7 @@ where
         let Run {
             history,
             verdicts,
+            figures,
             digest,
             stats,
             injected_faults,
@@ -218,6 +231,7 @@ where
         FinishedRun {
             history: Box::new(history),
             verdicts,
+            figures,
             digest,
             stats,
             injected_faults,

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
+use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::random::Seed;
@@ -29,12 +30,18 @@ use crate::engines::{EngineSet, Runners};
 use crate::history::ClientHistory;
 use crate::judge::{AVAILABILITY, CheckInfo, Judge, Losses, RECOVERS};
 use crate::simulation::{FinishedRun, Simulation};
+use crate::whole_run::WholeRun;
+
+type RunJudge<S> = fn(&WholeRun<'_, S>) -> Verdict;
+type Measure<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 
 /// A system with its judges and engines.
 pub struct SystemUnderTest<S: System> {
     judges: Vec<Judge<S::Op, S::Ret>>,
     losses: Option<Box<Losses<S::Op, S::Ret>>>,
     engines: EngineSet,
+    run_judges: Vec<(CheckInfo, RunJudge<S>)>,
+    measure: Option<Measure<S>>,
     runners: Arc<Runners<S>>,
 }
 
@@ -49,6 +56,8 @@ impl<S: System> SystemUnderTest<S> {
         let system = SystemUnderTest {
             judges: Vec::new(),
             losses: None,
+            run_judges: Vec::new(),
+            measure: None,
             engines: EngineSet::new(S::NAME),
             runners: Arc::default(),
         };
@@ -68,6 +77,25 @@ impl<S: System> SystemUnderTest<S> {
         judge: impl Fn(&History<S::Op, S::Ret>) -> Verdict + Send + Sync + 'static,
     ) -> SystemUnderTest<S> {
         self.judges.push(Judge { name, about, judge: Box::new(judge) });
+        self
+    }
+
+    /// Adds a judge that also sees settings, faults and figures. Its verdicts must have the same name.
+    #[must_use]
+    pub fn run_judged_by(
+        mut self,
+        name: &'static str,
+        about: &'static str,
+        judge: RunJudge<S>,
+    ) -> SystemUnderTest<S> {
+        self.run_judges.push((CheckInfo { name, about }, judge));
+        self
+    }
+
+    /// Sets the function that measures the figures of a run. They follow those of the monitors.
+    #[must_use]
+    pub fn measured_by(mut self, measure: Measure<S>) -> SystemUnderTest<S> {
+        self.measure = Some(measure);
         self
     }
 
@@ -169,12 +197,19 @@ where
     }
 
     fn checks(&self) -> Vec<CheckInfo> {
-        let judges = self.judges.iter().map(|judge| CheckInfo { name: judge.name, about: judge.about });
-        let monitors = S::default().monitors();
-        let monitors =
-            monitors.iter().map(|monitor| CheckInfo { name: monitor.name(), about: monitor.about() });
-        let recovers = S::default().recovers_within(1, 0).map(|_| RECOVERS);
-        judges.chain(monitors).chain(recovers).chain([AVAILABILITY]).collect()
+        let (system, mut checks) = (S::default(), Vec::new());
+        for judge in &self.judges {
+            checks.push(CheckInfo { name: judge.name, about: judge.about });
+        }
+        for &(check, _) in &self.run_judges {
+            checks.push(check);
+        }
+        for monitor in &system.monitors() {
+            checks.push(CheckInfo { name: monitor.name(), about: monitor.about() });
+        }
+        checks.extend(system.recovers_within(1, 0).and(Some(RECOVERS)));
+        checks.push(AVAILABILITY);
+        checks
     }
 
     fn engines(&self) -> &EngineSet {
@@ -187,7 +222,8 @@ where
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
         let system: S = configure(params, bug)?;
-        Ok(Arc::new(Configured { system, runners: self.runners.clone() }))
+        let (run_judges, runners) = (self.run_judges.clone(), self.runners.clone());
+        Ok(Arc::new(Configured { system, run_judges, measure: self.measure, runners }))
     }
 
     fn read_operation(&self, op: &Op, path: &str) -> Result<Op, Problem> {
@@ -218,6 +254,8 @@ fn typed<S: System>(history: &dyn ClientHistory) -> &History<S::Op, S::Ret> {
 /// A system with its settings.
 struct Configured<S: System> {
     system: S,
+    run_judges: Vec<(CheckInfo, RunJudge<S>)>,
+    measure: Option<Measure<S>>,
     runners: Arc<Runners<S>>,
 }
 
@@ -227,6 +265,33 @@ where
 {
     fn draw(&self, scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
         stormglass_plan::plan_for(&self.system, scenario, seed)
+    }
+
+    fn check_cluster(&self, plan: &Plan) -> Result<(), Problem> {
+        let path = if plan.topology.is_some() { "topology.regions" } else { "cluster.nodes" };
+        self.system.check_cluster(&plan.placed_cluster()).map_err(|needs| Problem::new(path, needs))
+    }
+
+    fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
+        let whole = WholeRun {
+            system: &self.system,
+            plan,
+            cluster: &plan.placed_cluster(),
+            history: typed::<S>(&*run.history),
+            injected_faults: &run.injected_faults,
+            downs: &run.downs,
+            figures: &[],
+            ended: run.stats.ended,
+        };
+        if let Some(measure) = self.measure {
+            let mut measured = measure(&WholeRun { figures: &run.figures, ..whole });
+            run.figures.append(&mut measured);
+        }
+        for (check, judge) in &self.run_judges {
+            if wanted(check.name) {
+                run.verdicts.push(judge(&WholeRun { figures: &run.figures, ..whole }));
+            }
+        }
     }
 
     fn copies(&self) -> bool {

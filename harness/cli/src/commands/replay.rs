@@ -14,6 +14,7 @@ use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Minimized, Report};
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
+use stormglass_report::figures::figures_table;
 use stormglass_report::traces;
 use stormglass_report::{Failure, availability_page, failure_page};
 
@@ -195,6 +196,9 @@ impl Replay {
             Some(Ok(measured)) => print(out, &format!("{}\n", availability_page(measured)))?,
             Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,
             None => {}
+        }
+        if !report.figures.is_empty() {
+            print(out, &format!("{}\n", figures_table(&report.figures)))?;
         }
         print(out, &failure_page(&failure(&run, &report, minimized)))?;
         if let Some(file) = &self.save {

@@ -64,6 +64,9 @@ pub(super) fn print_scenarios(
         if let Some(availability) = &tally.availability {
             print(out, &format!("\navailability of {name}\n{}", availability.page()))?;
         }
+        if !tally.figures.is_empty() && !scenario.must_find_bug() {
+            print(out, &format!("\nfigures of {name}\n{}", tally.figures.table()))?;
+        }
         if let Some((seed, loss)) = &tally.first_loss {
             print(out, &format!("expected loss: {name} seed {seed}: {loss}"))?;
         }

@@ -78,6 +78,7 @@ fn timed_out<O, R>(engine: &str, plan: &Plan, time_limit: Duration) -> Run<O, R>
         stats: Stats { ended: Time::ZERO, ..Stats::default() },
         injected_faults: Vec::new(),
         beyond_budget: None,
+        figures: Vec::new(),
         downs: Vec::new(),
         leadership: Vec::new(),
         recovery: None,

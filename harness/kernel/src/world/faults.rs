@@ -163,6 +163,19 @@ impl<S: System> World<S> {
     /// budget is exceeded, records when and why.
     fn keep_within_budget(&mut self, fault: &Fault, on: &mut Vec<usize>) {
         let budget = self.system.survives(self.hosts.nodes().len());
+        let cluster = &self.plan.cluster;
+        while let Some(vital) =
+            on.iter().position(|&node| !self.system.survives_loss_of(cluster.nodes()[node], cluster))
+        {
+            if !self.plan.budget.is_declared() {
+                let (node, at) = (cluster.nodes()[on[vital]], self.schedule.now());
+                let why =
+                    format!("{} at {at} damaged the copy on {node}, which the system needs", fault.name());
+                self.faults.exceed_budget(BudgetExceeded { at, why });
+                break;
+            }
+            on.remove(vital);
+        }
         self.faults.damage(on, budget, self.plan.budget.is_declared());
         let damaged = self.faults.damaged();
         if damaged.len() > budget {

@@ -12,6 +12,9 @@ use crate::topology::Topology;
 impl Scenario {
     /// Checks the topology, whether the cluster has as many members as the regions, and whether faults name existing regions.
     pub(super) fn check_topology(&self, problems: &mut Vec<Problem>) {
+        if let Some(outages) = self.outages {
+            outages.problems(self, problems);
+        }
         let Some(topology) = &self.topology else {
             self.check_no_regions_needed(problems);
             return;

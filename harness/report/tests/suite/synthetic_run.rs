@@ -240,6 +240,7 @@ fn recording_of(simulation: Simulation, operations: Vec<RecordedOperation>, end:
         succeeded: operations.iter().filter(|operation| operation.outcome == "ok").count(),
         effects: BTreeMap::new(),
         availability: None,
+        figures: Vec::new(),
         expected_loss: None,
         faults: 1,
         timeline,

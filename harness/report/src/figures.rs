@@ -1,0 +1,231 @@
+//! The figures of one run, and their statistics over many runs.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use stormglass_availability::interval::student_quantile;
+use stormglass_core::figure::{Figure, Unit};
+
+use crate::table::filled_columns;
+
+/// The share on each side of a confidence interval of 99 %.
+const TAIL: f64 = 0.005;
+/// Sums count in these parts of a unit.
+const PARTS: f64 = 1e15;
+/// A smaller difference between a prediction and an interval is a rounding error.
+const ROUNDING: f64 = 1e-9;
+
+/// The statistics of all figures of a sweep, by name. They do not depend on the order in which runs are added.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Figures(pub BTreeMap<String, Statistics>);
+
+/// The measurements of one figure.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Statistics {
+    /// The unit of all numbers.
+    pub unit: Unit,
+    /// The number of measurements.
+    pub samples: u64,
+    /// The smallest value.
+    pub min: f64,
+    /// The largest value.
+    pub max: f64,
+    /// The smallest lower bound. Bounds can depend on settings that each seed draws.
+    pub at_least: Option<f64>,
+    /// The largest upper bound.
+    pub at_most: Option<f64>,
+    sum: Sum,
+    squares: Sum,
+    /// `None` unless every measurement had a prediction.
+    predictions: Option<Sum>,
+}
+
+/// A sum as an integer, because sums of floating-point numbers depend on their order. In JSON it is text: it needs 128 bits.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+struct Sum(i128);
+
+impl Sum {
+    fn of(value: f64) -> Sum {
+        Sum((value * PARTS).round() as i128)
+    }
+
+    const fn plus(self, other: Sum) -> Sum {
+        Sum(self.0.saturating_add(other.0))
+    }
+
+    fn mean(self, samples: u64) -> f64 {
+        self.0 as f64 / PARTS / samples as f64
+    }
+}
+
+impl From<Sum> for String {
+    fn from(sum: Sum) -> String {
+        format!("{}e-15", sum.0)
+    }
+}
+
+impl TryFrom<String> for Sum {
+    type Error = std::num::ParseIntError;
+    fn try_from(text: String) -> Result<Sum, Self::Error> {
+        text.trim_end_matches("e-15").parse().map(Sum)
+    }
+}
+
+impl Statistics {
+    fn of(figure: &Figure) -> Statistics {
+        let &Figure { unit, value, at_least, at_most, predicted, .. } = figure;
+        let (sum, squares, predictions) = (Sum::of(value), Sum::of(value * value), predicted.map(Sum::of));
+        Statistics { unit, samples: 1, min: value, max: value, at_least, at_most, sum, squares, predictions }
+    }
+
+    fn merge(&mut self, other: &Statistics) {
+        self.samples += other.samples;
+        self.min = self.min.min(other.min);
+        self.max = self.max.max(other.max);
+        self.at_least = self.at_least.into_iter().chain(other.at_least).reduce(f64::min);
+        self.at_most = self.at_most.into_iter().chain(other.at_most).reduce(f64::max);
+        self.sum = self.sum.plus(other.sum);
+        self.squares = self.squares.plus(other.squares);
+        self.predictions = self.predictions.zip(other.predictions).map(|(own, other)| own.plus(other));
+    }
+
+    /// The mean value.
+    #[must_use]
+    pub fn mean(&self) -> f64 {
+        self.sum.mean(self.samples)
+    }
+
+    /// The mean of the predictions.
+    #[must_use]
+    pub fn predicted(&self) -> Option<f64> {
+        self.predictions.map(|sum| sum.mean(self.samples))
+    }
+
+    /// Half the width of the 99 % confidence interval of the mean, if measurements are independent. `None` for a single one.
+    #[must_use]
+    pub fn margin(&self) -> Option<f64> {
+        let degrees = self.samples.checked_sub(1).filter(|&degrees| degrees > 0)?;
+        let variance = self.squares.mean(self.samples) - self.mean() * self.mean();
+        let variance = if self.min < self.max { variance.max(0.0) } else { 0.0 };
+        Some(student_quantile(TAIL, degrees) * (variance / degrees as f64).sqrt())
+    }
+
+    /// Whether the prediction lies in this interval. `None` if one of them is missing.
+    #[must_use]
+    pub fn agrees(&self) -> Option<bool> {
+        Some((self.mean() - self.predicted()?).abs() <= self.margin()? + ROUNDING)
+    }
+}
+
+impl Figures {
+    /// Whether there are none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Adds the figures of a run. A value such as 0 / 0 is no measurement.
+    pub fn add(&mut self, figures: &[Figure]) {
+        for figure in figures.iter().filter(|figure| figure.value.is_finite()) {
+            self.add_statistics(&figure.name, &Statistics::of(figure));
+        }
+    }
+
+    /// Adds the figures of other runs.
+    pub fn merge(&mut self, other: &Figures) {
+        other.0.iter().for_each(|(name, statistics)| self.add_statistics(name, statistics));
+    }
+
+    fn add_statistics(&mut self, name: &str, more: &Statistics) {
+        self.0.entry(name.to_owned()).and_modify(|own| own.merge(more)).or_insert_with(|| more.clone());
+    }
+
+    /// A table with a row for each figure.
+    #[must_use]
+    pub fn table(&self) -> String {
+        let rows = self.0.iter().map(|(name, one)| {
+            let text = |value| with_unit(value, one.unit);
+            let margin =
+                one.margin().filter(|&margin| margin > 0.0).map(|margin| format!(" ± {}", text(margin)));
+            let outside = if one.agrees() == Some(false) { ", outside the interval" } else { "" };
+            vec![
+                name.clone(),
+                one.samples.to_string(),
+                text(one.mean()) + &margin.unwrap_or_default(),
+                text(one.min),
+                text(one.max),
+                bounds(one.at_least, one.at_most, one.unit),
+                one.predicted().map(text).unwrap_or_default(),
+                one.predicted().map(|predicted| text(one.mean() - predicted) + outside).unwrap_or_default(),
+            ]
+        });
+        let headings = ["figure", "samples", "mean (99 %)", "min", "max", "bound", "predicted", "difference"];
+        filled_columns(&headings, &rows.collect::<Vec<_>>())
+    }
+}
+
+/// A table of the figures of one run.
+#[must_use]
+pub fn figures_table(figures: &[Figure]) -> String {
+    let rows = figures.iter().map(|figure| {
+        vec![
+            figure.name.clone(),
+            with_unit(figure.value, figure.unit),
+            bounds(figure.at_least, figure.at_most, figure.unit),
+            figure.predicted.map(|predicted| with_unit(predicted, figure.unit)).unwrap_or_default(),
+            figure.about.clone(),
+        ]
+    });
+    filled_columns(&["figure", "measured", "bound", "predicted", ""], &rows.collect::<Vec<_>>())
+}
+
+/// A rounded number with its unit: `12.5ms`, `99.95 %`.
+#[must_use]
+pub fn with_unit(value: f64, unit: Unit) -> String {
+    let (number, symbol) = match unit {
+        Unit::Seconds if value != 0.0 && value.abs() < 1.0 => (format!("{:.2}", value * 1e3), "ms"),
+        Unit::Seconds => (format!("{value:.3}"), "s"),
+        Unit::Share => (format!("{:.3}", value * 100.0), " %"),
+        Unit::Count => (format!("{value:.2}"), ""),
+    };
+    let number = number.trim_end_matches('0').trim_end_matches('.');
+    format!("{}{symbol}", if number == "-0" { "0" } else { number })
+}
+
+/// The bounds of a figure: `≤ 2s`. Empty if it has none.
+#[must_use]
+pub fn bounds(at_least: Option<f64>, at_most: Option<f64>, unit: Unit) -> String {
+    let bounds = [("≥", at_least), ("≤", at_most)];
+    let bounds =
+        bounds.iter().filter_map(|&(sign, bound)| Some(format!("{sign} {}", with_unit(bound?, unit))));
+    bounds.collect::<Vec<_>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn figures(values: &[f64], predicted: f64) -> Figures {
+        let mut figures = Figures::default();
+        values.iter().for_each(|&value| figures.add(&[Figure::count("x", value).predicted(predicted)]));
+        figures
+    }
+
+    /// With four degrees of freedom, t is 4.604. The standard error is √0.5.
+    #[test]
+    fn a_prediction_agrees_only_within_the_interval() {
+        let agrees = |predicted| figures(&[1.0, 2.0, 3.0, 4.0, 5.0], predicted).0["x"].agrees();
+        assert_eq!((agrees(6.25), agrees(6.26)), (Some(true), Some(false)));
+        assert_eq!(figures(&[1.0], 1.0).0["x"].agrees(), None);
+    }
+
+    #[test]
+    fn parts_of_a_sweep_merge_exactly_also_through_json() {
+        let json = serde_json::to_string(&figures(&[1e6 / 3.0, 0.3], 0.1)).expect("it is valid JSON");
+        let mut merged: Figures = serde_json::from_str(&json).expect("it was written above");
+        merged.merge(&figures(&[0.2, 0.1], 0.1));
+        assert_eq!(merged, figures(&[0.1, 0.2, 0.3, 1e6 / 3.0], 0.1));
+    }
+}
