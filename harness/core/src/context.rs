@@ -158,6 +158,20 @@ impl<'a, S: System> Context<'a, S> {
     pub fn point(&mut self, label: &'static str) {
         self.effects.push(Effect::Point(label));
     }
+
+    /// Runs a step of a system `T` that this system wraps. The step shares clocks, random numbers and work with this one, but uses
+    /// `disk`. Its effects are added to `effects`, and the caller passes them on.
+    pub fn nested<T: System>(
+        &mut self,
+        disk: &mut Disk,
+        effects: &mut Vec<Effect<T>>,
+        step: impl FnOnce(&mut Context<'_, T>),
+    ) {
+        let mut inner = Context::new(self.now, self.clock, self.draws.clone(), disk, effects);
+        step(&mut inner);
+        self.work += inner.work;
+        self.draws = inner.draws;
+    }
 }
 
 /// Adds an effect that is built in place.
@@ -195,6 +209,22 @@ impl<S: System> DiskHandle<'_, S> {
     /// The whole content of `file`.
     pub fn read(&mut self, file: FileId) -> Result<&[u8], DiskError> {
         self.disk.read(file)
+    }
+
+    /// The durable content of `file`, read past the page cache as with `O_DIRECT`.
+    pub fn read_direct(&mut self, file: FileId) -> Result<&[u8], DiskError> {
+        self.disk.read_direct(file)
+    }
+
+    /// Opens a whole drive as a file. On a host with drives, faults that destroy data hit only one of them, until the node calls
+    /// [`DiskHandle::report_intact`].
+    pub fn open_drive(&mut self, name: &str) -> FileId {
+        self.disk.open_drive(name)
+    }
+
+    /// Reports that the node has just found all its drives intact. Faults may then destroy data of another drive than before.
+    pub fn report_intact(&mut self) {
+        self.disk.report_intact();
     }
 
     /// The length of `file` in bytes.

@@ -10,6 +10,8 @@
 //!   (`disk/power_loss.rs`). File names change in order, as in a journaling file system: a prefix of the unsynced creations,
 //!   renames and removals survives.
 //!
+//! A host can have several drives instead of one disk: see `disk/drives.rs`.
+//!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
 
 use std::collections::BTreeMap;
@@ -18,10 +20,12 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crash::Undo;
+use drives::Drives;
 use file::File;
 
 mod disk_fault;
 mod crash;
+mod drives;
 mod file;
 mod power_loss;
 #[cfg(test)]
@@ -103,6 +107,7 @@ pub struct Disk {
     disk_faults: Vec<DiskFault>,
     /// What the changes of the current step replaced, newest last. `None` if no crash can happen within the step.
     undo: Option<Vec<Undo>>,
+    drives: Option<Box<Drives>>,
 }
 
 #[derive(Clone, Debug)]
@@ -211,6 +216,9 @@ impl Disk {
         if (offset + len) as u64 > self.len(file) && self.is_full() {
             return Err(DiskError::Full);
         }
+        if !self.is_exposed(file) {
+            return Ok(offset);
+        }
         let misdirected = |kind: &DiskFaultKind| match kind {
             DiskFaultKind::Misdirected(rate) => Some(*rate),
             _ => None,
@@ -220,6 +228,7 @@ impl Disk {
         let sectors = (self.len(file) / SECTOR as u64 + 2).max(correct + 1);
         Ok(match self.triggers(misdirected) {
             Some(mut draws) => {
+                self.damage_drive();
                 let drawn = draws.below(sectors - 1);
                 let wrong = drawn + u64::from(drawn >= correct);
                 wrong as usize * SECTOR + offset % SECTOR
@@ -281,14 +290,13 @@ impl Disk {
         let index = self.syncs.iter().position(|sync| sync.id == id)?;
         let Sync { target, before, .. } = self.syncs.remove(index);
         match target {
-            SyncTarget::File(file) => {
-                let file = &mut self.files[file.0 as usize];
-                match fate {
-                    SyncFate::Durable => file.make_durable(before),
-                    SyncFate::Failed => file.drop_writes(before),
-                    SyncFate::Lied => {}
+            SyncTarget::File(file) => match fate {
+                SyncFate::Lied if self.is_exposed(file) => {
+                    self.damage_drive();
                 }
-            }
+                SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
+                SyncFate::Failed => self.files[file.0 as usize].drop_writes(before),
+            },
             SyncTarget::Directory => {
                 let covered = self.pending_names.partition_point(|(mark, _)| *mark < before);
                 if fate == SyncFate::Durable {

@@ -283,7 +283,7 @@ impl FaultTime {
 
     /// Injects the fault several times. `every` is the time from one beginning to the next.
     pub const fn repeat(mut self, every: Duration, times: u32) -> FaultTime {
-        self.repeat = Some(Repeat { every, times });
+        self.repeat = Some(Repeat { every, times, random: false });
         self
     }
 

@@ -1,14 +1,16 @@
 //! Draws a plan from a scenario and a seed. All choices that are made before a run are made here.
 
-use stormglass_core::random::Seed;
+use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
+use stormglass_core::time::{Duration, Time};
 
 use crate::environment;
 use crate::nemesis::{Features, Participants, draw_faults, end_of};
 use crate::plan::{FORMAT, Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
-use crate::scenario::{Scenario, TimedFault};
+use crate::random;
+use crate::scenario::{Repeat, Scenario, TimedFault};
 use crate::workload::{DrawnOperations, Operations, Schedule};
 
 /// What a system declares that influences plans.
@@ -79,7 +81,7 @@ fn draw(
     let cluster = environment::cluster(&scenario.members(), seed);
     let timeline = scenario.phases.timeline();
     let clients = cluster.clients().count() as u32;
-    let mut faults = timed_faults(&scenario.faults, &timeline);
+    let mut faults = timed_faults(&scenario.faults, seed, &timeline);
     if let Some(nemesis) = &scenario.nemesis {
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
@@ -121,10 +123,14 @@ fn draw(
 }
 
 /// The faults at fixed times. A repeated fault becomes several.
-fn timed_faults(faults: &[TimedFault], timeline: &Timeline) -> Vec<PlannedFault> {
+fn timed_faults(faults: &[TimedFault], seed: Seed, timeline: &Timeline) -> Vec<PlannedFault> {
     let mut planned = Vec::new();
     for (index, fault) in faults.iter().enumerate() {
-        for (repetition, at) in fault.begins().enumerate() {
+        let begins = match fault.repeat {
+            Some(repeat) if repeat.random => poisson_times(fault.at, repeat, index, seed),
+            _ => fault.begins().collect(),
+        };
+        for (repetition, at) in begins.into_iter().enumerate() {
             planned.push(PlannedFault {
                 id: TIMED * (index as u64 + 1) + repetition as u64,
                 at,
@@ -135,4 +141,16 @@ fn timed_faults(faults: &[TimedFault], timeline: &Timeline) -> Vec<PlannedFault>
         }
     }
     planned
+}
+
+/// The times at which the timed fault with this index begins, if the gaps are exponentially distributed.
+fn poisson_times(from: Time, repeat: Repeat, index: usize, seed: Seed) -> Vec<Time> {
+    let mut draws = random::draws(seed, Purpose::Nemesis, &format!("fault[{index}].repeat"));
+    let mut times = Vec::new();
+    let mut periods = random::exponential(&mut draws);
+    while periods < f64::from(repeat.times) {
+        times.push(from + Duration::from_nanos((repeat.every.as_nanos() as f64 * periods) as u64));
+        periods += random::exponential(&mut draws);
+    }
+    times
 }

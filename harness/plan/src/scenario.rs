@@ -255,12 +255,15 @@ pub struct Repeat {
     pub every: Duration,
     /// How often the fault begins in total.
     pub times: u32,
+    /// Whether each seed draws the times, as a Poisson process that lasts `every` × `times`. Both are then averages.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub random: bool,
 }
 
 impl TimedFault {
-    /// The times at which the fault begins.
+    /// The times at which the fault begins, unless they are random.
     pub fn begins(&self) -> impl Iterator<Item = Time> + '_ {
-        let Repeat { every, times } = self.repeat.unwrap_or(Repeat { every: Duration::ZERO, times: 1 });
+        let (every, times) = self.repeat.map_or((Duration::ZERO, 1), |repeat| (repeat.every, repeat.times));
         (0..times).map(move |time| self.at + every * u64::from(time))
     }
 }

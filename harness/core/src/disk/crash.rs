@@ -109,8 +109,11 @@ impl Disk {
         damage
     }
 
-    /// Deletes all files permanently. The host must be down. Returns the number of durable bytes that were deleted.
+    /// Deletes all files permanently, or the content of one drive. The host must be down. Returns the number of durable bytes that were deleted.
     pub fn wipe(&mut self) -> u64 {
+        if let Some(drive) = self.damage_drive() {
+            return std::mem::take(drive).durable.len() as u64;
+        }
         let bytes = self.files.iter().map(|file| file.durable.len() as u64).sum();
         self.names.clear();
         self.durable_names.clear();

@@ -57,14 +57,18 @@ impl Disk {
     /// Flips random bits of the durable content. Reads see them after the next power loss, when the cache is empty. Returns the
     /// number of flipped bits: 0 if nothing is durable.
     pub fn flip_bits(&mut self, bits: u32, draws: &mut Draws) -> u64 {
-        let sizes: Vec<u64> = self.files.iter().map(|file| file.durable.len() as u64).collect();
+        let files = match self.damage_drive() {
+            Some(drive) => std::slice::from_mut(drive),
+            None => &mut self.files[..],
+        };
+        let sizes: Vec<u64> = files.iter().map(|file| file.durable.len() as u64).collect();
         let whole: u64 = sizes.iter().sum();
         if whole == 0 {
             return 0;
         }
         for _ in 0..bits {
             let mut bit = draws.below(whole * 8);
-            for (file, size) in self.files.iter_mut().zip(&sizes) {
+            for (file, size) in files.iter_mut().zip(&sizes) {
                 match bit.checked_sub(size * 8) {
                     Some(beyond) => bit = beyond,
                     None => {

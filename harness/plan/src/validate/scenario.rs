@@ -311,8 +311,8 @@ fn check_times(path: &str, fault: &TimedFault, timeline: &Timeline, problems: &m
             problems.push(Problem::new(path, "with 0 times, the fault never begins").expected("at least 1"));
             return;
         }
-        field = if repeat.times > 1 { "repeat" } else { "at" };
-        last = fault.at + repeat.every * u64::from(repeat.times - 1);
+        field = if repeat.times > 1 || repeat.random { "repeat" } else { "at" };
+        last = fault.at + repeat.every * u64::from(repeat.times - u32::from(!repeat.random));
     }
     if last >= heal {
         problems.push(

@@ -6,9 +6,10 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 use stormglass_kit::{Contacts, Embeds, StateMachine};
 
+use super::event::Event;
 use super::part::Raft;
 use super::replica::{Replica, RoleState};
-use super::types::{Command, Index};
+use super::types::{Command, Entry, Index};
 
 /// What a leader needs to know to propose commands by itself.
 #[derive(Clone, Debug)]
@@ -69,6 +70,25 @@ impl<M: StateMachine> Replica<M> {
     ) {
         if self.is_leader() {
             self.submit(Command::Leader(command), command, cx);
+            self.persist_and_respond(cx);
+        }
+    }
+
+    /// Proposes several commands of the system that embeds this Raft.
+    pub(super) fn on_host_commands<S: Embeds<Raft<M>>>(
+        &mut self,
+        commands: &[M::Command],
+        cx: &mut Context<'_, S>,
+    ) {
+        if M::ADMINISTERED {
+            commands.iter().for_each(|&command| self.on_host_command(command, cx));
+        } else if self.is_leader() && !commands.is_empty() {
+            let (term, first) = (self.term(), self.log.last_index().next());
+            for &command in commands {
+                self.log.append(Entry { term, command: Command::Leader(command) });
+            }
+            cx.emit(S::event(Event::Appended { first, last: self.log.last_index() }));
+            self.replicate(cx);
             self.persist_and_respond(cx);
         }
     }

@@ -92,6 +92,20 @@ impl<M: StateMachine> Raft<M> {
         }
     }
 
+    /// Like [`Raft::propose`], for commands that follow each other in the log and share messages and syncs. If the leader changes, the
+    /// last ones may be lost.
+    pub fn propose_all<S: Embeds<Raft<M>>>(&mut self, commands: &[M::Command], cx: &mut Context<'_, S>) {
+        if let Some(replica) = &mut self.replica {
+            replica.on_host_commands(commands, cx);
+        }
+    }
+
+    /// The leader, as far as this server knows.
+    #[must_use]
+    pub fn leader(&self) -> Option<NodeId> {
+        self.replica.as_ref()?.leader
+    }
+
     fn recover<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let configuration = Configuration::new(&self.members.group, self.setup.settings.spares as usize);
         let initial = self.initial.clone().with_configuration(configuration);

@@ -167,7 +167,7 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Sends missing entries to all followers, up to the limit of entries in flight.
-    fn replicate<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
+    pub(super) fn replicate<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         for peer_index in 0..self.members.peers.len() {
             self.replicate_to(peer_index, cx);
         }
