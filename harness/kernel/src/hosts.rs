@@ -31,9 +31,7 @@ mod repeated_crash;
 
 #[derive(Clone)]
 pub(crate) struct Hosts<S: System> {
-    gates: Vec<Gate>,
-    /// When each host has finished its work. For most hosts this is in the past.
-    busy_until: Vec<Time>,
+    activity: Vec<Activity>,
     timers: Vec<Timers<S::Timer>>,
     /// `None` while a node is down.
     nodes: Vec<Option<S::Node>>,
@@ -47,6 +45,14 @@ pub(crate) struct Hosts<S: System> {
     pending_crashes: u32,
     /// Whether the nodes stand for applications, which do in many steps what a state machine does in one.
     applications: bool,
+}
+
+/// What every input needs to know about its host.
+#[derive(Clone, Copy)]
+struct Activity {
+    gate: Gate,
+    /// When the host has finished its work. For most hosts this is in the past.
+    busy_until: Time,
 }
 
 /// Whether a host accepts inputs.
@@ -89,8 +95,7 @@ impl<S: System> Hosts<S> {
             repeated_crash: None,
         };
         Hosts {
-            gates: vec![Gate::Open; hosts],
-            busy_until: vec![Time::ZERO; hosts],
+            activity: vec![Activity { gate: Gate::Open, busy_until: Time::ZERO }; hosts],
             timers: (0..hosts).map(|_| Timers::new()).collect(),
             nodes: cluster.nodes().iter().map(|&id| Some(system.node(id, cluster))).collect(),
             clients: cluster.clients().map(|id| ClientState::new(id, system.client(id, cluster))).collect(),
@@ -103,7 +108,7 @@ impl<S: System> Hosts<S> {
     }
 
     pub(crate) const fn len(&self) -> usize {
-        self.gates.len()
+        self.activity.len()
     }
 
     pub(crate) const fn run_applications(&mut self) {
@@ -136,13 +141,13 @@ impl<S: System> Hosts<S> {
     }
 
     pub(crate) fn is_down(&self, host: u32) -> bool {
-        self.gates[host as usize] == Gate::Down
+        self.activity[host as usize].gate == Gate::Down
     }
 
     /// Whether the host processes an input immediately.
     #[inline(always)]
     pub(crate) fn is_free(&self, host: u32, now: Time) -> bool {
-        self.gates[host as usize] == Gate::Open && self.busy_until[host as usize] <= now
+        self.activity[host as usize].gate == Gate::Open && self.activity[host as usize].busy_until <= now
     }
 
     pub(crate) fn clock(&self, host: usize) -> &LocalClock {
@@ -285,7 +290,7 @@ impl<S: System> Hosts<S> {
         if let Some(node) = self.nodes.get_mut(host as usize) {
             *node = None;
         }
-        self.gates[host as usize] = Gate::Down;
+        self.activity[host as usize].gate = Gate::Down;
         self.timers[host as usize].clear();
         let machine = &mut self.machines[host as usize];
         machine.inbox.clear();
@@ -296,12 +301,12 @@ impl<S: System> Hosts<S> {
     /// Opens the gate of a host that is down, unless a fault still keeps it down. Returns the fault that stopped it.
     pub(crate) fn restart(&mut self, host: u32, now: Time) -> Option<usize> {
         let machine = &mut self.machines[host as usize];
-        if self.gates[host as usize] != Gate::Down || !machine.kept_down_by.is_empty() {
+        if self.activity[host as usize].gate != Gate::Down || !machine.kept_down_by.is_empty() {
             return None;
         }
-        self.gates[host as usize] = if machine.inbox.is_paused() { Gate::Shut } else { Gate::Open };
+        self.activity[host as usize].gate = if machine.inbox.is_paused() { Gate::Shut } else { Gate::Open };
         machine.inbox.reset_delay();
-        self.busy_until[host as usize] = now;
+        self.activity[host as usize].busy_until = now;
         Some(machine.stopped_by)
     }
 

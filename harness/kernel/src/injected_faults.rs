@@ -1,5 +1,6 @@
 //! The faults of the plan that have begun: which are active, and what each has done.
 
+use stormglass_core::id::NodeId;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
@@ -65,9 +66,18 @@ impl InjectedFaults {
     }
 
     /// Adds a fault that begins now.
-    pub(crate) fn begin(&mut self, fault: InjectedFault) {
-        self.active[fault.fault] = Some(self.injected.len());
-        self.injected.push(fault);
+    pub(crate) fn begin(&mut self, plan: &Plan, fault: usize, at: Time, id: CausalId, on: &[usize]) {
+        // If a fault ends when it begins, its end may already have been processed: both events have the same time.
+        let until = (plan.faults[fault].until <= plan.faults[fault].at).then_some(at);
+        self.active[fault] = Some(self.injected.len());
+        self.injected.push(InjectedFault {
+            fault,
+            at,
+            until,
+            id,
+            on: on.to_vec(),
+            effect: Effect::default(),
+        });
     }
 
     /// Ends a fault. Returns the hosts that it affected, or `None` if it is not active.
@@ -119,25 +129,40 @@ impl InjectedFaults {
         self.cancelled
     }
 
-    /// Records that a fault may destroy the data of these nodes. If the budget is limited, first removes those from the list that
-    /// would exceed it.
-    pub(crate) fn damage(&mut self, on: &mut Vec<usize>, budget: usize, is_limited: bool) {
+    /// Records that a fault may destroy the data of these nodes. The system survives losing `budget` of the nodes that it `may_lose`. If the
+    /// budget is limited, this first removes the other nodes from the list. Otherwise it records when and why the budget was exceeded.
+    pub(crate) fn damage(
+        &mut self,
+        plan: &Plan,
+        fault: usize,
+        at: Time,
+        on: &mut Vec<usize>,
+        (budget, may_lose): (usize, &dyn Fn(NodeId) -> bool),
+    ) {
+        let nodes = plan.cluster.nodes();
         on.retain(|&node| {
-            let allowed = self.damaged.contains(&node) || self.damaged.len() < budget || !is_limited;
+            let fits = self.damaged.contains(&node) || self.damaged.len() < budget;
+            let allowed = (fits && may_lose(nodes[node])) || !plan.budget.is_declared();
             if allowed {
                 self.damaged.insert(node);
             }
             allowed
         });
+        let what = match on.iter().find(|&&node| !may_lose(nodes[node])) {
+            Some(&needed) => format!("damaged the copy on {}, which the system needs", nodes[needed]),
+            None if self.damaged.len() > budget => {
+                let names: Vec<String> = self.damaged.iter().map(|&node| nodes[node].to_string()).collect();
+                let (count, names) = (names.len(), names.join(", "));
+                format!("made {count} damaged copies ({names}), and the system survives {budget}")
+            }
+            None => return,
+        };
+        let why = format!("{} at {at} {what}", plan.faults[fault].inject.name());
+        self.budget_exceeded.get_or_insert(BudgetExceeded { at, why });
     }
 
     /// The nodes whose data a fault may have destroyed.
     pub(crate) const fn damaged(&self) -> &SortedSet<usize> {
         &self.damaged
-    }
-
-    /// Records that the budget is exceeded. Only the first time counts.
-    pub(crate) fn exceed_budget(&mut self, exceeded: BudgetExceeded) {
-        self.budget_exceeded.get_or_insert(exceeded);
     }
 }

@@ -112,8 +112,8 @@ impl<T> Queue<T> {
     /// have many events, and narrow slots save sorting.
     pub(crate) fn for_hosts(hosts: usize) -> Queue<T> {
         Queue {
-            entries: Vec::new(),
-            next: Vec::new(),
+            entries: Vec::with_capacity(4 * BLOCK as usize),
+            next: Vec::with_capacity(4),
             free: NONE,
             slots: Box::new([NONE; SLOTS]),
             occupied: [0; WORDS],
@@ -242,6 +242,7 @@ impl<T> Queue<T> {
     }
 
     /// Opens the next slot that has events. Returns `false` if there is none.
+    #[inline(always)]
     fn advance(&mut self) -> bool {
         self.close();
         let cursor = self.next_occupied().min(self.far_slot);
@@ -259,7 +260,7 @@ impl<T> Queue<T> {
         let mut last = self.slots[index];
         while last != NONE {
             let first = last / BLOCK * BLOCK;
-            for entry in first..=last {
+            for entry in first..last + 1 {
                 self.open.push((self.entries[entry as usize].key, entry));
             }
             self.open_end = last;

@@ -2,7 +2,6 @@
 
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
-use stormglass_core::numbered::sort_by;
 use stormglass_core::random::{CausalId, mix};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -88,7 +87,7 @@ impl<S: System> Schedule<S> {
     }
 
     pub(crate) fn push_control(&mut self, at: Time, id: CausalId, event: ControlEvent) {
-        self.queue.push(Key::new(at, id), Event::Control(event));
+        self.push_rare(Key::new(at, id), Event::Control(event));
     }
 
     /// Removes the next event if it is due by `limit`, and sets the clock to its time. Calls `prefetch` for events that follow soon.
@@ -114,18 +113,15 @@ impl<S: System> Schedule<S> {
         self.salt = salt;
     }
 
-    /// The messages in flight to a host, in order of arrival.
-    pub(crate) fn messages_to(&self, host: u32) -> Vec<(Time, Address, &S::Message)> {
-        let mut messages: Vec<_> = self
-            .queue
-            .iter()
-            .filter_map(|(key, event)| match event {
-                Event::Deliver { to, from, message } if *to == host => Some((key, *from, message)),
-                _ => None,
-            })
-            .collect();
-        sort_by(&mut messages, |a, b| a.0.cmp(&b.0));
-        messages.into_iter().map(|(key, from, message)| (key.at(), from, message)).collect()
+    /// Calls `visit` for each message in flight to a host, in an arbitrary order.
+    pub(crate) fn messages_to(&self, host: u32, mut visit: impl FnMut(Key, Address, &S::Message)) {
+        for (key, event) in self.queue.iter() {
+            if let Event::Deliver { to, from, message } = event
+                && *to == host
+            {
+                visit(key, *from, message);
+            }
+        }
     }
 
     /// Removes the messages in flight between two hosts for which `is_lost` returns `true`. Returns their number.

@@ -118,7 +118,7 @@ impl<S: System> Hosts<S> {
         if self.slowed {
             self.occupy_slowed(host, now, work);
         } else if !work.is_zero() {
-            let until = &mut self.busy_until[host as usize];
+            let until = &mut self.activity[host as usize].busy_until;
             *until = (*until).max(now) + work;
         }
     }
@@ -127,7 +127,7 @@ impl<S: System> Hosts<S> {
     #[inline(never)]
     fn occupy_slowed(&mut self, host: u32, now: Time, work: Duration) {
         let inbox = &mut self.machines[host as usize].inbox;
-        if self.gates[host as usize] == Gate::Open {
+        if self.activity[host as usize].gate == Gate::Open {
             // No input has waited.
             inbox.delay = Duration::ZERO;
         }
@@ -138,7 +138,7 @@ impl<S: System> Hosts<S> {
             inbox.delay += longer - work;
             inbox.slowed_by = inbox.slow.last().map(|slow| slow.fault);
         }
-        let until = &mut self.busy_until[host as usize];
+        let until = &mut self.activity[host as usize].busy_until;
         *until = (*until).max(now) + longer;
     }
 
@@ -151,20 +151,20 @@ impl<S: System> Hosts<S> {
         input: Input<S>,
         faults: &mut InjectedFaults,
     ) -> Option<Time> {
-        self.gates[host as usize] = Gate::Shut;
+        self.activity[host as usize].gate = Gate::Shut;
         let inbox = &mut self.machines[host as usize].inbox;
         inbox.inputs.push_back(WaitingInput { arrived: now, id, input });
         if let Some(fault) = inbox.paused_by() {
             faults.effect(fault).inputs += 1;
             return None;
         }
-        inbox.wake_after_work(self.busy_until[host as usize], now)
+        inbox.wake_after_work(self.activity[host as usize].busy_until, now)
     }
 
     /// Whether the host can process the next input in its inbox. Opens the gate if the inbox is empty.
     pub(crate) fn next_input(&mut self, host: u32, now: Time) -> NextInput {
-        let busy_until = self.busy_until[host as usize];
-        let (gate, inbox) = (&mut self.gates[host as usize], &mut self.machines[host as usize].inbox);
+        let busy_until = self.activity[host as usize].busy_until;
+        let (gate, inbox) = (&mut self.activity[host as usize].gate, &mut self.machines[host as usize].inbox);
         if *gate != Gate::Shut || inbox.is_paused() {
             NextInput::None
         } else if inbox.inputs.is_empty() {
@@ -187,7 +187,7 @@ impl<S: System> Hosts<S> {
         let inbox = &mut self.machines[host as usize].inbox;
         let WaitingInput { arrived, id, input } = inbox.inputs.pop_front()?;
         if self.slowed {
-            let free = earlier(self.busy_until[host as usize], inbox.delay);
+            let free = earlier(self.activity[host as usize].busy_until, inbox.delay);
             inbox.delay = now.since(arrived.max(free));
             if let Some(fault) = inbox.slowed_by.filter(|_| !inbox.delay.is_zero()) {
                 let effect = faults.effect(fault);
@@ -210,7 +210,7 @@ impl<S: System> Hosts<S> {
 
     pub(crate) fn begin_pause(&mut self, host: u32, fault: usize) {
         self.machines[host as usize].inbox.paused_by.push(fault);
-        let gate = &mut self.gates[host as usize];
+        let gate = &mut self.activity[host as usize].gate;
         if *gate == Gate::Open {
             *gate = Gate::Shut;
         }
@@ -224,7 +224,7 @@ impl<S: System> Hosts<S> {
             return Duration::ZERO;
         }
         // From now on, the inputs wait for work and not for the pause.
-        let busy_until = &mut self.busy_until[host as usize];
+        let busy_until = &mut self.activity[host as usize].busy_until;
         let free = earlier(*busy_until, inbox.delay).max(now);
         *busy_until = (*busy_until).max(now);
         inbox.delay = busy_until.since(free);

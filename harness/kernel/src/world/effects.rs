@@ -23,32 +23,33 @@ impl<S: System> World<S> {
         if self.hosts.has_pending_crashes() || self.trace.is_some() {
             return self.execute_effects_checked(host, id);
         }
-        let step = Step { host, address: self.address(host), id };
+        let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
         for (index, effect) in effects.iter_mut().enumerate() {
             self.execute(step, id.child(index as u64), effect);
         }
-        effects.clear();
-        self.effects = effects;
+        // Executed effects and the empty list own no memory, so checking them for it would waste time.
+        effects.drain(..).for_each(std::mem::forget);
+        std::mem::forget(std::mem::replace(&mut self.effects, effects));
     }
 
     /// The same, but records the effects, and stops if a pending crash happens between two of them.
     #[cold]
     #[inline(never)]
     fn execute_effects_checked(&mut self, host: u32, id: CausalId) {
-        let step = Step { host, address: self.address(host), id };
+        let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
         let crash = self.hosts.crash_position(host, &effects);
-        let executed = crash.unwrap_or(effects.len());
-        let first_undone = effects[executed..].iter().find_map(|effect| match effect {
+        let end = crash.unwrap_or(effects.len());
+        let first_undone = effects[end..].iter().find_map(|effect| match effect {
             Effect::Write { mark } => Some(*mark),
             _ => None,
         });
-        effects.truncate(executed);
+        effects.truncate(end);
         for (index, effect) in effects.iter_mut().enumerate() {
             let id = step.id.child(index as u64);
             self.record_effect(step, id, effect);
-            self.execute(step, id, effect);
+            self.execute_rare(step, id, std::mem::replace(effect, executed()));
         }
         effects.clear();
         self.effects = effects;
@@ -56,7 +57,7 @@ impl<S: System> World<S> {
             self.hosts.disk_mut(host).undo_from(mark);
         }
         if crash.is_some() {
-            self.crash_now(host, id.child(executed as u64));
+            self.crash_now(host, id.child(end as u64));
         } else if self.hosts.pending_crash(host).is_some() {
             // The crash did not happen in this step, so the disk can forget how to undo it.
             self.hosts.disk_mut(host).keep_undo(true);
@@ -66,12 +67,11 @@ impl<S: System> World<S> {
     /// Executes one effect and replaces it with an empty one. The parts of the effect are moved one by one: moving it as a whole
     /// would copy it twice.
     #[inline(always)]
-    fn execute(&mut self, step: Step, id: CausalId, effect: &mut Effect<S>) {
-        const EXECUTED: &str = "executed";
+    fn execute(&mut self, step: &Step, id: CausalId, effect: &mut Effect<S>) {
         match effect {
             Effect::Send { to, .. } => {
                 let to = *to;
-                if let Effect::Send { message, .. } = std::mem::replace(effect, Effect::Point(EXECUTED)) {
+                if let Effect::Send { message, .. } = std::mem::replace(effect, executed()) {
                     self.send(step, id, to, message);
                 }
             }
@@ -82,18 +82,26 @@ impl<S: System> World<S> {
                 }
             }
             rare => {
-                let effect = std::mem::replace(rare, Effect::Point(EXECUTED));
+                let effect = std::mem::replace(rare, executed());
                 self.execute_rare(step, id, effect);
             }
         }
     }
 
-    /// Executes an effect that is neither a message nor a timer.
+    /// Executes any effect. Messages and timers take this slower path only in traced runs and before a crash.
     #[inline(never)]
-    fn execute_rare(&mut self, step: Step, id: CausalId, effect: Effect<S>) {
+    fn execute_rare(&mut self, step: &Step, id: CausalId, effect: Effect<S>) {
         let host = step.host;
         match effect {
-            Effect::Send { .. } | Effect::SetTimer { .. } => unreachable!("these have their own path"),
+            Effect::Send { to, message } => {
+                let to = self.count_sent(step, to);
+                self.send_on_any_link(step, id, to, message);
+            }
+            Effect::SetTimer { timer, after } => {
+                if let Some(key) = self.hosts.set_timer(host, timer, after, self.schedule.now(), id) {
+                    self.schedule.push_rare(key, Event::Timer { host, timer });
+                }
+            }
             Effect::CancelTimer { timer } => self.hosts.cancel_timer(host, timer),
             // The page cache has already changed. Only a crash needs the position of the change.
             Effect::Write { .. } => {}
@@ -115,4 +123,9 @@ impl<S: System> World<S> {
             }
         }
     }
+}
+
+/// What an executed effect is replaced with.
+const fn executed<S: System>() -> Effect<S> {
+    Effect::Point("")
 }

@@ -5,9 +5,8 @@
 
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::random::{CausalId, Draws, Purpose};
-use stormglass_core::system::{Node as _, Role, System};
+use stormglass_core::system::{Node as _, System};
 use stormglass_core::trace::Kind;
-use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
 use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::PlannedFault;
@@ -16,9 +15,11 @@ use super::{World, key_of};
 use crate::hosts::HostClock;
 use crate::queue::FOLLOW_UP;
 use crate::schedule::{ControlEvent, Event};
+use target::Targets;
 
 mod links;
 mod load;
+mod network;
 mod process;
 mod region;
 mod target;
@@ -66,11 +67,13 @@ impl<S: System> World<S> {
                 let mut on = self.resolve(target, &mut draws);
                 let selected = on.len();
                 if fault.inject.kind().destroys() {
-                    self.keep_within_budget(&fault.inject, &mut on);
+                    let budget = self.system.survives(self.hosts.nodes().len());
+                    let may_lose = |node| self.system.survives_loss_of(node, &plan.cluster);
+                    self.faults.damage(&plan, index, self.schedule.now(), &mut on, (budget, &may_lose));
                 }
-                self.record_begin(index, id, on.clone());
+                self.record_begin(index, id, &on);
                 self.faults.effect(index).spared += (selected - on.len()) as u64;
-                for host in on {
+                for &host in &on {
                     self.begin_host_fault(index, self.child_for(id, host), fault, host as u32);
                 }
             }
@@ -105,7 +108,7 @@ impl<S: System> World<S> {
             Family::Region => self.end_region_fault(index, id, fault, &on),
             Family::Load => self.end_load_fault(index, id, fault, &on),
             family => {
-                for host in on {
+                for &host in &on {
                     let (id, host) = (self.child_for(id, host), host as u32);
                     match family {
                         Family::Process => self.end_process_fault(index, id, fault, host),
@@ -159,68 +162,23 @@ impl<S: System> World<S> {
         }
     }
 
-    /// Removes hosts from the target if the system would not survive the loss of their data, unless the budget is unlimited. If the
-    /// budget is exceeded, records when and why.
-    fn keep_within_budget(&mut self, fault: &Fault, on: &mut Vec<usize>) {
-        let budget = self.system.survives(self.hosts.nodes().len());
-        let cluster = &self.plan.cluster;
-        while let Some(vital) =
-            on.iter().position(|&node| !self.system.survives_loss_of(cluster.nodes()[node], cluster))
-        {
-            if !self.plan.budget.is_declared() {
-                let (node, at) = (cluster.nodes()[on[vital]], self.schedule.now());
-                let why =
-                    format!("{} at {at} damaged the copy on {node}, which the system needs", fault.name());
-                self.faults.exceed_budget(BudgetExceeded { at, why });
-                break;
-            }
-            on.remove(vital);
+    fn targets(&self) -> Targets {
+        let mut roles = Vec::new();
+        for node in self.hosts.nodes() {
+            roles.push(node.as_ref().map(S::Node::role));
         }
-        self.faults.damage(on, budget, self.plan.budget.is_declared());
-        let damaged = self.faults.damaged();
-        if damaged.len() > budget {
-            let names: Vec<String> =
-                damaged.iter().map(|&node| self.address(node as u32).to_string()).collect();
-            let why = format!(
-                "{} at {} made {} damaged copies ({}), and the system survives {budget}",
-                fault.name(),
-                self.now(),
-                names.len(),
-                names.join(", ")
-            );
-            self.faults.exceed_budget(BudgetExceeded { at: self.schedule.now(), why });
-        }
+        Targets { plan: self.plan.clone(), roles, last_leader: self.ledger.last_leader() }
     }
 
     /// The hosts that a target means now, in ascending order.
     fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
-        let roles: Vec<_> = self.hosts.nodes().iter().map(|node| node.as_ref().map(S::Node::role)).collect();
-        target::resolve(target, &roles, self.ledger.last_leader(), &self.plan, draws)
+        self.targets().resolve(target, draws)
     }
 
     /// Records that a fault begins on these hosts.
-    fn record_begin(&mut self, index: usize, id: CausalId, on: Vec<usize>) {
-        self.record(|world| {
-            let names: Vec<String> = on.iter().map(|&host| world.name_and_role(host)).collect();
-            let names = if names.is_empty() { "no host".to_owned() } else { names.join(" ") };
-            let fault = world.plan.faults[index].inject.name();
-            world.general_record(Kind::Fault, id, format!("{fault} begins on {names}"))
-        });
-        let at = self.now();
-        // If a fault ends when it begins, its end may already have been processed: both events have the same time.
-        let planned = &self.plan.faults[index];
-        let until = (planned.until <= planned.at).then_some(at);
-        self.faults.begin(InjectedFault { fault: index, at, until, id, on, effect: Effect::default() });
-    }
-
-    /// The name of a host, and its role if it has one: `n3 (leader)`.
-    fn name_and_role(&self, host: usize) -> String {
-        let address = self.address(host as u32);
-        match self.hosts.nodes().get(host).map(|node| node.as_ref().map(S::Node::role)) {
-            Some(Some(role)) if role != Role::MEMBER => format!("{address} ({})", role.0),
-            Some(None) => format!("{address} (down)"),
-            _ => address.to_string(),
-        }
+    fn record_begin(&mut self, index: usize, id: CausalId, on: &[usize]) {
+        self.record(|world| world.general_record(Kind::Fault, id, world.targets().describe_begin(index, on)));
+        self.faults.begin(&self.plan, index, self.schedule.now(), id, on);
     }
 
     /// The cause of what a fault does to one of its hosts. It depends on the name of the host and not on its index, so it does not

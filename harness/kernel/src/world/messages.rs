@@ -15,10 +15,8 @@ use crate::schedule::Event;
 
 impl<S: System> World<S> {
     #[inline(always)]
-    pub(super) fn send(&mut self, step: Step, id: CausalId, to: Address, message: S::Message) {
-        let Some(index) = self.plan.cluster.index_of(to) else { unknown_receiver(step.address, to) };
-        let to = index as u32;
-        self.ledger.stats_mut().sent += 1;
+    pub(super) fn send(&mut self, step: &Step, id: CausalId, to: Address, message: S::Message) {
+        let to = self.count_sent(step, to);
         match self.network.uniform_fate(id) {
             Some(delay) if !self.plan.wire && step.host != to => {
                 let key = Key::new(self.schedule.now() + delay, id);
@@ -28,8 +26,16 @@ impl<S: System> World<S> {
         }
     }
 
+    /// Counts a message, and returns the host that it is sent to.
+    #[inline(always)]
+    pub(super) fn count_sent(&mut self, step: &Step, to: Address) -> u32 {
+        let Some(index) = self.plan.cluster.index_of(to) else { unknown_receiver(step.address, to) };
+        self.ledger.stats_mut().sent += 1;
+        index as u32
+    }
+
     #[inline(never)]
-    fn send_on_any_link(&mut self, step: Step, id: CausalId, to: u32, message: S::Message) {
+    pub(super) fn send_on_any_link(&mut self, step: &Step, id: CausalId, to: u32, message: S::Message) {
         if self.plan.wire {
             return self.send_encoded(step, id, to, &message);
         }
@@ -51,7 +57,7 @@ impl<S: System> World<S> {
 
     /// Encodes a message and decodes it again. The receiver gets the same message, unless a fault flips bits.
     #[inline(never)]
-    fn send_encoded(&mut self, step: Step, id: CausalId, to: u32, message: &S::Message) {
+    fn send_encoded(&mut self, step: &Step, id: CausalId, to: u32, message: &S::Message) {
         let checksum = self.system.checksum();
         let mut bytes = with_checksum(encode(message), checksum);
         let mut fate = match step.host == to {
@@ -77,7 +83,7 @@ impl<S: System> World<S> {
     }
 
     #[inline(never)]
-    fn apply_fate(&mut self, step: Step, id: CausalId, to: u32, message: S::Message, fate: Fate) {
+    fn apply_fate(&mut self, step: &Step, id: CausalId, to: u32, message: S::Message, fate: Fate) {
         let (now, from) = (self.schedule.now(), step.address);
         match fate {
             Fate::Arrives(delay) => {

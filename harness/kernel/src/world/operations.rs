@@ -56,8 +56,8 @@ impl<S: System> World<S> {
 
     /// A client has completed its operation.
     #[inline(never)]
-    pub(super) fn complete_operation(&mut self, step: Step, id: CausalId, outcome: Outcome<S::Ret>) {
-        let (now, Step { host, address, id: cause }) = (self.now(), step);
+    pub(super) fn complete_operation(&mut self, step: &Step, id: CausalId, outcome: Outcome<S::Ret>) {
+        let (now, Step { host, address, id: cause }) = (self.now(), *step);
         let Some(client) = self.hosts.client_mut(host as usize) else {
             panic!("{address} completes an operation at {now:?}, but only clients can do this");
         };

@@ -36,8 +36,8 @@ impl<S: System> World<S> {
     }
 
     /// Records an effect of a step. Effects that are missing here are recorded where they are executed.
-    pub(super) fn record_effect(&mut self, step: Step, id: CausalId, effect: &Effect<S>) {
-        let Step { host, id: cause, .. } = step;
+    pub(super) fn record_effect(&mut self, step: &Step, id: CausalId, effect: &Effect<S>) {
+        let Step { host, id: cause, .. } = *step;
         match effect {
             Effect::Send { to, message } => self.record(|world| Record {
                 peer: Some(*to),

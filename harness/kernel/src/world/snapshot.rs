@@ -1,12 +1,15 @@
 //! The state of one node or client between two events, for people who debug a run.
 
 use stormglass_core::clock::LocalClock;
+use stormglass_core::disk::Disk;
 use stormglass_core::id::Address;
+use stormglass_core::numbered::sort_by;
 use stormglass_core::system::{Node as _, Role, System};
 use stormglass_core::time::Time;
 
 use super::World;
 use crate::hosts::Input;
+use crate::queue::Key;
 
 /// The state of one node or client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,28 +78,35 @@ impl<S: System> World<S> {
         } else {
             HostStatus::Waiting
         };
-        let message = |from: Address, message: &S::Message| format!("{message:?} from {from}");
-        let in_flight = self.schedule.messages_to(host as u32).into_iter();
-        let held = self.held.messages_to(host as u32);
-        let (clock, disk) = (self.hosts.clock(host), self.hosts.disk(host));
-        let file = |name: &str| FileSnapshot {
-            name: name.to_owned(),
-            cached: disk.cached(name).map_or(0, <[u8]>::len),
-            durable: disk.durable(name).map(<[u8]>::len),
-        };
+        let (role, state, clock) = (self.role(address), self.state(address), self.hosts.clock(host));
+        // Plain loops, because every system compiles this function.
+        let (mut inbox, mut in_flight, mut held, mut timers) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        for input in self.hosts.inbox(host).inputs() {
+            inbox.push(describe(input));
+        }
+        self.schedule.messages_to(host as u32, |key, from, message| {
+            in_flight.push((key, describe_message(from, message)))
+        });
+        for (from, message) in self.held.messages_to(host as u32) {
+            held.push(describe_message(from, message));
+        }
+        for (timer, due) in self.hosts.armed_timers(host) {
+            timers.push((due, format!("{timer:?}")));
+        }
         Some(HostSnapshot {
             address,
-            role: self.role(address),
+            role,
             status,
-            state: self.state(address),
+            state,
             open,
-            inbox: self.hosts.inbox(host).inputs().map(describe).collect(),
-            in_flight: in_flight.map(|(at, from, content)| (at, message(from, content))).collect(),
-            held: held.map(|(from, content)| message(from, content)).collect(),
-            timers: self.hosts.armed_timers(host).map(|(timer, due)| (due, format!("{timer:?}"))).collect(),
+            inbox,
+            in_flight: by_arrival(in_flight),
+            held,
+            timers,
             monotonic: clock.elapsed(self.now()),
             wall: clock.wall(self.now()),
-            files: disk.names().map(file).collect(),
+            files: files(self.hosts.disk(host)),
         })
     }
 
@@ -126,9 +136,27 @@ impl<S: System> World<S> {
 fn describe<S: System>(input: &Input<S>) -> String {
     match input {
         Input::Start => "its start".to_owned(),
-        Input::Message { from, message } => format!("{message:?} from {from}"),
+        Input::Message { from, message } => describe_message(*from, message),
         Input::Timer(timer, _) => format!("timer {timer:?}"),
         Input::Synced(_, result) => format!("completed sync: {result:?}"),
         Input::Invoke(op) => format!("operation {op}"),
     }
+}
+
+fn describe_message(from: Address, message: &dyn std::fmt::Debug) -> String {
+    format!("{message:?} from {from}")
+}
+
+fn by_arrival(mut messages: Vec<(Key, String)>) -> Vec<(Time, String)> {
+    sort_by(&mut messages, |a, b| a.0.cmp(&b.0));
+    messages.into_iter().map(|(key, message)| (key.at(), message)).collect()
+}
+
+fn files(disk: &Disk) -> Vec<FileSnapshot> {
+    let file = |name: &str| FileSnapshot {
+        name: name.to_owned(),
+        cached: disk.cached(name).map_or(0, <[u8]>::len),
+        durable: disk.durable(name).map(<[u8]>::len),
+    };
+    disk.names().map(file).collect()
 }

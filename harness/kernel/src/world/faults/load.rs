@@ -6,7 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
-use stormglass_plan::fault::{ClientDeath, Direction, Fault, StaleClient, Target};
+use stormglass_plan::fault::{ClientDeath, Fault, Target};
 
 use crate::hosts::Input;
 use crate::queue::FOLLOW_UP;
@@ -15,31 +15,20 @@ use crate::world::World;
 
 impl<S: System> World<S> {
     pub(super) fn begin_load_fault(&mut self, index: usize, id: CausalId, fault: &Fault, draws: &mut Draws) {
-        let nodes = self.hosts.nodes().len();
         match fault {
             // The plan already contains the changed operations. Here they are only counted.
             Fault::Surge(_) | Fault::HotKey(_) => {
-                self.record_begin(index, id, (nodes..self.hosts.len()).collect());
+                self.record_begin(index, id, &self.targets().clients());
                 self.faults.effect(index).operations = self.plan.faults[index].operations;
             }
             Fault::ClientDeath(ClientDeath { clients }) => {
                 let on = self.resolve(&Target::Clients(*clients), draws);
-                self.record_begin(index, id, on.clone());
-                for host in on {
+                self.record_begin(index, id, &on);
+                for &host in &on {
                     self.kill_client(index, host as u32, self.child_for(id, host));
                 }
             }
-            Fault::StaleClient(StaleClient { clients, node }) => {
-                let mut on = self.resolve(&Target::Clients(*clients), draws);
-                let known = self.resolve(node, draws);
-                if known.is_empty() {
-                    // There is no node that the clients could still use. The fault must not isolate them completely.
-                    on.clear();
-                }
-                self.record_begin(index, id, on.clone());
-                let others = self.host_set((0..nodes).filter(|node| !known.contains(node)));
-                self.cut(index, self.host_set(on), others, Direction::Both);
-            }
+            Fault::StaleClient(_) => self.begin_link_fault(index, id, fault, draws),
             other => unreachable!("{} is not a fault of the load", other.name()),
         }
     }

@@ -2,6 +2,8 @@
 //!
 //! Nodes that are up are preferred, because most faults have no effect on a node that is down.
 
+use std::sync::Arc;
+
 use stormglass_core::id::NodeId;
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
@@ -10,9 +12,43 @@ use stormglass_plan::fault::Target;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::topology::{Place, Topology};
 
-/// The hosts that `target` means, in ascending order. Empty if there is none. `last_leader` is the node that became leader last.
-/// `roles` has the role of each node, or `None` if it is down.
-pub(super) fn resolve(
+/// What the meaning of targets depends on at one moment.
+pub(super) struct Targets {
+    pub(super) plan: Arc<Plan>,
+    /// The role of each node, or `None` if it is down.
+    pub(super) roles: Vec<Option<Role>>,
+    /// The node that became leader last.
+    pub(super) last_leader: Option<NodeId>,
+}
+
+impl Targets {
+    /// The hosts that `target` means, in ascending order. Empty if there is none.
+    pub(super) fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
+        resolve(target, &self.roles, self.last_leader, &self.plan, draws)
+    }
+
+    /// All clients.
+    pub(super) fn clients(&self) -> Vec<usize> {
+        (self.roles.len()..self.plan.cluster.len()).collect()
+    }
+
+    /// The beginning of a fault in the trace: `crash begins on n3 (leader)`.
+    pub(super) fn describe_begin(&self, fault: usize, on: &[usize]) -> String {
+        let name = |&host: &usize| {
+            let address = self.plan.cluster.address_at(host);
+            match self.roles.get(host) {
+                Some(&Some(role)) if role != Role::MEMBER => format!("{address} ({})", role.0),
+                Some(None) => format!("{address} (down)"),
+                _ => address.to_string(),
+            }
+        };
+        let names: Vec<String> = on.iter().map(name).collect();
+        let names = if names.is_empty() { "no host".to_owned() } else { names.join(" ") };
+        format!("{} begins on {names}", self.plan.faults[fault].inject.name())
+    }
+}
+
+fn resolve(
     target: &Target,
     roles: &[Option<Role>],
     last_leader: Option<NodeId>,

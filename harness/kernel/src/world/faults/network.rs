@@ -1,0 +1,78 @@
+//! What faults of links do to events: they flap, and they remove or release messages in flight.
+
+use stormglass_core::random::{CausalId, Draws};
+use stormglass_core::system::System;
+use stormglass_core::time::Duration;
+use stormglass_plan::fault::{Fault, Flap};
+
+use super::links::Links;
+use super::target::Targets;
+use crate::network::Reset;
+use crate::queue::FOLLOW_UP;
+use crate::schedule::ControlEvent;
+use crate::world::{Observation, World};
+
+impl<S: System> World<S> {
+    pub(super) fn begin_link_fault(&mut self, index: usize, id: CausalId, fault: &Fault, draws: &mut Draws) {
+        let targets = self.targets();
+        let mut links = self.links(index, &targets);
+        let (on, reset) = (links.begin(draws), links.reset);
+        self.record_begin(index, id, &on);
+        if let Some(reset) = reset {
+            self.reset(reset);
+        }
+        if let Fault::Flap(_) = fault {
+            self.flap(index, 0);
+        }
+    }
+
+    fn links<'w>(&'w mut self, fault: usize, targets: &'w Targets) -> Links<'w> {
+        Links { plan: &self.plan, network: &mut self.network, targets, fault, reset: None }
+    }
+
+    pub(super) fn end_link_fault(&mut self, index: usize, fault: &Fault) {
+        self.restore_links(index);
+        if let Fault::Hold(_) = fault {
+            self.release(&|fault, _| fault == index);
+        }
+    }
+
+    /// Ends the effect of a fault on links, and records what it has done.
+    pub(super) fn restore_links(&mut self, index: usize) {
+        let (dropped, changed) = self.network.end_fault(index);
+        let effect = self.faults.effect(index);
+        effect.dropped += dropped;
+        effect.disturbed += changed;
+    }
+
+    /// Cuts the nodes of a flapping fault off in even turns, and reconnects them in odd turns.
+    pub(in crate::world) fn flap(&mut self, index: usize, turn: u32) {
+        let Some(active) = self.faults.active(index) else { return };
+        let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));
+        let plan = self.plan.clone();
+        let Fault::Flap(Flap { period, share, direction, clients, .. }) = &plan.faults[index].inject else {
+            unreachable!("only the fault flap has turns")
+        };
+        let cut = Duration::from_nanos(share.of(period.as_nanos()));
+        let length = if turn.is_multiple_of(2) {
+            let targets = self.targets();
+            self.links(index, &targets).isolate_each(&on, *direction, *clients);
+            cut
+        } else {
+            self.restore_links(index);
+            *period - cut
+        };
+        let next = ControlEvent::Flap { fault: index as u32, turn: turn + 1 };
+        self.schedule.push_control(self.now() + length, id, next);
+    }
+
+    /// Loses all messages in flight between the two groups of hosts.
+    fn reset(&mut self, reset: Reset) {
+        let cluster = &self.plan.cluster;
+        let is_lost =
+            |from, to: u32| cluster.index_of(from).is_some_and(|from| reset.affects(from, to as usize));
+        let dropped = self.schedule.remove_messages(is_lost);
+        self.count_dropped(reset.fault, dropped);
+        self.observations.push(Observation::Reset(reset));
+    }
+}
