@@ -12,6 +12,7 @@
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
+use std::hint::select_unpredictable;
 
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
@@ -164,7 +165,15 @@ impl<T> Queue<T> {
     #[inline(always)]
     fn reserve(&mut self, index: usize) -> u32 {
         let last = self.slots[index];
-        let entry = if last % BLOCK == BLOCK - 1 { self.take_block(last) } else { last + 1 };
+        if self.free == NONE {
+            self.grow();
+        }
+        // Takes a free block if the last one is full. The slot is random, so the processor would often guess a branch wrong.
+        let (is_full, block) = (last % BLOCK == BLOCK - 1, self.free / BLOCK);
+        let next = &mut self.next[block as usize];
+        self.free = select_unpredictable(is_full, *next, self.free);
+        *next = select_unpredictable(is_full, last, *next);
+        let entry = select_unpredictable(is_full, block * BLOCK, last.wrapping_add(1));
         self.slots[index] = entry;
         entry
     }

@@ -28,8 +28,8 @@ impl<S: System> World<S> {
         for (index, effect) in effects.iter_mut().enumerate() {
             self.execute(step, id.child(index as u64), effect);
         }
-        // Executed effects and the empty list own no memory, so checking them for it would waste time.
-        effects.drain(..).for_each(std::mem::forget);
+        effects.clear();
+        // The list that was left in its place owns no memory.
         std::mem::forget(std::mem::replace(&mut self.effects, effects));
     }
 
