@@ -15,13 +15,21 @@ pub struct App {
     pub library: Library,
     called: String,
     example: Option<String>,
+    pub(crate) drill: Option<Drill>,
+}
+
+/// A scenario whose first run the tour shows.
+pub(crate) struct Drill {
+    pub(crate) scenario: String,
+    /// Phrases of the events in its timeline.
+    pub(crate) milestones: Vec<String>,
 }
 
 impl App {
     /// A command with these systems and scenarios.
     #[must_use]
     pub fn new(registry: Registry, library: Library) -> App {
-        App { registry, library, called: "stormglass".to_owned(), example: None }
+        App { registry, library, called: "stormglass".to_owned(), example: None, drill: None }
     }
 
     /// The same command, started with these words: `just storms`. They begin every command line that it prints.
@@ -35,6 +43,14 @@ impl App {
     #[must_use]
     pub fn with_example(self, scenario: impl Into<String>) -> App {
         App { example: Some(scenario.into()), ..self }
+    }
+
+    /// Sets the scenario of which `run` shows one passing run, after that example: its faults, its alerts, the events that contain one
+    /// of the phrases in `milestones`, and its figures that have bounds.
+    #[must_use]
+    pub fn with_drill(self, scenario: impl Into<String>, milestones: &[&str]) -> App {
+        let milestones = milestones.iter().map(ToString::to_string).collect();
+        App { drill: Some(Drill { scenario: scenario.into(), milestones }), ..self }
     }
 
     /// The same command with the option `--folder`.

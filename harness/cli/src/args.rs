@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::thread;
 
 use clap::Args;
+use stormglass_files::Override;
 
 /// The run that a command is about: one seed of a scenario, or a saved plan.
 #[derive(Debug, Args)]
@@ -14,6 +15,9 @@ pub(crate) struct RunId {
     /// The seed. Required for a scenario; a saved plan contains its seed
     #[arg(long, value_name = "SEED", allow_negative_numbers = true)]
     pub(crate) seed: Option<u64>,
+    /// Change a value of the scenario, as `compare --vary` does: cluster.nodes=5
+    #[arg(long, value_name = "KEY=VALUE")]
+    pub(crate) set: Vec<Override>,
 }
 
 /// How many seeds run in parallel.

@@ -8,9 +8,11 @@ use clap::Subcommand;
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
 
+mod alerts;
 mod blame;
 mod bugs;
 mod check;
+mod compare;
 mod explain;
 mod fleet;
 mod keep;
@@ -50,6 +52,8 @@ commands! {
     explain::Explain,
     blame::Blame,
     keep::Keep,
+    compare::Compare,
+    alerts::Alerts,
     bugs::Bugs,
     fleet::Fleet,
     check::Check,

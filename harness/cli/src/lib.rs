@@ -30,6 +30,7 @@ mod single_run;
 pub mod kept;
 mod html_page;
 mod sweep_report;
+mod sweeps;
 mod slow_build;
 mod history_models;
 

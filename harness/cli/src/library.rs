@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_explore::{Case, Registry};
-use stormglass_files::Source;
+use stormglass_files::{Override, Source};
 use stormglass_plan::problem::{Problem, nearest};
 use stormglass_plan::scenario::Scenario;
 
@@ -31,6 +31,8 @@ pub struct Loaded {
     pub scenario: Scenario,
     /// The words for it on a command line: its name or the path of its file, and the engine if the user chose one.
     pub called: String,
+    /// Paths in the scenario are relative to this folder.
+    pub folder: PathBuf,
     source: Option<Source>,
 }
 
@@ -148,7 +150,7 @@ impl Library {
     pub fn load(&self, name: &str, registry: &Registry) -> Result<Loaded, UsageError> {
         let called = quoted(name);
         if let Some(scenario) = self.built.iter().find(|scenario| scenario.name == name) {
-            return Ok(Loaded { scenario: scenario.clone(), called, source: None });
+            return Ok(Loaded { scenario: scenario.clone(), called, folder: PathBuf::new(), source: None });
         }
         let file = format!("{name}.toml");
         let named = self.folders().map(|folder| folder.join(&file)).find(|path| path.is_file());
@@ -171,7 +173,7 @@ impl Library {
                 .expected(format!("`{name}`"));
             return Err(UsageError::new(source.diagnose(&problem).to_string()));
         }
-        Ok(Loaded { scenario, called, source: Some(source) })
+        Ok(Loaded { scenario, called, folder: path.with_file_name(""), source: Some(source) })
     }
 
     pub(crate) fn folders(&self) -> impl Iterator<Item = &Path> {
@@ -226,11 +228,51 @@ impl Loaded {
         self.scenario.engine = Some(engine.to_owned());
     }
 
+    /// Tests the alerting rules in this file instead of its own.
+    pub(crate) fn set_rules(&mut self, file: &Path) {
+        if let Some(alerts) = &mut self.scenario.alerts {
+            alerts.rules = file.display().to_string();
+            // Errors must not point to the rules that the file of the scenario names.
+            (self.folder, self.source) = (PathBuf::new(), None);
+        }
+    }
+
+    /// The scenario with other values.
+    ///
+    /// # Errors
+    /// If it is invalid with them.
+    pub(crate) fn overridden(&self, values: &[Override], registry: &Registry) -> Result<Loaded, UsageError> {
+        if values.is_empty() {
+            return Ok(self.clone());
+        }
+        let source = match &self.source {
+            Some(source) => source.overridden(values)?,
+            None => {
+                let text = toml::to_string(&self.scenario)
+                    .map_err(|error| self.error(&Problem::new("", error.to_string())))?;
+                Source::new(&self.scenario.name, text).overridden(values)?
+            }
+        };
+        let options = values.iter().map(|value| format!(" --set {}", quoted(&value.to_string())));
+        Ok(Loaded {
+            scenario: source.scenario(&registry.names())?,
+            called: self.called.clone() + &options.collect::<String>(),
+            folder: self.folder.clone(),
+            source: Some(source),
+        })
+    }
+
     /// Prepares the scenario to run.
     ///
     /// # Errors
     /// If its system does not exist, or lacks something that the scenario uses.
     pub fn case(&self, registry: &Registry) -> Result<Box<dyn Case>, UsageError> {
+        let case = self.case_without_alerts(registry)?;
+        stormglass_alerts::checked(case, &self.scenario, &self.folder).map_err(|problem| self.error(&problem))
+    }
+
+    /// As [`Loaded::case`], but no run tests alerting rules.
+    pub(crate) fn case_without_alerts(&self, registry: &Registry) -> Result<Box<dyn Case>, UsageError> {
         let subject = registry.get(&self.scenario.system).ok_or_else(|| {
             self.error(&Problem::unknown("system", "system", &self.scenario.system, &registry.names()))
         })?;

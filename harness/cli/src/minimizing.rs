@@ -3,6 +3,7 @@
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options, Progress, Signature};
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, Minimized, Report};
@@ -23,7 +24,7 @@ impl FailureKind {
     /// The kind of a failure; `None` if the failure cannot be minimized.
     #[must_use]
     pub fn of(scenario: &Scenario, report: &Report) -> Option<FailureKind> {
-        let check = check_to_minimize(report, &scenario.expect)?;
+        let check = check_to_minimize(report, &scenario.expect).filter(|&check| check != ALERTS)?;
         let mut violations = report.verdicts.iter().filter_map(Verdict::violation);
         let violation = violations.find(|violation| violation.check == check)?;
         let signature = Signature::of(violation);

@@ -1,6 +1,7 @@
 //! One run that a command replays, explains or minimizes.
 
 use stormglass_core::random::Seed;
+use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Minimized, Report, audited};
 use stormglass_files::Source;
@@ -29,16 +30,19 @@ impl SingleRun {
     /// # Errors
     /// If there is none, it is invalid, or the seed is missing.
     pub(crate) fn find(app: &App, id: &RunId) -> Result<SingleRun, UsageError> {
-        let RunId { scenario: name, seed } = id;
+        let RunId { scenario: name, seed, set } = id;
         if let Some(source) = plan_file::open(name)? {
             if seed.is_some() {
                 return Err(UsageError::new(format!(
                     "`{name}` is a saved plan, which contains its seed: remove --seed"
                 )));
             }
+            if !set.is_empty() {
+                return Err(UsageError::new(format!("`{name}` is a saved plan: edit it, and remove --set")));
+            }
             return saved_run(app, name, &source);
         }
-        let loaded = app.library.load(&app.scenario(name)?, &app.registry)?;
+        let loaded = app.library.load(&app.scenario(name)?, &app.registry)?.overridden(set, &app.registry)?;
         let Some(seed) = *seed else {
             return Err(UsageError::new(format!(
                 "`{name}` has many seeds: add --seed with a number that `run` printed, or 0 for the first one"
@@ -77,6 +81,12 @@ impl SingleRun {
     /// # Errors
     /// If no plan can be drawn for the seed.
     pub(crate) fn minimize(&self, check: &str, effort: Effort) -> Result<Option<Minimized>, UsageError> {
+        if check == ALERTS {
+            return Err(UsageError::new(format!(
+                "a failed test of alerting rules cannot be minimized; `{}` shows it",
+                self.replay
+            )));
+        }
         minimize(&*self.case, self.seed, check, effort, cores()).map_err(|problem| self.error(&problem))
     }
 

@@ -1,5 +1,6 @@
 //! Reports the results of sweeps, as text or in a format for other programs.
 
+mod drill;
 mod failures;
 mod result;
 mod summary;
@@ -115,6 +116,7 @@ impl SweepReport<'_> {
         summary::print_failures(results, pages, out)?;
         if self.rows == Rows::Systems && pages.effort.is_some() {
             summary::print_example(results, pages, out)?;
+            drill::print_drill(self.app, results, out)?;
         }
         summary::print_totals(results, out)?;
         let Some(scenarios) = self.stopped else { return Ok(()) };

@@ -4,6 +4,8 @@
 //! A run simulates regions that fail and recover in the kernel for many virtual years ([`simulate`]), and compares the
 //! measured availability with the formula. There are no clients, no messages and no other faults.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 use stormglass_availability::model::Structure;
 use stormglass_availability::prediction::Prediction;
@@ -19,9 +21,11 @@ use stormglass_kernel::Kernel;
 use stormglass_logging::Directives;
 use stormglass_plan::configure::settings;
 use stormglass_plan::engine::{Digest, Engine as _, Stats, Tracing};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_subject::CheckInfo;
+use stormglass_subject::Simulation;
 use stormglass_subject::engines::unknown_engine;
 
 use crate::blame::{Blame, Forks};
@@ -309,6 +313,8 @@ impl Case for Model {
             effects: std::collections::BTreeMap::new(),
             availability: None,
             figures: Vec::new(),
+            common_figures: Vec::new(),
+            alerts_checked: false,
             expected_loss: None,
             faults: usize::try_from(failures).expect("the number of simulated failures fits into memory"),
             timeline: Vec::new(),
@@ -344,6 +350,10 @@ impl Case for Model {
 
     fn file(&self, _seed: Seed) -> Result<String, Problem> {
         Err(no_plan())
+    }
+
+    fn start(&self, _seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        Err(no_events("scrape"))
     }
 
     fn walk(&self, _seed: Seed) -> Result<Box<dyn Walk>, Problem> {

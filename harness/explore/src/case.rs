@@ -1,10 +1,14 @@
 //! A case: a scenario or a saved plan that can run any seed, whatever the types of its system.
 
+use std::sync::Arc;
+
 use stormglass_core::random::Seed;
 use stormglass_kernel::Kernel;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::{Engine as _, Tracing};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
+use stormglass_subject::Simulation;
 
 use crate::blame::{Blame, Forks};
 use crate::minimized::Minimized;
@@ -28,7 +32,7 @@ pub trait Case: Send + Sync {
         None
     }
 
-    /// The same case, but every report includes the availability of the system.
+    /// The same case, but every report includes the availability of the system and its common figures.
     fn measuring(self: Box<Self>) -> Box<dyn Case>;
 
     /// The same case, but traced runs include the log lines that these directives select.
@@ -66,6 +70,12 @@ pub trait Case: Send + Sync {
     /// # Errors
     /// If no plan can be drawn for this seed.
     fn file(&self, seed: Seed) -> Result<String, Problem>;
+
+    /// The plan of one seed, and its simulation before the first event.
+    ///
+    /// # Errors
+    /// If no plan can be drawn for this seed, or the case does not run in the kernel.
+    fn start(&self, seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem>;
 
     /// The run of one seed, to step through.
     ///

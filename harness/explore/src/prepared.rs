@@ -16,11 +16,12 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
-use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo, FinishedRun};
+use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo, FinishedRun, Simulation};
 
 use crate::blame::{Blame, Forks};
 use crate::case::Case;
 use crate::cluster_events;
+use crate::common_figures;
 use crate::minimized::{Minimized, PANIC};
 use crate::recording::Recording;
 use crate::recovery;
@@ -236,6 +237,11 @@ impl Case for PreparedCase {
             invoked: operations.len(),
             succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
             effects,
+            common_figures: match availability.as_ref().filter(|_| self.measures) {
+                Some(measured) => common_figures::of(&plan, &outline, measured.as_ref().ok()),
+                None => Vec::new(),
+            },
+            alerts_checked: false,
             availability: availability.filter(|_| self.measures).map(Box::new),
             expected_loss,
             faults: run.injected_faults.iter().filter(|injected| !injected.on.is_empty()).count(),
@@ -285,6 +291,13 @@ impl Case for PreparedCase {
     fn file(&self, seed: Seed) -> Result<String, Problem> {
         let plan = self.plan_of(seed)?;
         stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
+    }
+
+    fn start(&self, seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        self.needs_kernel("scraped")?;
+        let (case, plan) = self.with_drawn_settings(seed)?;
+        self.reject_unsupported(&plan)?;
+        Ok((plan.clone(), case.system.start(&plan, Tracing::Off)))
     }
 
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {

@@ -11,6 +11,9 @@ use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Effect, Stats};
 use stormglass_plan::kind::Kind;
 
+/// The check of alerting rules, which `stormglass-alerts` adds to a case.
+pub const ALERTS: &str = "alerts";
+
 /// The result of one run.
 #[must_use]
 #[derive(Clone, Debug)]
@@ -35,6 +38,10 @@ pub struct Report {
     pub availability: Option<Box<Result<Measured, Undecided>>>,
     /// What the system and its monitors measured.
     pub figures: Vec<Figure>,
+    /// Availability, errors, latencies and machines. Only for a case that [measures](crate::Case::measuring) them.
+    pub common_figures: Vec<Figure>,
+    /// Whether alerting rules were tested with this run.
+    pub alerts_checked: bool,
     /// The loss that was expected, and why: faults exceeded the budget.
     pub expected_loss: Option<String>,
     /// How many faults affected at least one node or client.
@@ -60,6 +67,8 @@ impl Report {
             effects: BTreeMap::new(),
             availability: None,
             figures: Vec::new(),
+            common_figures: Vec::new(),
+            alerts_checked: false,
             expected_loss: None,
             faults: 0,
             timeline: Vec::new(),

@@ -21,6 +21,7 @@ use stormglass_subject::{AnySystem, CheckInfo, SystemUnderTest};
 use crate::case::Case;
 use crate::minimized::PANIC;
 use crate::prepared::{PlanSource, PreparedCase};
+use crate::report::ALERTS;
 
 /// Something that scenarios can name and run.
 pub trait Subject: Send + Sync {
@@ -130,7 +131,11 @@ impl Subject for SystemSubject {
         let system = self.0.configure(&scenario.params, scenario.bug.as_deref())?;
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
         known_roles(self.name(), self.0.roles(), faults, |index| format!("fault[{index}].inject"))?;
-        known_checks(&self.checks(), scenario.checks.as_deref(), Some(&scenario.expect))?;
+        let mut checks = self.checks();
+        if scenario.alerts.is_some() {
+            checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
+        }
+        known_checks(&checks, scenario.checks.as_deref(), Some(&scenario.expect))?;
         if !self.0.finds_losses() {
             let bounds = scenario.availability.as_ref();
             let asserted = [

@@ -63,6 +63,28 @@ pub(crate) fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Li
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
 }
 
+/// A short timeline of a run that passed: its faults, and the later events that contain one of these phrases. An event that several
+/// nodes report is shown once.
+#[must_use]
+pub fn milestones(trace: &Trace, phrases: &[String]) -> Vec<Line> {
+    let (mut lines, mut shown) = (Vec::new(), Vec::new());
+    for record in trace.records.iter().skip_while(|record| record.kind != Kind::Fault) {
+        match record.kind {
+            Kind::Fault => shown.clear(),
+            Kind::Event => {
+                let event = wording::event(&record.text);
+                if shown.contains(&event) || !phrases.iter().any(|phrase| event.contains(phrase)) {
+                    continue;
+                }
+                shown.push(event);
+            }
+            _ => continue,
+        }
+        lines.push(Line { at: record.at, text: text(record), conflicting: false });
+    }
+    lines
+}
+
 /// The last events before a panic.
 pub struct LastSteps {
     /// When the run panicked.

@@ -35,7 +35,7 @@
 //! # Reading order
 //!
 //! - A text, and the errors in it: [`source`], [`diagnostic`].
-//! - What is read and written: [`scenario_file`], [`plan_file`].
+//! - What is read and written: [`scenario_file`], [`overrides`], [`plan_file`].
 //! - What files may contain: [`schema`], [`parameters`], [`draft`].
 //!
 //! Only [`Source::open`](source::Source::open) accesses files. No system depends on this crate, so it is compiled without optimisation.
@@ -43,11 +43,13 @@
 pub mod source;
 pub mod diagnostic;
 pub mod scenario_file;
+pub mod overrides;
 pub mod plan_file;
 pub mod schema;
 pub mod parameters;
 pub mod draft;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
+pub use overrides::Override;
 pub use plan_file::to_toml;
 pub use source::Source;

@@ -88,13 +88,21 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     page
 }
 
-fn violated(page: &mut String, violation: &Violation, timeline: &[Line]) {
+/// A timeline, with a newline after each line.
+#[must_use]
+pub fn timeline_text(timeline: &[Line]) -> String {
+    let mut page = String::new();
     for Line { at, text, conflicting } in timeline {
         let mark = if *conflicting { '•' } else { ' ' };
         // Text of the system must stay on one line.
         let text = text.replace('\n', "\\n");
         writeln!(page, "{at:>11}  {mark} {text}").expect(INFALLIBLE);
     }
+    page
+}
+
+fn violated(page: &mut String, violation: &Violation, timeline: &[Line]) {
+    page.push_str(&timeline_text(timeline));
     if !timeline.is_empty() {
         page.push('\n');
     }
@@ -134,6 +142,9 @@ fn more(page: &mut String, failure: &Failure<'_>) {
     }
     if let Some(moment) = failure.minimized.and_then(|minimized| inevitable(minimized.moment.as_ref()?)) {
         line(page, "decided", &moment);
+    }
+    if failure.scenario.alerts.is_some() && failure.report.verdict.is_ok() && !failure.report.alerts_checked {
+        line(page, "alerts", "NOT CHECKED in this run; the command `alerts` checks any seed");
     }
     line(page, "replay", failure.replay);
     if let Some(html) = failure.html {

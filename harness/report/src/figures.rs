@@ -35,6 +35,8 @@ pub struct Statistics {
     pub at_least: Option<f64>,
     /// The largest upper bound.
     pub at_most: Option<f64>,
+    /// The number of measurements beyond their bounds.
+    beyond: u64,
     sum: Sum,
     squares: Sum,
     /// `None` unless every measurement had a prediction.
@@ -77,7 +79,21 @@ impl Statistics {
     fn of(figure: &Figure) -> Statistics {
         let &Figure { unit, value, at_least, at_most, predicted, .. } = figure;
         let (sum, squares, predictions) = (Sum::of(value), Sum::of(value * value), predicted.map(Sum::of));
-        Statistics { unit, samples: 1, min: value, max: value, at_least, at_most, sum, squares, predictions }
+        let beyond = u64::from(
+            at_least.is_some_and(|bound| value < bound) || at_most.is_some_and(|bound| value > bound),
+        );
+        Statistics {
+            unit,
+            samples: 1,
+            min: value,
+            max: value,
+            at_least,
+            at_most,
+            beyond,
+            sum,
+            squares,
+            predictions,
+        }
     }
 
     fn merge(&mut self, other: &Statistics) {
@@ -86,9 +102,16 @@ impl Statistics {
         self.max = self.max.max(other.max);
         self.at_least = self.at_least.into_iter().chain(other.at_least).reduce(f64::min);
         self.at_most = self.at_most.into_iter().chain(other.at_most).reduce(f64::max);
+        self.beyond += other.beyond;
         self.sum = self.sum.plus(other.sum);
         self.squares = self.squares.plus(other.squares);
         self.predictions = self.predictions.zip(other.predictions).map(|(own, other)| own.plus(other));
+    }
+
+    /// Whether each measurement kept its own bounds. `None` if none had any.
+    #[must_use]
+    pub fn is_within_bounds(&self) -> Option<bool> {
+        self.at_least.or(self.at_most).map(|_| self.beyond == 0)
     }
 
     /// The mean value.
@@ -110,6 +133,16 @@ impl Statistics {
         let variance = self.squares.mean(self.samples) - self.mean() * self.mean();
         let variance = if self.min < self.max { variance.max(0.0) } else { 0.0 };
         Some(student_quantile(TAIL, degrees) * (variance / degrees as f64).sqrt())
+    }
+
+    /// The mean with this interval: `12ms ± 3ms`.
+    #[must_use]
+    pub fn mean_and_margin(&self) -> String {
+        let mean = with_unit(self.mean(), self.unit);
+        match self.margin().filter(|&margin| margin > 0.0) {
+            Some(margin) => format!("{mean} ± {}", with_unit(margin, self.unit)),
+            None => mean,
+        }
     }
 
     /// Whether the prediction lies in this interval. `None` if one of them is missing.
@@ -147,13 +180,11 @@ impl Figures {
     pub fn table(&self) -> String {
         let rows = self.0.iter().map(|(name, one)| {
             let text = |value| with_unit(value, one.unit);
-            let margin =
-                one.margin().filter(|&margin| margin > 0.0).map(|margin| format!(" ± {}", text(margin)));
             let outside = if one.agrees() == Some(false) { ", outside the interval" } else { "" };
             vec![
                 name.clone(),
                 one.samples.to_string(),
-                text(one.mean()) + &margin.unwrap_or_default(),
+                one.mean_and_margin(),
                 text(one.min),
                 text(one.max),
                 bounds(one.at_least, one.at_most, one.unit),
@@ -169,6 +200,11 @@ impl Figures {
 /// A table of the figures of one run.
 #[must_use]
 pub fn figures_table(figures: &[Figure]) -> String {
+    filled_columns(&["figure", "measured", "bound", "predicted", ""], &figure_rows(figures))
+}
+
+/// The cells of this table.
+pub(crate) fn figure_rows(figures: &[Figure]) -> Vec<Vec<String>> {
     let rows = figures.iter().map(|figure| {
         vec![
             figure.name.clone(),
@@ -178,7 +214,7 @@ pub fn figures_table(figures: &[Figure]) -> String {
             figure.about.clone(),
         ]
     });
-    filled_columns(&["figure", "measured", "bound", "predicted", ""], &rows.collect::<Vec<_>>())
+    rows.collect()
 }
 
 /// A rounded number with its unit: `12.5ms`, `99.95 %`.

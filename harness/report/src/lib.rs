@@ -5,6 +5,7 @@
 
 pub mod availability;
 pub mod blame;
+pub mod comparison;
 pub mod failure;
 pub mod figures;
 pub mod snapshot;

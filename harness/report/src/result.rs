@@ -44,6 +44,10 @@ pub struct Tally {
     pub availability: Option<AvailabilitySummary>,
     /// The figures of all runs.
     pub figures: Figures,
+    /// Their common figures, if the sweep measures them.
+    pub common_figures: Figures,
+    /// Runs with which alerting rules were tested.
+    pub alerts_checked: u64,
     /// The virtual time of all runs. Of a billion runs it is more than a `Duration` of the simulation can hold.
     pub virtual_time: Duration,
     /// The violations, grouped by kind.
@@ -83,6 +87,8 @@ impl Tally {
             self.availability.get_or_insert_default().add(report.seed, run);
         }
         self.figures.add(&report.figures);
+        self.common_figures.add(&report.common_figures);
+        self.alerts_checked += u64::from(report.alerts_checked);
         self.operations += report.invoked as u64;
         self.faults += report.faults as u64;
         for (&kind, &(faults, effect)) in &report.effects {

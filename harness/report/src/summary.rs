@@ -169,6 +169,8 @@ impl Summary {
             faults: self.faults,
             effects: self.effects,
             figures: self.figures,
+            common_figures: Figures::default(),
+            alerts_checked: 0,
             availability: None,
             virtual_time: self.virtual_time,
             failure_groups: groups.collect::<Result<FailureGroups, E>>()?,

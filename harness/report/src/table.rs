@@ -32,7 +32,16 @@ pub fn results_table<'r>(results: impl IntoIterator<Item = (&'r Scenario, &'r Ta
 }
 
 /// The result of one scenario in a few words.
-fn result(scenario: &Scenario, tally: &Tally) -> String {
+pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
+    let alerts = match (&scenario.alerts, tally.alerts_checked) {
+        (None, _) => String::new(),
+        (Some(_), 0) => "; alerts NOT CHECKED".to_owned(),
+        (Some(_), checked) => format!("; alerts checked in {checked} of {}", tally.runs),
+    };
+    outcome(scenario, tally) + &alerts
+}
+
+fn outcome(scenario: &Scenario, tally: &Tally) -> String {
     let by = |report: Option<&Report>| match report {
         Some(report) => format!("{} at seed {}", report.verdict.check(), report.seed),
         None => "nothing".to_owned(),

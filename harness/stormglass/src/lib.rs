@@ -12,6 +12,7 @@
 //! }
 //! ```
 
+pub use stormglass_alerts as alerts;
 pub use stormglass_async as async_nodes;
 pub use stormglass_check as check;
 pub use stormglass_cli as cli;

@@ -10,13 +10,18 @@
 //! | `STORMGLASS_SEEDS` | `500`, `100..200` | the seeds to run |
 //! | `STORMGLASS_SEED` | `117` | runs one seed |
 //! | `STORMGLASS_EFFORT` | `more`, `2` | how much work goes into minimizing |
+//! | `STORMGLASS_PROMTOOL` | `promtool` | the program that tests alerting rules, which must then exist |
+//!
+//! Without `promtool`, a scenario with `[alerts]` is reported as ignored after its other checks have passed.
 
 use std::env::VarError;
 use std::io::Write;
 use std::ops::{ControlFlow, Range};
+use std::path::Path;
 use std::sync::Arc;
 
-use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
+use libtest_mimic::{Arguments, Completion, Failed, FormatSetting, Trial};
+use stormglass_alerts::{INSTALL, Promtool, checked, needs_promtool};
 use stormglass_cli::args::seeds;
 use stormglass_cli::invocation::of_tested_package;
 use stormglass_cli::{App, Library};
@@ -92,13 +97,15 @@ fn trial(
     library: fn() -> Library,
     failures: Arc<Failures>,
 ) -> Trial {
-    Trial::test(name.clone(), move || {
+    Trial::ignorable_test(name.clone(), move || {
         let app = App::new(registry(), library());
         let loaded = app.library.load(&name, &app.registry).map_err(|error| error.to_string())?;
         // This reports errors with their place in the file.
         drop(loaded.case(&app.registry).map_err(|error| error.to_string())?);
-        match judge(&loaded.scenario, &app.registry, Written::InAFile)? {
-            None => Ok(()),
+        match judge(&loaded.scenario, &loaded.folder, &app.registry, Written::InAFile)? {
+            None => {
+                Ok(unchecked_alerts(&loaded.scenario).map_or(Completion::Completed, Completion::ignored_with))
+            }
             Some(found) => Err(Failed::from(failures.add(&name, found))),
         }
     })
@@ -112,12 +119,23 @@ pub fn check(registry: &Registry, scenario: &Scenario) {
     stormglass_cli::start_watchdog();
     let problems = scenario.problems();
     assert!(problems.is_empty(), "scenario `{}` is invalid: {problems:#?}", scenario.name);
-    match judge(scenario, registry, Written::InRust) {
-        Ok(None) => {}
+    match judge(scenario, Path::new(""), registry, Written::InRust) {
+        // Unlike `eprintln!`, this is visible although the test passes.
+        Ok(None) => {
+            if let Some(warning) = unchecked_alerts(scenario) {
+                drop(writeln!(std::io::stderr(), "{}: {warning}", scenario.name));
+            }
+        }
         // Tests run in parallel, so each uses one core.
         Ok(Some(found)) => panic!("\n{}", found.minimized(registry, effort().unwrap_or_default(), 1)),
         Err(problem) => panic!("{problem}"),
     }
+}
+
+/// Why the alerts of a scenario are not checked, if they are not.
+fn unchecked_alerts(scenario: &Scenario) -> Option<String> {
+    (scenario.alerts.is_some() && Promtool::find().is_none())
+        .then(|| format!("alerts NOT CHECKED: {INSTALL}"))
 }
 
 /// The first run with an unexpected result. A planted bug is only found if the correct version passes the same seeds. Otherwise the
@@ -125,10 +143,18 @@ pub fn check(registry: &Registry, scenario: &Scenario) {
 ///
 /// # Errors
 /// If the scenario or an environment variable is invalid, or the planted bug is not found.
-fn judge(scenario: &Scenario, registry: &Registry, written: Written) -> Result<Option<Found>, String> {
+fn judge(
+    scenario: &Scenario,
+    folder: &Path,
+    registry: &Registry,
+    written: Written,
+) -> Result<Option<Found>, String> {
     effort()?;
+    if needs_promtool(scenario) && unchecked_alerts(scenario).is_some() {
+        return Ok(None);
+    }
     let range = seeds_to_run(scenario)?;
-    let tally = swept(scenario, registry, range.clone())?;
+    let tally = swept(scenario, folder, registry, range.clone())?;
     let found = |scenario: &Scenario, report: Option<&Report>, seeds: u64| {
         let report = report.expect("an outcome that is not ok has its report").clone();
         let case = registry.get(&scenario.system).and_then(|subject| subject.case(scenario).ok());
@@ -150,7 +176,7 @@ fn judge(scenario: &Scenario, registry: &Registry, written: Written) -> Result<O
         Outcome::Found if scenario.bug.is_none() => Ok(None),
         Outcome::Found => {
             let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
-            let tally = swept(&correct, registry, range.start..range.start + tally.runs)?;
+            let tally = swept(&correct, folder, registry, range.start..range.start + tally.runs)?;
             match tally.outcome(&correct) {
                 Outcome::Violated => found(&correct, tally.first_violation(), tally.runs),
                 _ => Ok(None),
@@ -160,11 +186,16 @@ fn judge(scenario: &Scenario, registry: &Registry, written: Written) -> Result<O
 }
 
 /// Runs the seeds until the result is certain.
-fn swept(scenario: &Scenario, registry: &Registry, seeds: Range<u64>) -> Result<Tally, String> {
+fn swept(
+    scenario: &Scenario,
+    folder: &Path,
+    registry: &Registry,
+    seeds: Range<u64>,
+) -> Result<Tally, String> {
     let subject = registry.get(&scenario.system);
     let subject = subject.ok_or_else(|| format!("no system `{}` is registered", scenario.system))?;
     let wrong = |problem: Problem| format!("scenario `{}`: {problem}", scenario.name);
-    let case = subject.case(scenario).map_err(wrong)?;
+    let case = subject.case(scenario).and_then(|case| checked(case, scenario, folder)).map_err(wrong)?;
     let mut tally = Tally::default();
     // Tests run in parallel, so each uses one core.
     let swept = Sweep { seeds, jobs: 1 }.run(&*case, |report| {

@@ -113,7 +113,9 @@ impl Keep {
     /// The first words of the file. They identify the failure.
     fn title(&self, run: &SingleRun, seed: Seed, check: &str) -> String {
         let engine = self.engine.as_ref().map(|engine| format!(" on {engine}")).unwrap_or_default();
-        format!("# Kept from {}{engine}, seed {seed}: {check}: ", run.scenario.name)
+        let values: String =
+            self.run.set.iter().map(|value| format!(" with {value}").replace('\n', " ")).collect();
+        format!("# Kept from {}{values}{engine}, seed {seed}: {check}: ", run.scenario.name)
     }
 }
 

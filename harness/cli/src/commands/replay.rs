@@ -10,6 +10,7 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Minimized, Report};
 use stormglass_logging::Directives;
@@ -207,7 +208,10 @@ impl Replay {
         let Report { digest, stats, succeeded, invoked, .. } = &report;
         // Saved plans are minimized already, and calculations, which have no operations, cannot be.
         let can_be_minimized = self.run.seed.is_some() && self.engine.is_none() && *invoked > 0;
-        if minimized.is_none() && can_be_minimized && run.check_to_minimize(&report).is_some() {
+        if minimized.is_none()
+            && can_be_minimized
+            && run.check_to_minimize(&report).is_some_and(|check| check != ALERTS)
+        {
             print(out, &format!(" minimize {}{}", run.replay, shrink_options(Effort::DEFAULT)))?;
         }
         let events = stats.events;

@@ -1,12 +1,10 @@
 //! `run`: many seeds of many scenarios.
 
-mod progress;
-mod sweep;
-
 use std::io::{self, Write};
 use std::ops::Range;
 
 use clap::Args;
+use stormglass_alerts::{INSTALL, Promtool, needs_promtool};
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 
@@ -14,11 +12,10 @@ use crate::app::App;
 use crate::args::{Jobs, seeds};
 use crate::exit::{ExitStatus, UsageError};
 use crate::library::{KERNEL, Loaded};
-use crate::output::{Output, count, print};
-use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
+use crate::output::{Output, count, notice, print};
+use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport};
+use crate::sweeps::{PreparedSweep, Until, exit_status, run_all};
 use crate::{files, kept, slow_build, stop};
-
-use sweep::PreparedSweep;
 
 /// Run scenarios over many seeds. Without names, run all scenarios and summarize them by system
 #[derive(Debug, Default, Args)]
@@ -54,12 +51,16 @@ impl Run {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
-        let sweeps = self.prepare(app)?;
+        let mut sweeps = self.prepare(app)?;
+        let unchecked = skip_alerts_without_promtool(&mut sweeps);
+        if let Some(warning) = unchecked.as_ref().filter(|_| sweeps.is_empty()) {
+            return self.warn(warning, out).map(|()| ExitStatus::Undecided);
+        }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         let stoppable = stop::stoppable();
         let kept = self.run_kept_plans(app, &sweeps, out)?;
         let scenarios = sweeps.len();
-        let results = sweep::run_all(sweeps, self.jobs.get(), &stoppable)?;
+        let results = run_all(sweeps, Until::Found, self.jobs.get(), &stoppable)?;
         let stopped = stoppable.requested();
         let rows = match self.is_tour() {
             true => Rows::Systems,
@@ -74,7 +75,17 @@ impl Run {
             stopped: stopped.then_some(scenarios),
         };
         report.print(&results, out)?;
+        unchecked.map_or(Ok(()), |warning| self.warn(&warning, out))?;
         Ok(exit_status(&results, kept, stopped))
+    }
+
+    /// Prints a warning. The formats for other programs have no place for it.
+    fn warn(&self, warning: &str, out: &mut dyn Write) -> Result<(), UsageError> {
+        match self.report.format {
+            ReportFormat::Text => print(out, warning)?,
+            _ => notice(warning),
+        }
+        Ok(())
     }
 
     /// Whether this is the short test of everything.
@@ -159,6 +170,16 @@ impl Run {
     }
 }
 
+/// If `promtool` is missing, removes the scenarios that test nothing else, and returns a warning about all that have alerts.
+fn skip_alerts_without_promtool(sweeps: &mut Vec<PreparedSweep>) -> Option<String> {
+    let with_alerts = sweeps.iter().filter(|sweep| sweep.loaded.scenario.alerts.is_some()).count();
+    if with_alerts == 0 || Promtool::find().is_some() {
+        return None;
+    }
+    sweeps.retain(|sweep| !needs_promtool(&sweep.loaded.scenario));
+    Some(format!("warning: the alerts of {} were NOT CHECKED: {INSTALL}", count(with_alerts, "scenario")))
+}
+
 /// A tenth of the seeds of a scenario that must pass. A planted bug is searched for until it is found.
 fn tour_seeds(scenario: &Scenario) -> Range<u64> {
     let all = scenario.seed_range();
@@ -182,23 +203,4 @@ fn introduction(sweeps: &[PreparedSweep]) -> String {
     let scenarios = count(passing, "scenario");
     let bugs = if planted == 0 { String::new() } else { format!(", and {planted} must find a planted bug") };
     format!("Testing {systems} under random faults: {scenarios} must pass{bugs}.")
-}
-
-/// The worst result. Scenarios that did not run are undecided.
-fn exit_status(results: &[SweepResult], kept: ExitStatus, stopped: bool) -> ExitStatus {
-    let least = if stopped { ExitStatus::Undecided } else { ExitStatus::Ok };
-    results.iter().map(SweepResult::exit_status).fold(kept.max(least), ExitStatus::max)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A passing part of a sweep does not show that the rest would pass.
-    #[test]
-    fn a_stopped_sweep_is_undecided() {
-        assert_eq!(exit_status(&[], ExitStatus::Ok, true), ExitStatus::Undecided);
-        assert_eq!(exit_status(&[], ExitStatus::Violated, true), ExitStatus::Violated);
-        assert_eq!(exit_status(&[], ExitStatus::Ok, false), ExitStatus::Ok);
-    }
 }

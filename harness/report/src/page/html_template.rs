@@ -10,6 +10,7 @@ use super::Page;
 use super::outages::measured;
 use crate::availability::availability_page;
 use crate::blame::needs;
+use crate::figures::figure_rows;
 
 /// The values of the template. The template escapes all text except scripts, styles and data.
 #[derive(Template)]
@@ -36,6 +37,7 @@ pub(super) struct HtmlTemplate<'p> {
     others: Vec<String>,
     needed: Vec<Fault<'p>>,
     availability: Option<String>,
+    figures: Vec<Vec<String>>,
     counts: String,
     digest: String,
     data: &'p str,
@@ -85,6 +87,9 @@ impl<'p> HtmlTemplate<'p> {
         let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
         let report = &page.recording.report;
         let (word, subject, summary, at, evidence) = match &shown.verdict {
+            Verdict::Ok if failure.scenario.alerts.is_some() && !shown.alerts_checked => {
+                ("OK", None, "Alerts were not checked. All other checks passed.", None, &[][..])
+            }
             Verdict::Ok => ("OK", None, "All checks passed.", None, &[][..]),
             Verdict::Unknown(Undecided { reason, .. }) => ("UNKNOWN", None, &reason[..], None, &[][..]),
             Verdict::Violated(violation) => (
@@ -128,6 +133,7 @@ impl<'p> HtmlTemplate<'p> {
             others: others.take(5).map(ToString::to_string).collect(),
             needed: needed.collect(),
             availability: measured(report).map(availability_page),
+            figures: figure_rows(&report.figures),
             counts: format!(
                 "{} events, {} messages ({} lost), {} of {} operations ok",
                 stats.events, stats.sent, stats.dropped, report.succeeded, report.invoked

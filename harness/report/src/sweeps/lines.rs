@@ -16,6 +16,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             system: &result.scenario.system,
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
+            alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
             summary: Summary::of(result.tally),
             failures: result.failures.iter().map(failure).collect(),
         };
@@ -31,6 +32,9 @@ struct Line<'r> {
     system: &'r str,
     bug: Option<&'r str>,
     outcome: Outcome,
+    /// In how many runs alerts were checked, if the scenario asserts something about them.
+    #[serde(rename = "alerts-checked", skip_serializing_if = "Option::is_none")]
+    alerts_checked: Option<u64>,
     #[serde(flatten)]
     summary: Summary,
     /// The failures that have a page.

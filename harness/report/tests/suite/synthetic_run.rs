@@ -241,6 +241,8 @@ fn recording_of(simulation: Simulation, operations: Vec<RecordedOperation>, end:
         effects: BTreeMap::new(),
         availability: None,
         figures: Vec::new(),
+        common_figures: Vec::new(),
+        alerts_checked: false,
         expected_loss: None,
         faults: 1,
         timeline,

@@ -1,29 +1,42 @@
 //! Runs the seeds of all scenarios, one scenario after another.
 
+mod progress;
+
 use std::ops::{ControlFlow, Range};
 
 use stormglass_explore::{Case, Sweep};
 use stormglass_report::Tally;
 
-use super::progress::Progress;
-use crate::exit::UsageError;
+use crate::exit::{ExitStatus, UsageError};
 use crate::library::Loaded;
 use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 
+use progress::Progress;
+
 /// A scenario that is ready to run.
-pub(super) struct PreparedSweep {
-    pub(super) loaded: Loaded,
-    pub(super) case: Box<dyn Case>,
-    pub(super) seeds: Range<u64>,
+pub(crate) struct PreparedSweep {
+    pub(crate) loaded: Loaded,
+    pub(crate) case: Box<dyn Case>,
+    pub(crate) seeds: Range<u64>,
+}
+
+/// When the sweep of a scenario ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Until {
+    /// As soon as it has found the violation that it expects.
+    Found,
+    /// After all seeds.
+    LastSeed,
 }
 
 /// Runs all sweeps, or only some of them if the user stops the command.
 ///
 /// # Errors
 /// If no plan can be drawn for a seed.
-pub(super) fn run_all(
+pub(crate) fn run_all(
     sweeps: Vec<PreparedSweep>,
+    until: Until,
     jobs: usize,
     stoppable: &Stoppable,
 ) -> Result<Vec<SweepResult>, UsageError> {
@@ -38,7 +51,7 @@ pub(super) fn run_all(
         let swept = Sweep { seeds: seeds.clone(), jobs }.run(&*case, |report| {
             progress.seed_done(&report);
             tally.add(report, &loaded.scenario.expect);
-            if tally.settled() || stoppable.requested() {
+            if (until == Until::Found && tally.settled()) || stoppable.requested() {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
@@ -52,4 +65,23 @@ pub(super) fn run_all(
     }
     progress.finish();
     Ok(results)
+}
+
+/// The worst result. Scenarios that did not run are undecided.
+pub(crate) fn exit_status(results: &[SweepResult], kept: ExitStatus, stopped: bool) -> ExitStatus {
+    let least = if stopped { ExitStatus::Undecided } else { ExitStatus::Ok };
+    results.iter().map(SweepResult::exit_status).fold(kept.max(least), ExitStatus::max)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A passing part of a sweep does not show that the rest would pass.
+    #[test]
+    fn a_stopped_sweep_is_undecided() {
+        assert_eq!(exit_status(&[], ExitStatus::Ok, true), ExitStatus::Undecided);
+        assert_eq!(exit_status(&[], ExitStatus::Violated, true), ExitStatus::Violated);
+        assert_eq!(exit_status(&[], ExitStatus::Ok, false), ExitStatus::Ok);
+    }
 }

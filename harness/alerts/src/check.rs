@@ -1,0 +1,190 @@
+//! The check `alerts`: from the table of a scenario to a verdict.
+
+use std::path::{Path, PathBuf};
+
+use stormglass_core::random::Seed;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::Case;
+use stormglass_explore::report::{ALERTS, Line};
+use stormglass_plan::alerts::Alerts;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{Expect, Scenario};
+
+use crate::expectation::{self, Expectation, FIRING, Window};
+use crate::promtool::{Promtool, RULES};
+use crate::rule_test::{self, RuleTest, ScrapedRun};
+use crate::scrape::{Incident, scrape, times};
+
+const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
+const MIN_INTERVAL: Duration = Duration::from_millis(10);
+
+/// Alerting rules, and what a scenario asserts about them.
+#[derive(Clone)]
+pub struct AlertCheck {
+    alerts: Alerts,
+    interval: Duration,
+    file: PathBuf,
+    rules: String,
+}
+
+/// Whether the scenario expects that its rules fail their test. It cannot run without `promtool`.
+#[must_use]
+pub fn needs_promtool(scenario: &Scenario) -> bool {
+    matches!(&scenario.expect, Expect::ViolatedBy(checks) if *checks == [ALERTS])
+}
+
+impl AlertCheck {
+    /// Reads the rules of a scenario whose file is in `folder`; `None` if it asserts nothing about alerts.
+    ///
+    /// # Errors
+    /// If its table `[alerts]` is invalid, or the rules cannot be read.
+    pub fn of(scenario: &Scenario, folder: &Path) -> Result<Option<AlertCheck>, Problem> {
+        let Some(alerts) = scenario.alerts.clone() else { return Ok(None) };
+        let interval = alerts.interval.unwrap_or(DEFAULT_INTERVAL);
+        validate(&alerts, interval, scenario)?;
+        let file = folder.join(&alerts.rules);
+        let rules = std::fs::read_to_string(&file).map_err(|error| {
+            Problem::new("alerts.rules", format!("the rules `{}` cannot be read: {error}", file.display()))
+        })?;
+        Ok(Some(AlertCheck { alerts, interval, file, rules }))
+    }
+
+    /// The file with the rules.
+    #[must_use]
+    pub fn file(&self) -> &Path {
+        &self.file
+    }
+
+    /// Scrapes a seed with its faults and without them.
+    ///
+    /// # Errors
+    /// If the seed cannot be scraped, or cannot test something that the scenario asserts.
+    pub fn test(&self, case: &dyn Case, seed: Seed) -> Result<RuleTest, Problem> {
+        let (plan, mut simulation) = case.start(seed)?;
+        let (interval, end) = (self.interval, plan.timeline.end);
+        let name = format!("{} seed {seed}", plan.scenario);
+        let (series, incidents) = scrape(&plan, &mut *simulation, interval)?;
+        let expectations = expectation::of_run(&self.alerts, &incidents, interval, end)?;
+        let with_faults = ScrapedRun { name: name.clone(), series, incidents, expectations };
+
+        let (_, mut simulation) = case.start(seed)?;
+        simulation.cancel_faults();
+        let (series, incidents) = scrape(&plan, &mut *simulation, interval)?;
+        let always = Window::between(Time::ZERO, end, interval).expect("the first scrape is at time zero");
+        let expectations = vec![Expectation::quiet(&always, "in the same run without faults")];
+        let calm = ScrapedRun { name: name + " without faults", series, incidents, expectations };
+        Ok(RuleTest { interval, end, runs: [with_faults, calm] })
+    }
+
+    /// The verdict of `promtool`. A violation comes with the timeline of its run.
+    ///
+    /// # Errors
+    /// If `promtool` cannot run, or rejects the rules.
+    pub fn judge(&self, promtool: &Promtool, test: &RuleTest) -> Result<(Verdict, Vec<Line>), Problem> {
+        let failures = promtool.test(&self.rules, &test.file(RULES)).map_err(in_rules)?;
+        let all = test.runs.iter().flat_map(|run| run.expectations.iter().map(move |one| (run, one)));
+        let all: Vec<(&ScrapedRun, &Expectation)> = all.collect();
+        let mut failed = failures.iter().map(|failure| all[failure.number]);
+        let Some((run, first)) = failed.next() else { return Ok((Verdict::Ok, Vec::new())) };
+        let mut evidence: Vec<String> =
+            failed.map(|(_, other)| format!("also failed: {}", other.text)).collect();
+        evidence.push(format!("promtool tested the rules in {}", self.alerts.rules));
+        let violation = Violation::new(ALERTS, format!("failed: {}", first.text));
+        let violation = Violation { at: Some(first.at), evidence, ..violation };
+        let changes = self.changes_in(promtool, test, run, &failures[0].alerts)?;
+        Ok((violation.into(), with_faults(&run.incidents, changes)))
+    }
+
+    /// When alerts began and ceased to fire in the run with faults.
+    ///
+    /// # Errors
+    /// If `promtool` cannot run, or rejects the rules.
+    pub fn changes(&self, promtool: &Promtool, test: &RuleTest) -> Result<Vec<Line>, Problem> {
+        self.changes_in(promtool, test, &test.runs[0], &[])
+    }
+
+    /// These [changes](AlertCheck::changes) and the faults, in order of time.
+    ///
+    /// # Errors
+    /// If `promtool` cannot run, or rejects the rules.
+    pub fn timeline(&self, promtool: &Promtool, test: &RuleTest) -> Result<Vec<Line>, Problem> {
+        Ok(with_faults(&test.runs[0].incidents, self.changes(promtool, test)?))
+    }
+
+    /// `promtool` prints results only for failed queries, so this asserts for each evaluation that no alert fires.
+    fn changes_in(
+        &self,
+        promtool: &Promtool,
+        test: &RuleTest,
+        run: &ScrapedRun,
+        marked: &[String],
+    ) -> Result<Vec<Line>, Problem> {
+        let probe = |at| Expectation { text: String::new(), query: FIRING.to_owned(), at };
+        let probes: Vec<Expectation> = times(test.interval, test.end).map(probe).collect();
+        let file = rule_test::file(RULES, test.interval, &[(run, &probes)]);
+        let mut firing = vec![Vec::new(); probes.len() + 1];
+        for failure in promtool.test(&self.rules, &file).map_err(in_rules)? {
+            firing[failure.number + 1] = failure.alerts;
+        }
+        let mut lines = Vec::new();
+        for (probe, pair) in probes.iter().zip(firing.windows(2)) {
+            for (verb, with, without) in [("resolves", &pair[0], &pair[1]), ("fires", &pair[1], &pair[0])] {
+                lines.extend(with.iter().filter(|alert| !without.contains(alert)).map(|alert| Line {
+                    at: probe.at,
+                    text: format!("alert {alert} {verb}"),
+                    conflicting: marked.contains(alert),
+                }));
+            }
+        }
+        Ok(lines)
+    }
+}
+
+fn in_rules(message: String) -> Problem {
+    Problem::new("alerts.rules", message)
+}
+
+fn with_faults(incidents: &[Incident], changes: Vec<Line>) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for Incident { kind, at, until, targets } in incidents {
+        let instances = targets.iter().flatten().filter(|(label, _)| *label == "instance");
+        let nodes: String = instances.map(|(_, node)| format!(" {node}")).collect();
+        lines.push(Line { at: *at, text: format!("fault {kind}{nodes}"), conflicting: false });
+        if at < until {
+            lines.push(Line { at: *until, text: format!("fault {kind} ends"), conflicting: false });
+        }
+    }
+    lines.extend(changes);
+    lines.sort_by_key(|line| line.at);
+    lines
+}
+
+fn validate(alerts: &Alerts, interval: Duration, scenario: &Scenario) -> Result<(), Problem> {
+    if interval < MIN_INTERVAL || interval != Duration::from_millis(interval.as_millis()) {
+        let problem = Problem::new("alerts.interval", format!("nodes cannot be scraped every {interval}"));
+        return Err(problem.expected(format!("whole milliseconds, at least {MIN_INTERVAL}")));
+    }
+    let labels: &[&str] =
+        if scenario.topology.is_some() { &["instance", "region", "zone"] } else { &["instance"] };
+    for (index, expected) in alerts.fires.iter().enumerate() {
+        let path = |field: &str| format!("alerts.fires[{index}].{field}");
+        if expected.within < interval {
+            let problem = Problem::new(path("within"), "the rules may not be evaluated in so short a time");
+            return Err(problem.expected(format!("at least the interval, {interval}")));
+        }
+        let alert = expected.alert.trim();
+        if alert.is_empty() || alert.starts_with('{') || alert.contains('{') != alert.ends_with('}') {
+            let problem = Problem::new(path("alert"), format!("`{alert}` is not an alert"));
+            return Err(problem.expected(r#"`Name` or `Name{label="value"}`"#));
+        }
+        let mut variables = alert
+            .split('$')
+            .skip(1)
+            .filter_map(|rest| rest.split(|letter: char| !letter.is_alphabetic()).next());
+        if let Some(unknown) = variables.find(|name| !name.is_empty() && !labels.contains(name)) {
+            return Err(Problem::unknown(path("alert"), "variable", unknown, labels));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,155 @@
+//! Adds the check `alerts` to a case.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_core::random::Seed;
+use stormglass_core::verdict::Verdict;
+use stormglass_explore::blame::{Blame, Forks};
+use stormglass_explore::report::Line;
+use stormglass_explore::shrink::Options;
+use stormglass_explore::{Case, LastSteps, Minimized, Recording, Report, Walk};
+use stormglass_logging::Directives;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Scenario;
+use stormglass_subject::Simulation;
+
+use crate::check::{AlertCheck, needs_promtool};
+use crate::promtool::Promtool;
+
+/// A sweep checks the alerts of one in this many seeds, because `promtool` takes much longer than a run.
+const SAMPLE_INTERVAL: u64 = 100;
+
+/// The case of a scenario in `folder`, which also checks its alerts: in its first seed and in every hundredth from there. Without
+/// `promtool` the case is unchanged, and its reports say that alerts were not checked.
+///
+/// # Errors
+/// If the table `[alerts]` is invalid, or the rules cannot be read.
+pub fn checked(case: Box<dyn Case>, scenario: &Scenario, folder: &Path) -> Result<Box<dyn Case>, Problem> {
+    let Some(check) = AlertCheck::of(scenario, folder)? else { return Ok(case) };
+    let Some(promtool) = Promtool::find() else { return Ok(case) };
+    let every = if needs_promtool(scenario) { 1 } else { SAMPLE_INTERVAL };
+    Ok(check.added_to(case, promtool, Seed(scenario.first_seed), every))
+}
+
+impl AlertCheck {
+    /// The same case, which also checks alerts in the seed `first` and in all seeds a multiple of `every` away from it. Only runs in
+    /// the kernel can be scraped.
+    #[must_use]
+    pub fn added_to(self, case: Box<dyn Case>, promtool: Promtool, first: Seed, every: u64) -> Box<dyn Case> {
+        let sample = Sample { check: self, promtool, first, every, results: Mutex::default() };
+        Box::new(CheckedCase { case, sample: Arc::new(sample) })
+    }
+}
+
+struct CheckedCase {
+    case: Box<dyn Case>,
+    sample: Arc<Sample>,
+}
+
+/// The seeds whose alerts are checked.
+struct Sample {
+    check: AlertCheck,
+    promtool: Promtool,
+    first: Seed,
+    every: u64,
+    /// Many seeds run twice to verify that they are deterministic. They are tested once.
+    results: Mutex<BTreeMap<Seed, (Verdict, Vec<Line>)>>,
+}
+
+impl CheckedCase {
+    fn judge(&self, seed: Seed) -> Result<(Verdict, Vec<Line>), Problem> {
+        let Sample { check, promtool, results, .. } = &*self.sample;
+        let results = || results.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = results().get(&seed) {
+            return Ok(known.clone());
+        }
+        let result = check.judge(promtool, &check.test(&*self.case, seed)?)?;
+        results().insert(seed, result.clone());
+        Ok(result)
+    }
+
+    fn around(&self, case: Box<dyn Case>) -> Box<dyn Case> {
+        Box::new(CheckedCase { case, sample: self.sample.clone() })
+    }
+}
+
+impl Case for CheckedCase {
+    fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
+        let mut report = self.case.run(seed, tracing)?;
+        let is_sampled = seed.0.abs_diff(self.sample.first.0).is_multiple_of(self.sample.every);
+        let is_complete = report.verdicts.iter().all(|verdict| verdict.check() != "limits");
+        if !is_sampled || !is_complete || self.engine() != "kernel" {
+            return Ok(report);
+        }
+        let (verdict, timeline) = self.judge(seed)?;
+        report.alerts_checked = true;
+        if !verdict.is_ok() {
+            report.verdicts.push(verdict.clone());
+            // A violation of the system comes first: it may be the reason for the alerts.
+            if report.verdict.violation().is_none() {
+                (report.verdict, report.timeline) = (verdict, timeline);
+            }
+        }
+        Ok(report)
+    }
+
+    fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
+        self.case.last_steps(seed)
+    }
+
+    fn measuring(self: Box<Self>) -> Box<dyn Case> {
+        Box::new(CheckedCase { case: self.case.measuring(), sample: self.sample })
+    }
+
+    fn logging(&self, directives: &Directives) -> Box<dyn Case> {
+        self.around(self.case.logging(directives))
+    }
+
+    fn on(&self, engine: &str) -> Result<Box<dyn Case>, Problem> {
+        Ok(self.around(self.case.on(engine)?))
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        self.case.engines()
+    }
+
+    fn engine(&self) -> &'static str {
+        self.case.engine()
+    }
+
+    fn repeats(&self) -> bool {
+        self.case.repeats()
+    }
+
+    fn page(&self, seed: Seed) -> Result<String, Problem> {
+        self.case.page(seed)
+    }
+
+    fn file(&self, seed: Seed) -> Result<String, Problem> {
+        self.case.file(seed)
+    }
+
+    fn start(&self, seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        self.case.start(seed)
+    }
+
+    fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {
+        self.case.walk(seed)
+    }
+
+    fn record(&self, seed: Seed) -> Result<Recording, Problem> {
+        self.case.record(seed)
+    }
+
+    fn shrink(&self, seed: Seed, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem> {
+        self.case.shrink(seed, check, options)
+    }
+
+    fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
+        self.case.blame(seed, check, forks)
+    }
+}

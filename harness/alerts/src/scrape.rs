@@ -1,0 +1,80 @@
+//! Scrapes all nodes of a run at a fixed interval.
+//!
+//! The scraper is outside of the simulated network, so partitions do not affect it. A node that is down or paused does not answer.
+
+use stormglass_core::time::{Duration, Time};
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_subject::Simulation;
+
+use crate::series::{SeriesSet, TargetLabels};
+
+/// A fault of a scraped run.
+pub(crate) struct Incident {
+    pub(crate) kind: Kind,
+    pub(crate) at: Time,
+    pub(crate) until: Time,
+    /// The nodes that it hit.
+    pub(crate) targets: Vec<TargetLabels>,
+}
+
+/// The times of all scrapes. Rules are evaluated at the same times.
+pub(crate) fn times(interval: Duration, end: Time) -> impl Iterator<Item = Time> {
+    (0..=end.as_nanos() / interval.as_nanos()).map(move |scrape| Time::ZERO + interval * scrape)
+}
+
+/// Runs a simulation to its end. Returns its series, and its faults in order.
+///
+/// # Errors
+/// If a node exposes a series twice, or the run reaches its limit of events.
+pub(crate) fn scrape(
+    plan: &Plan,
+    simulation: &mut dyn Simulation,
+    interval: Duration,
+) -> Result<(SeriesSet, Vec<Incident>), Problem> {
+    let targets = targets(plan);
+    let kind = |fault: &InjectedFault| plan.faults[fault.fault].inject.kind();
+    let mut series = SeriesSet::default();
+    for at in times(interval, plan.timeline.end) {
+        simulation.run_until(at);
+        if simulation.stats().events >= plan.limits.events {
+            return Err(Problem::new(
+                "limits.events",
+                format!("the run reached its limit before the scrape at {at}"),
+            ));
+        }
+        for (index, &node) in plan.cluster.nodes().iter().enumerate() {
+            let mut active = simulation.injected_faults().iter().filter(|fault| fault.until.is_none());
+            let is_paused = active.any(|fault| kind(fault) == Kind::Pause && fault.on.contains(&index));
+            series
+                .add(&targets[index], simulation.metrics(node).filter(|_| !is_paused))
+                .map_err(|name| Problem::new("alerts", format!("{node} exposes the series {name} twice")))?;
+        }
+        series.end_scrape();
+    }
+    simulation.run_until(plan.timeline.end);
+    let faults = simulation.injected_faults().iter().filter(|fault| !fault.on.is_empty());
+    let incidents = faults.map(|fault| Incident {
+        kind: kind(fault),
+        at: fault.at,
+        until: fault.until.unwrap_or(plan.timeline.heal),
+        targets: fault.on.iter().filter_map(|&index| targets.get(index).cloned()).collect(),
+    });
+    Ok((series, incidents.collect()))
+}
+
+/// The labels of each node.
+fn targets(plan: &Plan) -> Vec<TargetLabels> {
+    let nodes = plan.cluster.nodes().iter();
+    let mut targets: Vec<TargetLabels> =
+        nodes.map(|node| vec![("job", plan.system.clone()), ("instance", node.to_string())]).collect();
+    if let Some(topology) = &plan.topology {
+        for (labels, place) in targets.iter_mut().zip(topology.places()) {
+            labels.push(("region", topology.regions[place.region].name.clone()));
+            labels.push(("zone", topology.zone_name(place)));
+        }
+    }
+    targets
+}

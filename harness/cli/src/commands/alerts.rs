@@ -1,0 +1,185 @@
+//! `alerts`: tests alerting rules with the metrics of runs.
+
+use std::io::{self, Write};
+use std::ops::Range;
+use std::path::{Path, PathBuf, absolute};
+
+use clap::Args;
+use stormglass_alerts::{AlertCheck, INSTALL, Promtool};
+use stormglass_core::random::Seed;
+use stormglass_explore::{Report, audited};
+use stormglass_report::failure::timeline_text;
+use stormglass_report::{Failure, failure_page, results_table};
+
+use crate::app::App;
+use crate::args::{Jobs, seeds};
+use crate::exit::{ExitStatus, UsageError};
+use crate::invocation::quoted;
+use crate::library::Loaded;
+use crate::output::print;
+use crate::sweeps::{self, PreparedSweep, Until};
+use crate::{files, stop};
+
+const EXAMPLE: &str = r#"[alerts]
+rules = "alerts.yml"
+resolve-within = "5s"
+fires = [{ alert = "NodeDown", during = "crash", within = "3s" }]"#;
+
+/// Test Prometheus alerting rules with promtool: they must fire in time during a fault, resolve after it, and be quiet without it
+#[derive(Debug, Args)]
+pub(crate) struct Alerts {
+    /// Names, folders, patterns or files of scenarios [default: all that assert something about alerts]
+    #[arg(value_name = "SCENARIO")]
+    scenarios: Vec<String>,
+    /// Test the rules in this file instead of those that the scenarios name
+    #[arg(long, value_name = "FILE")]
+    rules: Option<PathBuf>,
+    /// The number of seeds, or a range such as 100..200 [default: the number in each scenario]
+    #[arg(long, value_name = "N|A..B", value_parser = seeds, allow_negative_numbers = true)]
+    seeds: Option<Range<u64>>,
+    /// Test one seed of one scenario, and show when each alert fires and resolves
+    #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "jobs"], allow_negative_numbers = true)]
+    seed: Option<u64>,
+    /// Do not run the test of this seed, but write it to a file for `promtool test rules`
+    #[arg(long, value_name = "FILE", requires = "seed")]
+    save: Option<PathBuf>,
+    #[command(flatten)]
+    jobs: Jobs,
+}
+
+/// A scenario with its rules.
+type Drill = (Loaded, AlertCheck);
+
+impl Alerts {
+    pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        let drills = self.load(app)?;
+        if self.seed.is_some() && drills.len() > 1 {
+            let names: Vec<&str> = drills.iter().map(|(loaded, _)| &loaded.called[..]).collect();
+            return Err(UsageError::new(format!(
+                "--seed needs one scenario; choose from {}",
+                names.join(", ")
+            )));
+        }
+        match (self.seed.map(Seed), &self.save, Promtool::find()) {
+            (Some(seed), Some(file), _) => save(app, &drills[0], seed, file, out),
+            (_, _, None) => {
+                print(out, &format!("alerts NOT CHECKED: {INSTALL}")).map(|()| ExitStatus::Undecided)
+            }
+            (Some(seed), None, Some(promtool)) => self.show(app, &drills[0], seed, &promtool, out),
+            (None, _, Some(promtool)) => self.sweep(app, drills, &promtool, out),
+        }
+    }
+
+    /// The scenarios that assert something about alerts. Each word must match at least one.
+    fn load(&self, app: &App) -> Result<Vec<Drill>, UsageError> {
+        let (mut names, mut drills) = (Vec::new(), Vec::new());
+        for name in app.scenarios(&self.scenarios)? {
+            let mut loaded = app.library.load(&name, &app.registry)?;
+            if let Some(rules) = &self.rules {
+                loaded.set_rules(rules);
+            }
+            let check = AlertCheck::of(&loaded.scenario, &loaded.folder);
+            if let Some(check) = check.map_err(|problem| loaded.error(&problem))? {
+                names.push(name);
+                drills.push((loaded, check));
+            }
+        }
+        let nothing =
+            |what: &str| UsageError::new(format!("{what} about alerts; add a table such as\n\n{EXAMPLE}"));
+        for word in &self.scenarios {
+            if !app.select(word)?.iter().any(|name| names.contains(name)) {
+                return Err(nothing(&format!("`{word}` asserts nothing")));
+            }
+        }
+        if drills.is_empty() { Err(nothing("no scenario asserts anything")) } else { Ok(drills) }
+    }
+
+    fn sweep(
+        &self,
+        app: &App,
+        drills: Vec<Drill>,
+        promtool: &Promtool,
+        out: &mut dyn Write,
+    ) -> Result<ExitStatus, UsageError> {
+        let mut prepared = Vec::new();
+        for (loaded, check) in drills {
+            let case =
+                check.added_to(loaded.case_without_alerts(&app.registry)?, promtool.clone(), Seed(0), 1);
+            let seeds = self.seeds.clone().unwrap_or_else(|| loaded.scenario.seed_range());
+            case.start(Seed(seeds.start)).map_err(|problem| loaded.error(&problem))?;
+            prepared.push(PreparedSweep { loaded, case, seeds });
+        }
+        let stoppable = stop::stoppable();
+        let results = sweeps::run_all(prepared, Until::Found, self.jobs.get(), &stoppable)?;
+        print(out, &results_table(results.iter().map(|result| (&result.scenario, &result.tally))))?;
+        for result in results.iter().filter(|result| result.exit_status() != ExitStatus::Ok) {
+            if let Some(report) = result.tally.first_violation().or(result.tally.first_unknown.as_ref()) {
+                let again = self.command(app, &result.called, report);
+                let failure =
+                    Failure { seeds: result.tally.runs, ..Failure::new(&result.scenario, report, &again) };
+                print(out, &format!("\n{}", failure_page(&failure)))?;
+            }
+        }
+        Ok(sweeps::exit_status(&results, ExitStatus::Ok, stoppable.requested()))
+    }
+
+    fn show(
+        &self,
+        app: &App,
+        (loaded, check): &Drill,
+        seed: Seed,
+        promtool: &Promtool,
+        out: &mut dyn Write,
+    ) -> Result<ExitStatus, UsageError> {
+        let invalid = |problem| loaded.error(&problem);
+        let case =
+            check.clone().added_to(loaded.case_without_alerts(&app.registry)?, promtool.clone(), seed, 1);
+        let report = audited(&*case, seed).map_err(invalid)?;
+        if !report.verdict.is_ok() {
+            let again = self.command(app, &loaded.called, &report);
+            print(out, &failure_page(&Failure::new(&loaded.scenario, &report, &again)))?;
+            return Ok(report.verdict.violation().map_or(ExitStatus::Undecided, |_| ExitStatus::Violated));
+        }
+        let test = check.test(&*case, seed).map_err(invalid)?;
+        let timeline = timeline_text(&check.timeline(promtool, &test).map_err(invalid)?);
+        print(out, &format!("OK        {}   seed {seed}   alerts\n\n{timeline}", loaded.scenario.name))?;
+        test.assertions().try_for_each(|assertion| print(out, &format!(" passed   {assertion}")))?;
+        Ok(ExitStatus::Ok)
+    }
+
+    /// The command that tests this run again.
+    fn command(&self, app: &App, called: &str, report: &Report) -> String {
+        let rules = self.rules.as_ref().map(|rules| format!(" --rules {}", quoted(&rules.to_string_lossy())));
+        app.line(&format!("alerts {called} --seed {}{}", report.seed, rules.unwrap_or_default()))
+    }
+}
+
+fn save(
+    app: &App,
+    (loaded, check): &Drill,
+    seed: Seed,
+    file: &Path,
+    out: &mut dyn Write,
+) -> Result<ExitStatus, UsageError> {
+    let case = loaded.case_without_alerts(&app.registry)?;
+    let test = check.test(&*case, seed).map_err(|problem| loaded.error(&problem))?;
+    if file.canonicalize().ok() == check.file().canonicalize().ok() {
+        return Err(UsageError::new(format!(
+            "`{}` contains the rules; specify another file",
+            file.display()
+        )));
+    }
+    files::replace(file, |text| {
+        let rules = path_from(file, check.file()).map_err(|error| files::not_written(file, &error))?;
+        print(text, test.file(&rules.to_string_lossy()).trim_end())
+    })?;
+    print(out, &format!("saved; run it with: promtool test rules {}", quoted(&file.to_string_lossy())))?;
+    Ok(ExitStatus::Ok)
+}
+
+/// The relative path from the folder of `file` to `target`, so that both can be in a repository.
+fn path_from(file: &Path, target: &Path) -> io::Result<PathBuf> {
+    let (folder, target) = (absolute(file)?.with_file_name("").canonicalize()?, target.canonicalize()?);
+    let shared = folder.iter().zip(&target).take_while(|(one, other)| one == other).count();
+    Ok(folder.iter().skip(shared).map(|_| "..".as_ref()).chain(target.iter().skip(shared)).collect())
+}

@@ -1,0 +1,100 @@
+//! The figures of several scenarios side by side: as text, as JSON, and as a page with charts.
+
+mod tables;
+mod text;
+mod json;
+mod chart;
+mod html;
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use stormglass_core::figure::Unit;
+use stormglass_explore::Report;
+use stormglass_plan::scenario::Scenario;
+
+use crate::figures::{Figures, Statistics};
+use crate::result::{Outcome, Tally};
+use crate::table;
+
+/// The results of the scenarios that are compared.
+pub struct Comparison {
+    /// What is compared, in a few words.
+    pub title: String,
+    /// The scenarios, in the order of the command.
+    pub variants: Vec<Variant>,
+}
+
+/// One of the compared scenarios, with its results.
+pub struct Variant {
+    /// A short name that no other variant has.
+    pub label: String,
+    /// The scenario.
+    pub scenario: Scenario,
+    /// The seeds that should run.
+    pub seeds: Range<u64>,
+    /// The results of the runs.
+    pub tally: Tally,
+    /// The figures to show. They include those of failed runs.
+    pub figures: Figures,
+    /// The command that replays a run, without `--seed`.
+    pub replay: String,
+}
+
+/// One figure in all variants that have it.
+struct Compared<'c> {
+    name: &'c str,
+    unit: Unit,
+    values: Vec<(&'c Variant, &'c Statistics)>,
+}
+
+impl Comparison {
+    /// All figures in alphabetical order. Figures with the same name but different units stay apart.
+    fn figures(&self) -> Vec<Compared<'_>> {
+        let mut all: Vec<Compared<'_>> = Vec::new();
+        for variant in &self.variants {
+            for (name, value) in &variant.figures.0 {
+                match all.iter_mut().find(|known| known.name == name && known.unit == value.unit) {
+                    Some(known) => known.values.push((variant, value)),
+                    None => all.push(Compared { name, unit: value.unit, values: vec![(variant, value)] }),
+                }
+            }
+        }
+        all.sort_by_key(|figure| figure.name.to_lowercase());
+        all
+    }
+
+    /// The description that all variants share, if there is one.
+    fn about(&self) -> Option<&str> {
+        let about = &self.variants.first()?.scenario.about;
+        self.variants.iter().all(|variant| variant.scenario.about == *about).then_some(about)
+    }
+}
+
+impl Compared<'_> {
+    /// The systems that report this figure.
+    fn systems(&self) -> BTreeSet<&str> {
+        self.values.iter().map(|(variant, _)| &variant.scenario.system[..]).collect()
+    }
+}
+
+impl Variant {
+    /// The result in a few words. Unlike a search for a bug, it counts expected violations too.
+    fn result(&self) -> String {
+        let Tally { violated, runs, .. } = self.tally;
+        match self.tally.outcome(&self.scenario) {
+            Outcome::Found => format!("VIOLATED {violated} of {runs}, as the scenario expects"),
+            _ => table::result(&self.scenario, &self.tally),
+        }
+    }
+
+    /// The first run that failed each check, with the command that replays it.
+    fn failures(&self) -> Vec<(&Report, String)> {
+        let violations = self.tally.failure_groups.groups().iter().map(|group| &group.first);
+        let mut checks = BTreeSet::new();
+        let first = violations
+            .chain(&self.tally.first_unknown)
+            .filter(|report| checks.insert(report.verdict.check()));
+        first.map(|report| (report, format!("{} --seed {}", self.replay, report.seed))).collect()
+    }
+}

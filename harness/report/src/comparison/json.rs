@@ -1,0 +1,54 @@
+//! A comparison for scripts. Durations are seconds, and shares are numbers from 0 to 1.
+
+use serde_json::{Value, json};
+
+use super::{Comparison, Variant};
+use crate::figures::Statistics;
+
+impl Comparison {
+    /// One JSON object per variant and line. There is no newline at the end.
+    #[must_use]
+    pub fn json_lines(&self) -> String {
+        self.variants.iter().map(|one| variant(one).to_string()).collect::<Vec<_>>().join("\n")
+    }
+}
+
+fn variant(variant: &Variant) -> Value {
+    let Variant { label, scenario, seeds, tally, figures, .. } = variant;
+    let failures = variant.failures().into_iter().map(|(report, replay)| {
+        json!({ "seed": report.seed.0, "check": report.verdict.check(), "verdict": report.verdict, "replay": replay })
+    });
+    json!({
+        "label": label,
+        "scenario": scenario.name,
+        "system": scenario.system,
+        "outcome": tally.outcome(scenario),
+        "first-seed": seeds.start,
+        "seeds": tally.runs,
+        "skipped": tally.skipped,
+        "violated": tally.violated,
+        "unknown": tally.unknown,
+        "expected-losses": tally.expected_losses,
+        "alerts-checked": tally.alerts_checked,
+        "failures": failures.collect::<Value>(),
+        "figures": figures.0.iter().map(|(name, value)| (name, figure(value))).collect::<Value>(),
+    })
+}
+
+fn figure(value: &Statistics) -> Value {
+    let mean = value.mean();
+    json!({
+        "unit": value.unit,
+        "samples": value.samples,
+        "mean": mean,
+        "interval": value.margin().map(|margin| [mean - margin, mean + margin]),
+        "min": value.min,
+        "max": value.max,
+        "predicted": value.predicted(),
+        "difference": value.predicted().map(|predicted| mean - predicted),
+        "agrees": value.agrees(),
+        "at-least": value.at_least,
+        "at-most": value.at_most,
+        "within-bounds": value.is_within_bounds(),
+    })
+}
