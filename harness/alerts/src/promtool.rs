@@ -49,8 +49,12 @@ impl Promtool {
         let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         failed_queries(&text).ok_or_else(|| {
             let reason = text.split_once("FAILED:").map_or(&text[..], |(_, reason)| reason);
-            let reason = reason.split_once(&format!("{RULES}:")).map_or(reason, |(_, reason)| reason);
-            format!("promtool cannot test the rules ({}): {}", output.status, reason.trim())
+            // Errors begin with the temporary name of the rules, and some are printed twice.
+            let file = format!("{RULES}: ");
+            let mut lines: Vec<&str> =
+                reason.trim().lines().filter_map(|line| line.rsplit(&file).next()).collect();
+            lines.dedup();
+            format!("promtool cannot test the rules ({}): {}", output.status, lines.join("\n"))
         })
     }
 

@@ -4,9 +4,11 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod alerts;
 mod authoring;
 mod blame;
 mod built;
+mod compare;
 mod determinism;
 mod docs;
 mod drawn;

@@ -14,7 +14,11 @@ impl Comparison {
         let about = match self.about() {
             Some(about) => format!("\n {about}"),
             None => {
-                self.variants.iter().map(|one| format!("\n {}: {}", one.label, one.scenario.about)).collect()
+                let scenarios = self.variants.iter().map(|variant| &variant.scenario);
+                let mut lines: Vec<String> =
+                    scenarios.map(|one| format!("\n {}: {}", one.name, one.about)).collect();
+                lines.dedup();
+                lines.concat()
             }
         };
         let mut parts = vec![format!("{}{about}", self.title)];

@@ -1,0 +1,155 @@
+//! Tests of alerting rules. Where `promtool` is missing, they assert that the command says so. The gate has it.
+#![cfg(unix)]
+
+use std::fs;
+
+use stormglass::alerts::Promtool;
+use tempfile::TempDir;
+
+use crate::process::command;
+
+const SCENARIO: &str = r#"
+name = "raft/paging"
+about = "A node that does not answer causes an alert."
+system = "raft"
+seeds = 2
+workload.kv.rate = 5
+fault = [
+  { at = "3s", lasts = "5s", inject = { crash = { target = "leader" } } },
+  { at = "14.5s", lasts = "4s", inject = { pause = { target = "one" } } },
+]
+
+[alerts]
+rules = "rules.yml"
+resolve-within = "2s"
+fires = [
+  { alert = 'Down{instance="$instance"}', during = "crash", within = "3s" },
+  { alert = "Down", during = "pause", within = "3s" },
+]
+"#;
+
+const CORRECT: &str = "expr: up == 0, for: 2s";
+const LATE: &str = "expr: up == 0, for: 4s";
+
+/// A folder with the scenario `drill.toml`, and the alert `Down` in `rules.yml`.
+fn folder(scenario: &str, rule: &str) -> TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    fs::write(folder.path().join("drill.toml"), scenario).unwrap();
+    let rules = format!("groups: [{{ name: nodes, rules: [{{ alert: Down, {rule} }}] }}]");
+    fs::write(folder.path().join("rules.yml"), rules).unwrap();
+    folder
+}
+
+/// Asserts the exit code of a command line, and a part of its output. It may begin with variables, as in a shell.
+#[track_caller]
+fn check(folder: &TempDir, line: &str, (code, expected): (i32, &str)) {
+    let (variables, words): (Vec<&str>, Vec<&str>) = line.split(' ').partition(|word| word.contains('='));
+    let mut command = command(&words);
+    if !variables.is_empty() {
+        command
+            .env_remove("STORMGLASS_PROMTOOL")
+            .envs(variables.iter().filter_map(|one| one.split_once('=')));
+    }
+    let output = command.current_dir(folder).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(
+        output.status.code() == Some(code) && text.contains(expected),
+        "{line}: {}\n{text}",
+        output.status
+    );
+}
+
+/// The expected result, or else the exit code of a command that could not check alerts.
+fn with_promtool(expected: (i32, &str), otherwise: i32) -> (i32, &str) {
+    Promtool::find().map_or((otherwise, "NOT CHECKED"), |_| expected)
+}
+
+#[test]
+fn rules_must_fire_in_time_resolve_and_be_quiet_without_faults() {
+    for (rule, expected) in [
+        (CORRECT, (0, "17.000s    alert Down{instance=")),
+        (LATE, (1, "must fire within 3s of the crash at 3.000s")),
+        ("expr: min(up) == 0", (1, "6.000s: failed: Down{instance=")),
+        ("expr: 'min_over_time(up[5s]) == 0'", (1, "no alert may fire from 2s after the crash ended")),
+        ("expr: up", (1, "no alert may fire before the first fault")),
+        ("expr: up == 0 or time() == 5 * min(up)", (1, "no alert may fire in the same run without faults")),
+        ("expr: up ===", (2, "could not parse expression")),
+    ] {
+        check(&folder(SCENARIO, rule), "alerts drill.toml --seed 0", with_promtool(expected, 3));
+    }
+}
+
+#[test]
+fn run_checks_a_sample_of_the_seeds_and_alerts_checks_all() {
+    let folder = folder(SCENARIO, LATE);
+    check(&folder, "run drill.toml", with_promtool((1, "VIOLATED 1 of 2: alerts at seed 0"), 0));
+    check(&folder, "alerts drill.toml", with_promtool((1, "VIOLATED 2 of 2: alerts at seed 0"), 3));
+    check(&folder, "run drill.toml --seeds 1..2", (0, "ok; alerts NOT CHECKED"));
+}
+
+#[test]
+fn other_rules_can_replace_those_of_the_scenario() {
+    let folder = folder(&SCENARIO.replace("rules.yml", "missing.yml"), CORRECT);
+    check(
+        &folder,
+        "alerts drill.toml --rules rules.yml",
+        with_promtool((0, "ok; alerts checked in 2 of 2"), 3),
+    );
+}
+
+#[test]
+fn without_promtool_alerts_never_pass_silently() {
+    let planted = folder(&format!("expect.violated-by = ['alerts']{SCENARIO}"), LATE);
+    check(&planted, "PATH= run drill.toml", (3, "NOT CHECKED"));
+    let folder = folder(SCENARIO, CORRECT);
+    for line in ["run drill.toml", "run drill.toml --format junit", "replay drill.toml --seed 0"] {
+        check(&folder, &format!("PATH= {line}"), (0, "NOT CHECKED"));
+    }
+    check(&folder, "PATH= alerts drill.toml", (3, "NOT CHECKED"));
+    check(&folder, "STORMGLASS_PROMTOOL=missing run drill.toml", (2, "`missing` cannot be run"));
+    check(&folder, "STORMGLASS_PROMTOOL=false run drill.toml", (2, "promtool cannot test the rules"));
+}
+
+#[test]
+fn a_test_can_be_saved_without_promtool() {
+    let folder = folder(SCENARIO, CORRECT);
+    check(&folder, "PATH= alerts drill.toml --seed 0 --save tests/drill.yml", (0, "promtool test rules"));
+    let test = fs::read_to_string(folder.path().join("tests/drill.yml")).unwrap();
+    assert!(
+        test.starts_with("rule_files: ['../rules.yml']") && test.contains("'1 1 1 0 0 0 0 0 1 "),
+        "{test}"
+    );
+    check(&folder, "alerts drill.toml --seed 0 --save rules.yml", (2, "contains the rules"));
+}
+
+#[test]
+fn the_series_of_a_lost_region_go_stale_and_its_counters_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    check(&folder, "alerts deployment/region-loss --seed 0 --save test.yml", (0, "saved"));
+    let test = fs::read_to_string(folder.path().join("test.yml")).unwrap();
+    let mut counters = test.split("series: '").filter(|series| series.starts_with("served_total"));
+    let (before, after) = counters.find_map(|series| series.split_once(" stale _ ")).unwrap();
+    let last: u64 = before.rsplit(' ').next().unwrap().parse().unwrap();
+    let first: u64 = after.split(' ').find_map(|value| value.parse().ok()).unwrap();
+    assert!(first < last, "{before} stale {after}");
+}
+
+#[test]
+fn assertions_that_cannot_be_tested_are_rejected() {
+    for (old, new, error) in [
+        ("rules.yml", "missing.yml", "cannot be read"),
+        ("[alerts]", "[alerts]\ninterval = '0s'", "cannot be scraped"),
+        ("[alerts]", "[alerts]\ninterval = '4s'", "at least the interval"),
+        ("$instance", "$region", "unknown variable"),
+        ("\"Down\"", "\"Down{\"", "is not an alert"),
+        ("\"pause\"", "\"isolate\"", "no isolate hits a node"),
+        ("\"2s\"", "\"20s\"", "after the last scrape"),
+    ] {
+        check(
+            &folder(&SCENARIO.replace(old, new), CORRECT),
+            "alerts drill.toml --seed 0 --save t.yml",
+            (2, error),
+        );
+    }
+    check(&folder("", ""), "alerts raft/storm", (2, "asserts nothing about alerts"));
+}

@@ -1,0 +1,65 @@
+//! Tests of `compare`.
+
+use serde_json::Value;
+use stormglass::cli::exit::ExitStatus;
+
+use crate::support::{snapshots, stormglass};
+
+fn call(line: &str) -> Result<(String, ExitStatus), String> {
+    stormglass(&line.split(' ').map(|word| word.trim_matches('\'')).collect::<Vec<_>>())
+}
+
+fn variants(arguments: &str) -> (Vec<Value>, ExitStatus) {
+    let (text, status) = call(&format!("compare {arguments} --format json")).unwrap();
+    (text.lines().map(|line| serde_json::from_str(line).unwrap()).collect(), status)
+}
+
+#[test]
+fn every_system_has_figures_and_expected_violations_are_shown() {
+    let (text, status) =
+        call("compare raft/storm raft/bug-no-dedupe --vary cluster.nodes=3,5 --seeds 3").unwrap();
+    assert_eq!(status, ExitStatus::Ok);
+    snapshots(|| insta::assert_snapshot!("compare", text));
+}
+
+#[test]
+fn variants_run_the_same_seeds() {
+    let (variants, _) = variants("raft/storm --vary about=one,two --seeds 5..8");
+    assert_eq!(variants[0]["figures"], variants[1]["figures"]);
+    assert_eq!(variants[0]["figures"]["p99"]["samples"], 3);
+}
+
+#[test]
+fn all_combinations_of_values_run() {
+    let (variants, _) = variants(
+        "raft/storm --vary cluster.nodes=3,{min=4,max=4} --vary params.pre-vote=true,false --seeds 1",
+    );
+    let machines = variants.iter().map(|variant| variant["figures"]["machines"]["mean"].as_f64().unwrap());
+    assert_eq!(machines.collect::<Vec<_>>(), [3.0, 3.0, 4.0, 4.0]);
+    assert_eq!(variants[1]["label"], "3, false");
+}
+
+#[test]
+fn a_violation_fails_the_comparison_and_can_be_replayed() {
+    let (variants, status) = variants("raft/storm --vary bug=no-dedupe --vary cluster.nodes=3,5 --seeds 3");
+    assert_eq!(status, ExitStatus::Violated);
+    let replay = variants[0]["failures"][0]["replay"].as_str().unwrap();
+    assert_eq!(call(replay.strip_prefix("stormglass ").unwrap()).unwrap().1, ExitStatus::Violated);
+}
+
+#[test]
+fn invalid_comparisons_are_rejected() {
+    for (arguments, expected) in [
+        ("raft/storm", "nothing to compare"),
+        ("raft/storm --vary cluster.nodes", "such as cluster.nodes=5"),
+        ("raft/storm --vary cluster.nods=3,5", "did you mean `nodes`?"),
+        ("raft/storm --vary cluster.nodes=3,3", "name each once"),
+        ("raft/storm --vary seeds=3,4", "the same seeds"),
+        ("raft/bug-read-local-leader --vary fault[9].at=1s,2s", "has no item [9]"),
+        ("raft/storm --vary cluster.nodes=3,5 --html .", "is a folder"),
+        ("raft/storm --vary cluster.nodes=3,5 --seeds 1 --figures machine", "did you mean `machines`?"),
+    ] {
+        let error = call(&format!("compare {arguments}")).unwrap_err();
+        assert!(error.contains(expected), "{arguments}: {error}");
+    }
+}
