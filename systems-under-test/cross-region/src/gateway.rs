@@ -1,0 +1,177 @@
+//! The gateway: the work of a region's leader towards clients and other regions.
+//!
+//! It acts only on committed state, and changes this state only through the log. So it keeps nothing on disk, and a deposed leader can
+//! only repeat what was true before.
+
+mod link;
+mod shipping;
+mod takeover;
+mod serving;
+
+use stormglass_core::id::Address;
+use stormglass_core::time::Time;
+
+use crate::{
+    Appointment, CrossRegionBug, Epoch, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
+    StoreEvent, StoreMessage, StoreSetup,
+};
+use link::Link;
+use serving::Service;
+use takeover::Progress;
+
+/// What the gateway reads in one step, and what it asks its node to do.
+pub(crate) struct Step<'a> {
+    pub(crate) setup: &'a StoreSetup,
+    pub(crate) regions: &'a Regions,
+    pub(crate) state: &'a RegionState,
+    pub(crate) elapsed: Time,
+    pub(crate) wall_clock: Time,
+    pub(crate) events: Vec<StoreEvent>,
+    pub(crate) messages: Vec<(Address, StoreMessage)>,
+    pub(crate) commands: Vec<RegionCommand>,
+}
+
+impl Step<'_> {
+    fn has(&self, bug: CrossRegionBug) -> bool {
+        self.setup.bug == Some(bug)
+    }
+
+    /// The time by which lag and silence are measured.
+    fn now(&self) -> Time {
+        if self.has(CrossRegionBug::LagOnWallClock) { self.wall_clock } else { self.elapsed }
+    }
+}
+
+/// What starts a step.
+pub(crate) enum Input {
+    /// The state of the region has changed.
+    Applied,
+    Heartbeat,
+    Message(Address, StoreMessage),
+}
+
+/// What a leader knows in addition to the state of its region.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Gateway {
+    /// The epoch to which the other fields belong.
+    epoch: Epoch,
+    /// The latest epoch that this leader has proposed to enter.
+    proposed: Epoch,
+    /// One for each region. The link to the own region is not used.
+    links: Vec<Link>,
+    /// The last record of each stream at the previous step.
+    seen: Vec<Option<RecordId>>,
+    takeover: Progress,
+    service: Service,
+}
+
+impl Gateway {
+    pub(crate) fn step(&mut self, input: Input, step: &mut Step<'_>) {
+        match input {
+            Input::Applied => self.on_applied(step),
+            Input::Heartbeat if step.state.is_appointed() => {
+                shipping::ship_to_all(&mut self.links, step);
+                self.takeover.repeat();
+            }
+            Input::Heartbeat => {}
+            Input::Message(from, message) => self.on_message(from, message, step),
+        }
+        if step.state.is_active() {
+            self.service.advance(&self.links, step);
+        } else if step.state.is_appointed() {
+            self.takeover.advance(&self.links, step);
+        }
+    }
+
+    pub(crate) const fn is_serving(&self) -> bool {
+        self.service.serving
+    }
+
+    pub(crate) fn status(&self, state: &RegionState) -> Status {
+        let Service { serving, lag, .. } = self.service;
+        Status {
+            region: state.region,
+            appointment: state.appointment,
+            serving,
+            position: state.position(),
+            lag,
+        }
+    }
+
+    fn on_applied(&mut self, step: &mut Step<'_>) {
+        let state = step.state;
+        let (region, Appointment { epoch, primary, .. }) = (state.region, state.appointment);
+        if self.epoch != epoch {
+            self.enter_epoch(step);
+        }
+        for (index, stream) in state.streams.iter().enumerate() {
+            let last = stream.lineage.last();
+            if self.seen[index].replace(last) == Some(last) {
+                continue;
+            }
+            let origin = if step.setup.settings.mode == Mode::ActiveActive { index } else { primary };
+            step.events.push(StoreEvent::Stored { region, epoch, origin, last });
+            match origin == region {
+                true => shipping::ship_to_all(&mut self.links, step),
+                false => shipping::send_cursor(&self.links[origin], step),
+            }
+        }
+    }
+
+    fn enter_epoch(&mut self, step: &mut Step<'_>) {
+        if self.links.is_empty() {
+            self.links = (0..step.regions.count()).map(Link::new).collect();
+        }
+        self.links.iter_mut().for_each(Link::enter_epoch);
+        self.epoch = step.state.appointment.epoch;
+        self.seen = vec![None; step.state.streams.len()];
+        self.takeover = Progress::new(step.now());
+        std::mem::take(&mut self.service).refuse_all(step);
+        if step.setup.settings.mode != Mode::ActiveActive {
+            step.events.push(StoreEvent::Entered(step.state.region, step.state.appointment));
+        }
+    }
+
+    fn on_message(&mut self, from: Address, message: StoreMessage, step: &mut Step<'_>) {
+        let appointment = match message {
+            StoreMessage::Request(request) => return self.service.on_request(from, request, step),
+            StoreMessage::Query => {
+                return step.messages.push((from, StoreMessage::Status(self.status(step.state))));
+            }
+            StoreMessage::Appoint(appointment) => return self.observe(appointment, step),
+            StoreMessage::Ship(ref shipment) => shipment.appointment,
+            StoreMessage::Cursor(appointment, _) | StoreMessage::Fetch(appointment, _) => appointment,
+            StoreMessage::Raft(_) | StoreMessage::Reply { .. } | StoreMessage::Status(_) => return,
+        };
+        let Some(region) = from.node().and_then(|node| step.regions.of(node)) else { return };
+        self.observe(appointment, step);
+        let link = &mut self.links[region];
+        link.leader = Some((from, step.elapsed));
+        let (current, old) = (appointment.epoch == self.epoch, appointment.epoch < self.epoch);
+        match message {
+            StoreMessage::Ship(shipment)
+                if current && step.state.is_appointed() && !step.state.is_active() =>
+            {
+                self.takeover.on_fetched(region, &shipment, step);
+            }
+            StoreMessage::Ship(shipment) if current || old && step.has(CrossRegionBug::OldEpochAccepted) => {
+                shipping::on_shipment(link, &shipment, step);
+            }
+            // The sender learns from the answer that it is fenced.
+            StoreMessage::Ship(_) if old => shipping::send_cursor(link, step),
+            StoreMessage::Cursor(_, lineage) if current => shipping::on_cursor(link, lineage, step),
+            StoreMessage::Fetch(_, lineage) if current => shipping::on_fetch(link, &lineage, step),
+            _ => {}
+        }
+    }
+
+    /// Proposes to enter a later epoch.
+    fn observe(&mut self, appointment: Appointment, step: &mut Step<'_>) {
+        let Appointment { epoch, primary, takeover } = appointment;
+        let possible = step.setup.settings.mode != Mode::ActiveActive && primary < step.regions.count();
+        if possible && epoch > self.epoch.max(self.proposed) {
+            self.proposed = epoch;
+            step.commands.push(RegionCommand::Appoint { epoch, primary: primary as u64, takeover });
+        }
+    }
+}

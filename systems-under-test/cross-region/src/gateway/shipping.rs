@@ -1,0 +1,98 @@
+//! Shipping of records. The receiver owns the cursor: it reports what it has committed.
+//!
+//! Each shipment starts at the confirmed cursor, so a lost or overtaken message leaves no gap. The receiver skips what it has.
+
+use super::Step;
+use super::link::Link;
+use crate::{CrossRegionBug, Lineage, Mode, Record, RecordId, Region, RegionCommand, Shipment, StoreMessage};
+
+pub(super) fn ship_to_all(links: &mut [Link], step: &mut Step<'_>) {
+    for region in step.regions.others(step.state.region) {
+        ship(&mut links[region], step);
+    }
+}
+
+/// Sends the unconfirmed records. A region that is silent or has not reported its cursor gets only the request for it.
+fn ship(link: &mut Link, step: &mut Step<'_>) {
+    let ready = step.state.is_active() && link.live_leader(step).is_some();
+    let Some((lineage, _)) = link.report.as_ref().filter(|_| ready) else {
+        send_records(link, 0, 0, step);
+        return;
+    };
+    link.cursor = link.cursor.max(step.state.own_stream().lineage.common(lineage));
+    link.sent = send_records(link, link.cursor, step.setup.settings.batch, step);
+    if step.has(CrossRegionBug::CursorOnSend) {
+        link.cursor = link.sent;
+    }
+}
+
+/// Sends at most `limit` records after a position. Returns the position of the last one.
+fn send_records(link: &Link, after: u64, limit: u32, step: &mut Step<'_>) -> u64 {
+    let stream = step.state.own_stream();
+    let last = stream.len().min(after + u64::from(limit));
+    let records = stream.records[after as usize..last as usize].to_vec();
+    let shipment = Shipment { appointment: step.state.appointment, after: stream.lineage.at(after), records };
+    link.send(StoreMessage::Ship(Box::new(shipment)), step);
+    last
+}
+
+pub(super) fn send_cursor(link: &Link, step: &mut Step<'_>) {
+    let lineage = step.state.streams[step.state.stream_of(link.region)].lineage.clone();
+    link.send(StoreMessage::Cursor(step.state.appointment, lineage), step);
+}
+
+pub(super) fn on_cursor(link: &mut Link, lineage: Lineage, step: &mut Step<'_>) {
+    let stream = step.state.own_stream();
+    let confirmed = match step.has(CrossRegionBug::CursorWithoutEpoch) {
+        true => lineage.last().position.min(stream.len()),
+        false => stream.lineage.common(&lineage),
+    };
+    link.report = Some((lineage, step.now()));
+    if step.state.is_active() {
+        link.cursor = link.cursor.max(confirmed);
+        if link.sent <= link.cursor && link.cursor < stream.len() {
+            ship(link, step);
+        }
+    }
+}
+
+pub(super) fn on_fetch(link: &Link, lineage: &Lineage, step: &mut Step<'_>) {
+    send_records(link, step.state.own_stream().lineage.common(lineage), step.setup.settings.batch, step);
+}
+
+/// Proposes the new records of a shipment. The cursor is sent when they are committed, or at once if there are none.
+pub(super) fn on_shipment(link: &mut Link, shipment: &Shipment, step: &mut Step<'_>) {
+    let known = link.copied.saturating_sub(shipment.after.position) as usize;
+    if known >= shipment.records.len() {
+        return send_cursor(link, step);
+    }
+    link.copied = shipment.after.position + shipment.records.len() as u64;
+    propose_copies(link.region, shipment, known, step);
+}
+
+/// Proposes the records of a shipment, except the first `skip`.
+pub(super) fn propose_copies(from: Region, shipment: &Shipment, skip: usize, step: &mut Step<'_>) {
+    let (skipped, records) = shipment.records.split_at(skip);
+    let after = skipped.iter().fold(shipment.after, RecordId::next);
+    step.commands.push(match step.setup.settings.mode {
+        Mode::ActiveActive => RegionCommand::Merge { origin: from as u64, after: after.position },
+        _ => RegionCommand::Follow {
+            epoch: shipment.appointment.epoch,
+            after: after.position,
+            previous: after.epoch,
+        },
+    });
+    for &record in records {
+        match record {
+            Record::Begin(epoch) => step.commands.push(RegionCommand::CopyBegin { epoch }),
+            Record::Operation(request, version) => {
+                step.commands.push(RegionCommand::Copy {
+                    client: request.client,
+                    sequence: request.sequence.0,
+                    version,
+                });
+                step.commands.push(request.op.into());
+            }
+        }
+    }
+}

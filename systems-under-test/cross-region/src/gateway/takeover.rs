@@ -1,0 +1,94 @@
+//! How an appointed region becomes primary (the discovery phase of Zab).
+//!
+//! ```text
+//! new primary                        other regions
+//!   │── ship nothing, epoch 2 ───────────▶│   enter epoch 2: the old primary is fenced
+//!   │◀────────────────────────── cursor ──│
+//!   │── fetch ───────────────────────────▶│   only the one with the latest stream
+//!   │◀──────────────────────────── ship ──│
+//!   │── ship "begin epoch 2" ────────────▶│   rewind what the new primary does not have
+//! ```
+//!
+//! The fenced regions overlap with every majority. So their latest stream has all records that a majority has confirmed.
+
+use stormglass_core::time::Time;
+
+use super::link::Link;
+use super::{Step, shipping};
+use crate::{CrossRegionBug, RecordId, Region, RegionCommand, Shipment, StoreEvent, StoreMessage, Takeover};
+
+/// How far a takeover has come.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Progress {
+    since: Time,
+    /// The region from which records are fetched.
+    source: Option<Region>,
+    /// The last own record at the latest fetch.
+    fetched_after: Option<RecordId>,
+    promoted: bool,
+}
+
+impl Progress {
+    pub(super) fn new(since: Time) -> Progress {
+        Progress { since, ..Progress::default() }
+    }
+
+    /// Lets the next step fetch again.
+    pub(super) const fn repeat(&mut self) {
+        self.fetched_after = None;
+    }
+
+    pub(super) fn on_fetched(&self, from: Region, shipment: &Shipment, step: &mut Step<'_>) {
+        if self.source == Some(from) {
+            shipping::propose_copies(from, shipment, 0, step);
+        }
+    }
+
+    pub(super) fn advance(&mut self, links: &[Link], step: &mut Step<'_>) {
+        let (appointment, own) = (step.state.appointment, &step.state.own_stream().lineage);
+        let (mut fenced, mut latest, mut source) = (vec![step.state.region], own.last(), None);
+        for link in links {
+            let Some((lineage, _)) = &link.report else { continue };
+            fenced.push(link.region);
+            if is_later(lineage.last(), latest, step) {
+                (latest, source) = (lineage.last(), Some(link.region));
+            }
+        }
+        if self.promoted || !self.are_enough(&fenced, step) {
+            return;
+        }
+        self.source = source.filter(|_| !step.has(CrossRegionBug::PromotedWhileBehind));
+        match self.source {
+            Some(_) if self.fetched_after == Some(own.last()) => {}
+            Some(source) => {
+                self.fetched_after = Some(own.last());
+                links[source].send(StoreMessage::Fetch(appointment, own.clone()), step);
+            }
+            None => {
+                self.promoted = true;
+                step.events.push(StoreEvent::Promoted(appointment, fenced));
+                step.commands.push(RegionCommand::Begin { epoch: appointment.epoch });
+            }
+        }
+    }
+
+    fn are_enough(&self, fenced: &[Region], step: &Step<'_>) -> bool {
+        let (settings, appointment) = (&step.setup.settings, step.state.appointment);
+        let has_quorum = fenced.len() >= step.regions.fencing_quorum();
+        match appointment.takeover {
+            Takeover::Switchover { .. } if step.has(CrossRegionBug::FailbackWithoutDrain) => has_quorum,
+            Takeover::Switchover { from } => has_quorum && fenced.contains(&from),
+            _ if settings.is_forced(appointment) || step.has(CrossRegionBug::FenceTimesOut) => {
+                has_quorum || step.now().since(self.since) >= settings.link_timeout
+            }
+            _ => has_quorum,
+        }
+    }
+}
+
+fn is_later(one: RecordId, other: RecordId, step: &Step<'_>) -> bool {
+    if step.has(CrossRegionBug::LongestStreamWins) {
+        return one.position > other.position;
+    }
+    one > other
+}

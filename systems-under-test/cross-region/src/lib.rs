@@ -1,0 +1,73 @@
+//! A key-value store that is replicated synchronously inside each region, and from region to region by a stream of records.
+//!
+//! ```text
+//! client           region 0 (Raft)              region 1 (Raft)
+//!   │── write ─────────▶│ commits record 7            │
+//!   │◀─ asynchronous ───│── ship 7 ──────────────────▶│ commits record 7
+//!   │◀── synchronous ───│◀───────────────── cursor 7 ─│
+//! ```
+//!
+//! **Promises.**
+//!
+//! | [`Mode`] | writes | after the loss of a region |
+//! |---|---|---|
+//! | synchronous | in the primary region; linearizable | nothing is lost |
+//! | asynchronous | in the primary region; linearizable until a failover | at most `rpo-writes` writes are lost, acknowledged within `rpo` |
+//! | active–active | in every region; a [`ConflictRule`] decides | its latest writes are missing until it returns |
+//!
+//! Each epoch has one primary region. A switchover loses nothing. All regions converge when faults have ended.
+//!
+//! **Assumptions.** A controller makes at most one [`Appointment`] for each epoch. Disks keep what they have synced. `rpo` is measured by
+//! the monotonic clock of the primary's leader; `rpo-writes` needs no clock. A [`Takeover::Forced`] gives up both bounds.
+//!
+//! Sources: Junqueira et al., *Zab* (DSN 2011), for the takeover; Kafka's KIP-101 for truncation by epochs; Amazon Aurora's managed RPO
+//! for a primary that stops when it is too far ahead; Couchbase XDCR for the conflict rules.
+//!
+//! [`Store`] is a part that any system can embed, with its [`monitors()`]. [`CrossRegion`] adds clients and a small controller.
+//!
+//! Not included: deletes, and trimming of streams. A region keeps all records, and rewinds by executing them again.
+
+mod regions;
+mod settings;
+mod stream;
+mod command;
+mod state;
+mod message;
+mod event;
+mod gateway;
+mod store;
+mod bugs;
+mod monitors;
+mod system;
+
+pub use bugs::CrossRegionBug;
+pub use command::RegionCommand;
+pub use event::{Acknowledgement, StoreEvent};
+pub use message::{Refusal, Shipment, Status, StoreMessage, StoreTimer};
+pub use monitors::monitors;
+pub use regions::{Appointment, Epoch, Region, Regions, Takeover};
+pub use settings::{ConflictRule, Mode, StoreSettings, StoreSetup};
+pub use state::RegionState;
+pub use store::{RegionRaft, Store};
+pub use stream::{Lineage, Record, RecordId, Request};
+pub use system::{CrossRegion, Settings};
+
+// `embed_raft!` uses them.
+#[doc(hidden)]
+pub use stormglass_kit::{Embeds, Part};
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![engines.add_to(system::subject()).erased()]
+}

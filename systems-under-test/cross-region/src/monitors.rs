@@ -1,0 +1,57 @@
+//! The monitors of the store. They check it in every system that embeds it.
+
+mod each_region;
+mod fenced;
+mod streams;
+mod conflicts;
+mod losses;
+mod convergence;
+
+use std::rc::Rc;
+
+use stormglass_core::prelude::*;
+use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol};
+
+use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
+use each_region::EachRegion;
+
+/// The figure that counts changes of the epoch.
+pub(crate) const TAKEOVERS: &str = "takeovers";
+
+/// New monitors for one run: those of Raft for each region, and those of the replication between regions. They report the figures `lag`,
+/// `longest lag`, `RPO`, `lost writes` and `takeovers`.
+pub fn monitors<S: Embeds<Store> + Embeds<RegionRaft>>(
+    settings: &StoreSettings,
+    regions: impl Fn(&Cluster) -> Regions + 'static,
+) -> Vec<Box<dyn Monitor<S>>> {
+    let mut monitors = vec![
+        fenced::Fenced::new(settings).lift(&Group::ALL),
+        streams::RegionsMatch::default().lift(&Group::ALL),
+        streams::ExecutedOnce.lift(&Group::ALL),
+        conflicts::Conflicts::new(settings).lift(&Group::ALL),
+        losses::Losses::new(settings).lift(&Group::ALL),
+        convergence::Convergence::new(settings).lift(&Group::ALL),
+    ];
+    let regions = Rc::new(regions);
+    for monitor in RegionRaft::monitors(&settings.raft, &Group::ALL) {
+        monitors.push(Box::new(EachRegion::new(monitor, regions.clone())));
+    }
+    monitors
+}
+
+/// All nodes of a system, and the store in those that run it.
+type Nodes<'a> = &'a dyn GroupView<Store>;
+
+/// The state of a node; `None` while it is down.
+fn state_of(node: NodeId, nodes: Nodes<'_>) -> Option<&RegionState> {
+    nodes.part(node)?.state()
+}
+
+/// The regions; `None` while all nodes are down.
+fn regions_of(nodes: Nodes<'_>) -> Option<&Regions> {
+    nodes.nodes().iter().find_map(|&node| nodes.part(node)).map(|store| &store.regions)
+}
+
+fn violated(check: &str, at: Time, region: crate::Region, summary: String) -> Verdict {
+    stormglass_kit::monitors::violated(check, at, format!("region {region}"), summary, Vec::new())
+}

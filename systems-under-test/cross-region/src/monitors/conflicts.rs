@@ -1,0 +1,86 @@
+//! The conflict rule of active–active mode.
+
+use stormglass_core::op::kv::KvOp;
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_kit::PartMonitor;
+
+use super::{Nodes, state_of, violated};
+use crate::state::Stamp;
+use crate::{Mode, Record, Region, RegionState, Store, StoreEvent, StoreSettings};
+
+#[derive(Clone)]
+pub(super) struct Conflicts {
+    mode: Mode,
+    /// For each region and key at its latest answer: the stamp, and the length of the region's own stream.
+    seen: SortedMap<(Region, u64), (Stamp, u64)>,
+}
+
+impl Conflicts {
+    pub(super) const fn new(settings: &StoreSettings) -> Conflicts {
+        Conflicts { mode: settings.mode, seen: SortedMap::new() }
+    }
+}
+
+impl PartMonitor<Store> for Conflicts {
+    fn name(&self) -> &'static str {
+        "conflict-rule"
+    }
+
+    fn about(&self) -> &'static str {
+        "in active-active mode, a write replaces what its region has seen, and the greatest version wins"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
+        let (StoreEvent::Acknowledged(ack), Mode::ActiveActive) = (event, self.mode) else {
+            return Verdict::Ok;
+        };
+        let (region, key) = (ack.region, ack.request.op.key());
+        let Some(state) = state_of(node, nodes) else { return Verdict::Ok };
+        let Some(&(stamp, value)) = state.data.values.get(&key) else { return Verdict::Ok };
+        match self.seen.insert((region, key), (stamp, state.own_stream().len())) {
+            Some((before, length)) if ack.is_write() && ack.record.position > length && stamp <= before => {
+                let summary = format!(
+                    "region {region} acknowledged {:?}, but kept its earlier value {value}",
+                    ack.request
+                );
+                violated(self.name(), at, region, summary)
+            }
+            _ => Verdict::Ok,
+        }
+    }
+
+    fn on_end(&mut self, at: Time, nodes: Nodes<'_>) -> Verdict {
+        if self.mode != Mode::ActiveActive {
+            return Verdict::Ok;
+        }
+        for state in nodes.nodes().iter().filter_map(|&node| state_of(node, nodes)) {
+            for (&key, &((_, origin), value)) in winners(state).iter() {
+                if state.get(key) != Some(value) {
+                    let summary = format!(
+                        "value {value} from region {origin} wins key {key}, but region {} has another",
+                        state.region
+                    );
+                    return violated(self.name(), at, state.region, summary);
+                }
+            }
+        }
+        Verdict::Ok
+    }
+}
+
+/// For each key, the write with the greatest stamp in the streams of a region.
+fn winners(state: &RegionState) -> SortedMap<u64, (Stamp, u64)> {
+    let mut winners: SortedMap<u64, (Stamp, u64)> = SortedMap::new();
+    for (origin, stream) in state.streams.iter().enumerate() {
+        for &record in &stream.records {
+            if let Record::Operation(request, version) = record
+                && let KvOp::Write { key, value } | KvOp::Cas { key, value, .. } = request.op
+            {
+                let winner = winners.entry(key).or_default();
+                *winner = ((version, origin), value).max(*winner);
+            }
+        }
+    }
+    winners
+}

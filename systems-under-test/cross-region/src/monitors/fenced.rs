@@ -1,0 +1,88 @@
+//! Epochs and fencing.
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_kit::PartMonitor;
+
+use super::{Nodes, regions_of, violated};
+use crate::{Appointment, Epoch, Mode, RecordId, Region, Regions, Store, StoreEvent, StoreSettings};
+
+#[derive(Clone)]
+pub(super) struct Fenced {
+    settings: StoreSettings,
+    epochs: SortedMap<Epoch, Fence>,
+}
+
+#[derive(Clone)]
+struct Fence {
+    appointment: Appointment,
+    /// The regions that have entered the epoch, each with its last record at that time.
+    regions: SortedMap<Region, RecordId>,
+    begun: bool,
+}
+
+impl Fenced {
+    pub(super) const fn new(settings: &StoreSettings) -> Fenced {
+        Fenced { settings: *settings, epochs: SortedMap::new() }
+    }
+
+    /// The region that has broken a rule with this event, and how.
+    fn mistake(&mut self, event: &StoreEvent, nodes: Nodes<'_>) -> Option<(Region, String)> {
+        match *event {
+            StoreEvent::Entered(region, appointment) => {
+                let fence = Fence { appointment, regions: SortedMap::new(), begun: false };
+                let first = self.epochs.entry(appointment.epoch).or_insert(fence).appointment;
+                (first != appointment)
+                    .then(|| (region, format!("is in {appointment:?}, but another was in {first:?}")))
+            }
+            StoreEvent::Stored { region, epoch, origin, last } => {
+                let fence = self.epochs.get_mut(&epoch)?;
+                let before = *fence.regions.entry(region).or_insert(last);
+                let leaks = region != origin && !fence.begun && last != before;
+                leaks.then(|| {
+                    (region, format!("was fenced for epoch {epoch} at {before:?}, and then added {last:?}"))
+                })
+            }
+            StoreEvent::Promoted(appointment @ Appointment { epoch, primary, .. }, _) => {
+                let fence = self.epochs.get_mut(&epoch)?;
+                fence.begun = true;
+                let (fenced, needed) = (fence.regions.len(), regions_of(nodes).map(Regions::fencing_quorum)?);
+                (fenced < needed && !self.settings.is_forced(appointment)).then(|| {
+                    (
+                        primary,
+                        format!("begins epoch {epoch} with {fenced} of {needed} necessary regions fenced"),
+                    )
+                })
+            }
+            StoreEvent::Acknowledged(ref ack) if self.settings.mode != Mode::ActiveActive => {
+                let fence = self.epochs.get(&ack.appointment.epoch)?;
+                (ack.region != fence.appointment.primary || !fence.begun).then(|| {
+                    (
+                        ack.region,
+                        format!("acknowledged {:?}, but has not begun {:?}", ack.request, fence.appointment),
+                    )
+                })
+            }
+            _ => None,
+        }
+    }
+}
+
+impl PartMonitor<Store> for Fenced {
+    fn name(&self) -> &'static str {
+        "fenced"
+    }
+
+    fn about(&self) -> &'static str {
+        "an epoch has one primary region, and begins when enough regions accept nothing from earlier ones"
+    }
+
+    fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
+        match self.mistake(event, nodes) {
+            Some((region, mistake)) => {
+                violated(self.name(), at, region, format!("region {region} {mistake}"))
+            }
+            None => Verdict::Ok,
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! Lost writes: how many, over what time, and because of which fault.
+//!
+//! An acknowledged write is lost if the primary of a later epoch serves without its record. This also finds lost writes that no client
+//! notices, because the key is written again.
+
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_kit::PartMonitor;
+
+use super::{Nodes, TAKEOVERS, regions_of, violated};
+use crate::{
+    Acknowledgement, Appointment, Epoch, Lineage, Mode, Region, Store, StoreEvent, StoreSettings, Takeover,
+};
+
+/// A fault can cause a failover for this long after it has ended.
+const AFTERMATH: Duration = Duration::from_secs(3);
+
+#[derive(Clone)]
+pub(super) struct Losses {
+    settings: StoreSettings,
+    promotions: Vec<Promotion>,
+    /// The latest epoch in which a primary has served, and its stream at that time.
+    latest: (Epoch, Lineage),
+    takeovers: u32,
+    kept: Vec<Write>,
+    /// By the epoch in which the writes were acknowledged.
+    lost: SortedMap<Epoch, Loss>,
+}
+
+#[derive(Clone)]
+struct Promotion {
+    at: Time,
+    appointment: Appointment,
+    fenced: Vec<Region>,
+    /// Whether it was forced without a quorum.
+    unbounded: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Write {
+    at: Time,
+    node: NodeId,
+    ack: Acknowledgement,
+}
+
+/// The lost writes of one epoch.
+#[derive(Clone)]
+struct Loss {
+    first: Write,
+    last: Write,
+    positions: Vec<u64>,
+    cause: Option<KnownFault>,
+    /// Whether a forced failover has given up the bounds.
+    forced: bool,
+}
+
+impl Loss {
+    /// The true time from the first to the last write, or the time on the leader's clock if that ran slower.
+    fn span(&self) -> Duration {
+        let Loss { first, last, .. } = self;
+        let own = if first.node == last.node { last.ack.clock.since(first.ack.clock) } else { Duration::MAX };
+        last.at.since(first.at).min(own)
+    }
+
+    fn describe(&self) -> String {
+        let Loss { first, last, .. } = self;
+        let writes = match self.positions.len() {
+            1 => format!("{:?}, acknowledged at {}", first.ack.request, first.at),
+            count => format!("{count} writes, acknowledged from {} to {}", first.at, last.at),
+        };
+        let cause = self.cause.as_ref().map(|fault| format!(" ({} at {})", fault.kind, fault.at));
+        format!("region {} lost {writes}{}", first.ack.region, cause.unwrap_or_default())
+    }
+}
+
+impl Losses {
+    pub(super) fn new(settings: &StoreSettings) -> Losses {
+        Losses {
+            settings: *settings,
+            promotions: Vec::new(),
+            latest: (Appointment::FIRST.epoch, Lineage::default()),
+            takeovers: 0,
+            kept: Vec::new(),
+            lost: SortedMap::new(),
+        }
+    }
+
+    /// The longest time and the most writes that a failover may lose.
+    const fn bounds(&self) -> (Duration, u32) {
+        match self.settings.mode {
+            Mode::Asynchronous => (self.settings.rpo, self.settings.rpo_writes),
+            Mode::Synchronous | Mode::ActiveActive => (Duration::ZERO, 0),
+        }
+    }
+
+    /// Files a write as kept or as lost.
+    fn judge(&mut self, at: Time, write: Write, nodes: Nodes<'_>) -> Verdict {
+        let Acknowledgement { region, appointment, record, .. } = write.ack;
+        let ((rpo, most), latest) = (self.bounds(), self.latest.0);
+        if appointment.epoch >= latest || self.latest.1.contains(record) {
+            self.kept.push(write);
+            return Verdict::Ok;
+        }
+        let later = || {
+            self.promotions
+                .iter()
+                .filter(|it| appointment.epoch < it.appointment.epoch && it.appointment.epoch <= latest)
+        };
+        let loss = self.lost.entry(appointment.epoch).or_insert_with(|| {
+            let cause = cause(&write, later().next().map_or(at, |promotion| promotion.at), at, nodes);
+            Loss { first: write, last: write, positions: Vec::new(), cause, forced: false }
+        });
+        if !loss.positions.contains(&record.position) {
+            loss.positions.push(record.position);
+            loss.first = std::cmp::min_by_key(loss.first, write, |write| write.at);
+            loss.last = std::cmp::max_by_key(loss.last, write, |write| write.at);
+        }
+        loss.forced |= self.settings.is_forced(appointment) || later().any(|promotion| promotion.unbounded);
+        let planned = Takeover::Switchover { from: region };
+        let why = if later().all(|it| it.fenced.contains(&region) || it.appointment.takeover == planned) {
+            format!("it was a party to the takeover of epoch {latest}")
+        } else if loss.cause.is_none() {
+            "no fault explains it".to_owned()
+        } else if !loss.forced && loss.positions.len() > most as usize {
+            format!("a failover may lose at most {most}")
+        } else if !loss.forced && loss.span() > rpo {
+            format!("the RPO is {rpo}")
+        } else {
+            return Verdict::Ok;
+        };
+        let summary = format!("{}, but {why}", loss.describe());
+        violated(self.name(), at, region, summary)
+    }
+}
+
+/// The likeliest cause of a loss. Of the faults at that time, one that hit the old primary comes first, then one of a whole region.
+fn cause(write: &Write, promoted: Time, now: Time, nodes: Nodes<'_>) -> Option<KnownFault> {
+    let end = |fault: &KnownFault| fault.until.unwrap_or(now);
+    let recent = nodes.faults().into_iter().filter(|fault| end(fault) + AFTERMATH >= write.at.min(promoted));
+    recent.max_by_key(|fault| {
+        let overlap = end(fault).min(promoted).since(fault.at.max(write.at));
+        (
+            fault.at <= promoted,
+            fault.nodes.contains(&write.node),
+            matches!(fault.kind, "region-outage" | "wan-cut"),
+            overlap,
+        )
+    })
+}
+
+impl PartMonitor<Store> for Losses {
+    fn name(&self) -> &'static str {
+        "loss-within-rpo"
+    }
+
+    fn about(&self) -> &'static str {
+        "acknowledged writes are lost only by a failover without the old primary, after a fault, and within the RPO"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
+        match event {
+            &StoreEvent::Promoted(appointment, ref fenced) => {
+                let has_quorum =
+                    regions_of(nodes).is_some_and(|regions| fenced.len() >= regions.fencing_quorum());
+                let unbounded = self.settings.is_forced(appointment) && !has_quorum;
+                self.promotions.push(Promotion { at, appointment, fenced: fenced.clone(), unbounded });
+                Verdict::Ok
+            }
+            StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
+                self.latest = (appointment.epoch, lineage.clone());
+                self.takeovers += 1;
+                let writes = std::mem::take(&mut self.kept).into_iter();
+                // The last violation has the whole loss.
+                writes.fold(Verdict::Ok, |verdict, write| self.judge(at, write, nodes).and(verdict))
+            }
+            StoreEvent::Acknowledged(ack) if ack.is_write() => {
+                self.judge(at, Write { at, node, ack: **ack }, nodes)
+            }
+            _ => Verdict::Ok,
+        }
+    }
+
+    /// The worst loss of the run, because the bounds are for one failover.
+    fn figures(&self) -> Vec<Figure> {
+        let longest = self.lost.values().map(Loss::span).max().unwrap_or_default();
+        let largest = self.lost.values().map(|loss| loss.positions.len()).max().unwrap_or(0);
+        let details: Vec<String> = self.lost.values().map(Loss::describe).collect();
+        let mut rpo = Figure::time("RPO", longest);
+        let mut writes = Figure::count("lost writes", largest as f64).about(details.join("; "));
+        if !self.settings.force_failover {
+            (rpo, writes) = (rpo.at_most(self.bounds().0), writes.at_most(f64::from(self.bounds().1)));
+        }
+        match self.settings.mode {
+            // Without failovers, `longest lag` says what the permanent loss of a region would cost.
+            Mode::ActiveActive => Vec::new(),
+            _ => vec![rpo, writes, Figure::count(TAKEOVERS, f64::from(self.takeovers))],
+        }
+    }
+}

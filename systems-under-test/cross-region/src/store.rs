@@ -1,0 +1,242 @@
+//! The store as a part of a system: Raft in every node, and a gateway in the leader of each region.
+
+use stormglass_consensus::raft::{Raft, RaftSetup};
+use stormglass_core::prelude::*;
+use stormglass_kit::{Embeds, Part, Protocol};
+
+use crate::gateway::{Gateway, Input, Step};
+use crate::{
+    Refusal, RegionCommand, RegionState, Regions, Request, Status, StoreEvent, StoreMessage, StoreSetup,
+    StoreTimer,
+};
+
+/// The Raft of one region.
+pub type RegionRaft = Raft<RegionState>;
+
+/// One node of the store. A system implements `Embeds<Store>`, calls [`embed_raft!`](crate::embed_raft), and passes its inputs to the
+/// methods that are named like those of [`Node`].
+#[derive(Clone, Debug)]
+pub struct Store {
+    setup: StoreSetup,
+    pub(crate) regions: Regions,
+    raft: RegionRaft,
+    /// The term in which this node leads.
+    term: Option<u64>,
+    /// A leader has it from when its state is current.
+    gateway: Option<Gateway>,
+    /// The number of applied commands that the gateway has seen.
+    applied: u64,
+}
+
+impl Part for Store {
+    type Message = StoreMessage;
+    type Timer = StoreTimer;
+    type Event = StoreEvent;
+}
+
+impl Store {
+    /// Creates the part in the node `me`.
+    ///
+    /// # Panics
+    /// If the node is in none of the regions.
+    #[must_use]
+    pub fn new(setup: StoreSetup, me: NodeId, regions: &Regions) -> Store {
+        let region = regions.of(me).expect("the store runs only on the nodes of its regions");
+        let raft = Raft::new(
+            RaftSetup { settings: setup.settings.raft, bug: setup.raft_bug },
+            me,
+            regions.nodes(region),
+        );
+        let raft = raft.starting_from(RegionState::new(&setup, region, regions.count()));
+        Store { setup, regions: regions.clone(), raft, term: None, gateway: None, applied: 0 }
+    }
+
+    /// What this node has applied; `None` before it has read its disk.
+    #[must_use]
+    pub fn state(&self) -> Option<&RegionState> {
+        self.raft.machine()
+    }
+
+    /// The status of the region, at most one heartbeat old; `None` unless this node is its leader.
+    #[must_use]
+    pub fn status(&self) -> Option<Status> {
+        Some(self.gateway.as_ref()?.status(self.state()?))
+    }
+
+    /// Whether this node accepts operations.
+    #[must_use]
+    pub fn is_serving(&self) -> bool {
+        self.gateway.as_ref().is_some_and(Gateway::is_serving)
+    }
+
+    /// The leader of the region, as far as this node knows.
+    #[must_use]
+    pub fn leader(&self) -> Option<NodeId> {
+        self.raft.leader()
+    }
+
+    /// The Raft of the region.
+    #[must_use]
+    pub const fn raft(&self) -> &RegionRaft {
+        &self.raft
+    }
+
+    /// The role of this node in its region.
+    #[must_use]
+    pub fn role(&self) -> Role {
+        self.raft.role()
+    }
+
+    /// What this node waits for in its region.
+    #[must_use]
+    pub fn awaits(&self) -> Option<Awaited> {
+        self.raft.awaits()
+    }
+
+    /// The node boots.
+    pub fn on_start<S: Embeds<Store> + Embeds<RegionRaft>>(&mut self, cx: &mut Context<'_, S>) {
+        self.raft.on_start(cx);
+        self.follow_raft(cx);
+    }
+
+    /// A message arrives.
+    pub fn on_message<S: Embeds<Store> + Embeds<RegionRaft>>(
+        &mut self,
+        from: Address,
+        message: StoreMessage,
+        cx: &mut Context<'_, S>,
+    ) {
+        match message {
+            StoreMessage::Raft(message) => self.raft.on_message(from, message, cx),
+            StoreMessage::Request(Request { client, sequence, .. }) if self.gateway.is_none() => {
+                let refusal = if self.term.is_some() {
+                    Refusal::Unavailable
+                } else {
+                    Refusal::NotLeader(self.leader())
+                };
+                cx.work(cost::MESSAGE);
+                cx.send(
+                    from,
+                    <S as Embeds<Store>>::message(StoreMessage::Reply {
+                        client,
+                        sequence,
+                        result: Err(refusal),
+                    }),
+                );
+            }
+            message => {
+                cx.work(cost::MESSAGE);
+                self.step(Input::Message(from, message), cx);
+            }
+        }
+        self.follow_raft(cx);
+    }
+
+    /// A timer of the store fires.
+    pub fn on_timer<S: Embeds<Store> + Embeds<RegionRaft>>(
+        &mut self,
+        timer: StoreTimer,
+        cx: &mut Context<'_, S>,
+    ) {
+        match timer {
+            StoreTimer::Raft(timer) => self.raft.on_timer(timer, cx),
+            StoreTimer::Ship if self.term.is_some() => {
+                cx.set_timer(<S as Embeds<Store>>::timer(timer), self.setup.settings.heartbeat);
+                self.step(Input::Heartbeat, cx);
+            }
+            StoreTimer::Ship => {}
+        }
+        self.follow_raft(cx);
+    }
+
+    /// A sync completes, of the store or of another part of the node.
+    pub fn on_synced<S: Embeds<Store> + Embeds<RegionRaft>>(
+        &mut self,
+        sync: SyncId,
+        result: &Result<(), DiskError>,
+        cx: &mut Context<'_, S>,
+    ) {
+        self.raft.on_synced(sync, result, cx);
+        self.follow_raft(cx);
+    }
+
+    /// Starts and stops the gateway with the leadership, and shows it what has been applied.
+    fn follow_raft<S: Embeds<Store> + Embeds<RegionRaft>>(&mut self, cx: &mut Context<'_, S>) {
+        let term = self.raft.leads().map(|term| term.0);
+        if term != self.term {
+            (self.term, self.gateway) = (term, None);
+            if let Some(term) = term {
+                cx.set_timer(<S as Embeds<Store>>::timer(StoreTimer::Ship), self.setup.settings.heartbeat);
+                self.raft.propose_all(&[RegionCommand::Lead { term }], cx);
+            }
+        }
+        while let Some(state) = self.raft.machine()
+            && Some(state.term) == term
+            && state.applied != self.applied
+        {
+            self.applied = state.applied;
+            self.gateway.get_or_insert_default();
+            self.step(Input::Applied, cx);
+        }
+    }
+
+    fn step<S: Embeds<Store> + Embeds<RegionRaft>>(&mut self, input: Input, cx: &mut Context<'_, S>) {
+        let (Some(gateway), Some(state)) = (&mut self.gateway, self.raft.machine()) else { return };
+        let mut step = Step {
+            setup: &self.setup,
+            regions: &self.regions,
+            state,
+            elapsed: cx.elapsed(),
+            wall_clock: cx.wall_clock(),
+            events: Vec::new(),
+            messages: Vec::new(),
+            commands: Vec::new(),
+        };
+        gateway.step(input, &mut step);
+        let Step { events, messages, commands, .. } = step;
+        for event in events {
+            cx.emit(<S as Embeds<Store>>::event(event));
+        }
+        for (to, message) in messages {
+            cx.send(to, <S as Embeds<Store>>::message(message));
+        }
+        self.raft.propose_all(&commands, cx);
+    }
+}
+
+/// Implements `Embeds<RegionRaft>` for a system that implements `Embeds<Store>`.
+#[macro_export]
+macro_rules! embed_raft {
+    ($System:ty) => {
+        impl $crate::Embeds<$crate::RegionRaft> for $System {
+            const FOLDER: &'static str = <Self as $crate::Embeds<$crate::Store>>::FOLDER;
+
+            #[inline]
+            fn message(message: <$crate::RegionRaft as $crate::Part>::Message) -> Self::Message {
+                <Self as $crate::Embeds<$crate::Store>>::message($crate::StoreMessage::Raft(message))
+            }
+
+            #[inline]
+            fn timer(timer: <$crate::RegionRaft as $crate::Part>::Timer) -> Self::Timer {
+                <Self as $crate::Embeds<$crate::Store>>::timer($crate::StoreTimer::Raft(timer))
+            }
+
+            #[inline]
+            fn event(event: <$crate::RegionRaft as $crate::Part>::Event) -> Self::Event {
+                <Self as $crate::Embeds<$crate::Store>>::event($crate::StoreEvent::Raft(event))
+            }
+
+            #[inline]
+            fn event_of(event: &Self::Event) -> Option<&<$crate::RegionRaft as $crate::Part>::Event> {
+                match <Self as $crate::Embeds<$crate::Store>>::event_of(event)? {
+                    $crate::StoreEvent::Raft(event) => Some(event),
+                    _ => None,
+                }
+            }
+
+            fn part_of(node: &Self::Node) -> Option<&$crate::RegionRaft> {
+                <Self as $crate::Embeds<$crate::Store>>::part_of(node).map($crate::Store::raft)
+            }
+        }
+    };
+}

@@ -1,0 +1,120 @@
+//! Streams: the records that regions ship to each other. Positions count from 1.
+//!
+//! Each primary adds a record that begins its epoch. So two streams with the same epoch at a position are equal up to this position.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::id::ClientId;
+use stormglass_core::op::kv::KvOp;
+use stormglass_kit::Sequence;
+
+use crate::Epoch;
+
+/// An operation of a client. A client has one open at a time, and its sequence numbers increase.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Request {
+    /// The client.
+    pub client: ClientId,
+    /// The client's number of this operation.
+    pub sequence: Sequence,
+    /// The operation.
+    pub op: KvOp,
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} of {}", self.op, self.client)
+    }
+}
+
+/// A record of a stream.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub enum Record {
+    /// The following records are from the primary of this epoch.
+    Begin(Epoch),
+    /// An operation, and its version for the conflict rule.
+    Operation(Request, u64),
+}
+
+/// Identifies a record. Of two streams, the one with the greater last record is the later one.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct RecordId {
+    /// The epoch in which it was added; 0 in active–active mode.
+    pub epoch: Epoch,
+    /// Its position.
+    pub position: u64,
+}
+
+impl RecordId {
+    /// The id of `record`, if it follows this one.
+    pub(crate) const fn next(self, record: &Record) -> RecordId {
+        let epoch = if let Record::Begin(epoch) = *record { epoch } else { self.epoch };
+        RecordId { epoch, position: self.position + 1 }
+    }
+}
+
+impl fmt::Debug for RecordId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.epoch {
+            Epoch(0) => write!(f, "record {}", self.position),
+            epoch => write!(f, "record {} of epoch {epoch}", self.position),
+        }
+    }
+}
+
+/// The last record of each epoch in a stream. This identifies all its records.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Lineage(Vec<RecordId>);
+
+impl Lineage {
+    /// The last record; position 0 if there is none.
+    #[must_use]
+    pub fn last(&self) -> RecordId {
+        self.0.last().copied().unwrap_or_default()
+    }
+
+    /// Whether the stream has this record.
+    #[must_use]
+    pub fn contains(&self, id: RecordId) -> bool {
+        id.position <= self.last().position && self.at(id.position) == id
+    }
+
+    /// The record at a position of the stream.
+    pub(crate) fn at(&self, position: u64) -> RecordId {
+        let end = self.0.iter().find(|end| position > 0 && position <= end.position);
+        RecordId { epoch: end.map_or(Epoch(0), |end| end.epoch), position }
+    }
+
+    /// The position up to which two streams are equal.
+    pub(crate) fn common(&self, other: &Lineage) -> u64 {
+        let shared = self.0.iter().zip(&other.0).take_while(|(own, other)| own.epoch == other.epoch);
+        shared.last().map_or(0, |(own, other)| own.position.min(other.position))
+    }
+}
+
+impl fmt::Debug for Lineage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "up to {:?}", self.last())
+    }
+}
+
+/// Records with their lineage.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Stream {
+    pub(crate) records: Vec<Record>,
+    pub(crate) lineage: Lineage,
+}
+
+impl Stream {
+    pub(crate) const fn len(&self) -> u64 {
+        self.records.len() as u64
+    }
+
+    pub(crate) fn push(&mut self, record: Record) {
+        let id = self.lineage.last().next(&record);
+        self.lineage.0.pop_if(|end| end.epoch == id.epoch);
+        self.lineage.0.push(id);
+        self.records.push(record);
+    }
+}

@@ -1,0 +1,137 @@
+//! The store as a system of its own. Each region of the topology that has nodes is a region of the store.
+
+mod settings;
+mod node;
+mod controller;
+mod client;
+mod judges;
+mod latency;
+
+use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{RaftBug, RaftSetup};
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
+use stormglass_kit::{Embeds, Protocol};
+
+use crate::{CrossRegionBug, RegionRaft, Regions, Store, StoreEvent, StoreMessage, StoreSetup, StoreTimer};
+use client::RegionClient;
+use node::RegionNode;
+
+pub(crate) use judges::subject;
+pub use settings::Settings;
+
+/// A store in several regions, with clients and a controller that fails over and back.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(try_from = "Settings", into = "Settings")]
+pub struct CrossRegion {
+    settings: Settings,
+    bug: Option<CrossRegionBug>,
+    raft_bug: Option<RaftBug>,
+}
+
+/// The timers of nodes and clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Timer {
+    /// A timer of the store.
+    Store(StoreTimer),
+    /// A controller reports the status of its region, and decides.
+    Report,
+    /// A client tries another node.
+    Attempt,
+    /// A client gives up.
+    Deadline,
+}
+
+fn regions(cluster: &Cluster) -> Regions {
+    let nodes = (0..cluster.region_count()).map(|region| cluster.nodes_in(region).to_vec());
+    Regions::new(nodes.filter(|nodes| !nodes.is_empty()).collect())
+}
+
+impl TryFrom<Settings> for CrossRegion {
+    type Error = SettingsError;
+
+    fn try_from(settings: Settings) -> Result<CrossRegion, SettingsError> {
+        settings.check()?;
+        Ok(CrossRegion { settings, bug: None, raft_bug: None })
+    }
+}
+
+impl From<CrossRegion> for Settings {
+    fn from(system: CrossRegion) -> Settings {
+        system.settings
+    }
+}
+
+impl System for CrossRegion {
+    const NAME: &'static str = "cross-region";
+    type Node = RegionNode;
+    type Client = RegionClient;
+    type Message = StoreMessage;
+    type Timer = Timer;
+    type Event = StoreEvent;
+    type Op = KvOp;
+    type Ret = KvRet;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> RegionNode {
+        let setup = StoreSetup { settings: self.settings.store, bug: self.bug, raft_bug: self.raft_bug };
+        RegionNode::new(self.settings, Store::new(setup, id, &regions(cluster)))
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> RegionClient {
+        RegionClient::new(self.settings, id, cluster)
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<CrossRegion>>> {
+        crate::monitors(&self.settings.store, regions)
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        self.settings.drawn()
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        RegionRaft::checksum(&RaftSetup { settings: self.settings.store.raft, bug: self.raft_bug })
+    }
+
+    fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
+        (stopped == 0).then_some(self.settings.rto)
+    }
+
+    fn roles() -> &'static [Role] {
+        &[Role::LEADER, RegionNode::STANDBY, Role::FOLLOWER, Role::CANDIDATE, Role::STOPPED]
+    }
+
+    fn bugs() -> &'static [Bug] {
+        CrossRegionBug::TABLE
+    }
+
+    fn plant(&mut self, bug: &str) -> bool {
+        (self.bug, self.raft_bug) = (CrossRegionBug::named(bug), RaftBug::of_part(bug));
+        self.bug.is_some() || self.raft_bug.is_some()
+    }
+}
+
+impl Embeds<Store> for CrossRegion {
+    fn message(message: StoreMessage) -> StoreMessage {
+        message
+    }
+
+    fn timer(timer: StoreTimer) -> Timer {
+        Timer::Store(timer)
+    }
+
+    fn event(event: StoreEvent) -> StoreEvent {
+        event
+    }
+
+    fn event_of(event: &StoreEvent) -> Option<&StoreEvent> {
+        Some(event)
+    }
+
+    fn part_of(node: &RegionNode) -> Option<&Store> {
+        Some(&node.store)
+    }
+}
+
+crate::embed_raft!(CrossRegion);

@@ -1,0 +1,103 @@
+//! A client starts at a random node of the nearest region, and stays with a node while it answers.
+
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::prelude::*;
+use stormglass_kit::Sequence;
+
+use super::{CrossRegion, Settings, Timer, regions};
+use crate::{Mode, Refusal, Region, Regions, Request, StoreMessage};
+
+/// A client of the system.
+#[derive(Clone, Debug)]
+pub struct RegionClient {
+    settings: Settings,
+    id: ClientId,
+    regions: Regions,
+    region: Region,
+    /// `None` if the next attempt chooses a node of the region.
+    node: Option<NodeId>,
+    sequence: Sequence,
+    pending: Option<KvOp>,
+}
+
+impl RegionClient {
+    pub(super) fn new(settings: Settings, id: ClientId, cluster: &Cluster) -> RegionClient {
+        let (regions, home) = (regions(cluster), cluster.place_of(id.into()).region);
+        let distance = |&region: &Region| {
+            cluster.latency(home, cluster.place_of(regions.nodes(region)[0].into()).region)
+        };
+        let region = (0..regions.count()).min_by_key(distance).unwrap_or(0);
+        RegionClient { settings, id, regions, region, node: None, sequence: Sequence(0), pending: None }
+    }
+
+    fn attempt(&mut self, op: KvOp, cx: &mut Context<'_, CrossRegion>) {
+        let nodes = self.regions.nodes(self.region);
+        let node = *self.node.get_or_insert_with(|| nodes[cx.rng().below(nodes.len() as u64) as usize]);
+        cx.send(node, StoreMessage::Request(Request { client: self.id, sequence: self.sequence, op }));
+        cx.set_timer(Timer::Attempt, self.settings.attempt_timeout);
+    }
+
+    /// The next region may know a new primary. Active regions share no sessions, so there an operation stays in one.
+    fn on_failure(&mut self) {
+        self.node = None;
+        if self.settings.store.mode != Mode::ActiveActive {
+            self.leave_region();
+        }
+    }
+
+    fn leave_region(&mut self) {
+        (self.region, self.node) = ((self.region + 1) % self.regions.count(), None);
+    }
+
+    fn complete(&mut self, outcome: Outcome<KvRet>, cx: &mut Context<'_, CrossRegion>) {
+        self.pending = None;
+        cx.cancel_timer(Timer::Attempt);
+        cx.cancel_timer(Timer::Deadline);
+        cx.complete(outcome);
+    }
+}
+
+impl Client<CrossRegion> for RegionClient {
+    /// A restarted client continues with numbers that are greater than all it has used.
+    fn on_start(&mut self, cx: &mut Context<'_, CrossRegion>) {
+        self.sequence = Sequence(cx.elapsed().as_nanos());
+    }
+
+    fn on_invoke(&mut self, op: KvOp, cx: &mut Context<'_, CrossRegion>) {
+        (self.sequence, self.pending) = (self.sequence.next(), Some(op));
+        cx.set_timer(Timer::Deadline, self.settings.deadline);
+        self.attempt(op, cx);
+    }
+
+    fn on_message(&mut self, from: Address, message: StoreMessage, cx: &mut Context<'_, CrossRegion>) {
+        let StoreMessage::Reply { sequence, result, .. } = message else { return };
+        match result {
+            _ if self.pending.is_none() || sequence != self.sequence => {}
+            Ok(ret) => self.complete(Outcome::Ok(ret), cx),
+            Err(_) if from.node() != self.node => {}
+            Err(refusal) => {
+                match refusal {
+                    Refusal::NotPrimary(primary) => (self.region, self.node) = (primary, None),
+                    Refusal::NotLeader(_) | Refusal::Unavailable => self.on_failure(),
+                }
+                cx.set_timer(Timer::Attempt, self.settings.attempt_timeout / 10);
+            }
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, CrossRegion>) {
+        let Some(op) = self.pending else { return };
+        if timer == Timer::Deadline {
+            self.leave_region();
+            let why = "no answer in time".into();
+            return self.complete(
+                if matches!(op, KvOp::Read { .. }) { Outcome::Fail(why) } else { Outcome::Info(why) },
+                cx,
+            );
+        }
+        if self.node.is_some() {
+            self.on_failure();
+        }
+        self.attempt(op, cx);
+    }
+}

@@ -1,0 +1,70 @@
+//! A small controller in the leader of each region. It appoints only its own region.
+//!
+//! The epochs belong to the regions in turn, and the log of a region accepts one appointment for each. So controllers need no
+//! agreement. A wrong decision costs availability, and writes within the RPO.
+
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::Time;
+
+use super::Settings;
+use crate::{Appointment, Epoch, Region, Regions, Status, Takeover};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Controller {
+    /// The latest status of each region, and when it arrived.
+    reports: SortedMap<Region, (Status, Time)>,
+    epoch: Epoch,
+    /// The last time without a reason or a possibility to fail over.
+    trusted: Time,
+    /// The last time when the primary or a majority was missing.
+    disturbed: Time,
+}
+
+impl Controller {
+    pub(super) fn hear(&mut self, status: Status, now: Time) {
+        self.reports.insert(status.region, (status, now));
+        if status.serving && status.appointment.epoch == self.epoch {
+            self.trusted = now;
+        }
+    }
+
+    pub(super) fn decide(
+        &mut self,
+        own: Status,
+        settings: &Settings,
+        regions: &Regions,
+        now: Time,
+    ) -> Option<Appointment> {
+        let Appointment { epoch, primary, takeover } = own.appointment;
+        if self.epoch != epoch {
+            (self.epoch, self.trusted, self.disturbed) = (epoch, now, now);
+        }
+        let is_recent = |time: Time| now.since(time) <= settings.report_interval() * 2;
+        self.reports.retain(|_, &mut (_, heard)| is_recent(heard));
+        let has_majority = self.reports.len() >= regions.majority();
+        // A region that is cut off must not fence a healthy primary when it returns.
+        if !has_majority && !settings.store.force_failover {
+            self.trusted = now;
+        }
+        let is_close = |status: &Status| status.position <= own.position + u64::from(settings.store.batch);
+        if !has_majority
+            || !self.reports.get(&primary).is_some_and(|(status, _)| status.serving && is_close(status))
+        {
+            self.disturbed = now;
+        }
+
+        // The region after the primary tries first.
+        let count = regions.count() as u64;
+        let rank = (own.region as u64 + count - primary as u64 - 1) % count;
+        let wants_switchover =
+            if own.region == primary { takeover == Takeover::Forced } else { own.region == 0 };
+        let takeover = if now.since(self.trusted) > settings.detection + settings.detection * rank / 2 {
+            if has_majority { Takeover::Failover } else { Takeover::Forced }
+        } else if wants_switchover && now.since(self.disturbed) > settings.failback_after {
+            Takeover::Switchover { from: primary }
+        } else {
+            return None;
+        };
+        Some(Appointment { epoch: Epoch(epoch.0 + rank + 1), primary: own.region, takeover })
+    }
+}

@@ -1,0 +1,90 @@
+//! A node: the store, a relay for clients that reach a follower, and in each region's leader a controller.
+
+use stormglass_core::prelude::*;
+
+use super::controller::Controller;
+use super::{CrossRegion, Settings, Timer};
+use crate::{Mode, RegionState, Store, StoreMessage};
+
+/// A node of the system.
+#[derive(Clone, Debug)]
+pub struct RegionNode {
+    settings: Settings,
+    pub(super) store: Store,
+    controller: Option<Controller>,
+}
+
+impl RegionNode {
+    /// The role of the leader in a region that is not primary.
+    pub(super) const STANDBY: Role = Role("standby-leader");
+
+    pub(super) const fn new(settings: Settings, store: Store) -> RegionNode {
+        RegionNode { settings, store, controller: None }
+    }
+
+    fn report_and_decide(&mut self, cx: &mut Context<'_, CrossRegion>) {
+        cx.set_timer(Timer::Report, self.settings.report_interval());
+        let (Some(status), Some(me)) = (self.store.status(), self.store.leader()) else {
+            self.controller = None;
+            return;
+        };
+        let (regions, now) = (&self.store.regions, cx.elapsed());
+        for region in regions.others(status.region) {
+            regions.nodes(region).iter().for_each(|&node| cx.send(node, StoreMessage::Status(status)));
+        }
+        let controller = self.controller.get_or_insert_default();
+        controller.hear(status, now);
+        if let Some(appointment) = controller.decide(status, &self.settings, regions, now) {
+            self.store.on_message(me.into(), StoreMessage::Appoint(appointment), cx);
+        }
+    }
+}
+
+impl Node<CrossRegion> for RegionNode {
+    fn on_start(&mut self, cx: &mut Context<'_, CrossRegion>) {
+        self.store.on_start(cx);
+        if self.settings.store.mode != Mode::ActiveActive && self.store.regions.count() > 1 {
+            self.report_and_decide(cx);
+        }
+    }
+
+    fn on_message(&mut self, from: Address, message: StoreMessage, cx: &mut Context<'_, CrossRegion>) {
+        match (&message, self.store.leader()) {
+            (StoreMessage::Request(_), Some(leader))
+                if from.client().is_some() && self.store.role() != Role::LEADER =>
+            {
+                cx.send(leader, message);
+            }
+            (&StoreMessage::Reply { client, .. }, _) => cx.send(client, message),
+            (&StoreMessage::Status(status), _) => {
+                if let Some(controller) = &mut self.controller {
+                    controller.hear(status, cx.elapsed());
+                    self.store.on_message(from, StoreMessage::Appoint(status.appointment), cx);
+                }
+            }
+            _ => self.store.on_message(from, message, cx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, CrossRegion>) {
+        match timer {
+            Timer::Store(timer) => self.store.on_timer(timer, cx),
+            Timer::Report => self.report_and_decide(cx),
+            Timer::Attempt | Timer::Deadline => {}
+        }
+    }
+
+    fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, CrossRegion>) {
+        self.store.on_synced(sync, &result, cx);
+    }
+
+    fn awaits(&self) -> Option<Awaited> {
+        self.store.awaits()
+    }
+
+    fn role(&self) -> Role {
+        let is_standby =
+            self.store.raft().leads().is_some() && !self.store.state().is_some_and(RegionState::is_active);
+        if is_standby { RegionNode::STANDBY } else { self.store.role() }
+    }
+}
