@@ -1,0 +1,218 @@
+//! The monitors of backups. They inspect the stores, because a job that reports success proves nothing.
+//!
+//! A location is not judged after a fault has destroyed data on its disk.
+
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_kit::{Embeds, Group, GroupView, PartMonitor};
+
+use super::manifest::{Kind, MANIFEST, Manifest, Owner, Point};
+use super::{BackupSettings, RestoreError, Target};
+use crate::host::{Event, Job};
+use crate::store::ObjectStore;
+
+/// The monitors of all writers, restorers and stores of a system.
+#[must_use]
+pub fn monitors<S: Embeds<ObjectStore>>(settings: &BackupSettings) -> Vec<Box<dyn Monitor<S>>> {
+    vec![
+        Restorable { bases_kept: settings.bases_kept as usize }.lift(&Group::ALL),
+        SingleWriter.lift(&Group::ALL),
+        RestoresComplete::default().lift(&Group::ALL),
+    ]
+}
+
+/// The latest fault that has destroyed data on the disk of a node.
+pub(crate) fn damage(node: NodeId, faults: &[KnownFault]) -> Option<&KnownFault> {
+    let destroys = |kind| ["wipe", "bit-rot", "lying-sync", "misdirected-write"].contains(&kind);
+    faults.iter().rfind(|fault| destroys(fault.kind) && fault.nodes.contains(&node))
+}
+
+/// A violation if there is a problem.
+pub(crate) fn verdict(check: &str, at: Time, problem: Option<String>) -> Verdict {
+    problem.map_or(Verdict::Ok, |summary| Violation { at: Some(at), ..Violation::new(check, summary) }.into())
+}
+
+/// A violation if there is a problem in a store that has all its data.
+fn store_verdict(
+    check: &str,
+    at: Time,
+    store: NodeId,
+    problem: Option<String>,
+    group: &dyn GroupView<ObjectStore>,
+) -> Verdict {
+    let problem = problem.filter(|_| damage(store, &group.faults()).is_none());
+    verdict(check, at, problem.map(|problem| format!("in the store {store}, {problem}")))
+}
+
+/// The manifest, or only the [`Owner`] that it begins with, as it was this many versions ago.
+fn manifest<T: serde::de::DeserializeOwned>(store: &ObjectStore, ago: usize) -> Option<T> {
+    store.versions(MANIFEST).iter().nth_back(ago)?.body.decode()
+}
+
+#[derive(Clone)]
+struct Restorable {
+    bases_kept: usize,
+}
+
+impl Restorable {
+    fn problem(&self, store: &ObjectStore) -> Option<String> {
+        let latest: Manifest = manifest(store, 0)?;
+        let mut previous = None;
+        for piece in &latest.pieces {
+            let problem = match (store.versions(&piece.key).last(), piece.kind) {
+                (None, _) => "does not exist",
+                (Some(object), _) if object.tag.checksum != piece.checksum => "has another checksum",
+                (_, Kind::Increment(index)) if previous != Some(Point { index, ..piece.end }) => {
+                    "continues no base"
+                }
+                _ => {
+                    previous = Some(piece.end);
+                    continue;
+                }
+            };
+            return Some(format!("the manifest lists {}, which {problem}", piece.key));
+        }
+        let bases = latest.bases().count();
+        let expired = bases < self.bases_kept && manifest::<Manifest>(store, 1)?.bases().count() > bases;
+        expired.then(|| format!("only {bases} bases are left, and {} must be kept", self.bases_kept))
+    }
+}
+
+impl PartMonitor<ObjectStore> for Restorable {
+    fn name(&self) -> &'static str {
+        "restorable"
+    }
+
+    fn about(&self) -> &'static str {
+        "at every moment, the manifest lists enough bases and increments without gaps, and all exist with their checksums"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        group: &dyn GroupView<ObjectStore>,
+    ) -> Verdict {
+        let problem = match (event, group.part(node)) {
+            // A new piece cannot break a backup.
+            (Event::Stored(key), Some(store)) if key != MANIFEST && store.versions(key).len() == 1 => None,
+            (Event::Stored(_) | Event::Deleted(_), Some(store)) => self.problem(store),
+            _ => None,
+        };
+        store_verdict(self.name(), at, node, problem, group)
+    }
+}
+
+#[derive(Clone)]
+struct SingleWriter;
+
+impl PartMonitor<ObjectStore> for SingleWriter {
+    fn name(&self) -> &'static str {
+        "single-writer"
+    }
+
+    fn about(&self) -> &'static str {
+        "the manifest passes only to a writer with a greater epoch, and a writer stops only when it has lost the manifest"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        group: &dyn GroupView<ObjectStore>,
+    ) -> Verdict {
+        let owner = |store, ago| manifest::<Owner>(group.part(store)?, ago);
+        let (store, problem) = match *event {
+            Event::Stored(ref key) if key == MANIFEST => {
+                let wrong = owner(node, 1)
+                    .zip(owner(node, 0))
+                    .filter(|(old, new)| new != old && new.epoch <= old.epoch);
+                let problem = wrong.map(|(old, new)| {
+                    format!(
+                        "{} in epoch {} overwrote the manifest of {} in epoch {}",
+                        new.node, new.epoch, old.node, old.epoch
+                    )
+                });
+                (node, problem)
+            }
+            Event::Fenced { store, writer } => {
+                let wrong = owner(store, 0).filter(|owner| owner.id == writer);
+                (store, wrong.map(|_| format!("{node} still owns the manifest, but has stopped its backups")))
+            }
+            _ => return Verdict::Ok,
+        };
+        store_verdict(self.name(), at, store, problem, group)
+    }
+}
+
+#[derive(Clone, Default)]
+struct RestoresComplete {
+    /// The latest backup in each store.
+    saved: SortedMap<NodeId, Point>,
+    /// What was saved when a restore began, by restorer, store and job.
+    expected: SortedMap<(NodeId, NodeId, Job), Option<Point>>,
+    /// For each drill, the age of the backup and the time to restore it.
+    drills: Vec<(Duration, Duration)>,
+}
+
+impl PartMonitor<ObjectStore> for RestoresComplete {
+    fn name(&self) -> &'static str {
+        "restores-complete"
+    }
+
+    fn about(&self) -> &'static str {
+        "no restore or drill finds a damaged backup, and the latest state has everything that was saved before it began"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        group: &dyn GroupView<ObjectStore>,
+    ) -> Verdict {
+        let expected = |store, job| self.expected.get(&(node, store, job)).copied().flatten();
+        let (store, problem) = match *event {
+            Event::Saved { store, point } => {
+                let latest = self.saved.entry(store).or_default();
+                *latest = point.max(*latest);
+                return Verdict::Ok;
+            }
+            Event::Restoring { store, job } => {
+                self.expected.insert((node, store, job), self.saved.get(&store).copied());
+                return Verdict::Ok;
+            }
+            Event::Restored { store, job, target, point, took, age, .. } => {
+                self.drills.extend((job == Job::Drill).then_some((age, took)));
+                let missed = expected(store, job).filter(|&saved| target == Target::Latest && point < saved);
+                (
+                    store,
+                    missed.map(|saved| format!("{saved:?} was saved, but {node} restored only {point:?}")),
+                )
+            }
+            Event::RestoreFailed { store, error: RestoreError::Damaged(ref key), .. } => {
+                (store, Some(format!("{node} found {key} missing or damaged")))
+            }
+            Event::RestoreFailed { store, job, error: RestoreError::Empty } => (
+                store,
+                expected(store, job).map(|saved| format!("{saved:?} was saved, but {node} found no backup")),
+            ),
+            _ => return Verdict::Ok,
+        };
+        store_verdict(self.name(), at, store, problem, group)
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        let mut figures = vec![Figure::count("restore drills", self.drills.len() as f64)];
+        if let Some((age, took)) = self.drills.iter().copied().reduce(|a, b| (a.0.max(b.0), a.1.max(b.1))) {
+            figures.push(
+                Figure::time("drill RPO", age).about("the greatest age of the newest backup in a drill"),
+            );
+            figures.push(Figure::time("drill RTO", took).about("the slowest restore in a drill"));
+        }
+        figures
+    }
+}

@@ -1,0 +1,40 @@
+//! An object store, and backup and restore on top of it, as systems under test.
+//!
+//! | module | contains |
+//! |---|---|
+//! | [`store`] | the part [`ObjectStore`], its client, and the system `object-store` |
+//! | [`archive`] | the parts [`Writer`] and [`Restorer`], which back up any state machine |
+//! | [`service`] | the system `backup`: a key-value service that survives the loss of its region |
+//!
+//! The parts share [`Message`], [`Timer`] and [`Event`]. A system implements `Embeds<ObjectStore>` once, and passes each message and timer to
+//! all parts of the node. Each part ignores what is not its own.
+
+mod host;
+pub mod store;
+pub mod archive;
+pub mod service;
+mod bugs;
+
+pub use archive::{BackupSettings, Point, Restored, Restorer, Saved, State, Target, Writer, monitors};
+pub use bugs::BackupBug;
+pub use host::{Event, Host, Job, Message, Timer};
+pub use store::{ObjectStore, StoreBug, StoreSettings};
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![
+        engines.add_to(linearizable_kv::<store::ObjectStores>()).erased(),
+        engines.add_to(service::subject()).erased(),
+    ]
+}

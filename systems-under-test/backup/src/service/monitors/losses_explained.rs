@@ -1,0 +1,94 @@
+//! Attributes each loss of acknowledged writes to a fault.
+
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
+
+use super::epochs::{Epochs, Takeover, describe};
+use crate::archive::{damage, verdict};
+use crate::service::{Backup, ServiceEvent, Settings};
+
+/// Faults that cannot keep a primary from the vault.
+const HARMLESS: [&str; 7] =
+    ["duplicate", "clock-jump", "clock-offset", "surge", "hot-key", "client-death", "stale-client"];
+
+#[derive(Clone)]
+pub(super) struct LossesExplained {
+    settings: Settings,
+    epochs: Epochs,
+    faults: Vec<KnownFault>,
+}
+
+impl LossesExplained {
+    pub(super) fn new(settings: &Settings) -> LossesExplained {
+        LossesExplained { settings: *settings, epochs: Epochs::default(), faults: Vec::new() }
+    }
+
+    /// A primary that resumes by itself loses writes only with its disk. Otherwise a fault must have been active between the time in which
+    /// the standby watched and its restore. Of several, the one is named that hit the primary nearest to its end.
+    fn cause(&self, takeover: &Takeover<'_>) -> Option<&KnownFault> {
+        let Takeover { old, restorer, lost, .. } = takeover;
+        let earlier = &self.faults[..self.faults.partition_point(|fault| fault.at <= restorer.recovered)];
+        if restorer.node == old.node {
+            return damage(old.node, earlier);
+        }
+        let first = lost.first()?.at;
+        let possible = earlier.iter().filter(|fault| {
+            let recent = fault.until.is_none_or(|until| until + self.settings.detection >= first);
+            recent && !fault.nodes.is_empty() && !HARMLESS.contains(&fault.kind)
+        });
+        possible.min_by_key(|fault| {
+            (!fault.nodes.contains(&old.node), fault.at.since(first).max(first.since(fault.at)))
+        })
+    }
+}
+
+impl Monitor<Backup> for LossesExplained {
+    fn name(&self) -> &'static str {
+        "losses-explained"
+    }
+
+    fn about(&self) -> &'static str {
+        "acknowledged writes are lost only after a fault, and never by a primary that resumes with an intact disk"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &ServiceEvent,
+        world: &dyn View<Backup>,
+    ) -> Verdict {
+        self.epochs.observe(at, node, event, world.cluster());
+        if matches!(event, ServiceEvent::Serving(_)) { self.on_end(at, world) } else { Verdict::Ok }
+    }
+
+    fn on_end(&mut self, at: Time, world: &dyn View<Backup>) -> Verdict {
+        self.faults = world.faults();
+        let takeovers = self.epochs.takeovers();
+        let unexplained =
+            takeovers.iter().find(|takeover| !takeover.lost.is_empty() && self.cause(takeover).is_none());
+        let problem = unexplained.map(|Takeover { old, restorer, lost, .. }| {
+            let why = if restorer.node == old.node {
+                "its disk is intact"
+            } else {
+                "no fault explains the takeover"
+            };
+            format!("{} resumed without {}, but {why}", restorer.node, describe(lost, old.node))
+        });
+        verdict(self.name(), at, problem)
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        let figure = |takeover: &Takeover<'_>| {
+            let mut about = describe(takeover.lost, takeover.old.node);
+            if let Some(fault) = self.cause(takeover).filter(|_| !takeover.lost.is_empty()) {
+                let nodes: Vec<String> = fault.nodes.iter().map(NodeId::to_string).collect();
+                about += &format!("; cause: {} of {} at {}", fault.kind, nodes.join(" "), fault.at);
+            }
+            Figure::count("lost writes", takeover.lost.len() as f64)
+                .at_most(f64::from(self.settings.rpo_writes))
+                .about(about)
+        };
+        self.epochs.takeovers().iter().map(figure).collect()
+    }
+}

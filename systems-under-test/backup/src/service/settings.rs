@@ -1,0 +1,121 @@
+//! The settings of the system `backup`, which scenarios can change in `[params]`.
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::prelude::*;
+use stormglass_core::settings::{nonzero_counts, nonzero_spans};
+
+use crate::{BackupSettings, StoreSettings};
+
+/// The settings of the system `backup`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub struct Settings {
+    /// The recovery point objective: the longest span of acknowledged writes that a takeover may lose.
+    pub rpo: Duration,
+    /// The most acknowledged writes that a takeover may lose. Each compare-and-swap counts as a write.
+    pub rpo_writes: u32,
+    /// The recovery time objective: the longest time from the loss of a primary until the next one serves. Drills set it. Storms cannot,
+    /// because their faults also hit the recovery.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rto: Option<Duration>,
+    /// A standby takes over when the manifest has not changed for this long.
+    pub detection: Duration,
+    /// How often a standby reads the manifest.
+    pub watch_interval: Duration,
+    /// Whether clients keep their writes until they are in the vault, and repeat them after a takeover.
+    pub redo: bool,
+    /// The location whose data faults may destroy.
+    pub expendable: Location,
+    /// See [`BackupSettings::interval`].
+    pub interval: Duration,
+    /// See [`BackupSettings::increments_per_base`].
+    pub increments_per_base: u32,
+    /// See [`BackupSettings::bases_kept`].
+    pub bases_kept: u32,
+    /// See [`BackupSettings::part_size`].
+    pub part_size: u32,
+    /// See [`BackupSettings::request_timeout`]. Clients wait as long for the primary.
+    pub request_timeout: Duration,
+    /// See [`BackupSettings::drill_interval`].
+    pub drill_interval: Duration,
+    /// The settings of both object stores.
+    pub store: StoreSettings,
+}
+
+/// Where backups are kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Location {
+    /// Next to the first server.
+    Local,
+    /// In the second location.
+    Vault,
+}
+
+impl Default for Settings {
+    fn default() -> Settings {
+        let BackupSettings {
+            interval,
+            increments_per_base,
+            bases_kept,
+            part_size,
+            request_timeout,
+            drill_interval,
+        } = BackupSettings::default();
+        Settings {
+            rpo: Duration::from_secs(1),
+            rpo_writes: 200,
+            rto: None,
+            detection: Duration::from_millis(1_200),
+            watch_interval: Duration::from_millis(250),
+            redo: false,
+            expendable: Location::Local,
+            interval,
+            increments_per_base,
+            bases_kept,
+            part_size,
+            request_timeout,
+            drill_interval,
+            store: StoreSettings::default(),
+        }
+    }
+}
+
+impl Settings {
+    pub(super) const fn backups(&self) -> BackupSettings {
+        let Settings {
+            interval,
+            increments_per_base,
+            bases_kept,
+            part_size,
+            request_timeout,
+            drill_interval,
+            ..
+        } = *self;
+        BackupSettings {
+            interval,
+            increments_per_base,
+            bases_kept,
+            part_size,
+            request_timeout,
+            drill_interval,
+        }
+    }
+
+    pub(super) fn check(&self) -> Result<(), SettingsError> {
+        let Settings { interval, rpo, detection, .. } = self;
+        nonzero_counts(&[("rpo-writes", self.rpo_writes)])?;
+        nonzero_spans(&[("watch-interval", self.watch_interval)])?;
+        if rpo <= interval {
+            return Err(SettingsError::new(format!(
+                "`rpo` ({rpo}) must be longer than the `interval` of backups ({interval})"
+            )));
+        }
+        if detection < rpo {
+            return Err(SettingsError::new(format!(
+                "`detection` ({detection}) must be at least `rpo` ({rpo}), because a primary that is cut off serves for so long"
+            )));
+        }
+        self.backups().check().and(self.store.check())
+    }
+}
