@@ -13,13 +13,16 @@
 //! bound* (`fall` probes and one timeout). This holds under late messages and pauses of the balancer. If fewer servers
 //! than the panic threshold seem healthy, the balancer ignores health checks instead of refusing requests. Every
 //! available server gets its share by weight, also while others come and go. The counters of requests in flight are
-//! exact.
+//! exact. Under overload, retries stay within their budget, no attempt outlasts its deadline, breakers take failing
+//! servers out, and balancers and servers refuse what they cannot serve in time.
 //!
 //! **Assumptions.** Monotonic clocks run at about the same rate (200 ppm). Nothing is durable. A request may be served
 //! twice or not at all, and the client gets an honest outcome.
 //!
-//! **Sources.** The policies: random and round robin; smooth weighted round robin (nginx 1.3.1, 2012); least outstanding of
-//! two random choices (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*, IEEE TPDS 2001).
+//! **Sources.** The policies: random and round robin; smooth weighted round robin (nginx 1.3.1, 2012); the better of
+//! two random choices (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*, IEEE TPDS 2001); least
+//! outstanding; *Consistent Hashing with Bounded Loads* (Mirrokni, Thorup, Zadimoghaddam, SODA 2018). Retry budgets as in
+//! Finagle; circuit breakers from Nygard, *Release It!*
 //! Rise, fall and panic threshold as in HAProxy and Envoy.
 //!
 //! | part | where |
@@ -27,38 +30,55 @@
 //! | the balancers and the servers | `fleet` |
 //! | probes, rise and fall | `health` |
 //! | the servers to choose from, panic | `candidates` |
-//! | the choice of a server | `policy` |
+//! | the choice of a server | `policy`, `ring` |
 //! | the load of the servers | `load` |
-//! | the attempts in flight | `in_flight` |
-//! | the balancer as a whole | `dispatcher` |
-//! | a server | `server` |
+//! | circuit breakers | `breaker` |
+//! | all that a balancer knows about its servers | `pool` |
+//! | timeouts, deadlines and retries | `attempts`, `budget` |
+//! | workers, expiry and load shedding | `queue` |
+//! | replies to probes, load reports | `reporter` |
+//! | the nodes of this system | `dispatcher`, `server` |
+//! | load sharing between servers | `server::sharing` |
 //! | a client, which is also an operator | `client` |
 //! | planted bugs | `bugs` |
 //! | invariants, checked during the run | `monitors` |
 //!
-//! Not included: slow start, outlier ejection, retry budgets, migration of queued requests between servers.
+//! Other systems use [`Balancer`], [`Queue`] and [`Reporter`] with their own requests, through [`Host`].
 
 mod system;
 mod settings;
 mod fleet;
 mod message;
 mod event;
+mod host;
 mod node;
 mod dispatcher;
 mod health;
 mod candidates;
 mod policy;
+mod ring;
 mod load;
-mod in_flight;
+mod breaker;
+mod pool;
+mod budget;
+mod attempts;
+mod queue;
+mod reporter;
 mod server;
 mod client;
 mod bugs;
 mod monitors;
 
+pub use attempts::{Balancer, Next};
+pub use breaker::BreakerSettings;
+pub use budget::RetryBudget;
 pub use bugs::BalancingBug;
 pub use client::FleetClient;
-pub use event::Event;
+pub use event::{Event, Failure, Limit};
+pub use host::Host;
 pub use message::{Answer, AttemptId, Message, Order, RequestId, Timer};
 pub use node::FleetNode;
-pub use settings::{Policy, Settings};
+pub use queue::{Admission, Queue};
+pub use reporter::Reporter;
+pub use settings::{Deadlines, Policy, Settings, Sharing};
 pub use system::Balancing;

@@ -1,6 +1,7 @@
 //! The check on histories of balancers: how they have distributed requests.
 
 use crate::balancer::Balancing;
+use crate::{figures, goodput};
 use stormglass_core::history::History;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::request::{RequestOp, RequestRet, Tally};
@@ -23,6 +24,8 @@ pub(crate) fn subject() -> SystemUnderTest<Balancing> {
         "requests are distributed by weight; a correct balancer fails this test less than once in 10¹⁰ tallies",
         by_weight,
     )
+    .run_judged_by(goodput::CHECK, goodput::ABOUT, goodput::judge)
+    .measured_by(figures::measure)
 }
 
 /// Checks the last tally of each generation of each balancer, which includes the earlier ones.

@@ -4,6 +4,8 @@
 
 pub mod balancer;
 mod judges;
+mod goodput;
+mod figures;
 
 use std::sync::Arc;
 

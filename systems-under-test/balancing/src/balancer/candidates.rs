@@ -9,6 +9,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Time;
 
+use super::breaker::Breakers;
 use super::bugs::BalancingBug;
 use super::event::Event;
 use super::health::Health;
@@ -22,16 +23,24 @@ pub(super) struct Candidates {
     /// Whether health is ignored.
     pub(super) panic: bool,
     accepting: usize,
-    healthy: usize,
+    pub(super) healthy: usize,
 }
 
 impl Candidates {
     /// Determines the candidates at `now`. `before` are the previous ones.
-    pub(super) fn of(health: &Health, system: &Balancing, before: &Candidates, now: Time) -> Candidates {
+    pub(super) fn of(
+        health: &Health,
+        breakers: &Breakers,
+        system: &Balancing,
+        before: &Candidates,
+        now: Time,
+    ) -> Candidates {
         let mut accepting: Vec<(NodeId, u64, bool)> = health
             .servers()
             .filter(|(_, state)| !state.draining)
-            .map(|(server, state)| (server, state.weight, health.is_healthy(state, now)))
+            .map(|(server, state)| {
+                (server, state.weight, health.is_healthy(state, now) && breakers.allows(server, now, system))
+            })
             .collect();
         let count = accepting.len();
         let healthy = accepting.iter().filter(|&&(.., healthy)| healthy).count();
@@ -50,12 +59,23 @@ impl Candidates {
         self.servers != other.servers || self.panic != other.panic
     }
 
+    /// Whether only weights differ from `other`.
+    pub(super) fn has_members_of(&self, other: &Candidates) -> bool {
+        let id = |&(server, _): &(NodeId, u64)| server;
+        self.panic == other.panic && self.servers.iter().map(id).eq(other.servers.iter().map(id))
+    }
+
     /// The event that reports this change.
     pub(super) fn event(&self, generation: u64) -> Event {
         let Candidates { servers, panic, accepting, healthy } = self;
         let (servers, panic, accepting, healthy) = (servers.clone(), *panic, *accepting, *healthy);
         Event::CandidatesChanged { generation, servers, accepting, healthy, panic }
     }
+}
+
+/// The weight of a server, if it is in this list of candidates.
+pub(super) fn weight_in(servers: &[(NodeId, u64)], server: NodeId) -> Option<u64> {
+    servers.binary_search_by_key(&server, |&(server, _)| server).ok().map(|index| servers[index].1)
 }
 
 /// Whether health is ignored, because too few servers are healthy.

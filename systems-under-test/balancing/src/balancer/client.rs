@@ -7,10 +7,11 @@ use stormglass_core::history::Outcome;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::system::Client;
+use stormglass_core::time::Time;
 
 use super::fleet::{Fleet, wrapping_get};
 use super::message::{Answer, Message, Order, Timer};
-use super::settings::Settings;
+use super::settings::{Deadlines, Settings};
 use super::system::Balancing;
 
 /// A client of a fleet.
@@ -22,6 +23,8 @@ pub struct FleetClient {
     sequence: u64,
     /// That operation, while it is open.
     open: Option<RequestOp>,
+    /// When the client gives it up.
+    deadline: Time,
     /// The balancer of the last attempt.
     balancer: u64,
     failures: u32,
@@ -30,20 +33,29 @@ pub struct FleetClient {
 
 impl FleetClient {
     pub(super) fn new(settings: Settings, fleet: Fleet) -> FleetClient {
-        FleetClient { settings, fleet, sequence: 0, open: None, balancer: 0, failures: 0, backing_off: false }
+        FleetClient {
+            settings,
+            fleet,
+            sequence: 0,
+            open: None,
+            deadline: Time::ZERO,
+            balancer: 0,
+            failures: 0,
+            backing_off: false,
+        }
     }
 
     fn attempt(&mut self, cx: &mut Context<'_, Balancing>) {
         self.backing_off = false;
         cx.set_timer(Timer::ClientAttempt, self.settings.client_attempt_timeout);
         let Some(op) = self.open else { return };
-        if let Some((to, message)) = self.message_for(op) {
+        if let Some((to, message)) = self.message_for(op, cx.elapsed()) {
             cx.send(to, message);
         }
     }
 
     /// The message for an operation, and its destination.
-    fn message_for(&self, op: RequestOp) -> Option<(NodeId, Message)> {
+    fn message_for(&self, op: RequestOp, now: Time) -> Option<(NodeId, Message)> {
         let sequence = self.sequence;
         let order = |server, order| {
             Some((wrapping_get(&self.fleet.servers, server)?, Message::Order { sequence, order }))
@@ -51,6 +63,10 @@ impl FleetClient {
         match op {
             RequestOp::Serve { work } => {
                 let to = wrapping_get(&self.fleet.balancers, self.balancer)?;
+                if self.settings.deadlines == Deadlines::EndToEnd {
+                    let within = self.deadline.since(now).min(self.settings.client_attempt_timeout);
+                    return Some((to, Message::TimedRequest { sequence, work, within }));
+                }
                 Some((to, Message::Request { sequence, work }))
             }
             RequestOp::Drain { server } => order(server, Order::Drain),
@@ -65,6 +81,9 @@ impl FleetClient {
     /// Waits, and then tries the next balancer.
     fn back_off(&mut self, cx: &mut Context<'_, Balancing>) {
         self.failures = self.failures.saturating_add(1);
+        if self.settings.client_retries.is_some_and(|retries| self.failures > retries) {
+            return self.complete(Outcome::Info("no attempt has succeeded".into()), cx);
+        }
         self.balancer += 1;
         let wait = self.settings.retry.wait(self.failures, cx.rng());
         if wait.is_zero() {
@@ -91,6 +110,7 @@ impl Client<Balancing> for FleetClient {
     fn on_invoke(&mut self, op: RequestOp, cx: &mut Context<'_, Balancing>) {
         self.sequence += 1;
         self.open = Some(op);
+        self.deadline = cx.elapsed() + self.settings.client_deadline;
         self.failures = 0;
         self.balancer = cx.rng().below(self.fleet.balancers.len() as u64);
         cx.set_timer(Timer::Deadline, self.settings.client_deadline);

@@ -5,13 +5,13 @@
 //! The second rule keeps the bound when the balancer itself was paused, or when replies are late: what counts is when
 //! the server was certainly alive, not when the reply arrived.
 
-use stormglass_core::context::Context;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::bugs::BalancingBug;
 use super::event::Event;
+use super::host::Host;
 use super::message::Message;
 use super::system::Balancing;
 
@@ -67,6 +67,18 @@ impl Health {
         state.up && self.is_fresh(state, now)
     }
 
+    /// What decides whether a server is chosen: whether it is healthy, whether it is draining, and its weight.
+    pub(super) fn status(&self, server: NodeId, now: Time) -> Option<(bool, bool, u64)> {
+        self.servers.get(&server).map(|state| (self.is_healthy(state, now), state.draining, state.weight))
+    }
+
+    /// Until when all healthy servers stay fresh without further replies.
+    pub(super) fn next_expiry(&self, now: Time) -> Time {
+        let bound = self.system.settings().detection_bound();
+        let expiries = self.servers.values().filter_map(|state| Some(state.last_good? + bound));
+        expiries.filter(|&expiry| expiry >= now).fold(Time::MAX, Time::min)
+    }
+
     fn is_fresh(&self, state: &ServerState, now: Time) -> bool {
         if self.system.has(BalancingBug::TrustAfterPause) {
             return true;
@@ -75,17 +87,17 @@ impl Health {
     }
 
     /// Probes all servers. `first` is greater than the number of any probe before the last restart.
-    pub(super) fn probe(&mut self, first: u64, cx: &mut Context<'_, Balancing>) {
+    pub(super) fn probe(&mut self, first: u64, cx: &mut dyn Host) {
         self.probes = self.probes.max(first) + 1;
         let now = cx.elapsed();
         for (&server, state) in &mut self.servers {
             state.open = Some((self.probes, now));
-            cx.send(server, Message::Probe { probe: self.probes });
+            cx.send(server.into(), Message::Probe { probe: self.probes });
         }
     }
 
     /// Counts unanswered probes as failed.
-    pub(super) fn time_out(&mut self, cx: &mut Context<'_, Balancing>) {
+    pub(super) fn time_out(&mut self, cx: &mut dyn Host) {
         for (&server, state) in &mut self.servers {
             if state.open.take().is_some() {
                 state.failed(&self.system, server, cx);
@@ -100,7 +112,7 @@ impl Health {
         probe: u64,
         draining: bool,
         weight: u64,
-        cx: &mut Context<'_, Balancing>,
+        cx: &mut dyn Host,
     ) {
         let now = cx.elapsed();
         let Some(state) = self.servers.get_mut(&server) else { return };
@@ -130,7 +142,7 @@ impl ServerState {
         self.open.filter(|&(open, _)| open == probe).map(|(_, sent)| sent)
     }
 
-    fn succeeded(&mut self, system: &Balancing, server: NodeId, cx: &mut Context<'_, Balancing>) {
+    fn succeeded(&mut self, system: &Balancing, server: NodeId, cx: &mut dyn Host) {
         (self.good_in_row, self.bad_in_row) = (self.good_in_row.saturating_add(1), 0);
         cx.emit(Event::Probed { server, answered: true });
         if !self.up && self.good_in_row >= system.settings().rise {
@@ -139,7 +151,7 @@ impl ServerState {
         }
     }
 
-    fn failed(&mut self, system: &Balancing, server: NodeId, cx: &mut Context<'_, Balancing>) {
+    fn failed(&mut self, system: &Balancing, server: NodeId, cx: &mut dyn Host) {
         (self.good_in_row, self.bad_in_row) = (0, self.bad_in_row.saturating_add(1));
         cx.emit(Event::Probed { server, answered: false });
         if self.up && self.bad_in_row >= fall(system) {

@@ -87,7 +87,7 @@ pub enum Message {
         /// The attempt.
         attempt: AttemptId,
     },
-    /// Server to balancer: the queue is full.
+    /// Server to balancer: the server is overloaded.
     Busy {
         /// The attempt.
         attempt: AttemptId,
@@ -106,7 +106,7 @@ pub enum Message {
         /// The weight of the server.
         weight: u64,
     },
-    /// Server to all balancers: a periodic load report.
+    /// Server to its balancers and peers: a periodic load report.
     Load {
         /// The incarnation of the server: a number that increases with every start.
         boot: u64,
@@ -114,6 +114,35 @@ pub enum Message {
         sequence: u64,
         /// Requests in service and in the queue.
         waiting: u64,
+    },
+    /// Client to balancer: a request with a deadline.
+    TimedRequest {
+        /// The client's number of the operation.
+        sequence: u64,
+        /// How long a server needs for it.
+        work: Duration,
+        /// How long the client waits for the reply.
+        within: Duration,
+    },
+    /// Server to balancer: the request has failed.
+    Failed {
+        /// The attempt.
+        attempt: AttemptId,
+    },
+    /// Server to peer: a worker is free.
+    AskForWork,
+    /// Server to peer: serve this request instead of the sender.
+    Transfer {
+        /// The balancer that waits for the reply.
+        balancer: NodeId,
+        /// The attempt.
+        attempt: AttemptId,
+        /// The request.
+        request: RequestId,
+        /// How long a server needs for it.
+        work: Duration,
+        /// How much longer the balancer waits.
+        patience: Duration,
     },
 }
 

@@ -6,7 +6,8 @@ use stormglass_core::cost;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Node, Role};
 
-use super::dispatcher::Dispatcher;
+use super::attempts::Balancer;
+use super::dispatcher::{Dispatcher, Request};
 use super::fleet::Fleet;
 use super::message::{Message, Timer};
 use super::server::Server;
@@ -33,19 +34,19 @@ impl FleetNode {
     pub(super) fn new(system: Balancing, id: NodeId, cluster: &Cluster) -> FleetNode {
         let fleet = Fleet::new(system.settings(), cluster);
         let state = match fleet.balancer(id) {
-            Some(number) => State::Balancer(Box::new(Dispatcher::new(system, id, number, &fleet))),
-            None => {
-                let weight = fleet.weight(system.settings(), id);
-                State::Server(Box::new(Server::new(system, fleet.balancers, weight)))
+            Some(number) => {
+                let balancer = Balancer::new(system, number, &fleet.servers);
+                State::Balancer(Box::new(Dispatcher { id, balancer }))
             }
+            None => State::Server(Box::new(Server::new(system, id, fleet))),
         };
         FleetNode { state }
     }
 
     /// The state of a balancer, for monitors.
-    pub(super) fn balancer(&self) -> Option<&Dispatcher> {
+    pub(super) fn balancer(&self) -> Option<&Balancer<Request>> {
         match &self.state {
-            State::Balancer(balancer) => Some(balancer),
+            State::Balancer(dispatcher) => Some(&dispatcher.balancer),
             State::Server(_) => None,
         }
     }
@@ -62,22 +63,22 @@ impl FleetNode {
 impl Node<Balancing> for FleetNode {
     fn on_start(&mut self, cx: &mut Context<'_, Balancing>) {
         match &mut self.state {
-            State::Balancer(balancer) => balancer.on_start(cx),
-            State::Server(server) => server.on_start(cx),
+            State::Balancer(dispatcher) => dispatcher.balancer.start(cx),
+            State::Server(server) => server.reporter.start(cx),
         }
     }
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Balancing>) {
         cx.work(cost::MESSAGE);
         match &mut self.state {
-            State::Balancer(balancer) => balancer.on_message(from, message, cx),
+            State::Balancer(dispatcher) => dispatcher.on_message(from, &message, cx),
             State::Server(server) => server.on_message(from, &message, cx),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Balancing>) {
         match &mut self.state {
-            State::Balancer(balancer) => balancer.on_timer(timer, cx),
+            State::Balancer(dispatcher) => dispatcher.on_timer(timer, cx),
             State::Server(server) => server.on_timer(timer, cx),
         }
     }
@@ -90,6 +91,6 @@ impl Node<Balancing> for FleetNode {
     }
 
     fn awaits(&self) -> Option<Awaited> {
-        self.balancer().and_then(Dispatcher::awaits)
+        self.balancer()?.pool.awaits()
     }
 }

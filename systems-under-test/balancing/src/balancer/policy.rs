@@ -7,7 +7,9 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::bugs::BalancingBug;
+use super::host::Host;
 use super::load::Loads;
+use super::ring::Ring;
 use super::settings::Policy;
 use super::system::Balancing;
 
@@ -25,22 +27,26 @@ pub(super) enum Chooser {
     SmoothWeighted {
         current_weight: SortedMap<NodeId, i64>,
     },
+    TwoChoices,
     LeastOutstanding,
+    ConsistentHash(Ring),
 }
 
 impl Chooser {
-    pub(super) fn new(policy: Policy) -> Chooser {
-        match policy {
+    pub(super) fn new(system: &Balancing, balancer: usize, servers: &[NodeId]) -> Chooser {
+        match system.settings().policy.of(balancer) {
             Policy::RoundRobin => Chooser::RoundRobin { last: None, cursor: 0 },
             Policy::SmoothWeighted => Chooser::SmoothWeighted { current_weight: SortedMap::new() },
+            Policy::TwoChoices => Chooser::TwoChoices,
             Policy::LeastOutstanding => Chooser::LeastOutstanding,
+            Policy::ConsistentHash => Chooser::ConsistentHash(Ring::new(servers, balancer, system)),
             Policy::Random | Policy::Each => Chooser::Random,
         }
     }
 
     /// Whether choices depend only on weights, and not on load.
     pub(super) fn is_by_weight(&self) -> bool {
-        !matches!(self, Chooser::LeastOutstanding)
+        matches!(self, Chooser::Random | Chooser::RoundRobin { .. } | Chooser::SmoothWeighted { .. })
     }
 
     /// The weight that this policy uses.
@@ -57,19 +63,22 @@ impl Chooser {
             if system.has(BalancingBug::WeightedRebuilt) {
                 current_weight.clear();
             }
-            current_weight.retain(|server, _| servers.iter().any(|(one, _)| one == server));
+            let kept =
+                |&(server, _): &(NodeId, u64)| (server, current_weight.get(&server).copied().unwrap_or(0));
+            *current_weight = servers.iter().map(kept).collect();
         }
     }
 
     /// Chooses one of the servers, or returns `None` if there are none.
     pub(super) fn choose(
         &mut self,
+        key: u64,
         servers: &[(NodeId, u64)],
         loads: &Loads,
-        now: Time,
         system: &Balancing,
-        draws: &mut Draws,
+        cx: &mut dyn Host,
     ) -> Option<NodeId> {
+        let (now, draws) = (cx.elapsed(), cx.rng());
         match self {
             Chooser::Random => random(servers, system, draws),
             Chooser::RoundRobin { last, cursor } => {
@@ -78,7 +87,9 @@ impl Chooser {
                 *last
             }
             Chooser::SmoothWeighted { current_weight } => smooth_weighted(servers, current_weight),
-            Chooser::LeastOutstanding => least_of_two(servers, loads, now, draws),
+            Chooser::TwoChoices => least_of_two(servers, loads, now, system, draws),
+            Chooser::LeastOutstanding => least_outstanding(servers, loads, system, draws),
+            Chooser::ConsistentHash(ring) => ring.choose(key, servers, loads, system),
         }
     }
 }
@@ -100,6 +111,9 @@ fn random(servers: &[(NodeId, u64)], system: &Balancing, draws: &mut Draws) -> O
 fn points(weights: u64, servers: &[(NodeId, u64)], system: &Balancing) -> u64 {
     if system.has(BalancingBug::RandomSpareLast) && servers.len() > 1 {
         return weights - servers[servers.len() - 1].1;
+    }
+    if system.has(BalancingBug::WeightSumOverflow) {
+        return u64::from(weights as u8);
     }
     weights
 }
@@ -123,8 +137,7 @@ fn in_turn(
 fn smooth_weighted(servers: &[(NodeId, u64)], current_weight: &mut SortedMap<NodeId, i64>) -> Option<NodeId> {
     let mut most: Option<(i64, NodeId)> = None;
     let mut weights = 0;
-    for &(server, weight) in servers {
-        let current_weight = current_weight.entry(server).or_default();
+    for (&(server, weight), current_weight) in servers.iter().zip(current_weight.values_mut()) {
         *current_weight += weight as i64;
         weights += weight as i64;
         if most.is_none_or(|(most, _)| *current_weight > most) {
@@ -138,13 +151,20 @@ fn smooth_weighted(servers: &[(NodeId, u64)], current_weight: &mut SortedMap<Nod
 
 /// Draws two different servers and chooses the one with less load for its weight. If they are equal, the first one
 /// wins.
-fn least_of_two(servers: &[(NodeId, u64)], loads: &Loads, now: Time, draws: &mut Draws) -> Option<NodeId> {
+fn least_of_two(
+    servers: &[(NodeId, u64)],
+    loads: &Loads,
+    now: Time,
+    system: &Balancing,
+    draws: &mut Draws,
+) -> Option<NodeId> {
     let first = draws.below(servers.len() as u64) as usize;
     let &(one, weight) = servers.get(first)?;
     if servers.len() == 1 {
         return Some(one);
     }
-    let second = (first + 1 + draws.below(servers.len() as u64 - 1) as usize) % servers.len();
+    let others = servers.len() as u64 - u64::from(!system.has(BalancingBug::SameChoiceTwice));
+    let second = (first + 1 + draws.below(others) as usize) % servers.len();
     let (other, other_weight) = servers[second];
     let less = match (loads.waiting(one, now), loads.waiting(other, now)) {
         // A server without a recent report is avoided, because it may not be idle.
@@ -154,6 +174,32 @@ fn least_of_two(servers: &[(NodeId, u64)], loads: &Loads, now: Time, draws: &mut
         (None, None) => loads.in_flight(one) * other_weight <= loads.in_flight(other) * weight,
     };
     Some(if less { one } else { other })
+}
+
+/// Chooses the server with the fewest attempts in flight for its weight, and at random among equal ones.
+fn least_outstanding(
+    servers: &[(NodeId, u64)],
+    loads: &Loads,
+    system: &Balancing,
+    draws: &mut Draws,
+) -> Option<NodeId> {
+    // The load 1/0 is greater than any other.
+    let (mut least, mut least_weight, mut equal) = (1, 0, Vec::new());
+    for (server, weight, load) in loads.of(servers) {
+        let weight = if system.has(BalancingBug::LeastIgnoresWeights) { 1 } else { weight };
+        let order = (load.in_flight * least_weight).cmp(&(least * weight));
+        if order.is_lt() {
+            (least, least_weight) = (load.in_flight, weight);
+            equal.clear();
+        }
+        if order.is_le() {
+            equal.push(server);
+        }
+    }
+    if system.has(BalancingBug::TiesToFirst) {
+        return equal.first().copied();
+    }
+    draws.pick(&equal).copied()
 }
 
 #[cfg(test)]
@@ -169,7 +215,7 @@ mod tests {
     #[test]
     fn smooth_weighted_puts_light_servers_between_heavy_ones() {
         let servers = [(NodeId(1), 5), (NodeId(2), 1), (NodeId(3), 1)];
-        let mut current_weight = SortedMap::new();
+        let mut current_weight = servers.iter().map(|&(server, _)| (server, 0)).collect();
         let chosen: Vec<u32> = (0..7)
             .filter_map(|_| smooth_weighted(&servers, &mut current_weight))
             .map(|server| server.0)

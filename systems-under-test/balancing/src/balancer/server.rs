@@ -1,159 +1,130 @@
-//! A server: it has workers and a queue of limited length, and reports its health and load.
+//! A server of the fleet: it works on each request for the time that the request names.
 
-use std::collections::VecDeque;
+mod sharing;
 
 use stormglass_core::context::Context;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
-use super::bugs::BalancingBug;
 use super::event::Event;
-use super::message::{Answer, AttemptId, Message, Order, RequestId, Timer};
+use super::fleet::Fleet;
+use super::load::Loads;
+use super::message::{AttemptId, Message, RequestId, Timer};
+use super::queue::{Admission, Queue};
+use super::reporter::Reporter;
 use super::system::Balancing;
 
 /// A request that is being served or is in the queue.
 #[derive(Clone, Copy, Debug)]
-struct Job {
-    from: Address,
+pub(super) struct Job {
+    /// Its number at this server. A duplicated message makes two jobs.
+    pub(super) number: u64,
+    balancer: NodeId,
     attempt: AttemptId,
     request: RequestId,
     work: Duration,
-    arrived: Time,
     patience: Duration,
+    /// Whether it came from another server.
+    moved: bool,
 }
 
 /// The state of a server.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
     system: Balancing,
-    balancers: Vec<NodeId>,
-    default_weight: u64,
-    /// The weight set by an operator. It lasts until a restart.
-    weight: u64,
-    draining: bool,
-    /// The request that each busy worker serves.
-    busy: SortedMap<u32, Job>,
-    queue: VecDeque<Job>,
-    boot: Time,
-    reports: u64,
+    pub(super) reporter: Reporter,
+    pub(super) queue: Queue<Job>,
+    /// The servers that it shares load with.
+    peers: Loads,
+    /// When each worker began its latest job.
+    began: SortedMap<u32, Time>,
+    jobs: u64,
 }
 
 impl Server {
-    pub(super) fn new(system: Balancing, balancers: Vec<NodeId>, weight: u64) -> Server {
+    pub(super) fn new(system: Balancing, id: NodeId, fleet: Fleet) -> Server {
+        let weight = fleet.weight(system.settings(), id);
         Server {
             system,
-            balancers,
-            default_weight: weight,
-            weight,
-            draining: false,
-            busy: SortedMap::new(),
-            queue: VecDeque::new(),
-            boot: Time::ZERO,
-            reports: 0,
+            peers: Loads::new(system, &sharing::peers(system.settings().sharing, id, &fleet.servers)),
+            reporter: Reporter::new(system, fleet.balancers, weight),
+            queue: Queue::new(system),
+            began: SortedMap::new(),
+            jobs: 0,
         }
     }
 
-    /// Whether the server accepts no new requests, for monitors.
-    pub(super) fn is_draining(&self) -> bool {
-        self.draining
-    }
-
-    /// The incarnation of the server, and how many reports it has sent in it, for monitors.
-    pub(super) fn reported(&self) -> (u64, u64) {
-        (self.boot.as_nanos(), self.reports)
-    }
-
-    /// Requests in service and in the queue.
-    pub(super) fn waiting(&self) -> usize {
-        self.busy.len() + self.queue.len()
-    }
-
-    pub(super) fn on_start(&mut self, cx: &mut Context<'_, Balancing>) {
-        self.boot = cx.elapsed();
-        cx.emit(Event::Started);
-        self.report(cx);
-    }
-
     pub(super) fn on_message(&mut self, from: Address, message: &Message, cx: &mut Context<'_, Balancing>) {
-        match *message {
-            Message::Work { attempt, request, work, patience } => {
-                let job = Job { from, attempt, request, work, arrived: cx.elapsed(), patience };
-                self.accept(job, cx);
+        match (message, from.node()) {
+            (&Message::Work { attempt, request, work, patience }, Some(balancer))
+            | (&Message::Transfer { balancer, attempt, request, work, patience }, _) => {
+                self.jobs += 1;
+                let moved = from.node() != Some(balancer);
+                self.accept(Job { number: self.jobs, balancer, attempt, request, work, patience, moved }, cx);
             }
-            Message::Probe { probe } => {
-                cx.send(from, Message::Health { probe, draining: self.draining, weight: self.weight });
+            (&Message::Load { boot, sequence, waiting }, Some(peer)) => {
+                self.peers.reported(peer, boot, sequence, waiting, cx.elapsed());
             }
-            Message::Order { sequence, order } => {
-                self.apply_order(order, cx);
-                cx.send(from, Message::Reply { sequence, answer: Answer::Done });
-            }
-            _ => {}
+            (Message::AskForWork, Some(peer)) => self.transfer(peer, cx),
+            _ => self.reporter.on_message(from, message, cx),
         }
     }
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Balancing>) {
         match timer {
             Timer::Worker(worker) => self.done(worker, cx),
-            Timer::Heartbeat => self.report(cx),
-            _ => {}
+            Timer::Heartbeat => {
+                self.reporter.on_timer(timer, self.queue.waiting(), cx);
+                self.report_to_peers(cx);
+            }
+            _ => return,
         }
+        self.pull_work(cx);
     }
 
-    fn apply_order(&mut self, order: Order, cx: &mut Context<'_, Balancing>) {
-        match order {
-            Order::Drain => self.draining = true,
-            Order::Restore => (self.draining, self.weight) = (false, self.default_weight),
-            Order::Weigh(weight) => self.weight = weight.max(1),
-        }
-        cx.emit(Event::Draining(self.draining));
-    }
-
-    /// Gives the request to a free worker, or adds it to the queue, or refuses it if the queue is full.
     fn accept(&mut self, job: Job, cx: &mut Context<'_, Balancing>) {
-        let free = (0..self.system.settings().workers).find(|worker| !self.busy.contains_key(worker));
-        match free {
-            Some(worker) => self.serve(worker, job, cx),
-            None if self.queue.len() < self.system.settings().queue as usize => self.queue.push_back(job),
-            None => cx.send(job.from, Message::Busy { attempt: job.attempt }),
+        if self.system.settings().reads_disk && !read_content(cx) {
+            return cx.send(job.balancer, Message::Failed { attempt: job.attempt });
         }
-    }
-
-    fn serve(&mut self, worker: u32, job: Job, cx: &mut Context<'_, Balancing>) {
-        self.busy.insert(worker, job);
-        cx.set_timer(Timer::Worker(worker), job.work);
-    }
-
-    /// Completes a request, and starts the next one in the queue whose balancer still waits.
-    fn done(&mut self, worker: u32, cx: &mut Context<'_, Balancing>) {
-        let Some(job) = self.busy.remove(&worker) else { return };
-        cx.emit(Event::Finished { request: job.request });
-        cx.send(job.from, Message::Served { attempt: job.attempt });
         let now = cx.elapsed();
-        while let Some(next) = self.queue.pop_front() {
-            let waited = now.since(next.arrived);
-            if self.is_wanted(&next, waited) {
-                cx.emit(Event::Served { waited });
-                return self.serve(worker, next, cx);
+        let (ahead, delay) = (self.queue.queued.len(), self.queue.delay(now));
+        match self.queue.offer(job, job.patience, now) {
+            Admission::Started(worker) => self.serve(worker, job.work, cx),
+            Admission::Queued => {
+                cx.emit(Event::Queued { ahead, delay });
+                self.push_work(cx);
+            }
+            Admission::Shed(job) => {
+                cx.send(job.balancer, Message::Busy { attempt: job.attempt });
+                cx.emit(Event::Shed { ahead, delay });
             }
         }
     }
 
-    /// Whether the balancer still waits for this request.
-    fn is_wanted(&self, job: &Job, waited: Duration) -> bool {
-        if self.system.has(BalancingBug::ServesExpired) {
-            return true;
-        }
-        waited < job.patience
+    fn serve(&mut self, worker: u32, work: Duration, cx: &mut Context<'_, Balancing>) {
+        self.began.insert(worker, cx.elapsed());
+        cx.work(Duration::from_nanos(self.system.settings().cpu_share.of(work.as_nanos())));
+        cx.set_timer(Timer::Worker(worker), work);
     }
 
-    /// Sends a load report to all balancers.
-    fn report(&mut self, cx: &mut Context<'_, Balancing>) {
-        self.reports += 1;
-        let (boot, sequence, waiting) = (self.boot.as_nanos(), self.reports, self.waiting() as u64);
-        for &balancer in &self.balancers {
-            cx.send(balancer, Message::Load { boot, sequence, waiting });
+    /// Completes a request, and starts the next one in the queue.
+    fn done(&mut self, worker: u32, cx: &mut Context<'_, Balancing>) {
+        let Some((job, &began)) = self.queue.finish(worker).zip(self.began.get(&worker)) else { return };
+        let now = cx.elapsed();
+        cx.emit(Event::Finished { request: job.request, took: now.since(began) });
+        cx.send(job.balancer, Message::Served { attempt: job.attempt });
+        if let Some((worker, waited)) = self.queue.start_next(now)
+            && let Some(&Job { work, patience, .. }) = self.queue.job(worker)
+        {
+            cx.emit(Event::Served { waited, patience });
+            self.serve(worker, work, cx);
         }
-        cx.set_timer(Timer::Heartbeat, self.system.settings().heartbeat_interval);
     }
+}
+
+/// Reads the file that requests ask for. Returns `false` if the disk fails.
+fn read_content(cx: &mut Context<'_, Balancing>) -> bool {
+    let mut disk = cx.disk();
+    disk.open("content").is_ok_and(|file| disk.read(file).is_ok())
 }

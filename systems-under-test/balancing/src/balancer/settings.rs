@@ -6,6 +6,9 @@ use stormglass_core::retry::Backoff;
 use stormglass_core::settings::{DrawnSetting, SettingsError, nonzero_counts, nonzero_spans, possible_retry};
 use stormglass_core::time::Duration;
 
+use super::breaker::BreakerSettings;
+use super::budget::RetryBudget;
+
 /// How a balancer chooses a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -16,23 +19,59 @@ pub enum Policy {
     RoundRobin,
     /// Round robin by weight, with light servers spread between heavy ones.
     SmoothWeighted,
-    /// The less loaded of two random servers, by weight.
+    /// The less loaded of two random servers, by their reports and weights.
+    TwoChoices,
+    /// The server with the fewest attempts of this balancer in flight, by weight.
     LeastOutstanding,
+    /// The same server for the same key, unless it has more than its share of the load.
+    ConsistentHash,
     /// The first balancer uses the first of these policies, the second one the second, and so on.
     Each,
 }
 
 impl Policy {
-    const FOUR: [Policy; 4] =
-        [Policy::Random, Policy::RoundRobin, Policy::SmoothWeighted, Policy::LeastOutstanding];
+    const ALL: [Policy; 6] = [
+        Policy::Random,
+        Policy::RoundRobin,
+        Policy::SmoothWeighted,
+        Policy::TwoChoices,
+        Policy::LeastOutstanding,
+        Policy::ConsistentHash,
+    ];
 
     /// The policy of the balancer with this index.
     pub(super) fn of(self, balancer: usize) -> Policy {
         match self {
-            Policy::Each => Policy::FOUR[balancer % Policy::FOUR.len()],
+            Policy::Each => Policy::ALL[balancer % Policy::ALL.len()],
             one => one,
         }
     }
+}
+
+/// Which deadlines are passed on with a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Deadlines {
+    /// Servers serve every queued request.
+    None,
+    /// Servers drop a request when its attempt has timed out.
+    PerAttempt,
+    /// Clients also say how long they wait, and no attempt lasts longer.
+    EndToEnd,
+}
+
+/// Which server initiates the move of a queued request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Sharing {
+    /// Requests do not move.
+    Off,
+    /// A server that has to queue a request.
+    Sender,
+    /// A server with a free worker.
+    Receiver,
+    /// Both of them.
+    Both,
 }
 
 /// The settings of a fleet.
@@ -61,7 +100,7 @@ pub struct Settings {
     pub panic_threshold: Ratio,
     /// How often a server sends a load report.
     pub heartbeat_interval: Duration,
-    /// How long a balancer waits for a server before it retries once at another one.
+    /// How long a balancer waits for a server before it retries at another one.
     pub attempt_timeout: Duration,
     /// How long a client waits for a balancer before it tries another one.
     pub client_attempt_timeout: Duration,
@@ -69,6 +108,32 @@ pub struct Settings {
     pub client_deadline: Duration,
     /// How long a client waits after a refusal or a timeout before it tries again.
     pub retry: Backoff,
+    /// How often a client tries again. Default: until its deadline.
+    pub client_retries: Option<u32>,
+    /// How often a balancer retries a request.
+    pub retries: u32,
+    /// Limits the retries of all requests of a balancer together. Default: no limit.
+    pub retry_budget: Option<RetryBudget>,
+    /// Which deadlines are passed on with a request.
+    pub deadlines: Deadlines,
+    /// The circuit breakers. Default: none.
+    pub breaker: Option<BreakerSettings>,
+    /// A balancer with this many attempts in flight refuses new requests. Default: no limit.
+    pub max_in_flight: Option<u32>,
+    /// A server refuses new requests while one in its queue has waited for longer. Default: no limit.
+    pub shed_after: Option<Duration>,
+    /// Whether queued requests move between servers.
+    pub sharing: Sharing,
+    /// The bound of consistent hashing on the load of a server, in percent of its share.
+    pub hash_balance_factor: u32,
+    /// The share of a request's work that blocks the whole server. The fault `slow` multiplies only this part.
+    pub cpu_share: Ratio,
+    /// Whether requests read a file. The fault `read-error` then makes them fail, while probes succeed.
+    pub reads_disk: bool,
+    /// How soon after the last fault requests must succeed as before the first one. Default: not checked.
+    pub goodput_within: Option<Duration>,
+    /// Whether runs report latency, errors, utilisation and wasted work.
+    pub figures: bool,
 }
 
 impl Default for Settings {
@@ -89,6 +154,19 @@ impl Default for Settings {
             client_attempt_timeout: Duration::from_millis(450),
             client_deadline: Duration::from_secs(4),
             retry: Backoff::Fixed(Duration::from_millis(20)),
+            client_retries: None,
+            retries: 1,
+            retry_budget: None,
+            deadlines: Deadlines::PerAttempt,
+            breaker: None,
+            max_in_flight: None,
+            shed_after: None,
+            sharing: Sharing::Off,
+            hash_balance_factor: 125,
+            cpu_share: Ratio::ZERO,
+            reads_disk: false,
+            goodput_within: None,
+            figures: false,
         }
     }
 }
@@ -151,7 +229,23 @@ impl Settings {
                 self.probe_interval, self.probe_timeout
             ));
         }
+        self.check_overload_settings()?;
         possible_retry(self.retry)
+    }
+
+    fn check_overload_settings(&self) -> Result<(), SettingsError> {
+        let factor = self.hash_balance_factor;
+        if !(100..=10_000).contains(&factor) {
+            let why = format!("`hash-balance-factor` is {factor}, but must be from 100 to 10000 percent");
+            return Err(SettingsError::new(why));
+        }
+        let breaker = self.breaker.unwrap_or_default();
+        nonzero_spans(&[("breaker.open-for", breaker.open_for)])?;
+        nonzero_counts(&[
+            ("breaker.failures", breaker.failures),
+            ("retry-budget.burst", self.retry_budget.unwrap_or_default().burst),
+            ("max-in-flight", self.max_in_flight.unwrap_or(1)),
+        ])
     }
 }
 
@@ -168,6 +262,8 @@ mod tests {
             (Settings { weights: [1, 0, 1, 1], ..Settings::default() }, "weights"),
             (Settings { probe_timeout: Duration::from_secs(1), ..Settings::default() }, "probe-interval"),
             (Settings { retry: Backoff::Fixed(Duration::ZERO), ..Settings::default() }, "retry"),
+            (Settings { hash_balance_factor: 99, ..Settings::default() }, "hash-balance-factor"),
+            (Settings { max_in_flight: Some(0), ..Settings::default() }, "max-in-flight"),
         ];
         for (settings, name) in wrong {
             let error = settings.check().unwrap_err().to_string();

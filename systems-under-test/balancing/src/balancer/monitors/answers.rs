@@ -26,7 +26,7 @@ impl Monitor<Balancing> for ServedAsTold {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
         match *event {
-            Event::Finished { request: RequestId { client, sequence } } => {
+            Event::Finished { request: RequestId { client, sequence }, .. } => {
                 let (latest, servers) = self.latest.entry(client).or_default();
                 if sequence > *latest {
                     servers.clear();

@@ -9,7 +9,8 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{balancers, servers, violated};
+use super::{ByPair, balancers, servers, violated};
+use crate::balancer::candidates::weight_in;
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -21,7 +22,7 @@ const TIMES: u64 = 4;
 pub(super) struct AllChosenAgain {
     bound: Duration,
     /// When each balancer last had each server among its candidates.
-    seen: SortedMap<(NodeId, NodeId), Time>,
+    seen: ByPair<Time>,
     chosen: SortedMap<NodeId, Vec<NodeId>>,
     booted: SortedMap<NodeId, Time>,
     /// Since when each balancer is in panic mode.
@@ -33,7 +34,10 @@ pub(super) struct AllChosenAgain {
 impl AllChosenAgain {
     pub(super) fn new(settings: &Settings) -> AllChosenAgain {
         AllChosenAgain {
-            bound: settings.readmission_bound() * TIMES,
+            bound: settings.readmission_bound() * TIMES
+                + settings
+                    .breaker
+                    .map_or(Duration::ZERO, |breaker| breaker.open_for + settings.attempt_timeout),
             seen: SortedMap::new(),
             chosen: SortedMap::new(),
             booted: SortedMap::new(),
@@ -44,7 +48,8 @@ impl AllChosenAgain {
 
     fn chooses(&mut self, at: Time, node: NodeId, servers: &[(NodeId, u64)], panic: bool) {
         let before = self.chosen.insert(node, servers.iter().map(|&(server, _)| server).collect());
-        self.seen.extend(before.into_iter().flatten().map(|server| ((node, server), at)));
+        let left = before.into_iter().flatten().filter(|&server| weight_in(servers, server).is_none());
+        self.seen.entry(node).or_default().extend(left.map(|server| (server, at)));
         match panic {
             true => _ = self.panics.entry(node).or_insert(at),
             false => _ = self.panics.remove(&node),
@@ -53,11 +58,14 @@ impl AllChosenAgain {
 
     /// How long a balancer has left out a server. Zero if it uses the server.
     fn absent(&self, at: Time, balancer: NodeId, server: NodeId) -> Duration {
-        if self.chosen.get(&balancer).is_some_and(|chosen| chosen.contains(&server)) {
+        if self.chosen.get(&balancer).is_some_and(|chosen| chosen.binary_search(&server).is_ok()) {
             return Duration::ZERO;
         }
-        let moments =
-            [self.seen.get(&(balancer, server)), self.booted.get(&balancer), self.changed.get(&server)];
+        let moments = [
+            self.seen.get(&balancer).and_then(|seen| seen.get(&server)),
+            self.booted.get(&balancer),
+            self.changed.get(&server),
+        ];
         at.since(moments.into_iter().flatten().max().copied().unwrap_or(Time::ZERO))
     }
 }
@@ -88,7 +96,7 @@ impl Monitor<Balancing> for AllChosenAgain {
 
     fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
         let accepting: Vec<NodeId> =
-            servers(world).filter(|(_, server)| !server.is_draining()).map(|(id, _)| id).collect();
+            servers(world).filter(|(_, server)| !server.reporter.draining).map(|(id, _)| id).collect();
         for (node, _) in balancers(world) {
             if let Some(&since) = self.panics.get(&node).filter(|_| !accepting.is_empty()) {
                 let lasted = at.since(since.max(self.latest_change()));

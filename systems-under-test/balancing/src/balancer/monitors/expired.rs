@@ -2,22 +2,22 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
 use super::violated;
-use crate::balancer::settings::Settings;
+use crate::balancer::settings::{Deadlines, Settings};
 use crate::balancer::{Balancing, Event};
 
 /// Checks how long each request has waited in the queue.
 #[derive(Clone)]
 pub(super) struct NoExpiredWork {
-    patience: Duration,
+    deadlines: Deadlines,
 }
 
 impl NoExpiredWork {
     pub(super) fn new(settings: &Settings) -> NoExpiredWork {
-        NoExpiredWork { patience: settings.attempt_timeout }
+        NoExpiredWork { deadlines: settings.deadlines }
     }
 }
 
@@ -32,11 +32,11 @@ impl Monitor<Balancing> for NoExpiredWork {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
         match *event {
-            Event::Served { waited } if waited >= self.patience => {
+            Event::Served { waited, patience } if waited >= patience && self.deadlines != Deadlines::None => {
                 let summary = format!(
                     "{node} started to serve a request that had waited for {}, but its balancer waits only {}",
                     waited.rounded(),
-                    self.patience
+                    patience.rounded()
                 );
                 violated(self.name(), at, node, summary, Vec::new())
             }

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::{ByPair, violated};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -17,7 +17,7 @@ pub(super) struct RiseAndFall {
     rise: u32,
     fall: u32,
     /// The result of the latest probes, and how many in a row had it.
-    streaks: SortedMap<(NodeId, NodeId), (bool, u32)>,
+    streaks: ByPair<(bool, u32)>,
 }
 
 impl RiseAndFall {
@@ -37,14 +37,19 @@ impl Monitor<Balancing> for RiseAndFall {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
         match *event {
-            Event::Started => self.streaks.retain(|&(balancer, _), _| balancer != node),
+            Event::Started => _ = self.streaks.remove(&node),
             Event::Probed { server, answered } => {
-                let streak = self.streaks.entry((node, server)).or_insert((answered, 0));
+                let streak = self.streaks.entry(node).or_default().entry(server).or_insert((answered, 0));
                 *streak = if streak.0 == answered { (answered, streak.1 + 1) } else { (answered, 1) };
             }
             Event::HealthChanged { server, up } => {
-                let streak =
-                    self.streaks.get(&(node, server)).copied().filter(|&(answered, _)| answered == up);
+                let streak = self
+                    .streaks
+                    .entry(node)
+                    .or_default()
+                    .get(&server)
+                    .copied()
+                    .filter(|&(answered, _)| answered == up);
                 let (seen, needed) =
                     (streak.map_or(0, |(_, count)| count), if up { self.rise } else { self.fall });
                 if seen < needed {

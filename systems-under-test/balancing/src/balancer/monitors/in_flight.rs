@@ -6,7 +6,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, balancers, violated};
+use super::{Dispatch, balancers, violated};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -38,9 +38,9 @@ impl Monitor<Balancing> for InFlightCounters {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let (Event::Sent { .. }, Some(balancer)) = (event, balancer(world, node)) else { return Verdict::Ok };
+        let Some(Dispatch { balancer, .. }) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         self.sent.insert(node, at);
-        let (counted, in_flight) = (balancer.loads.total_in_flight(), balancer.in_flight.len() as u64);
+        let (counted, in_flight) = (balancer.pool.loads.total_in_flight(), balancer.in_flight.len() as u64);
         if counted == in_flight {
             return Verdict::Ok;
         }
@@ -50,7 +50,7 @@ impl Monitor<Balancing> for InFlightCounters {
 
     fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
         for (node, balancer) in balancers(world) {
-            let counted = balancer.loads.total_in_flight();
+            let counted = balancer.pool.loads.total_in_flight();
             let quiet = self.sent.get(&node).is_none_or(|&sent| at.since(sent) > self.quiet);
             if counted > 0 && quiet {
                 let summary =

@@ -15,7 +15,8 @@ const MAX_IN_FLIGHT: u64 = 10;
 /// Tracks the latest report that each balancer has used.
 #[derive(Clone, Default)]
 pub(super) struct InOrder {
-    latest: SortedMap<(NodeId, NodeId), (u64, u64)>,
+    /// In the order of the servers.
+    latest: SortedMap<NodeId, Vec<(u64, u64)>>,
 }
 
 impl Monitor<Balancing> for InOrder {
@@ -29,13 +30,13 @@ impl Monitor<Balancing> for InOrder {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         match event {
-            Event::Started => self.latest.retain(|&(balancer, _), _| balancer != node),
+            Event::Started => _ = self.latest.remove(&node),
             Event::Sent { .. } => {
                 let Some(balancer) = balancer(world, node) else { return Verdict::Ok };
-                for &(server, _) in &balancer.candidates().servers {
-                    let Some(report) = balancer.loads.report(server) else { continue };
+                let latest = self.latest.entry(node).or_insert_with(|| vec![(0, 0); balancer.pool.size()]);
+                for ((&server, load), latest) in balancer.pool.loads.all().iter().zip(latest) {
+                    let Some(report) = &load.report else { continue };
                     let now = (report.boot, report.sequence);
-                    let latest = self.latest.entry((node, server)).or_insert(now);
                     if now < *latest {
                         let summary = format!(
                             "{node} uses report {} of {server}, although it had report {}",
@@ -72,8 +73,8 @@ impl Monitor<Balancing> for LatestKnown {
     fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
         for (node, balancer) in balancers(world) {
             for (id, server) in servers(world) {
-                let (boot, sent) = server.reported();
-                let known = balancer.loads.report(id);
+                let (boot, sent) = server.reporter.reported();
+                let known = balancer.pool.loads.report(id);
                 let known = known.filter(|report| report.boot == boot).map_or(0, |report| report.sequence);
                 if sent > known + MAX_IN_FLIGHT {
                     let summary = format!(

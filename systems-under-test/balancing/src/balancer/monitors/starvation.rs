@@ -4,24 +4,23 @@
 //! cycles of W ÷ w requests, plus twice the number of servers. Random: forty cycles, which a correct balancer exceeds
 //! with probability (1 − w/W)^(40·W/w) < e⁻⁴⁰ ≈ 4·10⁻¹⁸ for each server and request. Least of two: forty times as many
 //! requests as there are servers, counted while the server was known to be idle. An idle server is drawn first with
-//! probability 1/n and then chosen, so the same bound e⁻⁴⁰ holds.
+//! probability 1/n and then chosen, so the same bound e⁻⁴⁰ holds. Least outstanding is the same. Consistent hashing
+//! follows the keys, and promises no share.
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, violated};
-use crate::balancer::dispatcher::Dispatcher;
+use super::{ByPair, balancer, violated};
 use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
 
 /// Counts how often each server was skipped.
 #[derive(Clone, Default)]
 pub(super) struct Starvation {
-    skips: SortedMap<(NodeId, NodeId), Skips>,
-    candidates: SortedMap<NodeId, Vec<(NodeId, u64)>>,
+    /// For exactly the candidates.
+    skips: ByPair<Option<Skips>>,
 }
 
 /// How often a server was skipped since it was last chosen, or first available.
@@ -34,33 +33,40 @@ struct Skips {
 }
 
 /// How often a server may be skipped in a row.
-fn max_skips(balancer: &Dispatcher, skips: &Skips, servers: u64) -> u64 {
+fn max_skips(chooser: &Chooser, skips: &Skips, servers: u64) -> u64 {
     let cycle = skips.sum.div_ceil(skips.weight.max(1));
-    match balancer.chooser() {
+    match chooser {
         Chooser::RoundRobin { .. } => 2 * servers,
         Chooser::SmoothWeighted { .. } => 4 * cycle + 2 * servers,
         Chooser::Random => 40 * cycle,
-        Chooser::LeastOutstanding => 40 * servers,
+        Chooser::TwoChoices | Chooser::LeastOutstanding => 40 * servers,
+        Chooser::ConsistentHash(_) => u64::MAX,
     }
 }
 
 impl Starvation {
     fn sent(&mut self, at: Time, node: NodeId, to: NodeId, world: &dyn View<Balancing>) -> Verdict {
-        let Some((balancer, candidates)) = balancer(world, node).zip(self.candidates.get(&node)) else {
+        let Some((balancer, skips)) = balancer(world, node).zip(self.skips.get_mut(&node)) else {
             return Verdict::Ok;
         };
+        let (pool, nodes) = (&balancer.pool, world.cluster().nodes().len() as u64);
+        let candidates = &pool.candidates.servers;
         let sum = candidates.iter().map(|&(_, weight)| weight).sum();
-        for &(server, weight) in candidates {
+        for ((server, weight, load), skips) in pool.loads.of(candidates).zip(skips.values_mut()) {
             let fresh = Skips { count: 0, sum, weight };
-            let skips = self.skips.entry((node, server)).or_insert(fresh);
+            let skips = skips.get_or_insert(fresh);
             if server == to {
                 *skips = fresh;
                 continue;
             }
-            let counts = balancer.chooser().is_by_weight() || balancer.found_idle(server);
+            let counts = match pool.chooser {
+                Chooser::TwoChoices => load.waiting(pool.last_choice, &pool.system) == Some(0),
+                Chooser::LeastOutstanding => load.in_flight == 0,
+                _ => true,
+            };
             skips.count += u64::from(counts);
             (skips.sum, skips.weight) = (skips.sum.max(sum), skips.weight.min(weight));
-            let max = max_skips(balancer, skips, world.cluster().nodes().len() as u64);
+            let max = max_skips(&pool.chooser, skips, nodes);
             if skips.count > max {
                 let summary =
                     format!("{node} skipped {server} {} times in a row; the limit is {max}", skips.count);
@@ -86,14 +92,13 @@ impl Monitor<Balancing> for Starvation {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         match event {
-            Event::Started => {
-                self.skips.retain(|&(balancer, _), _| balancer != node);
-                self.candidates.remove(&node);
-            }
-            Event::CandidatesChanged { servers: candidates, .. } => {
-                let stays = |server: NodeId| candidates.iter().any(|&(one, _)| one == server);
-                self.skips.retain(|&(balancer, server), _| balancer != node || stays(server));
-                self.candidates.insert(node, candidates.clone());
+            Event::Started => _ = self.skips.remove(&node),
+            Event::CandidatesChanged { servers, .. } => {
+                let skips = self.skips.entry(node).or_default();
+                *skips = servers
+                    .iter()
+                    .map(|&(server, _)| (server, skips.get(&server).copied().flatten()))
+                    .collect();
             }
             &Event::Sent { to, after: None } => return self.sent(at, node, to, world),
             _ => {}

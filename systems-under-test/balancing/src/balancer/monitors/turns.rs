@@ -7,6 +7,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
 use super::{balancer, violated};
+use crate::balancer::candidates::weight_in;
 use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
 
@@ -27,7 +28,7 @@ struct Round {
 impl Round {
     fn changed(&mut self, servers: &[(NodeId, u64)]) {
         let turns = self.turns;
-        self.servers.retain(|server, _| servers.iter().any(|(one, _)| one == server));
+        self.servers.retain(|server, _| weight_in(servers, *server).is_some());
         for &(server, _) in servers {
             self.servers.entry(server).or_insert((turns, None));
         }
@@ -55,15 +56,14 @@ impl Monitor<Balancing> for Turns {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let round = self.rounds.entry(node).or_default();
         match event {
-            Event::Started => *round = Round::default(),
-            Event::CandidatesChanged { servers, .. } => round.changed(servers),
+            Event::Started => _ = self.rounds.remove(&node),
+            Event::CandidatesChanged { servers, .. } => self.rounds.entry(node).or_default().changed(servers),
             &Event::Sent { to, after: None }
                 if balancer(world, node)
-                    .is_some_and(|balancer| matches!(balancer.chooser(), Chooser::RoundRobin { .. })) =>
+                    .is_some_and(|balancer| matches!(balancer.pool.chooser, Chooser::RoundRobin { .. })) =>
             {
-                if let Some(skipped) = round.turn(to) {
+                if let Some(skipped) = self.rounds.entry(node).or_default().turn(to) {
                     let summary = format!("{node} gave {to} two turns and skipped {skipped} in between");
                     return violated(self.name(), at, skipped, summary, Vec::new());
                 }

@@ -7,12 +7,9 @@ use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::{violated, with_drift};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
-
-/// How much slower local clocks may run: one part in this number, well above 200 ppm.
-const SLOWER: u64 = 1_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reason {
@@ -39,8 +36,7 @@ impl Unavailable {
     }
 
     fn new(reason: Reason, settings: &Settings) -> Unavailable {
-        let bound = settings.detection_bound();
-        let bound = bound + bound / SLOWER;
+        let bound = with_drift(settings.detection_bound());
         Unavailable { reason, bound, since: SortedMap::new(), panics: SortedSet::new() }
     }
 

@@ -1,0 +1,140 @@
+//! The three limits on retries: their number for each request, the budget, and the deadline.
+
+use stormglass_core::figure::Figure;
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Verdict;
+
+use super::usage::Usage;
+use super::{Dispatch, violated, with_drift};
+use crate::balancer::{AttemptId, Balancing, Event, Settings};
+
+/// Counts the retries of each request. It also measures what all attempts cost.
+#[derive(Clone)]
+pub(super) struct AttemptLimit {
+    retries: ByRequest<u32>,
+    usage: Option<Usage>,
+}
+
+impl AttemptLimit {
+    pub(super) fn new(settings: &Settings) -> AttemptLimit {
+        AttemptLimit { retries: SortedMap::new(), usage: settings.figures.then(|| Usage::new(settings)) }
+    }
+}
+
+impl Monitor<Balancing> for AttemptLimit {
+    fn name(&self) -> &'static str {
+        "attempts"
+    }
+
+    fn about(&self) -> &'static str {
+        "a balancer retries a request at most `retries` times"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        if let Some(usage) = &mut self.usage {
+            usage.count(at, node, event, world);
+        }
+        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        if !sent.is_retry {
+            return Verdict::Ok;
+        }
+        let (retries, limit) = (of_request(&mut self.retries, node, &sent, 0), sent.settings().retries);
+        *retries += 1;
+        if *retries <= limit {
+            return Verdict::Ok;
+        }
+        let client = sent.attempt.call.request.id.client;
+        let summary = format!("{node} retried a request of {client} {retries} times; the limit is {limit}");
+        violated(self.name(), at, node, summary, Vec::new())
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.usage.as_ref().map(Usage::figures).unwrap_or_default()
+    }
+}
+
+/// Finds the period in which retries exceed their ratio the most.
+#[derive(Clone, Default)]
+pub(super) struct WithinBudget {
+    /// By balancer: the beginning of that period, its requests and its retries.
+    periods: SortedMap<NodeId, (Time, u64, u64)>,
+}
+
+impl Monitor<Balancing> for WithinBudget {
+    fn name(&self) -> &'static str {
+        "retry-budget"
+    }
+
+    fn about(&self) -> &'static str {
+        "in any period, a balancer sends at most `burst` retries, plus `ratio` for each request"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        if matches!(event, Event::Started) {
+            self.periods.remove(&node);
+        }
+        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let Some(budget) = sent.settings().retry_budget else { return Verdict::Ok };
+        let (since, requests, retries) = self.periods.entry(node).or_insert((at, 0, 0));
+        if *retries <= budget.ratio.of(*requests) {
+            (*since, *requests, *retries) = (at, 0, 0);
+        }
+        *retries += u64::from(sent.is_retry);
+        *requests += u64::from(!sent.is_retry);
+        let allowed = u64::from(budget.burst) + budget.ratio.of(*requests);
+        if *retries <= allowed {
+            return Verdict::Ok;
+        }
+        let summary = format!(
+            "{node} sent {retries} retries and {requests} new requests since {since}; its budget allows {allowed} retries"
+        );
+        violated(self.name(), at, node, summary, Vec::new())
+    }
+}
+
+/// Tracks when each request arrived at its balancer.
+#[derive(Clone, Default)]
+pub(super) struct WithinDeadline {
+    arrivals: ByRequest<Time>,
+}
+
+impl Monitor<Balancing> for WithinDeadline {
+    fn name(&self) -> &'static str {
+        "deadlines"
+    }
+
+    fn about(&self) -> &'static str {
+        "no attempt gets more time than its client has left"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let Some(within) = sent.attempt.call.within else { return Verdict::Ok };
+        let spent = at.since(*of_request(&mut self.arrivals, node, &sent, at));
+        let (to, patience) = (sent.attempt.to, sent.attempt.patience);
+        if spent + patience <= with_drift(within) {
+            return Verdict::Ok;
+        }
+        let summary = format!(
+            "{node} gave {to} {} for a request that had already used {} of its {}",
+            patience.rounded(),
+            spent.rounded(),
+            within.rounded()
+        );
+        violated(self.name(), at, node, summary, Vec::new())
+    }
+}
+
+/// A value for each balancer and request. The id of its first attempt identifies a request.
+type ByRequest<T> = SortedMap<NodeId, SortedMap<AttemptId, T>>;
+
+/// The value for the request of an attempt. Forgets requests that are older than all those in flight.
+fn of_request<'m, T>(values: &'m mut ByRequest<T>, node: NodeId, sent: &Dispatch<'_>, new: T) -> &'m mut T {
+    let oldest = sent.balancer.in_flight.values().map(|attempt| attempt.call.first).min();
+    let values = values.entry(node).or_default();
+    values.retain(|&first, _| Some(first) >= oldest);
+    values.entry(sent.attempt.call.first).or_insert(new)
+}

@@ -1,0 +1,62 @@
+//! Load sharing adds no work: requests do not circulate, multiply or outlive their deadline.
+
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
+
+use super::{balancer, violated};
+use crate::balancer::{Balancing, Event, FleetNode, Settings};
+
+/// Checks each move of a request against the attempt that its balancer has sent.
+#[derive(Clone)]
+pub(super) struct Moves {
+    timeout: Duration,
+}
+
+impl Moves {
+    pub(super) fn new(settings: &Settings) -> Moves {
+        Moves { timeout: settings.attempt_timeout }
+    }
+}
+
+impl Monitor<Balancing> for Moves {
+    fn name(&self) -> &'static str {
+        "sharing"
+    }
+
+    fn about(&self) -> &'static str {
+        "a request moves at most once, leaves its queue and keeps its deadline; a draining server asks for none"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        let server = || world.node(node).and_then(FleetNode::server);
+        let summary = match *event {
+            Event::AskedForWork { peer } if server().is_some_and(|server| server.reporter.draining) => {
+                format!("{node} asked {peer} for work while it was draining")
+            }
+            Event::Moved { job, to, balancer: sender, attempt, waited, patience } => {
+                let sent = balancer(world, sender).and_then(|sender| sender.in_flight.get(&attempt));
+                let (first, allowed) = sent.map_or((node, self.timeout), |sent| (sent.to, sent.patience));
+                let kept = server()
+                    .is_some_and(|server| server.queue.queued.iter().any(|one| one.job.number == job));
+                if first != node {
+                    format!("{node} moved a request to {to} that had already moved from {first}")
+                } else if kept {
+                    format!("{node} moved a request to {to}, and still has it in its queue")
+                } else if waited + patience > allowed {
+                    format!(
+                        "{node} gave {to} {} for a request that had already used {} of its {}",
+                        patience.rounded(),
+                        waited.rounded(),
+                        allowed.rounded()
+                    )
+                } else {
+                    return Verdict::Ok;
+                }
+            }
+            _ => return Verdict::Ok,
+        };
+        violated(self.name(), at, node, summary, Vec::new())
+    }
+}

@@ -1,0 +1,62 @@
+//! Balancers and servers refuse new requests exactly while they are at their limits.
+
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
+
+use super::{balancer, violated};
+use crate::balancer::{Balancing, Event, Limit, Settings};
+
+/// Compares each admission and refusal with the limits.
+#[derive(Clone)]
+pub(super) struct Shedding {
+    queue: usize,
+    delay: Option<Duration>,
+    in_flight: usize,
+}
+
+impl Shedding {
+    pub(super) fn new(settings: &Settings) -> Shedding {
+        let in_flight = settings.max_in_flight.map_or(usize::MAX, |max| max as usize);
+        Shedding { queue: settings.queue as usize, delay: settings.shed_after, in_flight }
+    }
+}
+
+impl Monitor<Balancing> for Shedding {
+    fn name(&self) -> &'static str {
+        "shedding"
+    }
+
+    fn about(&self) -> &'static str {
+        "new requests are refused exactly while a queue is too long or too slow, or a balancer has too many in flight"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        let in_flight = || balancer(world, node).map(|balancer| balancer.in_flight.len());
+        let max = self.in_flight;
+        let summary = match *event {
+            Event::Queued { ahead, delay } | Event::Shed { ahead, delay } => {
+                let shed = matches!(event, Event::Shed { .. });
+                if shed == (ahead >= self.queue || self.delay.is_some_and(|limit| delay > limit)) {
+                    return Verdict::Ok;
+                }
+                format!(
+                    "{node} {} a request with {ahead} in its queue and a delay of {}; it allows {}{}",
+                    if shed { "refused" } else { "accepted" },
+                    delay.rounded(),
+                    self.queue,
+                    self.delay.map(|limit| format!(" and {limit}")).unwrap_or_default()
+                )
+            }
+            Event::Sent { .. } if in_flight().is_some_and(|count| count > max) => {
+                format!("{node} has more than {max} attempts in flight")
+            }
+            Event::Refused { limit: Limit::InFlight } if in_flight().is_some_and(|count| count < max) => {
+                format!("{node} refused a request with fewer than {max} attempts in flight")
+            }
+            _ => return Verdict::Ok,
+        };
+        violated(self.name(), at, node, summary, Vec::new())
+    }
+}

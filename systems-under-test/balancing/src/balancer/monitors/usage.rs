@@ -1,0 +1,89 @@
+//! The figures that clients cannot see: how busy servers are, and how much of their work is useful.
+
+use stormglass_core::figure::Figure;
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::monitor::View;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::{Duration, Time};
+
+use super::Dispatch;
+use crate::balancer::{Balancing, Event, Settings};
+use crate::figures::{over_time, period_of, ratio};
+
+/// A longer gap between attempts is a pause of the workload, and does not count for utilisation.
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// What happened in one period. Times are in nanoseconds.
+#[derive(Clone, Default)]
+struct Counts {
+    requests: u64,
+    attempts: u64,
+    finished: u64,
+    /// Replies that a balancer was still waiting for.
+    answered: u64,
+    /// The time of all workers, and the part in which they were busy.
+    capacity: u64,
+    busy: u64,
+}
+
+/// Counts attempts and work.
+#[derive(Clone, Default)]
+pub(super) struct Usage {
+    workers: u64,
+    periods: Vec<Counts>,
+    /// The latest request of each client.
+    latest: SortedMap<Address, u64>,
+    last_attempt: Time,
+    /// For how long there was traffic.
+    active: Duration,
+    /// For how long the workers of each server were busy.
+    busy: SortedMap<NodeId, Duration>,
+}
+
+impl Usage {
+    pub(super) fn new(settings: &Settings) -> Usage {
+        Usage { workers: settings.workers.into(), ..Usage::default() }
+    }
+
+    pub(super) fn count(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) {
+        let counts = period_of(&mut self.periods, at);
+        match *event {
+            Event::Answered { .. } => counts.answered += 1,
+            Event::Finished { took, .. } => {
+                counts.finished += 1;
+                counts.busy += took.as_nanos();
+                *self.busy.entry(node).or_default() += took;
+            }
+            _ => {}
+        }
+        let Some(sent) = Dispatch::of(node, event, world) else { return };
+        let request = sent.attempt.call.request.id;
+        let latest = self.latest.entry(request.client).or_default();
+        counts.attempts += 1;
+        counts.requests += u64::from(request.sequence > *latest);
+        *latest = request.sequence.max(*latest);
+        let gap = at.since(self.last_attempt);
+        if gap < PAUSE {
+            self.active += gap;
+            counts.capacity += gap.as_nanos() * self.workers * sent.balancer.pool.size() as u64;
+        }
+        self.last_attempt = at;
+    }
+
+    pub(super) fn figures(&self) -> Vec<Figure> {
+        let Some((server, busy)) = self.busy.iter().max_by_key(|&(_, &busy)| busy) else { return Vec::new() };
+        let highest = ratio(busy.as_nanos(), self.active.as_nanos() * self.workers);
+        vec![
+            self.figure(Figure::share, "utilisation", |counts| (counts.busy, counts.capacity)),
+            Figure::share("highest utilisation", highest).about(format!("of {server}")),
+            self.figure(Figure::count, "attempts per request", |counts| (counts.attempts, counts.requests)),
+            self.figure(Figure::share, "replies too late", |counts| {
+                (counts.finished.saturating_sub(counts.answered), counts.finished)
+            }),
+        ]
+    }
+
+    fn figure(&self, new: fn(&str, f64) -> Figure, name: &str, parts: fn(&Counts) -> (u64, u64)) -> Figure {
+        over_time(new, name, &self.periods.iter().map(parts).collect::<Vec<_>>())
+    }
+}

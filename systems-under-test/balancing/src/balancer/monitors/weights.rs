@@ -1,0 +1,61 @@
+//! A new weight takes effect within the detection bound, except in panic mode.
+
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Verdict;
+
+use super::{Dispatch, violated, with_drift};
+use crate::balancer::candidates::weight_in;
+use crate::balancer::{Balancing, Event, FleetNode};
+
+/// Tracks the weight of each server, and since when it has it.
+#[derive(Clone, Default)]
+pub(super) struct Weights {
+    current: SortedMap<NodeId, (u64, Time)>,
+}
+
+impl Monitor<Balancing> for Weights {
+    fn name(&self) -> &'static str {
+        "weights"
+    }
+
+    fn about(&self) -> &'static str {
+        "a balancer uses the new weight of a server within the detection bound"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        if matches!(event, Event::Started | Event::Draining(_))
+            && let Some(server) = world.node(node).and_then(FleetNode::server)
+        {
+            let weight = server.reporter.weight;
+            if self.current.get(&node).is_none_or(|&(before, _)| before != weight) {
+                self.current.insert(node, (weight, at));
+            }
+        }
+        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let to = sent.attempt.to;
+        let Some((used, &(weight, since))) = weight_in(sent.candidates(), to).zip(self.current.get(&to))
+        else {
+            return Verdict::Ok;
+        };
+        let age = at.since(since);
+        if used == weight
+            || sent.balancer.pool.candidates.panic
+            || age <= with_drift(sent.settings().detection_bound())
+        {
+            return Verdict::Ok;
+        }
+        let summary = format!(
+            "{node} uses weight {used} for {to}, which has had weight {weight} for {}",
+            age.rounded()
+        );
+        violated(self.name(), at, to, summary, Vec::new())
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
+        self.current.remove(&node);
+        Verdict::Ok
+    }
+}
