@@ -1,0 +1,38 @@
+//! Global routing by DNS: a replicated zone, name servers with health checks, caching resolvers and connection pools.
+//!
+//! ```text
+//! client (pool)        resolver        name server (zone)        endpoint
+//!   │                     │                  │── health check ─────▶│
+//!   │── query ───────────▶│── forwarded ────▶│◀─────────────────────│
+//!   │◀── records, 990ms ──│◀── records, 1s ──│                      │
+//!   │── requests, until the connection fails or is too old ────────▶│
+//! ```
+//!
+//! **Promises.** The active plan of a name never goes back, and is never deleted. An answer is never empty, and has only healthy
+//! endpoints if there are any. A resolver keeps an answer for its time to live (TTL), and for `serve-stale` longer if no name server
+//! replies. A client stops using an endpoint at most `connection-age` after the last answer with this endpoint has expired.
+//!
+//! **Assumptions.** Monotonic clocks run at the same rate within 1 %. Wall clocks may be wrong. A new plan needs a majority of the name
+//! servers. Answers and health checks need only one, so a name server that is cut off answers from an old plan.
+//!
+//! Sources: RFC 1034 (caches), RFC 2308 (negative answers), RFC 2782 (priorities and weights), RFC 8767 (stale answers).
+//!
+//! The parts do no I/O and set no timers, so any system can contain them. Not included: delegation, aliases, DNSSEC.
+
+mod records;
+mod zone;
+mod packet;
+mod lifetimes;
+mod name_server;
+mod resolver;
+mod pool;
+mod bugs;
+
+pub use bugs::DnsBug;
+pub use lifetimes::Lifetimes;
+pub use name_server::NameServer;
+pub use packet::{Answer, Packet, Query, Reply};
+pub use pool::{Pool, Route};
+pub use records::{Endpoint, Endpoints, Record, Records};
+pub use resolver::Resolver;
+pub use zone::{Name, Version, Zone, ZoneCommand};

@@ -1,0 +1,129 @@
+//! The connection pool of a client.
+//!
+//! A client resolves a name only to open a connection. While that connection works, it keeps the old answer in use, also after the TTL.
+//! A client sends one request at a time, so its pool has at most one connection.
+
+use stormglass_core::id::NodeId;
+use stormglass_core::random::Draws;
+use stormglass_core::time::Time;
+
+use crate::{Answer, DnsBug, Endpoint, Endpoints, Lifetimes, Name, Query, Records, Reply};
+
+/// What a client does next to send a request.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Route {
+    /// Send the request to this endpoint.
+    Use(Endpoint),
+    /// Send the query to this resolver. Try again after its reply, or after the timeout of queries.
+    Ask(NodeId, Query),
+    /// The name has no records, or a query is still open. Try again after a reply, or after the timeout of queries.
+    Unresolved,
+}
+
+/// A client's connection to one name, and its cached answer.
+#[derive(Clone, Debug)]
+pub struct Pool {
+    lifetimes: Lifetimes,
+    name: Name,
+    /// The first one is asked.
+    resolvers: Vec<NodeId>,
+    /// When the open query was sent.
+    asked: Option<Time>,
+    cached: Option<Reply>,
+    /// The endpoint of the connection, and when it was opened.
+    connection: Option<(Endpoint, Time)>,
+    /// The endpoints that have failed since the last answer.
+    failed: Endpoints,
+    bug: Option<DnsBug>,
+}
+
+impl Pool {
+    /// An empty pool. It tries the resolvers in this order, and stays with one that answers.
+    ///
+    /// # Panics
+    /// If there is no resolver.
+    #[must_use]
+    pub fn new(lifetimes: Lifetimes, name: Name, resolvers: Vec<NodeId>) -> Pool {
+        assert!(!resolvers.is_empty(), "a pool needs a resolver");
+        Pool {
+            lifetimes,
+            name,
+            resolvers,
+            asked: None,
+            cached: None,
+            connection: None,
+            failed: Endpoints::NONE,
+            bug: None,
+        }
+    }
+
+    /// Plants a bug.
+    #[must_use]
+    pub fn with_bug(self, bug: Option<DnsBug>) -> Pool {
+        Pool { bug, ..self }
+    }
+
+    /// Finds the endpoint for one attempt. `now` is the time of the monotonic clock.
+    pub fn route(&mut self, now: Time, draws: &mut Draws) -> Route {
+        let Lifetimes { connection_age, query_timeout, .. } = self.lifetimes;
+        if let Some((endpoint, opened)) = self.connection
+            && (now.since(opened) < connection_age || self.bug == Some(DnsBug::ConnectionNeverExpires))
+        {
+            return Route::Use(endpoint);
+        }
+        self.connection = None;
+        // An answer with a TTL of zero is still good for the request that waited for it.
+        if let Some(reply) =
+            self.cached.filter(|reply| now.since(reply.query.sent) < reply.ttl.max(query_timeout))
+        {
+            let Some(endpoint) = self.choose(reply.answer.records(), draws) else { return Route::Unresolved };
+            self.connection = Some((endpoint, now));
+            return Route::Use(endpoint);
+        }
+        match self.asked {
+            Some(asked) if now.since(asked) < query_timeout => return Route::Unresolved,
+            Some(_) => self.resolvers.rotate_left(1),
+            None => {}
+        }
+        self.asked = Some(now);
+        Route::Ask(self.resolvers[0], Query { name: self.name, sent: now })
+    }
+
+    /// Handles the reply of a resolver.
+    pub fn on_reply(&mut self, reply: Reply) {
+        if reply.query.name != self.name
+            || self.cached.is_some_and(|cached| cached.query.sent >= reply.query.sent)
+        {
+            return;
+        }
+        if reply.answer == Answer::ServerFailure {
+            self.resolvers.rotate_left(1);
+        }
+        self.asked = self.asked.filter(|&asked| asked != reply.query.sent);
+        (self.cached, self.failed) = (Some(reply), Endpoints::NONE);
+    }
+
+    /// Closes the connection after a failed attempt. The next one goes to another endpoint, if the answer has one.
+    pub fn failed(&mut self) {
+        if self.bug == Some(DnsBug::BrokenConnectionKept) {
+            return;
+        }
+        if let Some((endpoint, _)) = self.connection.take() {
+            self.failed = self.failed.with(endpoint);
+        }
+    }
+
+    /// When the connection was opened, if there is one.
+    #[must_use]
+    pub fn connected_at(&self) -> Option<Time> {
+        self.connection.map(|(_, opened)| opened)
+    }
+
+    fn choose(&self, records: Records, draws: &mut Draws) -> Option<Endpoint> {
+        let untried = records.only(&|endpoint, _| !self.failed.contains(endpoint)).unwrap_or(records);
+        if self.bug == Some(DnsBug::FirstRecord) {
+            return untried.iter().next().map(|(endpoint, _)| endpoint);
+        }
+        untried.draw(draws)
+    }
+}
