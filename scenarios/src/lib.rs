@@ -16,6 +16,7 @@ pub fn registry() -> Registry {
         stormglass_replication::systems(),
         stormglass_cross_region::systems(),
         stormglass_backup::systems(),
+        stormglass_deployment::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }

@@ -44,7 +44,7 @@ pub use bugs::CrossRegionBug;
 pub use command::RegionCommand;
 pub use event::{Acknowledgement, StoreEvent};
 pub use message::{Refusal, Shipment, Status, StoreMessage, StoreTimer};
-pub use monitors::monitors;
+pub use monitors::{EachRegion, monitors};
 pub use regions::{Appointment, Epoch, Region, Regions, Takeover};
 pub use settings::{ConflictRule, Mode, StoreSettings, StoreSetup};
 pub use state::RegionState;

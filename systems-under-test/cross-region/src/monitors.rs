@@ -13,7 +13,7 @@ use stormglass_core::prelude::*;
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol};
 
 use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
-use each_region::EachRegion;
+pub use each_region::EachRegion;
 
 /// The figure that counts changes of the epoch.
 pub(crate) const TAKEOVERS: &str = "takeovers";

@@ -9,14 +9,15 @@ use crate::Regions;
 
 /// Copies of a monitor, each of which sees one region as the whole cluster.
 #[derive(Clone)]
-pub(super) struct EachRegion<S: System> {
+pub struct EachRegion<S: System> {
     original: Box<dyn Monitor<S>>,
     regions: Rc<dyn Fn(&Cluster) -> Regions>,
     copies: Vec<(Cluster, Box<dyn Monitor<S>>)>,
 }
 
 impl<S: System> EachRegion<S> {
-    pub(super) fn new(
+    /// Copies `original` for each of these groups of nodes.
+    pub fn new(
         original: Box<dyn Monitor<S>>,
         regions: Rc<dyn Fn(&Cluster) -> Regions>,
     ) -> EachRegion<S> {

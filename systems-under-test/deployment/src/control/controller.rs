@@ -1,0 +1,195 @@
+//! A controller: an observer, a name server and a replica of the directory. The leader of the directory runs the loop.
+
+use stormglass_consensus::raft::{Raft, RaftSetup};
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::metric::Metric;
+use stormglass_core::sorted::SortedMap;
+use stormglass_cross_region::{Appointment, Epoch, Region, StoreMessage};
+use stormglass_dns::{NameServer, Packet, Version};
+use stormglass_kit::{Protocol, StateMachine};
+
+use super::alerts::PendingAlerts;
+use super::failover::{Failover, drain_or_restore, tell_store};
+use super::observer::Observer;
+use super::votes::Votes;
+use super::{Change, Directory, Report, traffic};
+use crate::layout::Layout;
+use crate::system::Cx;
+use crate::{DeploymentBug, Event, Message, Timer};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Controller {
+    me: NodeId,
+    pub(crate) directory: Raft<Directory>,
+    observer: Observer,
+    reports: SortedMap<NodeId, Report>,
+    failover: Failover,
+    alerts: PendingAlerts,
+    /// The directory as this controller has last announced it.
+    announced: Directory,
+    /// How many appointments this incarnation has announced. Only a monitor and a planted bug read it.
+    pub(crate) announcements: u64,
+}
+
+impl Controller {
+    /// `None` if the node is no controller.
+    pub(crate) fn start(layout: &Layout, me: NodeId, cx: &mut Cx<'_>) -> Option<Controller> {
+        let number = layout.controllers.iter().position(|&node| node == me)?;
+        let mut initial = Directory::default();
+        for change in traffic::changes(&initial, layout) {
+            initial.apply(change);
+        }
+        let setup = RaftSetup { settings: layout.settings().directory(), bug: layout.system.raft_bug };
+        let mut directory = Raft::new(setup, me, &layout.controllers).starting_from(initial.clone());
+        directory.on_start(cx);
+        let phase = layout.settings().probe_interval * cx.rng().below(1_000) / 1_000;
+        cx.set_timer(Timer::Round, phase);
+        Some(Controller {
+            me,
+            directory,
+            observer: Observer::new(layout, number, cx.elapsed()),
+            reports: SortedMap::new(),
+            failover: Failover::new(cx.elapsed()),
+            alerts: PendingAlerts::default(),
+            announced: initial,
+            announcements: 0,
+        })
+    }
+
+    pub(crate) fn on_message(&mut self, from: Address, message: Message, layout: &Layout, cx: &mut Cx<'_>) {
+        let now = cx.elapsed();
+        match (from, message) {
+            (_, Message::Directory(message)) => {
+                self.directory.on_message(from, message, cx);
+                self.follow_appointment(layout, cx);
+            }
+            (_, Message::Reply(probe, answer)) => {
+                self.observer.on_answer(layout.region_of(from), probe, answer, layout, cx)
+            }
+            (Address::Node(node), Message::Alive) => self.observer.on_alive(node, now),
+            (_, Message::Poll(at)) => {
+                cx.send(from, Message::Report(Box::new(self.observer.report(at, layout, now))))
+            }
+            (Address::Node(node), Message::Report(report))
+                if self.reports.get(&node).is_none_or(|old| old.polled < report.polled) =>
+            {
+                self.reports.insert(node, *report);
+            }
+            (_, Message::Store(StoreMessage::Status(status))) => self.failover.on_status(status, layout, now),
+            (_, Message::Dns(Packet::Forwarded(query))) => {
+                let zone = self.directory.machine().map(|directory| &directory.zone);
+                let reply =
+                    NameServer::new(layout.settings().dns()).reply(zone, query, self.observer.healthy());
+                cx.send(from, Message::Dns(Packet::Reply(reply)));
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) fn on_round(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        cx.set_timer(Timer::Round, layout.settings().probe_interval);
+        self.follow_appointment(layout, cx);
+        self.observer.on_round(layout, cx);
+        if self.directory.leads().is_none() {
+            self.failover.inherited =
+                self.directory.machine().map_or(Epoch(0), |directory| directory.verified);
+            self.alerts = PendingAlerts::default();
+            return;
+        }
+        self.poll(layout, cx);
+        self.report_changes(layout, cx);
+        for change in self.decide(layout, cx) {
+            self.propose(change, layout, cx);
+        }
+    }
+
+    pub(crate) fn metrics(&self, layout: &Layout) -> impl Iterator<Item = Metric> {
+        layout.regions().map(|region| {
+            Metric::new("probe_success", f64::from(!self.observer.suspects(region)))
+                .label("target", layout.name(region).name)
+        })
+    }
+
+    fn poll(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let now = cx.elapsed();
+        self.reports.retain(|_, report| now.since(report.polled) < layout.settings().report_valid());
+        self.reports.insert(self.me, self.observer.report(now, layout, now));
+        for &other in layout.controllers.iter().filter(|&&other| other != self.me) {
+            cx.send(other, Message::Poll(now));
+        }
+    }
+
+    fn decide(&mut self, layout: &Layout, cx: &mut Cx<'_>) -> Vec<Change> {
+        let Some(directory) = self.directory.machine() else { return Vec::new() };
+        let votes = Votes { layout, reports: self.reports.values().collect() };
+        let mut changes = self.alerts.changes(directory, &votes, cx.elapsed());
+        changes.extend(match layout.settings().is_active_active() {
+            true => drain_or_restore(directory, &votes, cx),
+            false => self.failover.supervise(directory, &votes, cx),
+        });
+        if !layout.has(DeploymentBug::TrafficStays) {
+            changes.extend(traffic::changes(directory, layout));
+        }
+        changes
+    }
+
+    fn propose(&mut self, mut change: Change, layout: &Layout, cx: &mut Cx<'_>) {
+        match change {
+            Change::Appoint { after, primary, takeover } if layout.has(DeploymentBug::AnnouncedFirst) => {
+                self.announce(
+                    Appointment { epoch: Epoch(after.0 + 1), primary: primary as Region, takeover },
+                    layout,
+                    cx,
+                );
+            }
+            Change::Publish { ref mut version, .. } if layout.has(DeploymentBug::PlanVersionVolatile) => {
+                *version = Version(1 + self.announcements);
+            }
+            _ => {}
+        }
+        self.directory.propose(change, cx);
+    }
+
+    /// Acts on a newly committed appointment at once, without waiting for the next round.
+    fn follow_appointment(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let Some(&Directory { appointment, .. }) = self.directory.machine() else { return };
+        if !self.failover.learn(appointment, cx.elapsed()) {
+            return;
+        }
+        self.observer.on_appointment(appointment, cx.elapsed());
+        if self.directory.leads().is_some() {
+            cx.point("before-announcement");
+            self.announce(appointment, layout, cx);
+        }
+    }
+
+    fn announce(&mut self, appointment: Appointment, layout: &Layout, cx: &mut Cx<'_>) {
+        self.announcements += 1;
+        cx.emit(Event::Appointed(appointment.epoch, layout.name(appointment.primary)));
+        tell_store(appointment.primary, &StoreMessage::Appoint(appointment), layout, cx);
+    }
+
+    /// Tells operators what has changed in the directory.
+    fn report_changes(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let (Some(new), old) = (self.directory.machine(), &self.announced) else { return };
+        let rerouted = new.zone.digest() != old.zone.digest();
+        if !rerouted && new.verified == old.verified && new.alerts == old.alerts {
+            return;
+        }
+        if rerouted {
+            cx.emit(Event::Rerouted(
+                new.routed(layout).into_iter().map(|region| layout.name(region)).collect(),
+            ));
+        }
+        if new.verified > old.verified.max(Appointment::FIRST.epoch) && new.is_verified() {
+            cx.emit(Event::Verified(new.verified, layout.name(new.appointment.primary)));
+        }
+        for &(page, alert) in old.alerts.iter().filter(|open| !new.alerts.contains(open)) {
+            cx.emit(Event::Resolved(page, alert.text(layout)));
+        }
+        for &(page, alert) in new.alerts.iter().filter(|open| !old.alerts.contains(open)) {
+            cx.emit(Event::Paged(page, alert, alert.text(layout)));
+        }
+        self.announced = new.clone();
+    }
+}

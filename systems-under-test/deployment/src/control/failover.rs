@@ -1,0 +1,178 @@
+//! Decide, fail over and verify.
+//!
+//! After several appointments in a short time the loop slows down, but it never stops: a limit that forbids failovers would hide the
+//! next real failure.
+
+use stormglass_core::time::Time;
+use stormglass_cross_region::{Appointment, Epoch, Region, Status, StoreMessage, Takeover};
+
+use super::votes::Votes;
+use super::{Change, Directory};
+use crate::layout::Layout;
+use crate::system::Cx;
+use crate::{DeploymentBug, Event, Message};
+
+/// The region that is primary whenever it is healthy.
+const HOME: Region = Appointment::FIRST.primary;
+
+/// What a controller remembers about appointments. Followers keep it too, so that an election resets no timeout.
+#[derive(Clone, Debug)]
+pub(super) struct Failover {
+    appointment: Appointment,
+    /// When this controller learned of it.
+    since: Time,
+    /// When it learned of the appointments within the flap window.
+    recent: Vec<Time>,
+    /// A position of the primary that the home region must reach before a failback, and when it was reported.
+    goal: Option<(u64, Time)>,
+    /// When the home region last reached such a position.
+    caught_up: Option<Time>,
+    /// The verified epoch when this controller last followed. Only a planted bug reads it.
+    pub(super) inherited: Epoch,
+}
+
+impl Failover {
+    pub(super) const fn new(now: Time) -> Failover {
+        Failover {
+            appointment: Appointment::FIRST,
+            since: now,
+            recent: Vec::new(),
+            goal: None,
+            caught_up: None,
+            inherited: Epoch(0),
+        }
+    }
+
+    /// Returns whether the appointment is new.
+    pub(super) fn learn(&mut self, appointment: Appointment, now: Time) -> bool {
+        let is_new = appointment != self.appointment;
+        if is_new {
+            (self.appointment, self.since, self.goal, self.caught_up) = (appointment, now, None, None);
+            self.recent.push(now);
+        }
+        is_new
+    }
+
+    pub(super) fn on_status(&mut self, status: Status, layout: &Layout, now: Time) {
+        self.goal.take_if(|(_, at)| now.since(*at) > layout.settings().report_valid());
+        match self.goal {
+            _ if status.appointment != self.appointment => {}
+            None if status.serving => self.goal = Some((status.position, now)),
+            Some((goal, _)) if status.region == HOME && status.position >= goal => self.caught_up = Some(now),
+            _ => {}
+        }
+    }
+
+    /// The next step towards a primary that serves, in an active–passive deployment.
+    pub(super) fn supervise(
+        &mut self,
+        directory: &Directory,
+        votes: &Votes<'_>,
+        cx: &mut Cx<'_>,
+    ) -> Option<Change> {
+        let (layout, now) = (votes.layout, cx.elapsed());
+        let Appointment { epoch, primary, .. } = self.appointment;
+        self.recent.retain(|&at| now.since(at) < layout.settings().flap_window);
+        if self.has_failed(directory, votes, now)
+            && let Some(change) = self.replace_primary(votes)
+        {
+            cx.emit(Event::FailingOver(layout.name(primary)));
+            return Some(change);
+        }
+        if let Some(change) = self.adjust_quorum(votes) {
+            return Some(change);
+        }
+        if directory.is_verified() {
+            return self.fail_back(votes, cx);
+        }
+        if !layout.has(DeploymentBug::AppointedOnce) {
+            tell_store(primary, &StoreMessage::Appoint(self.appointment), layout, cx);
+        }
+        votes.majority(&|report| report.verified == epoch).then_some(Change::Verify { epoch })
+    }
+
+    fn is_flapping(&self, layout: &Layout) -> bool {
+        self.recent.len() >= layout.settings().flap_limit as usize && !layout.has(DeploymentBug::NoDamping)
+    }
+
+    fn has_failed(&self, directory: &Directory, votes: &Votes<'_>, now: Time) -> bool {
+        let (layout, settings) = (votes.layout, votes.layout.settings());
+        if layout.has(DeploymentBug::ElectionExpiresPrimary) && self.inherited == self.appointment.epoch {
+            return true;
+        }
+        if layout.has(DeploymentBug::CooldownHidesFailure) && !self.recent.is_empty() {
+            return false;
+        }
+        let overdue =
+            now.since(self.since) >= settings.takeover && !layout.has(DeploymentBug::TakeoverUnbounded);
+        let patience = if self.is_flapping(layout) { settings.detection * 2 } else { settings.detection };
+        (directory.is_verified() || overdue) && votes.failed(self.appointment.primary, patience)
+    }
+
+    /// Appoints the next reachable region. One that can carry all clients comes first.
+    fn replace_primary(&self, votes: &Votes<'_>) -> Option<Change> {
+        let (layout, count) = (votes.layout, votes.layout.stacks.len());
+        let others = (1..count).map(|step| (self.appointment.primary + step) % count);
+        let too_small = |&region: &Region| layout.capacity(region) < layout.cluster.clients().count();
+        let successor = others.filter(|&region| votes.reachable(region)).min_by_key(too_small)?;
+        match votes.most_regions(&|region| votes.reachable(region)) {
+            true => Some(self.appoint(successor, Takeover::Failover)),
+            false => layout.settings().serve_alone.then(|| self.appoint(successor, Takeover::Forced)),
+        }
+    }
+
+    /// Lets the primary serve alone while too many other regions are lost, and ends this when they are back.
+    fn adjust_quorum(&self, votes: &Votes<'_>) -> Option<Change> {
+        let Appointment { primary, takeover, .. } = self.appointment;
+        if !votes.layout.settings().serve_alone || !votes.reachable(primary) {
+            return None;
+        }
+        if takeover == Takeover::Forced {
+            return votes
+                .most_regions(&|region| votes.stable(region))
+                .then(|| self.appoint(primary, Takeover::Failover));
+        }
+        let has_quorum = votes.most_regions(&|region| region == primary || !votes.suspected(region));
+        (!has_quorum).then(|| self.appoint(primary, Takeover::Forced))
+    }
+
+    /// Returns to the home region when it is stable and has caught up.
+    fn fail_back(&self, votes: &Votes<'_>, cx: &mut Cx<'_>) -> Option<Change> {
+        let (layout, from, now) = (votes.layout, self.appointment.primary, cx.elapsed());
+        if from == HOME || self.is_flapping(layout) || !votes.stable(HOME) || !votes.reachable(from) {
+            return None;
+        }
+        if self.caught_up.is_none_or(|at| now.since(at) > layout.settings().report_valid()) {
+            tell_store(from, &StoreMessage::Query, layout, cx);
+            tell_store(HOME, &StoreMessage::Query, layout, cx);
+            return None;
+        }
+        cx.emit(Event::FailingBack(layout.name(HOME)));
+        let abrupt = layout.has(DeploymentBug::FailbackAsFailover);
+        Some(self.appoint(HOME, if abrupt { Takeover::Failover } else { Takeover::Switchover { from } }))
+    }
+
+    const fn appoint(&self, primary: Region, takeover: Takeover) -> Change {
+        Change::Appoint { after: self.appointment.epoch, primary: primary as u64, takeover }
+    }
+}
+
+/// Drains a failed region of an active–active deployment, or restores a stable one. The last region that answers is not drained.
+pub(super) fn drain_or_restore(directory: &Directory, votes: &Votes<'_>, cx: &mut Cx<'_>) -> Option<Change> {
+    let (layout, active) = (votes.layout, directory.active(votes.layout));
+    if let Some(&region) = directory.drained.iter().find(|&&region| votes.stable(region)) {
+        cx.emit(Event::FailingBack(layout.name(region)));
+        return Some(Change::Restore { region: region as u64 });
+    }
+    let &region = active.iter().find(|&&region| votes.failed(region, layout.settings().detection))?;
+    active.iter().any(|&other| other != region && votes.reachable(other)).then(|| {
+        cx.emit(Event::FailingOver(layout.name(region)));
+        Change::Drain { region: region as u64 }
+    })
+}
+
+pub(super) fn tell_store(region: Region, message: &StoreMessage, layout: &Layout, cx: &mut Cx<'_>) {
+    for &replica in &layout.stacks[region].replicas {
+        cx.send(replica, Message::Store(message.clone()));
+    }
+}

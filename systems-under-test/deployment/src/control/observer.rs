@@ -1,0 +1,210 @@
+//! Monitor and detect: each controller probes every region, and listens to every node.
+//!
+//! A probe is a write that takes the path of a client's request. No probe waits for another one, and a late answer counts like any
+//! other: a slow region is not a failed one.
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::op::kv::KvOp;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::{Duration, Time};
+use stormglass_cross_region::{Appointment, Epoch, Region, Request};
+use stormglass_detection::{Detector, ObserverClock};
+use stormglass_dns::{Endpoint, Endpoints};
+use stormglass_kit::Sequence;
+
+use crate::layout::Layout;
+use crate::message::Answer;
+use crate::system::Cx;
+use crate::{DeploymentBug, Event, Message};
+
+/// The key that probes write, and the first of their client ids.
+const CANARY: u32 = 1_000_000;
+/// The store answers only the latest request of a client. So the probes of one region take turns with this many ids.
+const LANES: usize = 4;
+/// For this many rounds after its start, an observer trusts a region that has not answered yet.
+const GRACE_ROUNDS: usize = 4;
+
+pub(crate) const fn is_probe(request: Request) -> bool {
+    request.client.0 >= CANARY
+}
+
+/// What one observer believes.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Report {
+    /// The time of the poll, by the clock of the leader. The opinions are not older.
+    pub(super) polled: Time,
+    /// The latest epoch in which a probe of the primary has succeeded.
+    pub(super) verified: Epoch,
+    pub(super) regions: Vec<Opinion>,
+    pub(super) silent: Vec<NodeId>,
+}
+
+/// What one observer believes about one region. An answer is *good* if the region has written, or is a standby.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct Opinion {
+    /// How long no probe has written.
+    pub(super) unwritten: Duration,
+    /// There was no good answer for the detection time.
+    pub(super) suspected: bool,
+    /// Its store has answered recently, in any way.
+    pub(super) reachable: bool,
+    /// Answers have been good for `failback-after`.
+    pub(super) stable: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Observer {
+    /// The position among the controllers.
+    number: usize,
+    clock: ObserverClock,
+    round: usize,
+    targets: Vec<Target>,
+    nodes: SortedMap<NodeId, Detector>,
+    /// The latest known appointment, and the number of the first probe after it.
+    appointment: (Appointment, Sequence),
+    verified: Epoch,
+}
+
+#[derive(Clone, Debug)]
+struct Target {
+    /// Selects the balancer. It advances when a round passes without an answer.
+    turn: usize,
+    waiting: bool,
+    detector: Detector,
+    suspected: bool,
+    written: Time,
+    answered: Option<Time>,
+    /// The first and the last of the latest good answers without a gap.
+    streak: Option<(Time, Time)>,
+}
+
+impl Observer {
+    pub(super) fn new(layout: &Layout, number: usize, now: Time) -> Observer {
+        let detector = || Detector::timeout(layout.settings().detection, now);
+        let target = Target {
+            turn: number,
+            waiting: false,
+            detector: detector(),
+            suspected: false,
+            written: now,
+            answered: None,
+            streak: None,
+        };
+        Observer {
+            number,
+            clock: ObserverClock::new(layout.settings().probe_interval, now),
+            round: 0,
+            targets: vec![target; layout.stacks.len()],
+            nodes: layout.cluster.nodes().iter().map(|&node| (node, detector())).collect(),
+            appointment: (Appointment::FIRST, sequence_at(now)),
+            verified: Epoch(0),
+        }
+    }
+
+    pub(super) fn on_round(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let sequence = sequence_at(cx.elapsed());
+        self.clock.tick(cx.elapsed());
+        self.round += 1;
+        for (region, target) in self.targets.iter_mut().enumerate() {
+            if !target.suspected && target.detector.suspects(self.clock.read(cx.elapsed())) {
+                target.suspected = true;
+                cx.emit(Event::Suspected(layout.name(region)));
+            }
+            let unanswered = std::mem::replace(&mut target.waiting, true);
+            target.turn = if layout.has(DeploymentBug::OneBalancerProbed) {
+                0
+            } else {
+                target.turn + usize::from(unanswered)
+            };
+            let lane = (self.number * layout.stacks.len() + region) * LANES + self.round % LANES;
+            let op = KvOp::Write { key: CANARY.into(), value: sequence.0 * 1_000 + lane as u64 };
+            let probe = Request { client: ClientId(CANARY + lane as u32), sequence, op };
+            let balancers = &layout.stacks[region].balancers;
+            cx.send(balancers[target.turn % balancers.len()], Message::Request(probe));
+            if unanswered && layout.has(DeploymentBug::ProbesInSequence) {
+                break;
+            }
+        }
+    }
+
+    pub(super) fn on_answer(
+        &mut self,
+        region: Region,
+        probe: Sequence,
+        answer: Answer,
+        layout: &Layout,
+        cx: &mut Cx<'_>,
+    ) {
+        let (now, settings, target) = (cx.elapsed(), layout.settings(), &mut self.targets[region]);
+        cx.emit(Event::Probed(region, answer));
+        let slow = sequence_at(now).0 > probe.0 + settings.probe_interval.as_millis();
+        if answer == Answer::Refused || slow && layout.has(DeploymentBug::LatencyAsFailure) {
+            return;
+        }
+        (target.waiting, target.answered) = (false, Some(now));
+        if answer == Answer::Suspended {
+            return;
+        }
+        target.detector.heard(self.clock.read(now));
+        target.suspected = false;
+        let streak = target.streak.filter(|&(_, last)| now.since(last) < settings.detection);
+        target.streak = Some((streak.map_or(now, |(first, _)| first), now));
+        if let Answer::Done(_) = answer {
+            target.written = self.clock.read(now);
+            let (appointment, first_probe) = self.appointment;
+            if region == appointment.primary && probe >= first_probe {
+                self.verified = appointment.epoch;
+            }
+        }
+    }
+
+    pub(super) fn on_alive(&mut self, node: NodeId, now: Time) {
+        if let Some(detector) = self.nodes.get_mut(&node) {
+            detector.heard(self.clock.read(now));
+        }
+    }
+
+    pub(super) const fn on_appointment(&mut self, appointment: Appointment, now: Time) {
+        self.appointment = (appointment, sequence_at(now));
+    }
+
+    pub(super) fn report(&self, polled: Time, layout: &Layout, now: Time) -> Report {
+        let (observed, settings) = (self.clock.read(now), layout.settings());
+        let recent = |at: Time| now.since(at) < settings.detection / 2;
+        let opinion = |target: &Target| Opinion {
+            unwritten: observed.since(target.written),
+            suspected: target.detector.suspects(observed),
+            reachable: target.answered.is_some_and(recent),
+            stable: target.streak.is_some_and(|(first, last)| {
+                recent(last)
+                    && (last.since(first) >= settings.failback_after
+                        || layout.has(DeploymentBug::FailbackAtOnce))
+            }),
+        };
+        let silent = self.nodes.iter().filter(|(_, detector)| detector.suspects(observed));
+        Report {
+            polled,
+            verified: self.verified,
+            regions: self.targets.iter().map(opinion).collect(),
+            silent: silent.map(|(&node, _)| node).collect(),
+        }
+    }
+
+    pub(super) fn suspects(&self, region: Region) -> bool {
+        self.targets[region].suspected
+    }
+
+    /// The regions that a name server may hand out.
+    pub(super) fn healthy(&self) -> Endpoints {
+        let healthy = (0..).zip(&self.targets).filter(|(_, target)| {
+            !target.suspected && (target.streak.is_some() || self.round <= GRACE_ROUNDS)
+        });
+        healthy.map(|(region, _)| Endpoint(region)).collect()
+    }
+}
+
+/// Probes are numbered by the monotonic clock, so that their numbers grow across restarts.
+const fn sequence_at(now: Time) -> Sequence {
+    Sequence(now.since(Time::ZERO).as_millis() + 1)
+}

@@ -1,0 +1,82 @@
+//! Events that nodes emit, for monitors and timelines.
+
+use std::fmt;
+
+use serde::Serialize;
+use stormglass_balancing::balancer;
+use stormglass_consensus::raft;
+use stormglass_cross_region::{Epoch, Region, StoreEvent};
+
+use crate::control::Alert;
+use crate::message::Answer;
+
+/// An event of a node. A new leader of the directory repeats those that describe its current content.
+#[derive(Clone, Serialize)]
+pub enum Event {
+    /// An observer has received an answer to a probe of this region.
+    Probed(Region, Answer),
+    /// An observer has had no good answer from this region for the detection time.
+    Suspected(RegionName),
+    /// The leading controller decides to take traffic away from this region.
+    FailingOver(RegionName),
+    /// The leading controller decides to return traffic to this region.
+    FailingBack(RegionName),
+    /// The leading controller announces the primary of an epoch.
+    Appointed(Epoch, RegionName),
+    /// DNS sends clients to these regions.
+    Rerouted(Vec<RegionName>),
+    /// A majority of observers has written through the primary of this epoch.
+    Verified(Epoch, RegionName),
+    /// An operator is paged. The pager ignores a number that it already has.
+    Paged(u64, Alert, String),
+    /// The cause of the page with this number is gone.
+    Resolved(u64, String),
+    /// The leader of a region's store has copied its values for a backup.
+    BackingUp,
+    /// An event of a balancer or a server.
+    Balancing(balancer::Event),
+    /// An event of the store.
+    Store(StoreEvent),
+    /// An event of the replicated directory.
+    Directory(raft::Event),
+    /// An event of backups.
+    Backup(Box<stormglass_backup::Event>),
+}
+
+/// A region, printed by name.
+#[derive(Clone, PartialEq, Eq, Serialize)]
+pub struct RegionName {
+    pub(crate) index: Region,
+    pub(crate) name: String,
+}
+
+impl fmt::Display for RegionName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+/// The text in timelines.
+impl fmt::Debug for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Event::Probed(region, answer) => write!(f, "probed region {region}: {answer:?}"),
+            Event::Suspected(region) => write!(f, "suspects {region}"),
+            Event::FailingOver(region) => write!(f, "fails over from {region}"),
+            Event::FailingBack(region) => write!(f, "fails back to {region}"),
+            Event::Appointed(epoch, region) => write!(f, "appoints {region} as primary of epoch {epoch}"),
+            Event::Rerouted(regions) => {
+                let names: Vec<&str> = regions.iter().map(|region| &region.name[..]).collect();
+                write!(f, "points DNS to {}", names.join(" and "))
+            }
+            Event::Verified(epoch, region) => write!(f, "verified that {region} serves in epoch {epoch}"),
+            Event::Paged(number, _, text) => write!(f, "sends page {number}: {text}"),
+            Event::Resolved(number, text) => write!(f, "resolves page {number}: {text}"),
+            Event::BackingUp => f.write_str("begins a backup"),
+            Event::Balancing(event) => write!(f, "Balancing({event:?})"),
+            Event::Store(event) => event.fmt(f),
+            Event::Directory(event) => write!(f, "Directory({event:?})"),
+            Event::Backup(event) => write!(f, "Backup({event:?})"),
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! A highly available key-value service in several regions, made of the parts of the other systems.
+//!
+//! ```text
+//!             ┌─ east ─────────────────────────────┐         ┌─ west, europe ─┐
+//! client ────▶│ balancers ─▶ servers ─▶ store      │─ ship ─▶│ store          │
+//!   │         │     ▲ probes     appoint ▲   └─────│─ backup▶│ object store   │
+//!   └─ DNS ──▶│ controller with name server        │◀─ Raft ▶│ controller     │
+//!             └────────────────────────────────────┘         └────────────────┘
+//! ```
+//!
+//! **Promises.** A region with three zones absorbs the loss of a node or a zone. After the loss of a region, clients that are not cut
+//! off are served again within `rto`. Synchronous replication loses nothing, and is linearizable. Asynchronous replication loses at most
+//! the writes of `rpo`, and nothing in a failback. Each region has a recent backup in another one. Each outage causes one page.
+//!
+//! **Assumptions.** An active–passive deployment needs a majority of its controllers and, without `serve-alone`, of its regions. An
+//! active–active one needs a single region. Nodes keep their disks. Wall clocks may be wrong. No recovery time is promised while
+//! messages are lost or delayed at random.
+//!
+//! Sources: Weiss and Furr, *Static stability using Availability Zones* (Amazon Builders' Library); Beyer et al., *Site Reliability
+//! Engineering*, chapters 6, 10 and 19; and the incidents named in `bugs`.
+//!
+//! Reading order: `settings`, `layout`, the path of a request in `serving`, the monitoring loop in `control`, `backups`; then `monitors`,
+//! `measurement` and `bugs`.
+//!
+//! Not included: resuming service from a backup (see the system `backup`). Here only drills restore backups.
+
+mod settings;
+mod layout;
+mod message;
+mod event;
+mod serving;
+mod control;
+mod backups;
+mod node;
+mod parts;
+mod system;
+mod monitors;
+mod measurement;
+mod bugs;
+
+pub use bugs::DeploymentBug;
+pub use event::Event;
+pub use message::{Message, Timer};
+pub use node::DeploymentNode;
+pub use serving::DeploymentClient;
+pub use settings::Settings;
+pub use system::Deployment;
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![engines.add_to(measurement::subject()).erased()]
+}

@@ -1,0 +1,125 @@
+//! The monitors of the deployment. Those of the store, of Raft and of backups run too.
+
+mod decisions;
+mod audit;
+mod traffic;
+mod pages;
+mod backups;
+mod recovery_point;
+
+use std::rc::Rc;
+
+use stormglass_consensus::raft::Raft;
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
+use stormglass_cross_region::{EachRegion, Regions};
+use stormglass_kit::{Group, Protocol, merge_monitors};
+
+use crate::control::Directory;
+use crate::layout::Layout;
+use crate::{Deployment, Event};
+
+/// The kinds of faults that excuse nothing.
+pub(crate) const HARMLESS: [&str; 6] =
+    ["clock-jump", "clock-offset", "clock-drift", "duplicate", "hot-key", "surge"];
+/// The kinds of faults that take nodes down while they last.
+pub(crate) const OUTAGES: [&str; 3] = ["region-outage", "zone-outage", "crash"];
+
+pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
+    let mut monitors = vec![
+        with_layout::<decisions::FailoverJustified>(system),
+        with_layout::<decisions::NoFlapping>(system),
+        with_layout::<decisions::ZoneLossAbsorbed>(system),
+        with_layout::<decisions::EpochsCommitted>(system),
+        with_layout::<traffic::TrafficFollows>(system),
+        with_layout::<traffic::WithinCapacity>(system),
+        with_layout::<pages::IncidentsPaged>(system),
+        with_layout::<pages::OnePagePerIncident>(system),
+        with_layout::<backups::BackedUpElsewhere>(system),
+    ];
+    let regions = move |cluster: &Cluster| Layout::new(&system, cluster).store_regions();
+    for monitor in stormglass_cross_region::monitors(&system.settings.store(), regions) {
+        monitors.push(recovery_point::with_prediction(monitor, system));
+    }
+    let controllers =
+        Rc::new(move |cluster: &Cluster| Regions::new(vec![Layout::new(&system, cluster).controllers]));
+    for monitor in Raft::<Directory>::monitors(&system.settings.directory(), &Group::ALL) {
+        monitors.push(Box::new(EachRegion::new(monitor, controllers.clone())));
+    }
+    // Merging drops figures, so only the monitors of Raft are merged: the store and the directory both have them.
+    let names: Vec<&str> = monitors.iter().map(|monitor| monitor.name()).collect();
+    let is_unique = |name| names.iter().filter(|&&other| other == name).count() == 1;
+    let (mut monitors, shared): (Vec<_>, Vec<_>) =
+        monitors.into_iter().partition(|monitor| is_unique(monitor.name()));
+    monitors.extend(merge_monitors(shared));
+    monitors.extend(stormglass_backup::monitors(&system.settings.backups()));
+    monitors
+}
+
+/// A monitor of the deployment's own events. An error is the summary of a violation.
+trait Invariant: Clone + Default + 'static {
+    const NAME: &'static str;
+    const ABOUT: &'static str;
+
+    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String>;
+}
+
+/// When and where an event was reported.
+struct Step<'a> {
+    at: Time,
+    node: NodeId,
+    layout: &'a Layout,
+    world: &'a dyn View<Deployment>,
+}
+
+impl Step<'_> {
+    fn is_up(&self, node: NodeId) -> bool {
+        self.world.node(node).is_some()
+    }
+
+    fn raft(&self, node: NodeId) -> Option<&Raft<Directory>> {
+        Some(&self.world.node(node)?.controller.as_ref()?.directory)
+    }
+
+    /// The harmful faults that were active during the last `span`.
+    fn faults_within(&self, span: Duration) -> Vec<KnownFault> {
+        let mut faults = self.world.faults();
+        faults.retain(|fault| {
+            !HARMLESS.contains(&fault.kind) && fault.until.is_none_or(|until| self.at.since(until) <= span)
+        });
+        faults
+    }
+}
+
+fn with_layout<I: Invariant>(system: Deployment) -> Box<dyn Monitor<Deployment>> {
+    Box::new(WithLayout { invariant: I::default(), system, layout: None })
+}
+
+/// The layout is known only when the run has begun.
+#[derive(Clone)]
+struct WithLayout<I> {
+    invariant: I,
+    system: Deployment,
+    layout: Option<Layout>,
+}
+
+impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
+    fn name(&self) -> &'static str {
+        I::NAME
+    }
+
+    fn about(&self) -> &'static str {
+        I::ABOUT
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
+        if matches!(event, Event::Store(_) | Event::Directory(_) | Event::Balancing(_)) {
+            return Verdict::Ok;
+        }
+        let layout = self.layout.get_or_insert_with(|| Layout::new(&self.system, world.cluster()));
+        match self.invariant.check(event, &Step { at, node, layout, world }) {
+            Ok(()) => Verdict::Ok,
+            Err(summary) => Violation { at: Some(at), ..Violation::new(I::NAME, summary) }.into(),
+        }
+    }
+}

@@ -1,0 +1,204 @@
+//! The decisions of controllers, checked against the answers that observers have really received, in true time.
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_cross_region::Region;
+
+use super::{Invariant, Step};
+use crate::Event;
+use crate::layout::majority;
+use crate::message::Answer;
+
+/// When each observer received answers of one kind from each region.
+#[derive(Clone, Default)]
+struct Answers(SortedMap<(NodeId, Region), Vec<Time>>);
+
+impl Answers {
+    fn add(&mut self, region: Region, step: &Step<'_>) {
+        self.0.entry((step.node, region)).or_default().push(step.at);
+    }
+
+    /// The times without an answer, in order.
+    fn gaps(&self, observer: NodeId, region: Region, now: Time) -> impl Iterator<Item = (Time, Time)> {
+        let times = || self.0.get(&(observer, region)).into_iter().flatten().copied();
+        std::iter::once(Time::ZERO).chain(times()).zip(times().chain([now]))
+    }
+
+    /// Whether a majority has recently had no answer for `span`.
+    fn were_missing(&self, region: Region, span: Duration, step: &Step<'_>) -> bool {
+        let recent = step.layout.settings().detection;
+        majority(&step.layout.controllers, &|observer| {
+            self.gaps(observer, region, step.at)
+                .any(|(from, to)| to.since(from) >= nearly(span) && step.at.since(to) <= recent)
+        })
+    }
+
+    /// Whether a majority has recently had answers without a long gap for `span`.
+    fn were_steady(&self, region: Region, span: Duration, step: &Step<'_>) -> bool {
+        let detection = step.layout.settings().detection;
+        majority(&step.layout.controllers, &|observer| {
+            let mut since = Time::ZERO;
+            self.gaps(observer, region, step.at).any(|(from, to)| {
+                if nearly(to.since(from)) >= detection {
+                    since = to;
+                }
+                to.since(since) >= nearly(span) && step.at.since(to) <= detection * 2
+            })
+        })
+    }
+}
+
+/// Allows for clocks that drift.
+fn nearly(span: Duration) -> Duration {
+    span * 19 / 20
+}
+
+/// A controller whose clock has stopped takes old answers and reports for new ones.
+fn a_clock_stopped(within: Duration, step: &Step<'_>) -> bool {
+    let is_controller = |node| step.layout.controllers.contains(node);
+    let faults = step.faults_within(within);
+    faults.iter().any(|fault| fault.kind == "clock-freeze" && fault.nodes.iter().any(is_controller))
+}
+
+#[derive(Clone, Default)]
+pub(super) struct FailoverJustified(Answers);
+
+impl Invariant for FailoverJustified {
+    const NAME: &'static str = "failover-justified";
+    const ABOUT: &'static str = "a region loses its traffic only if a majority of observers could not write through it for the detection time";
+
+    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+        let detection = step.layout.settings().detection;
+        match event {
+            &Event::Probed(region, Answer::Done(_)) => self.0.add(region, step),
+            Event::FailingOver(from)
+                if !self.0.were_missing(from.index, detection, step) && !a_clock_stopped(detection, step) =>
+            {
+                return Err(format!(
+                    "{} fails over from {from}, although the probes of most observers have written there within the last {detection}",
+                    step.node
+                ));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct NoFlapping {
+    written: Answers,
+    good: Answers,
+    appointments: Vec<(NodeId, Time)>,
+}
+
+impl NoFlapping {
+    /// Whether this controller has reached the limit since it started. A restart makes it forget.
+    fn is_at_limit(&self, step: &Step<'_>) -> bool {
+        let settings = step.layout.settings();
+        let started = step
+            .world
+            .node(step.node)
+            .and_then(|node| node.controller.as_ref())
+            .map_or(0, |it| it.announcements);
+        let own =
+            self.appointments.iter().rev().filter(|&&(node, _)| node == step.node).take(started as usize);
+        own.filter(|&&(_, at)| step.at.since(at) < nearly(settings.flap_window)).count()
+            >= settings.flap_limit as usize
+    }
+}
+
+impl Invariant for NoFlapping {
+    const NAME: &'static str = "no-flapping";
+    const ABOUT: &'static str = "traffic returns only to a stable region; beyond the flap limit failbacks wait, and detection takes twice as long";
+
+    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+        let crate::Settings { detection, failback_after, flap_limit, flap_window, .. } =
+            *step.layout.settings();
+        let limit = || format!("after {flap_limit} appointments within {flap_window}");
+        let mistake = match event {
+            &Event::Probed(region, answer @ (Answer::Done(_) | Answer::Standby)) => {
+                self.good.add(region, step);
+                if answer != Answer::Standby {
+                    self.written.add(region, step);
+                }
+                return Ok(());
+            }
+            Event::Appointed(..) => {
+                self.appointments.push((step.node, step.at));
+                return Ok(());
+            }
+            Event::FailingBack(to) if self.is_at_limit(step) => format!("fails back to {to} {}", limit()),
+            Event::FailingBack(to) if !self.good.were_steady(to.index, failback_after, step) => {
+                format!("fails back to {to}, which has not passed its probes for {failback_after} yet")
+            }
+            Event::FailingOver(from)
+                if self.is_at_limit(step) && !self.written.were_missing(from.index, detection * 2, step) =>
+            {
+                format!("fails over from {from} as fast as before, {}", limit())
+            }
+            _ => return Ok(()),
+        };
+        if a_clock_stopped(failback_after + detection * 2, step) {
+            Ok(())
+        } else {
+            Err(format!("{} {mistake}", step.node))
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct ZoneLossAbsorbed;
+
+impl Invariant for ZoneLossAbsorbed {
+    const NAME: &'static str = "zone-loss-absorbed";
+    const ABOUT: &'static str = "a region with three zones, three replicas and two balancers keeps its traffic when only nodes of one zone go down";
+
+    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+        let (Event::FailingOver(from), settings) = (event, step.layout.settings()) else { return Ok(()) };
+        let place = |&node: &NodeId| step.layout.cluster.place_of(node.into());
+        let nodes = step.layout.cluster.nodes_in(from.index);
+        let zones = nodes.iter().map(|node| place(node).zone as usize + 1).max().unwrap_or(1);
+        // The layout wraps around, so it spreads every part only over zones of equal size.
+        let redundant = zones >= 3
+            && nodes.len().is_multiple_of(zones)
+            && settings.replicas == 3
+            && settings.balancers >= 2;
+        let [fault] = &step.faults_within(settings.rto)[..] else { return Ok(()) };
+        let in_one_zone = fault.nodes.windows(2).all(|pair| place(&pair[0]) == place(&pair[1]));
+        if redundant
+            && in_one_zone
+            && super::OUTAGES.contains(&fault.kind)
+            && fault.nodes.iter().all(|node| nodes.contains(node))
+        {
+            return Err(format!(
+                "{} fails over from {from}, although the {} at {} hit only one of its {zones} zones",
+                step.node, fault.kind, fault.at
+            ));
+        }
+        Ok(())
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct EpochsCommitted;
+
+impl Invariant for EpochsCommitted {
+    const NAME: &'static str = "epochs-committed";
+    const ABOUT: &'static str = "the directory has committed an appointment before a controller announces it";
+
+    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+        let Event::Appointed(epoch, primary) = event else { return Ok(()) };
+        match step
+            .raft(step.node)
+            .and_then(|raft| raft.machine())
+            .map(|directory| directory.appointment.epoch)
+        {
+            Some(committed) if committed < *epoch => Err(format!(
+                "{} announces {primary} as primary of epoch {epoch}, but the directory is in epoch {committed}",
+                step.node
+            )),
+            _ => Ok(()),
+        }
+    }
+}

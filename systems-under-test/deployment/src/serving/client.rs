@@ -1,0 +1,132 @@
+//! A client, with a connection pool and the caching resolver of its machine.
+
+use stormglass_core::history::Outcome;
+use stormglass_core::id::{Address, ClientId};
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::system::Client;
+use stormglass_cross_region::Request;
+use stormglass_dns::{Endpoint, Name, Packet, Pool, Resolver, Route};
+use stormglass_kit::Sequence;
+
+use crate::layout::Layout;
+use crate::message::Answer;
+use crate::system::Cx;
+use crate::{Deployment, DeploymentBug, Message, Timer};
+
+/// A client of the deployment. The clients of each region resolve a name of their own.
+#[derive(Clone, Debug)]
+pub struct DeploymentClient {
+    layout: Layout,
+    id: ClientId,
+    resolver: Resolver,
+    pool: Pool,
+    /// Selects the balancer within a region.
+    turn: usize,
+    sequence: Sequence,
+    open: Option<KvOp>,
+    /// Whether the open operation waits for DNS.
+    resolving: bool,
+}
+
+impl DeploymentClient {
+    pub(crate) fn new(layout: Layout, id: ClientId) -> DeploymentClient {
+        let (region, dns) = (layout.region_of(id), layout.settings().dns());
+        let mut name_servers = layout.controllers.clone();
+        name_servers.sort_unstable_by_key(|&node| (layout.latency(region, layout.region_of(node)), node));
+        DeploymentClient {
+            layout,
+            id,
+            pool: Pool::new(dns, Name(region as u64), name_servers.clone()),
+            resolver: Resolver::new(dns, name_servers),
+            turn: id.0 as usize,
+            sequence: Sequence(0),
+            open: None,
+            resolving: false,
+        }
+    }
+
+    fn attempt(&mut self, cx: &mut Cx<'_>) {
+        let (Some(op), now) = (self.open, cx.elapsed()) else { return };
+        let mut route = self.pool.route(now, cx.rng());
+        if let Route::Ask(_, query) = route {
+            let packets = self.resolver.on_query(self.id.into(), query, now);
+            self.deliver(packets, cx);
+            route = self.pool.route(now, cx.rng());
+        }
+        self.resolving = !matches!(route, Route::Use(_));
+        let Route::Use(Endpoint(region)) = route else {
+            return cx.set_timer(Timer::Attempt, self.layout.settings().dns().query_timeout);
+        };
+        let balancers = &self.layout.stacks[usize::from(region)].balancers;
+        let request = Request { client: self.id, sequence: self.sequence, op };
+        cx.send(balancers[self.turn % balancers.len()], Message::Request(request));
+        cx.set_timer(Timer::Attempt, self.layout.settings().attempt_timeout);
+    }
+
+    /// Passes the packets of the resolver to the pool or to a name server.
+    fn deliver(&mut self, packets: Vec<(Address, Packet)>, cx: &mut Cx<'_>) {
+        for (to, packet) in packets {
+            match packet {
+                Packet::Reply(reply) => self.pool.on_reply(reply),
+                _ => cx.send(to, Message::Dns(packet)),
+            }
+        }
+    }
+
+    fn complete(&mut self, outcome: Outcome<KvRet>, cx: &mut Cx<'_>) {
+        if self.open.take().is_some() {
+            cx.cancel_timer(Timer::Attempt);
+            cx.cancel_timer(Timer::Deadline);
+            cx.complete(outcome);
+        }
+    }
+
+    /// The current attempt has failed.
+    fn disconnect(&mut self) {
+        self.turn += usize::from(!self.resolving);
+        self.pool.failed();
+    }
+}
+
+impl Client<Deployment> for DeploymentClient {
+    /// A client that replaces a dead one must not repeat its numbers.
+    fn on_start(&mut self, cx: &mut Cx<'_>) {
+        self.sequence = Sequence(cx.elapsed().as_nanos() / 1_000);
+    }
+
+    fn on_invoke(&mut self, op: KvOp, cx: &mut Cx<'_>) {
+        self.sequence.0 += 1;
+        self.open = Some(op);
+        cx.set_timer(Timer::Deadline, self.layout.settings().client_deadline);
+        self.attempt(cx);
+    }
+
+    /// After a refusal the client waits for the end of the attempt, so that it does not add to an overload.
+    fn on_message(&mut self, _from: Address, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Reply(sequence, Answer::Done(ret)) if sequence == self.sequence => {
+                self.complete(Outcome::Ok(ret), cx)
+            }
+            Message::Dns(Packet::Reply(reply)) => {
+                let packets = self.resolver.on_reply(reply, cx.elapsed());
+                self.deliver(packets, cx);
+                if self.resolving {
+                    self.attempt(cx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Cx<'_>) {
+        self.disconnect();
+        match (timer, self.open) {
+            (Timer::Deadline, Some(KvOp::Read { .. })) => self.complete(Outcome::Fail("timeout".into()), cx),
+            (Timer::Deadline, _) => self.complete(Outcome::Info("timeout".into()), cx),
+            _ => {
+                self.sequence.0 += u64::from(self.layout.has(DeploymentBug::RetryRenumbered));
+                self.attempt(cx);
+            }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! The entrance of a region: a balancer, and the counters that it exposes.
+
+use stormglass_balancing::balancer::{self, AttemptId, Balancer, Failure, Next};
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::metric::Metric;
+use stormglass_core::op::kv::KvRet;
+use stormglass_cross_region::Request;
+
+use crate::control::is_probe;
+use crate::layout::Layout;
+use crate::message::Answer;
+use crate::system::Cx;
+use crate::{DeploymentBug, Message};
+
+/// A request with its sender.
+type Call = (Address, Request);
+
+#[derive(Clone, Debug)]
+pub(crate) struct Frontend {
+    pub(crate) balancer: Balancer<Call>,
+    succeeded: u64,
+    failed: u64,
+}
+
+impl Frontend {
+    /// `None` if the node is no balancer.
+    pub(crate) fn new(layout: &Layout, me: NodeId) -> Option<Frontend> {
+        let stack = layout.stacks.get(layout.region_of(me))?;
+        let number = stack.balancers.iter().position(|&node| node == me)?;
+        Some(Frontend {
+            balancer: Balancer::new(layout.system.balancing, number, &stack.servers),
+            succeeded: 0,
+            failed: 0,
+        })
+    }
+
+    pub(crate) fn on_request(&mut self, from: Address, request: Request, layout: &Layout, cx: &mut Cx<'_>) {
+        if is_probe(request) && layout.has(DeploymentBug::ShallowProbe) {
+            return self.reply((from, request), Answer::Done(KvRet::Written), cx);
+        }
+        let within = layout.system.balancing.settings().attempt_timeout;
+        let next = self.balancer.request((from, request), request.op.key(), Some(within), cx);
+        self.follow(Some(next), cx);
+    }
+
+    pub(crate) fn on_served(&mut self, by: NodeId, attempt: AttemptId, answer: Answer, cx: &mut Cx<'_>) {
+        if answer == Answer::Refused {
+            let next = self.balancer.failed(attempt, Failure::Busy, cx);
+            self.follow(next, cx);
+        } else if let Some(call) = self.balancer.served(attempt, by, cx) {
+            self.reply(call, answer, cx);
+        }
+    }
+
+    pub(crate) fn on_timer(&mut self, timer: balancer::Timer, cx: &mut Cx<'_>) {
+        let next = self.balancer.on_timer(timer, cx);
+        self.follow(next, cx);
+    }
+
+    pub(crate) fn metrics(&self) -> [Metric; 3] {
+        [
+            Metric::new("requests_total", self.succeeded as f64).label("outcome", "ok"),
+            Metric::new("requests_total", self.failed as f64).label("outcome", "error"),
+            Metric::new("healthy_backends", self.balancer.healthy() as f64),
+        ]
+    }
+
+    fn follow(&mut self, next: Option<Next<Call>>, cx: &mut Cx<'_>) {
+        match next {
+            Some(Next::Send { to, attempt, patience, request: (_, request) }) => {
+                cx.send(to, Message::Forward(attempt, request, patience));
+            }
+            Some(Next::Refuse(call)) => self.reply(call, Answer::Refused, cx),
+            None => {}
+        }
+    }
+
+    fn reply(&mut self, (to, request): Call, answer: Answer, cx: &mut Cx<'_>) {
+        match answer {
+            _ if is_probe(request) => {}
+            Answer::Done(_) => self.succeeded += 1,
+            _ => self.failed += 1,
+        }
+        cx.send(to, Message::Reply(request.sequence, answer));
+    }
+}
