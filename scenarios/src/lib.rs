@@ -14,6 +14,9 @@ pub fn registry() -> Registry {
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
+        stormglass_cross_region::systems(),
+        stormglass_backup::systems(),
+        stormglass_deployment::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }
