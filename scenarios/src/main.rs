@@ -10,5 +10,11 @@ use stormglass_scenarios::{library, registry};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    App::new(registry(), library()).with_example("raft/bug-read-local-leader").main()
+    App::new(registry(), library())
+        .with_example("raft/bug-read-local-leader")
+        .with_drill(
+            "deployment/region-loss",
+            &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
+        )
+        .main()
 }

@@ -66,21 +66,25 @@ pub(crate) fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Li
 /// A short timeline of a run that passed: its faults, and the later events that contain one of these phrases. An event that several
 /// nodes report is shown once.
 #[must_use]
-pub fn milestones(trace: &Trace, phrases: &[String]) -> Vec<Line> {
+pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases: &[String]) -> Vec<Line> {
     let (mut lines, mut shown) = (Vec::new(), Vec::new());
     for record in trace.records.iter().skip_while(|record| record.kind != Kind::Fault) {
-        match record.kind {
-            Kind::Fault => shown.clear(),
+        let text = match record.kind {
+            Kind::Fault => {
+                shown.clear();
+                format!("fault {}", fault::words(record, plan, faults))
+            }
             Kind::Event => {
                 let event = wording::event(&record.text);
                 if shown.contains(&event) || !phrases.iter().any(|phrase| event.contains(phrase)) {
                     continue;
                 }
                 shown.push(event);
+                text(record)
             }
             _ => continue,
-        }
-        lines.push(Line { at: record.at, text: text(record), conflicting: false });
+        };
+        lines.push(Line { at: record.at, text, conflicting: false });
     }
     lines
 }

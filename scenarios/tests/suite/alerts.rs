@@ -4,6 +4,8 @@
 use std::fs;
 
 use stormglass::alerts::Promtool;
+use stormglass::plan::kind::Kind;
+use stormglass_scenarios::{library, registry};
 use tempfile::TempDir;
 
 use crate::process::command;
@@ -40,9 +42,9 @@ fn folder(scenario: &str, rule: &str) -> TempDir {
     folder
 }
 
-/// Asserts the exit code of a command line, and a part of its output. It may begin with variables, as in a shell.
+/// Asserts the exit code of a command line, and a part of its output, which it returns. The line may begin with variables, as in a shell.
 #[track_caller]
-fn check(folder: &TempDir, line: &str, (code, expected): (i32, &str)) {
+fn check(folder: &TempDir, line: &str, (code, expected): (i32, &str)) -> String {
     let (variables, words): (Vec<&str>, Vec<&str>) = line.split(' ').partition(|word| word.contains('='));
     let mut command = command(&words);
     if !variables.is_empty() {
@@ -57,6 +59,7 @@ fn check(folder: &TempDir, line: &str, (code, expected): (i32, &str)) {
         "{line}: {}\n{text}",
         output.status
     );
+    text
 }
 
 /// The expected result, or else the exit code of a command that could not check alerts.
@@ -152,4 +155,45 @@ fn assertions_that_cannot_be_tested_are_rejected() {
         );
     }
     check(&folder("", ""), "alerts raft/storm", (2, "asserts nothing about alerts"));
+}
+
+#[test]
+fn every_drill_that_loses_a_region_tests_the_alerts() {
+    let (library, registry) = (library(), registry());
+    for name in library.names().unwrap().iter().filter(|name| name.starts_with("deployment/")) {
+        let scenario = library.load(name, &registry).unwrap().scenario;
+        let loses_region = scenario.faults.iter().any(|fault| fault.inject.kind() == Kind::RegionOutage);
+        let mut expected = scenario.alerts.iter().flat_map(|alerts| &alerts.fires);
+        let is_tested = expected.any(|alert| alert.during == Kind::RegionOutage);
+        assert!(is_tested || !loses_region || scenario.bug.is_some(), "{name} needs a table [alerts]");
+    }
+}
+
+#[test]
+fn the_tour_shows_the_loss_of_a_region_with_and_without_promtool() {
+    let folder = tempfile::tempdir().unwrap();
+    fs::create_dir(folder.path().join("deployment")).unwrap();
+    for file in ["deployment/region-loss.toml", "deployment/alerts.yml"] {
+        fs::copy(library().folder().join(file), folder.path().join(file)).unwrap();
+    }
+    check(
+        &folder,
+        "--folder . run --seeds 1",
+        with_promtool((0, "alert RegionDown{region=\"east\"} fires"), 0),
+    );
+    let tour = check(&folder, "PATH= --folder . run --seeds 1", (0, "NOT CHECKED"));
+    let mut lines = tour.lines();
+    for step in [
+        "region-outage east",
+        "fails over",
+        "appoints",
+        "points DNS",
+        "verified",
+        "fails back",
+        " RPO ",
+        " RTO ",
+    ] {
+        assert!(lines.any(|line| line.contains(step)), "{step}\n{tour}");
+    }
+    assert!(tour.lines().count() < 40, "{tour}");
 }

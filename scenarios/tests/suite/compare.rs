@@ -48,6 +48,16 @@ fn a_violation_fails_the_comparison_and_can_be_replayed() {
 }
 
 #[test]
+fn the_formulas_of_different_systems_share_one_table() {
+    let (text, _) = call("compare formulas/latency formulas/recovery-time --predicted --seeds 2").unwrap();
+    let (before, table) = text.split_once("\nPredictions\n").unwrap();
+    assert!(
+        !before.contains("Means") && table.contains("total latency") && table.contains("recovery time"),
+        "{text}"
+    );
+}
+
+#[test]
 fn invalid_comparisons_are_rejected() {
     for (arguments, expected) in [
         ("raft/storm", "nothing to compare"),

@@ -65,7 +65,7 @@ fn workplace() -> tempfile::TempDir {
         }
         let copy = folder.path().join("scenarios").join(system.file_name().unwrap());
         for file in fs::read_dir(&system).unwrap().map(|file| file.unwrap().path()) {
-            if file.extension().is_some_and(|ending| ending == "toml") {
+            if file.extension().is_some_and(|ending| ending == "toml" || ending == "yml") {
                 fs::create_dir_all(&copy).unwrap();
                 fs::copy(&file, copy.join(file.file_name().unwrap())).unwrap();
             }
@@ -117,6 +117,12 @@ fn follow(guide: &str) {
 #[test]
 fn the_guide_to_a_first_scenario_works() {
     follow("first-scenario.md");
+}
+
+#[test]
+fn the_guides_to_comparisons_and_alerts_work() {
+    follow("comparing.md");
+    follow("alerts.md");
 }
 
 #[test]

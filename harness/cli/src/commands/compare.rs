@@ -36,6 +36,9 @@ pub(crate) struct Compare {
     /// Show only these figures [default: all]
     #[arg(long, value_name = "A,B", value_delimiter = ',')]
     figures: Vec<String>,
+    /// Show only figures that a formula predicts
+    #[arg(long, conflicts_with = "figures")]
+    predicted: bool,
     /// The output format
     #[arg(long, value_enum, default_value_t)]
     format: CompareFormat,
@@ -149,7 +152,12 @@ impl Compare {
             let problem = Problem::unknown("--figures", "figure", name, &Vec::from_iter(known));
             return Err(UsageError::new(problem.to_string()));
         }
+        let mut values = comparison.variants.iter().flat_map(|variant| variant.figures.0.values());
+        if self.predicted && values.all(|value| value.predicted().is_none()) {
+            return Err(UsageError::new("no figure has a prediction; remove --predicted"));
+        }
         for variant in &mut comparison.variants {
+            variant.figures.0.retain(|_, value| !self.predicted || value.predicted().is_some());
             variant.figures.0.retain(|name, _| self.figures.is_empty() || self.figures.contains(name));
         }
         Ok(())

@@ -32,7 +32,9 @@ pub(super) fn print_drill(app: &App, results: &[SweepResult], out: &mut dyn Writ
 /// The timeline, and the figures that have bounds.
 fn page(drill: &Drill, loaded: &Loaded, case: &dyn Case, seed: Seed) -> Result<String, Problem> {
     let mut report = case.run(seed, Tracing::Overview)?;
-    let mut lines = milestones(&report.trace.unwrap_or_default(), &drill.milestones);
+    let (plan, simulation) = case.start(seed)?;
+    let faults = simulation.finish().injected_faults;
+    let mut lines = milestones(&report.trace.unwrap_or_default(), &plan, &faults, &drill.milestones);
     if let Some((check, promtool)) = AlertCheck::of(&loaded.scenario, &loaded.folder)?.zip(Promtool::find()) {
         lines.extend(check.changes(&promtool, &check.test(case, seed)?)?);
         lines.sort_by_key(|line| line.at);

@@ -18,6 +18,12 @@ pub(super) struct Table {
 /// The means, with a column for each variant. Figures that only some of the systems report have tables of their own.
 pub(super) fn means(comparison: &Comparison) -> Vec<Table> {
     let mut figures = comparison.figures();
+    // Many small tables would only repeat the table of predictions.
+    let is_predicted =
+        figures.iter().flat_map(|figure| &figure.values).all(|(_, value)| value.predicted().is_some());
+    if is_predicted && figures.windows(2).any(|pair| pair[0].systems() != pair[1].systems()) {
+        return Vec::new();
+    }
     figures.sort_by(|one, other| {
         let (one, other) = (one.systems(), other.systems());
         other.len().cmp(&one.len()).then(one.cmp(&other))

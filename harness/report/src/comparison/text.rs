@@ -5,7 +5,7 @@ use super::tables::{self, Table};
 use crate::table::filled_columns;
 
 /// A table of means that is wider than this continues below.
-const WIDTH: usize = 130;
+const WIDTH: usize = 150;
 
 impl Comparison {
     /// The tables of figures, then the result of each variant and its failures. There is no newline at the end.

@@ -113,6 +113,10 @@ impl<'p> HtmlTemplate<'p> {
             fails: needed.without.fails,
             of: needed.without.runs,
         });
+        // The table scrolls, so the promises of the system come first.
+        let mut figures = report.figures.clone();
+        figures
+            .sort_by_key(|figure| (figure.at_least.or(figure.at_most).is_none(), figure.predicted.is_none()));
         let stats = &report.stats;
         HtmlTemplate {
             scenario: &failure.scenario.name,
@@ -133,7 +137,7 @@ impl<'p> HtmlTemplate<'p> {
             others: others.take(5).map(ToString::to_string).collect(),
             needed: needed.collect(),
             availability: measured(report).map(availability_page),
-            figures: figure_rows(&report.figures),
+            figures: figure_rows(&figures),
             counts: format!(
                 "{} events, {} messages ({} lost), {} of {} operations ok",
                 stats.events, stats.sent, stats.dropped, report.succeeded, report.invoked
