@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use stormglass_alerts::needs_promtool;
 use stormglass_fleet::schedulers::{self, kubernetes, slurm};
 use stormglass_fleet::{Folder, Status, SweepRequest, Task, planning, supervisor};
 
@@ -90,7 +91,16 @@ impl Run {
             let file = loaded.file().map(str::to_owned);
             Ok(SweepRequest { file, called: loaded.called, scenario: loaded.scenario, seeds })
         };
-        app.scenarios(&self.scenarios)?.iter().map(request).collect()
+        let mut requests: Vec<SweepRequest> =
+            app.scenarios(&self.scenarios)?.iter().map(request).collect::<Result<_, UsageError>>()?;
+        if requests.iter().any(|request| request.scenario.alerts.is_some()) {
+            notice("warning: alerts are NOT CHECKED by workers; the command `alerts` checks them");
+        }
+        requests.retain(|request| !needs_promtool(&request.scenario));
+        if requests.is_empty() {
+            return Err(UsageError::new("these scenarios test only alerts, so there is nothing to run"));
+        }
+        Ok(requests)
     }
 }
 
