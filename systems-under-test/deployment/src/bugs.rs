@@ -99,11 +99,11 @@ stormglass_core::bugs! {
             caught_by: ["epochs-committed"],
         },
         /// A half-finished failover is not resumed.
-        AppointedOnce {
-            name: "appointed-once",
-            defect: "the new primary is told only once, by the controller that has decided",
+        FailoverNotResumed {
+            name: "failover-not-resumed",
+            defect: "a controller completes only the failovers that it has begun",
             mirrors: "a failover script that dies between demotion and promotion",
-            schedule: "the controller crashes after the commit, or its message is lost",
+            schedule: "the controller crashes between the commit and the announcement",
             caught_by: ["served-within-rto"],
         },
         /// A takeover is not checked against a deadline.
@@ -111,7 +111,7 @@ stormglass_core::bugs! {
             name: "takeover-unbounded",
             defect: "the controller waits for ever until the new primary passes its probes",
             mirrors: "a runbook without a step for a failover that fails",
-            schedule: "the appointed region goes down before it is verified",
+            schedule: "the appointed region answers probes, but cannot take over",
             caught_by: ["served-within-rto"],
         },
         /// The primary moves back and forth.

@@ -5,15 +5,12 @@ mod audit;
 mod traffic;
 mod pages;
 mod backups;
-mod recovery_point;
+mod replication;
 
-use std::rc::Rc;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
-use stormglass_cross_region::{EachRegion, Regions};
-use stormglass_kit::{Group, Protocol, merge_monitors};
 
 use crate::control::Directory;
 use crate::layout::Layout;
@@ -37,21 +34,7 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
         with_layout::<pages::OnePagePerIncident>(system),
         with_layout::<backups::BackedUpElsewhere>(system),
     ];
-    let regions = move |cluster: &Cluster| Layout::new(&system, cluster).store_regions();
-    for monitor in stormglass_cross_region::monitors(&system.settings.store(), regions) {
-        monitors.push(recovery_point::with_prediction(monitor, system));
-    }
-    let controllers =
-        Rc::new(move |cluster: &Cluster| Regions::new(vec![Layout::new(&system, cluster).controllers]));
-    for monitor in Raft::<Directory>::monitors(&system.settings.directory(), &Group::ALL) {
-        monitors.push(Box::new(EachRegion::new(monitor, controllers.clone())));
-    }
-    // Merging drops figures, so only the monitors of Raft are merged: the store and the directory both have them.
-    let names: Vec<&str> = monitors.iter().map(|monitor| monitor.name()).collect();
-    let is_unique = |name| names.iter().filter(|&&other| other == name).count() == 1;
-    let (mut monitors, shared): (Vec<_>, Vec<_>) =
-        monitors.into_iter().partition(|monitor| is_unique(monitor.name()));
-    monitors.extend(merge_monitors(shared));
+    monitors.extend(replication::monitors(system));
     monitors.extend(stormglass_backup::monitors(&system.settings.backups()));
     monitors
 }

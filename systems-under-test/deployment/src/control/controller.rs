@@ -27,7 +27,7 @@ pub(crate) struct Controller {
     alerts: PendingAlerts,
     /// The directory as this controller has last announced it.
     announced: Directory,
-    /// How many appointments this incarnation has announced. Only a monitor and a planted bug read it.
+    /// How many appointments this incarnation has announced. Only a monitor and planted bugs read it.
     pub(crate) announcements: u64,
 }
 
@@ -123,7 +123,9 @@ impl Controller {
         let Some(directory) = self.directory.machine() else { return Vec::new() };
         let votes = Votes { layout, reports: self.reports.values().collect() };
         let mut changes = self.alerts.changes(directory, &votes, cx.elapsed());
-        changes.extend(match layout.settings().is_active_active() {
+        let inherited = self.announcements == 0 && directory.appointment != Appointment::FIRST;
+if layout.has(DeploymentBug::FailoverNotResumed) && inherited && !directory.is_verified() { return changes; }
+changes.extend(match layout.settings().is_active_active() {
             true => drain_or_restore(directory, &votes, cx),
             false => self.failover.supervise(directory, &votes, cx),
         });
@@ -159,9 +161,7 @@ impl Controller {
         self.observer.on_appointment(appointment, cx.elapsed());
         if self.directory.leads().is_some() {
             cx.point("before-announcement");
-            self.announce(appointment, layout, cx);
-        }
-    }
+            self.announce(appointment, layout, cx); } }
 
     fn announce(&mut self, appointment: Appointment, layout: &Layout, cx: &mut Cx<'_>) {
         self.announcements += 1;

@@ -85,9 +85,7 @@ impl Failover {
         if directory.is_verified() {
             return self.fail_back(votes, cx);
         }
-        if !layout.has(DeploymentBug::AppointedOnce) {
-            tell_store(primary, &StoreMessage::Appoint(self.appointment), layout, cx);
-        }
+        tell_store(primary, &StoreMessage::Appoint(self.appointment), layout, cx);
         votes.majority(&|report| report.verified == epoch).then_some(Change::Verify { epoch })
     }
 
