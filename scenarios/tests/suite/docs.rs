@@ -131,6 +131,11 @@ fn the_guides_to_ci_and_engines_work() {
 }
 
 #[test]
+fn the_guide_to_backups_works() {
+    follow("backup.md");
+}
+
+#[test]
 fn the_guide_to_sweeps_on_many_machines_works() {
     follow("fleet.md");
 }

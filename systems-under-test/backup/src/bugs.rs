@@ -201,5 +201,13 @@ stormglass_core::bugs! {
             schedule: "none: writes are lost without a fault",
             caught_by: ["losses-explained"],
         },
+        /// Every takeover reads the local store.
+        TakeoverNeedsLostRegion {
+            name: "takeover-needs-lost-region",
+            defect: "a standby always reads the last epoch from the local store",
+            mirrors: "a recovery plan that depends on a service in the failed region",
+            schedule: "the region of the primary and the local store is lost",
+            caught_by: ["rto"],
+        },
     }
 }

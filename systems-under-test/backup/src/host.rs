@@ -1,6 +1,9 @@
 //! What the parts of this crate exchange with the node that runs them.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
+use stormglass_core::clock::EPOCH;
 use stormglass_core::prelude::*;
 use stormglass_kit::Embeds;
 
@@ -47,7 +50,7 @@ pub enum Timer {
 }
 
 /// The events of the parts.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Serialize)]
 pub enum Event {
     /// The store has added a version of the object with this key.
     Stored(String),
@@ -102,6 +105,37 @@ pub enum Event {
         /// The reason.
         error: RestoreError,
     },
+}
+
+/// The text in timelines.
+impl fmt::Debug for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let name = |job: &Job| if *job == Job::Drill { "drill" } else { "restore" };
+        match self {
+            Event::Stored(key) => write!(f, "stored {key}"),
+            Event::Deleted(keys) if keys.is_empty() => f.write_str("deleted nothing"),
+            Event::Deleted(keys) => write!(f, "deleted {}", keys.join(" ")),
+            Event::Unreadable => f.write_str("cannot read its objects"),
+            Event::Saved { store, point } => write!(f, "saved {point:?} in {store}"),
+            Event::Fenced { store, .. } => write!(f, "stops its backups to {store}"),
+            Event::Restoring { store, job } => write!(f, "begins a {} from {store}", name(job)),
+            Event::Restored { store, job, target: Target::Latest, point, .. } => {
+                write!(f, "{} from {store} reached {point:?}", name(job))
+            }
+            Event::Restored { store, job, target: Target::Time(time), point, .. } => {
+                write!(
+                    f,
+                    "{} from {store} to the time {} reached {point:?}",
+                    name(job),
+                    time.since(EPOCH).rounded()
+                )
+            }
+            Event::RestoreFailed { store, error: RestoreError::Damaged(key), .. } => {
+                write!(f, "cannot restore {key} from {store}")
+            }
+            Event::RestoreFailed { store, .. } => write!(f, "finds no backup to restore in {store}"),
+        }
+    }
 }
 
 /// The [`Context`] of any system that embeds the parts. It is a trait object, so that they are compiled only once.

@@ -196,12 +196,12 @@ impl Restorer {
                 self.pieces.push(base);
             }
             (Some(piece), Response::Found(object)) if object.body.checksum() == piece.checksum => {
-                self.add(piece, object.body)?
+                self.add(piece, object.body)?;
             }
             (Some(piece), _)
                 if piece.kind != Kind::Base && self.setup.has(BackupBug::MissingIncrementEndsRestore) =>
             {
-                self.pieces.clear()
+                self.pieces.clear();
             }
             (Some(piece), _) => self.read_manifest(Some(piece.key), cx),
         }

@@ -164,7 +164,7 @@ impl Writer {
             (Step::ReadingManifest, _) => self.on_manifest(None, cx),
             (Step::WritingManifest, Response::Stored(tag)) => self.on_written(tag, cx),
             (Step::WritingManifest, _) if self.claimed && self.setup.has(BackupBug::FencedByOwnWrite) => {
-                self.stop(cx)
+                self.stop(cx);
             }
             (Step::WritingManifest, _) => {
                 self.step = Step::ReadingManifest;

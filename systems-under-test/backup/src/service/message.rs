@@ -1,5 +1,7 @@
 //! The messages, timers and events of the system `backup`.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -56,7 +58,7 @@ pub enum ServiceTimer {
 }
 
 /// An event of the system `backup`.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Serialize)]
 pub enum ServiceEvent {
     /// An event of a store, writer or restorer.
     Part(Event),
@@ -93,4 +95,20 @@ pub enum ServiceEvent {
         /// The server's monotonic clock.
         clock: Time,
     },
+}
+
+/// The text in timelines.
+impl fmt::Debug for ServiceEvent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ServiceEvent::Part(event) => event.fmt(f),
+            ServiceEvent::TakingOver(epoch) => write!(f, "claims epoch {epoch}"),
+            ServiceEvent::Recovered { epoch, from, .. } => write!(f, "continues {from:?} as epoch {epoch}"),
+            ServiceEvent::Serving(epoch) => write!(f, "serves in epoch {epoch}"),
+            ServiceEvent::Renewed(_) => f.write_str("renewed its backup"),
+            ServiceEvent::Applied { point, .. } => write!(f, "applied {point:?}"),
+            ServiceEvent::Replied { point, write: Some(_), .. } => write!(f, "acknowledged {point:?}"),
+            ServiceEvent::Replied { point, .. } => write!(f, "answered from {point:?}"),
+        }
+    }
 }

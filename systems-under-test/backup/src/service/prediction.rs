@@ -65,15 +65,20 @@ fn predict(run: &WholeRun<'_, Backup>) -> Option<(Duration, String)> {
     let claim = read + write;
     let restore = read * 2 + read * u64::from(increments_per_base - 1) / 2;
     let first_base = write * 2;
-    let rto = detect + claim + restore + first_base + request_timeout / 2;
+
+    let writes =
+        plan.operations.iter().filter(|planned| planned.at < fault.at && planned.op.kind() != "read").count();
+    let between_writes = fault.at.since(Time::ZERO) / writes.max(1) as u64;
+    let round_trip = one_way(ClientId(0).into(), standby) * 2;
+    let ramp_up = (round_trip + sync).as_secs_f64() / between_writes.as_secs_f64();
 
     // The increment had to reach the vault before that manifest left.
     let rpo = interval / 2 + far * 2;
 
-    let writes =
-        plan.operations.iter().filter(|planned| planned.at < fault.at && planned.op.kind() != "read").count();
-    let redo_one = one_way(ClientId(0).into(), standby) * 2 + sync;
-    let ramp_up = writes as f64 * redo_one.as_secs_f64() / fault.at.since(Time::ZERO).as_secs_f64();
+    // The client finds the new primary. It first repeats the writes of a backup that no reply had confirmed yet, which need no sync.
+    let unconfirmed = far * 2 + sync + between_writes;
+    let repeated = round_trip * unconfirmed.as_nanos() / between_writes.as_nanos().max(1);
+    let rto = detect + claim + restore + first_base + request_timeout / 2 + repeated;
 
     let terms = format!("RTO + RPO × ramp-up = {} + {} × {ramp_up:.2}", rto.rounded(), rpo.rounded());
     Some((recovery_time(rto, rpo, ramp_up).ok()?, terms))

@@ -68,7 +68,8 @@ impl Standby {
             return None;
         }
         // An empty vault is new or was wiped. In the second case, the local store knows the last epoch.
-        let (None, Some(local)) = (owner, config.layout.local) else { return Some(epoch) };
+        let asks_local = owner.is_none() || config.system.has(BackupBug::TakeoverNeedsLostRegion);
+        let Some(local) = config.layout.local.filter(|_| asks_local) else { return Some(epoch) };
         self.connection = read_manifest(local, config, cx);
         None
     }

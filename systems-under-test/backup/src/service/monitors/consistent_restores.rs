@@ -86,7 +86,7 @@ impl Monitor<Backup> for ConsistentRestores {
             }
             ServiceEvent::Part(Event::Saved { store, point }) => _ = self.saved.insert((store, point), at),
             ServiceEvent::Part(Event::Restoring { store, job }) => {
-                _ = self.began.insert((node, store, job), at)
+                self.began.insert((node, store, job), at);
             }
             ServiceEvent::Part(Event::Restored { store, job, target, point, digest, .. }) => {
                 problem = self.wrong_state(node, point, digest);
