@@ -48,6 +48,16 @@ million *arguments:
     cargo build --release
     -command time -f 'peak %M KiB, %e s' target/release/stormglass --folder harness/explore/benches/million blame raft/million --seed 0 {{arguments}}
 
+# Runs 1,000 servers and 50 balancers for ten virtual seconds at 10,000 requests per second. Fails if a virtual second takes more than ten CPU seconds.
+thousand-servers profile="release":
+    #!/usr/bin/env bash
+    set -euo pipefail
+    cargo build --profile {{profile}}
+    TIMEFORMAT='%U %S'
+    exec 3>&1
+    { time target/{{replace(profile, "dev", "debug")}}/stormglass --folder systems-under-test/balancing/scale replay balancing/thousand-servers --seed 0 >&3 2>&3; } 2>&1 |
+        awk '{ cost = ($1 + $2) / 10; printf "\n%.2f CPU seconds per virtual second\n", cost; exit (cost > 10) }'
+
 # Runs a sweep on a real Slurm cluster of two nodes on this machine, one of which dies. Installs Slurm if necessary.
 fleet-slurm:
     cargo build

@@ -1,9 +1,11 @@
 //! The check for metastable failures: overload that lasts although its trigger has gone.
 //!
-//! The check `recovers` cannot find them, because it first stops the load. This one compares the warm-up with the rest
-//! of the chaos phase after the last fault, at the same offered load (Huang et al., *Metastable Failures in the Wild*,
-//! OSDI 2022). It counts planned requests, so those that a blocked client never sent count as failed.
+//! The check `recovers` cannot find them, because it first stops the load. This one compares the time before the first
+//! fault with the rest of the chaos phase after the last one, at the same offered load
+//! (Huang et al., *Metastable Failures in the Wild*, OSDI 2022). It counts planned requests, so those
+//! that a blocked client never sent count as failed.
 
+use stormglass_core::history::OperationId;
 use stormglass_core::op::request::RequestOp;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
@@ -26,7 +28,9 @@ pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Verdict {
     };
     let healed =
         run.injected_faults.iter().map(|fault| fault.until.unwrap_or(run.ended)).fold(first.at, Time::max);
-    let (from, until) = (healed + within, run.plan.timeline.chaos);
+    // Later requests may still be open when the run ends.
+    let decided = run.plan.timeline.end.since(Time::ZERO + run.system.settings().client_deadline);
+    let (from, until) = (healed + within, run.plan.timeline.chaos.min(Time::ZERO + decided));
     let (served_before, offered_before) = served_and_offered(run, Time::ZERO, first.at);
     let (served, offered) = served_and_offered(run, from, until);
     if served_before < ENOUGH || offered < ENOUGH {
@@ -39,7 +43,7 @@ pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Verdict {
         return Verdict::Ok;
     }
     let summary = format!(
-        "the last fault ended at {healed}, but only {served} of {offered} requests from {from} to {until} succeeded"
+        "the last fault ended at {healed}, but {served} of {offered} requests from {from} to {until} succeeded"
     );
     let mut evidence = vec![format!(
         "before the first fault at {}, {served_before} of {offered_before} succeeded",
@@ -47,7 +51,12 @@ pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Verdict {
     )];
     let series = run.figures.iter().filter(|figure| figure.about.starts_with(SERIES));
     evidence.extend(series.map(|figure| format!("{:20} {}", figure.name, figure.about)));
-    Violation { at: Some(until), evidence, ..Violation::new(CHECK, summary) }.into()
+    // The timeline leads up to the first request that should have succeeded again.
+    let all = run.history.operations();
+    let example = all.iter().position(|one| one.invoked.at >= from && one.outcome.ok().is_none());
+    let at = example.and_then(|index| all[index].completed).map_or(until, |completed| completed.at);
+    let operations = example.map(OperationId).into_iter().collect();
+    Violation { at: Some(at), operations, evidence, ..Violation::new(CHECK, summary) }.into()
 }
 
 /// How many requests of this period succeeded, and how many were planned.

@@ -71,14 +71,14 @@ pub enum Event {
         /// How long it was allowed to wait.
         patience: Duration,
     },
-    /// A server has queued a request.
+    /// A server with `shed-after` has queued a request.
     Queued {
         /// How many requests were in the queue.
         ahead: usize,
         /// How long the oldest of them had waited.
         delay: Duration,
     },
-    /// A server has refused a request, because it is overloaded.
+    /// A server with `shed-after` has refused a request, because it is overloaded.
     Shed {
         /// How many requests were in the queue.
         ahead: usize,

@@ -1,21 +1,35 @@
 //! Messages and timers.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::op::request::Tally;
 use stormglass_core::time::Duration;
 
 /// The id of one attempt to serve a request. A balancer never uses it twice, also after a restart.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct AttemptId(pub u64);
 
 /// The id of a client's request. It is the same in every attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct RequestId {
     /// The client.
     pub client: Address,
     /// The client's number of the operation.
     pub sequence: u64,
+}
+
+impl fmt::Debug for AttemptId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.0)
+    }
+}
+
+impl fmt::Debug for RequestId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}#{}", self.client, self.sequence)
+    }
 }
 
 /// An operator's order to a server.

@@ -37,7 +37,7 @@ use super::system::Balancing;
 
 /// New monitors for one run.
 pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Balancing>>> {
-    vec![
+    let mut monitors: Vec<Box<dyn Monitor<Balancing>>> = vec![
         Box::new(unavailable::Unavailable::down(settings)),
         Box::new(unavailable::Unavailable::draining(settings)),
         Box::new(panic::Panic::new(settings)),
@@ -57,13 +57,17 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Balancing>>> {
         Box::new(least_load::TwoChoices::default()),
         Box::new(hashing::BoundedLoad),
         Box::new(hashing::Affinity::default()),
-        Box::new(attempts::AttemptLimit::new(settings)),
+        Box::new(attempts::AttemptLimit::default()),
         Box::new(attempts::WithinBudget::default()),
         Box::new(attempts::WithinDeadline::default()),
         Box::new(breakers::BreakerRules::new(settings)),
         Box::new(shedding::Shedding::new(settings)),
         Box::new(sharing::Moves::new(settings)),
-    ]
+    ];
+    if settings.figures {
+        monitors.push(Box::new(usage::Usage::new(settings)));
+    }
+    monitors
 }
 
 /// An attempt that a balancer has just sent.

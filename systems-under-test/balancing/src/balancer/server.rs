@@ -92,13 +92,20 @@ impl Server {
         match self.queue.offer(job, job.patience, now) {
             Admission::Started(worker) => self.serve(worker, job.work, cx),
             Admission::Queued => {
-                cx.emit(Event::Queued { ahead, delay });
+                self.report_admission(Event::Queued { ahead, delay }, cx);
                 self.push_work(cx);
             }
             Admission::Shed(job) => {
                 cx.send(job.balancer, Message::Busy { attempt: job.attempt });
-                cx.emit(Event::Shed { ahead, delay });
+                self.report_admission(Event::Shed { ahead, delay }, cx);
             }
+        }
+    }
+
+    /// Admissions are events only if they depend on the delay. Monitors see the length of the queue without them.
+    fn report_admission(&self, event: Event, cx: &mut Context<'_, Balancing>) {
+        if self.system.settings().shed_after.is_some() {
+            cx.emit(event);
         }
     }
 

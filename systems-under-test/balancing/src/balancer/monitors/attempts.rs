@@ -1,27 +1,18 @@
 //! The three limits on retries: their number for each request, the budget, and the deadline.
 
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::usage::Usage;
 use super::{Dispatch, violated, with_drift};
-use crate::balancer::{AttemptId, Balancing, Event, Settings};
+use crate::balancer::{AttemptId, Balancing, Event};
 
-/// Counts the retries of each request. It also measures what all attempts cost.
-#[derive(Clone)]
+/// Counts the retries of each request.
+#[derive(Clone, Default)]
 pub(super) struct AttemptLimit {
     retries: ByRequest<u32>,
-    usage: Option<Usage>,
-}
-
-impl AttemptLimit {
-    pub(super) fn new(settings: &Settings) -> AttemptLimit {
-        AttemptLimit { retries: SortedMap::new(), usage: settings.figures.then(|| Usage::new(settings)) }
-    }
 }
 
 impl Monitor<Balancing> for AttemptLimit {
@@ -34,9 +25,6 @@ impl Monitor<Balancing> for AttemptLimit {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        if let Some(usage) = &mut self.usage {
-            usage.count(at, node, event, world);
-        }
         let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         if !sent.is_retry {
             return Verdict::Ok;
@@ -49,10 +37,6 @@ impl Monitor<Balancing> for AttemptLimit {
         let client = sent.attempt.call.request.id.client;
         let summary = format!("{node} retried a request of {client} {retries} times; the limit is {limit}");
         violated(self.name(), at, node, summary, Vec::new())
-    }
-
-    fn figures(&self) -> Vec<Figure> {
-        self.usage.as_ref().map(Usage::figures).unwrap_or_default()
     }
 }
 

@@ -34,6 +34,7 @@ impl Monitor<Balancing> for Shedding {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         let in_flight = || balancer(world, node).map(|balancer| balancer.in_flight.len());
+        let queued = || Some(world.node(node)?.server()?.queue.queued.len());
         let max = self.in_flight;
         let summary = match *event {
             Event::Queued { ahead, delay } | Event::Shed { ahead, delay } => {
@@ -48,6 +49,10 @@ impl Monitor<Balancing> for Shedding {
                     self.queue,
                     self.delay.map(|limit| format!(" and {limit}")).unwrap_or_default()
                 )
+            }
+            // One request has just left the queue.
+            Event::Served { .. } if queued().is_some_and(|count| count >= self.queue) => {
+                format!("{node} had more than {} requests in its queue", self.queue)
             }
             Event::Sent { .. } if in_flight().is_some_and(|count| count > max) => {
                 format!("{node} has more than {max} attempts in flight")

@@ -2,9 +2,10 @@
 
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::View;
+use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
 
 use super::Dispatch;
 use crate::balancer::{Balancing, Event, Settings};
@@ -45,7 +46,18 @@ impl Usage {
         Usage { workers: settings.workers.into(), ..Usage::default() }
     }
 
-    pub(super) fn count(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) {
+    fn figure(&self, new: fn(&str, f64) -> Figure, name: &str, parts: fn(&Counts) -> (u64, u64)) -> Figure {
+        over_time(new, name, &self.periods.iter().map(parts).collect::<Vec<_>>())
+    }
+}
+
+impl Monitor<Balancing> for Usage {
+    /// The figures are the evidence of this check, so they must remain when its violation is minimized.
+    fn name(&self) -> &'static str {
+        crate::goodput::CHECK
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         let counts = period_of(&mut self.periods, at);
         match *event {
             Event::Answered { .. } => counts.answered += 1,
@@ -56,7 +68,7 @@ impl Usage {
             }
             _ => {}
         }
-        let Some(sent) = Dispatch::of(node, event, world) else { return };
+        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         let request = sent.attempt.call.request.id;
         let latest = self.latest.entry(request.client).or_default();
         counts.attempts += 1;
@@ -68,22 +80,22 @@ impl Usage {
             counts.capacity += gap.as_nanos() * self.workers * sent.balancer.pool.size() as u64;
         }
         self.last_attempt = at;
+        Verdict::Ok
     }
 
-    pub(super) fn figures(&self) -> Vec<Figure> {
+    fn figures(&self) -> Vec<Figure> {
         let Some((server, busy)) = self.busy.iter().max_by_key(|&(_, &busy)| busy) else { return Vec::new() };
         let highest = ratio(busy.as_nanos(), self.active.as_nanos() * self.workers);
         vec![
-            self.figure(Figure::share, "utilisation", |counts| (counts.busy, counts.capacity)),
+            // Work counts when it ends, so a period can get some from the one before.
+            self.figure(Figure::share, "utilisation", |counts| {
+                (counts.busy.min(counts.capacity), counts.capacity)
+            }),
             Figure::share("highest utilisation", highest).about(format!("of {server}")),
             self.figure(Figure::count, "attempts per request", |counts| (counts.attempts, counts.requests)),
             self.figure(Figure::share, "replies too late", |counts| {
                 (counts.finished.saturating_sub(counts.answered), counts.finished)
             }),
         ]
-    }
-
-    fn figure(&self, new: fn(&str, f64) -> Figure, name: &str, parts: fn(&Counts) -> (u64, u64)) -> Figure {
-        over_time(new, name, &self.periods.iter().map(parts).collect::<Vec<_>>())
     }
 }
