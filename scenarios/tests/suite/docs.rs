@@ -120,6 +120,11 @@ fn the_guide_to_a_first_scenario_works() {
 }
 
 #[test]
+fn the_guide_to_balancing_works() {
+    follow("balancing.md");
+}
+
+#[test]
 fn the_guide_to_debugging_works() {
     follow("debugging.md");
 }

@@ -82,7 +82,7 @@ stormglass_core::bugs! {
             defect: "a late reply to an old probe counts as a sign of life at the time of its arrival",
             mirrors: "failure detectors that are refreshed by a delayed heartbeat",
             schedule: "the replies of a server are delayed, and it goes down",
-            caught_by: ["known-dead", "drained"],
+            caught_by: ["known-dead", "drained", "weights"],
         },
         /// Draining servers get requests.
         DrainIgnored {
@@ -138,7 +138,7 @@ stormglass_core::bugs! {
             defect: "a balancer takes the draining state from a late reply, although it ignores that reply otherwise",
             mirrors: "health and configuration in one message, of which only one is checked for its age",
             schedule: "an operator drains a server, and an earlier reply arrives late",
-            caught_by: ["drained"],
+            caught_by: ["drained", "weights"],
         },
         /// The candidates are replaced only if their members change.
         WeightChangeIgnored {
@@ -234,7 +234,7 @@ stormglass_core::bugs! {
             defect: "the bound on the load is rounded down, so all servers can be full",
             mirrors: "integer division where the paper has a ceiling",
             schedule: "all servers are equally busy",
-            caught_by: ["servers-available"],
+            caught_by: ["servers-available", "affinity"],
         },
         /// The search for a server stops at the end of the ring.
         RingNoWrap {
