@@ -11,6 +11,8 @@ pub fn registry() -> Registry {
         stormglass_paxos::systems(),
         stormglass_commitment::systems(),
         stormglass_lock::systems(),
+        stormglass_dns::systems(),
+        stormglass_detection::systems(),
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),

@@ -138,6 +138,7 @@ fn the_guide_to_sweeps_on_many_machines_works() {
 #[test]
 fn the_guides_to_faults_checks_and_systems_work() {
     follow("faults.md");
+    follow("routing.md");
     follow("checks.md");
     follow("systems.md");
 }

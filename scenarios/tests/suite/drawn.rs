@@ -22,6 +22,8 @@ fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
         stormglass_paxos::systems(),
         stormglass_commitment::systems(),
         stormglass_lock::systems(),
+        stormglass_dns::systems(),
+        stormglass_detection::systems(),
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
@@ -62,7 +64,7 @@ fn nodes_have_only_declared_roles() {
 fn every_system_is_slow_on_slow_machines() {
     for (system, storm) in storms() {
         let name = system.name();
-        let calm = Scenario { nemesis: None, phases: Phases::default(), ..storm };
+        let calm = Scenario { nemesis: None, faults: Vec::new(), phases: Phases::default(), ..storm };
         let slow = Fault::Slow(Slow { target: Target::All, factor: 1_000, step: Duration::ZERO });
         let slow = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(8)).inject(slow);
         let configured = system.configure(&calm.params, None).unwrap();

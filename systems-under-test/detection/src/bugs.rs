@@ -48,7 +48,7 @@ stormglass_core::bugs! {
             defect: "phi accrual keeps the gap of an outage among its intervals",
             mirrors: "chitchat#126",
             schedule: "a node crashes, returns after a long time, and soon crashes again",
-            caught_by: ["completeness"],
+            caught_by: ["completeness", "detection-time"],
         },
         /// A regular network makes the detector too sensitive.
         NoMinimumDeviation {

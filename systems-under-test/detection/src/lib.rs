@@ -8,8 +8,25 @@
 
 mod detector;
 mod observer_clock;
+mod service;
 mod bugs;
 
 pub use bugs::DetectionBug;
 pub use detector::Detector;
 pub use observer_clock::ObserverClock;
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, SystemUnderTest};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![engines.add_to(SystemUnderTest::<service::Detection>::unjudged()).erased()]
+}

@@ -30,6 +30,14 @@ stormglass_core::bugs! {
             schedule: "a delayed enactor publishes its plan between the publication and the clean-up of another",
             caught_by: ["name-resolves", "plans-move-forward"],
         },
+        /// An enactor waits forever.
+        LostPlanAwaited {
+            name: "lost-plan-awaited",
+            defect: "the enactor waits until its plan is active, but never sends it again",
+            mirrors: "a workflow step without a timeout",
+            schedule: "the command that publishes a plan is lost, and no other enactor is working",
+            caught_by: ["plans-take-effect"],
+        },
         /// Failed health checks can remove all records.
         FailsClosed {
             name: "fails-closed",

@@ -13,7 +13,7 @@
 //! replies. A client stops using an endpoint at most `connection-age` after the last answer with this endpoint has expired.
 //!
 //! **Assumptions.** Monotonic clocks run at the same rate within 1 %. Wall clocks may be wrong. A new plan needs a majority of the name
-//! servers. Answers and health checks need only one, so a name server that is cut off answers from an old plan.
+//! servers. Answers and health checks need only one, so a name server that is cut off, or replays its log, answers from an old plan.
 //!
 //! Sources: RFC 1034 (caches), RFC 2308 (negative answers), RFC 2782 (priorities and weights), RFC 8767 (stale answers).
 //!
@@ -26,6 +26,7 @@ mod lifetimes;
 mod name_server;
 mod resolver;
 mod pool;
+mod service;
 mod bugs;
 
 pub use bugs::DnsBug;
@@ -36,3 +37,19 @@ pub use pool::{Pool, Route};
 pub use records::{Endpoint, Endpoints, Record, Records};
 pub use resolver::Resolver;
 pub use zone::{Name, Version, Zone, ZoneCommand};
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, SystemUnderTest};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![engines.add_to(SystemUnderTest::<service::Dns>::unjudged()).erased()]
+}

@@ -1,0 +1,134 @@
+//! An observer declares a failure neither too late nor too early, counted in its own rounds.
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+
+use super::{opinion, violated};
+use crate::service::Detection;
+use crate::service::message::{Event, Stamp, Status};
+use crate::service::settings::{Method, Settings};
+
+/// For each observer, how long it has had no news of each peer.
+#[derive(Clone, Default)]
+struct Silences(SortedMap<NodeId, SortedMap<NodeId, Silence>>);
+
+#[derive(Clone, Default)]
+struct Silence {
+    /// The newest heartbeat or incarnation.
+    newest: Stamp,
+    rounds: u64,
+}
+
+impl Silences {
+    /// Records an event, and returns the silences of its observer.
+    fn update(
+        &mut self,
+        node: NodeId,
+        event: &Event,
+        world: &dyn View<Detection>,
+    ) -> &mut SortedMap<NodeId, Silence> {
+        let peers = self.0.entry(node).or_default();
+        let mut hear = |peer, stamp| {
+            if let Some(silence) = peers.get_mut(&peer).filter(|silence| stamp > silence.newest) {
+                *silence = Silence { newest: stamp, rounds: 0 };
+            }
+        };
+        match *event {
+            Event::Heard { peer, stamp } => hear(peer, stamp),
+            Event::Learned(news) => hear(news.member, news.incarnation),
+            Event::Started { .. } => {
+                *peers = world.cluster().peers(node).map(|peer| (peer, Silence::default())).collect();
+            }
+            Event::Round => peers.values_mut().for_each(|silence| silence.rounds += 1),
+            _ => {}
+        }
+        peers
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Completeness {
+    settings: Settings,
+    silences: Silences,
+}
+
+impl Completeness {
+    pub(super) fn new(settings: Settings) -> Completeness {
+        Completeness { settings, silences: Silences::default() }
+    }
+}
+
+impl Monitor<Detection> for Completeness {
+    fn name(&self) -> &'static str {
+        "completeness"
+    }
+
+    fn about(&self) -> &'static str {
+        "every observer declares a crashed peer failed, a bounded number of rounds after the crash or the last news of it"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+        let peers = self.silences.update(node, event, world);
+        let Event::Round = event else { return Verdict::Ok };
+        let most = self.settings.most_rounds(peers.len() + 1);
+        let overlooked = peers.iter().find(|&(&peer, silence)| {
+            silence.rounds >= most && world.node(peer).is_none() && opinion(node, peer, world).is_some()
+        });
+        let Some((&peer, &Silence { rounds, .. })) = overlooked else { return Verdict::Ok };
+        let summary = format!(
+            "{node} trusts the crashed {peer} after {rounds} rounds without news of it; {most} must be enough"
+        );
+        violated(self.name(), at, peer, summary)
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
+        for silence in self.silences.0.values_mut().filter_map(|peers| peers.get_mut(&node)) {
+            silence.rounds = 0;
+        }
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Accuracy {
+    settings: Settings,
+    /// With gossip, the rounds count from the beginning of a suspicion.
+    silences: Silences,
+}
+
+impl Accuracy {
+    pub(super) fn new(settings: Settings) -> Accuracy {
+        Accuracy { settings, silences: Silences::default() }
+    }
+}
+
+impl Monitor<Detection> for Accuracy {
+    fn name(&self) -> &'static str {
+        "accuracy"
+    }
+
+    fn about(&self) -> &'static str {
+        "an observer declares a failure only after it has listened for the whole timeout without a heartbeat or a refutation"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+        let peers = self.silences.update(node, event, world);
+        let peer = match *event {
+            Event::Learned(news) | Event::Concluded(news) if news.status == Status::Suspect => {
+                peers.entry(news.member).or_default().rounds = 0;
+                return Verdict::Ok;
+            }
+            Event::Concluded(news) => news.member,
+            Event::DeclaredFailed { peer } if self.settings.method != Method::Gossip => peer,
+            _ => return Verdict::Ok,
+        };
+        let (rounds, fewest) = (peers[&peer].rounds, self.settings.fewest_rounds());
+        if rounds >= fewest {
+            return Verdict::Ok;
+        }
+        let summary = format!(
+            "{node} declared {peer} failed in round {rounds} after the last news of it; it must listen for {fewest} rounds"
+        );
+        violated(self.name(), at, peer, summary)
+    }
+}

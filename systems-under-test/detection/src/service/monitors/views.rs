@@ -1,0 +1,113 @@
+//! Opinions become right, and never go back to older news.
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+
+use super::{opinion, violated};
+use crate::service::Detection;
+use crate::service::message::{Event, News};
+use crate::service::settings::Settings;
+
+#[derive(Clone)]
+pub(super) struct ViewsConverge {
+    settings: Settings,
+    /// Observers with a wrong opinion of a peer: its true weight, and since when they miss it.
+    wrong: SortedMap<(NodeId, NodeId), (u64, Time)>,
+}
+
+impl ViewsConverge {
+    pub(super) const fn new(settings: Settings) -> ViewsConverge {
+        ViewsConverge { settings, wrong: SortedMap::new() }
+    }
+}
+
+impl Monitor<Detection> for ViewsConverge {
+    fn name(&self) -> &'static str {
+        "views-converge"
+    }
+
+    fn about(&self) -> &'static str {
+        "without faults, every member soon trusts every other one, and knows its weight"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+        let Event::Round = event else { return Verdict::Ok };
+        let Some(calm) = world.calm_since() else { return Verdict::Ok };
+        let within = self.settings.converges_within(world.cluster().nodes().len());
+        for peer in world.cluster().peers(node) {
+            let believed = opinion(node, peer, world);
+            let before = self.wrong.remove(&(node, peer));
+            let Some(weight) = opinion(peer, peer, world).filter(|&weight| believed != Some(weight)) else {
+                continue;
+            };
+            let since =
+                before.filter(|&(missed, _)| missed == weight).map_or(at, |(_, since)| since.max(calm));
+            self.wrong.insert((node, peer), (weight, since));
+            if at.since(since) > within {
+                let belief = believed
+                    .map_or("has failed".to_owned(), |wrong| format!("has weight {wrong}, not {weight}"));
+                let summary =
+                    format!("after {within} without faults, {node} still believes that {peer} {belief}");
+                return violated(self.name(), at, peer, summary);
+            }
+        }
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct NewsMovesForward(SortedMap<(NodeId, NodeId), News>);
+
+impl Monitor<Detection> for NewsMovesForward {
+    fn name(&self) -> &'static str {
+        "news-moves-forward"
+    }
+
+    fn about(&self) -> &'static str {
+        "in gossip, a member goes from alive to suspect to dead, and returns only with a later incarnation"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
+        let (Event::Learned(news) | Event::Concluded(news)) = *event else { return Verdict::Ok };
+        match self.0.insert((node, news.member), news) {
+            Some(known) if known.rank() > news.rank() => violated(
+                self.name(),
+                at,
+                news.member,
+                format!("{node} replaced `{known:?}` by the older `{news:?}`"),
+            ),
+            _ => Verdict::Ok,
+        }
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
+        self.0.retain(|&(observer, _), _| observer != node);
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct BootsGrow(SortedMap<NodeId, u64>);
+
+impl Monitor<Detection> for BootsGrow {
+    fn name(&self) -> &'static str {
+        "boots-grow"
+    }
+
+    fn about(&self) -> &'static str {
+        "each boot of a member has a greater number, so that its messages count as new"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
+        let Event::Started { boot } = *event else { return Verdict::Ok };
+        match self.0.insert(node, boot) {
+            Some(before) if before >= boot => violated(
+                self.name(),
+                at,
+                node,
+                format!("{node} started as boot {boot}, but has already run as boot {before}"),
+            ),
+            _ => Verdict::Ok,
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! A name server with its replica of the zone and its health checks.
+
+use stormglass_consensus::raft::Raft;
+use stormglass_core::op::request::{RequestRet, Tally};
+use stormglass_core::prelude::*;
+use stormglass_kit::Protocol;
+
+use super::message::{Event, Message, Timer};
+use super::settings::{Jobs, Settings};
+use super::{Dns, SERVICE};
+use crate::{Endpoint, NameServer, Packet, Query, Zone};
+
+#[derive(Clone, Debug)]
+pub(super) struct Authority {
+    pub zone: Raft<Zone>,
+    server: NameServer,
+    settings: Settings,
+    jobs: Jobs,
+    /// For each endpoint, until when it counts as healthy.
+    healthy_until: Vec<Time>,
+    /// How many answers from the active plan have named each endpoint.
+    tally: Tally,
+}
+
+impl Authority {
+    pub(super) fn new(system: &Dns, id: NodeId, jobs: Jobs) -> Authority {
+        Authority {
+            zone: Raft::new(system.raft_setup(), id, &jobs.name_servers)
+                .starting_from(Zone::with_bug(system.bug)),
+            server: NameServer::new(system.settings.lifetimes).with_bug(system.bug),
+            settings: system.settings,
+            healthy_until: vec![Time::ZERO; jobs.endpoints.len()],
+            jobs,
+            tally: Tally { balancer: id, boot: 0, generation: 0, by_weight: false, sent: Vec::new() },
+        }
+    }
+
+    pub(super) fn on_start(&mut self, cx: &mut Context<'_, Dns>) {
+        self.tally.boot = cx.elapsed().as_nanos();
+        self.zone.on_start(cx);
+        self.check_and_report(cx);
+    }
+
+    pub(super) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Dns>) {
+        match message {
+            Message::Zone(message) => self.zone.on_message(from, message, cx),
+            Message::Enact(command) => self.zone.propose(command, cx),
+            Message::Dns(Packet::Forwarded(query)) => self.answer(from, query, cx),
+            Message::Healthy(sent) => {
+                if let Some(place) = self.jobs.endpoints.iter().position(|&node| from == node.into()) {
+                    self.healthy_until[place] =
+                        self.healthy_until[place].max(sent + self.settings.check_timeout);
+                }
+            }
+            Message::ReadTally(sent) => {
+                cx.send(from, Message::Response(sent, RequestRet::Tally(self.tally().clone())));
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks the endpoints. The leader also tells the enactors which plans there are.
+    pub(super) fn check_and_report(&self, cx: &mut Context<'_, Dns>) {
+        cx.set_timer(Timer::HealthCheck, self.settings.check_interval);
+        for &endpoint in &self.jobs.endpoints {
+            cx.send(endpoint, Message::HealthCheck(cx.elapsed()));
+        }
+        let (Some(_), Some(zone)) = (self.zone.leads(), self.zone.machine()) else { return };
+        for &enactor in &self.jobs.enactors {
+            cx.send(
+                enactor,
+                Message::Plans { latest: zone.latest(SERVICE), active: zone.active_version(SERVICE) },
+            );
+        }
+    }
+
+    fn answer(&mut self, to: Address, query: Query, cx: &mut Context<'_, Dns>) {
+        let healthy = (0..).zip(&self.healthy_until).filter(|&(_, &until)| cx.elapsed() < until);
+        let healthy = healthy.map(|(place, _)| Endpoint(place)).collect();
+        let reply = self.server.reply(self.zone.machine(), query, healthy);
+        let tally = self.tally();
+        for (endpoint, _) in reply.answer.records().iter() {
+            let (_, _, answers) = &mut tally.sent[usize::from(endpoint.0)];
+            *answers += 1;
+        }
+        cx.emit(Event::Answered { to, reply, healthy });
+        cx.send(to, Message::Dns(Packet::Reply(reply)));
+    }
+
+    /// The tally of the active plan. Every plan has a record for each endpoint.
+    fn tally(&mut self) -> &mut Tally {
+        if let Some((version, plan)) = self.zone.machine().and_then(|zone| zone.active(SERVICE))
+            && version.0 != self.tally.generation
+        {
+            let records = self.jobs.endpoints.iter().zip(plan.iter());
+            self.tally.sent = records.map(|(&node, (_, record))| (node, record.weight(), 0)).collect();
+            self.tally.generation = version.0;
+        }
+        &mut self.tally
+    }
+}

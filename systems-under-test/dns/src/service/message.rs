@@ -1,0 +1,92 @@
+//! Messages, timers and events.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{self, Raft};
+use stormglass_core::op::request::RequestRet;
+use stormglass_core::prelude::*;
+use stormglass_kit::{Index, Part};
+
+use crate::{Endpoint, Endpoints, Packet, Records, Reply, Version, Zone, ZoneCommand};
+
+/// Requests are identified by the time at which they were sent, by the clock of the sender.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum Message {
+    /// Between name servers, or between an operator and a name server.
+    Zone(<Raft<Zone> as Part>::Message),
+    Dns(Packet),
+    HealthCheck(Time),
+    Healthy(Time),
+    /// From the leader to the enactors.
+    Plans {
+        latest: Option<(Version, Records)>,
+        active: Option<Version>,
+    },
+    /// From an enactor to the leader.
+    Enact(ZoneCommand),
+    /// From a client to an endpoint. `connects` marks the first request of a connection.
+    Request {
+        sent: Time,
+        work: Duration,
+        connects: bool,
+    },
+    /// From an operator to a name server.
+    ReadTally(Time),
+    Response(Time, RequestRet),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Timer {
+    Zone(raft::Timer),
+    HealthCheck,
+    /// An endpoint has finished a request.
+    Done(Address, Time),
+    Attempt,
+    Deadline,
+}
+
+#[derive(Clone, Serialize)]
+pub(crate) enum Event {
+    Zone(raft::Event),
+    /// An enactor has found a plan that is newer than the active one.
+    Preparing(Version),
+    /// A name server has executed the command of an enactor.
+    Executed {
+        index: Index,
+        command: ZoneCommand,
+    },
+    /// A name server replies to a resolver.
+    Answered {
+        to: Address,
+        reply: Reply,
+        healthy: Endpoints,
+    },
+    /// A resolver replies to a client.
+    Resolved {
+        to: Address,
+        reply: Reply,
+    },
+    /// An endpoint has received a request.
+    Requested {
+        client: Address,
+        endpoint: Endpoint,
+        sent: Time,
+        connects: bool,
+    },
+}
+
+/// The text in timelines.
+impl fmt::Debug for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Event::Zone(event) => event.fmt(f),
+            Event::Preparing(version) => write!(f, "prepares plan {version}"),
+            Event::Executed { command, .. } => write!(f, "executes: {command}"),
+            Event::Answered { to, reply, .. } | Event::Resolved { to, reply } => {
+                write!(f, "answers {to}: {reply:?}")
+            }
+            Event::Requested { client, endpoint, .. } => write!(f, "serves {client} as {endpoint:?}"),
+        }
+    }
+}

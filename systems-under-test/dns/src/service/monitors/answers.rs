@@ -1,0 +1,107 @@
+//! Answers are recent: those of name servers by their health checks, those of resolvers by the TTL.
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_kit::monitors::violated;
+
+use super::with_drift;
+use crate::service::Dns;
+use crate::service::message::Event;
+use crate::service::settings::Settings;
+use crate::{Answer, Endpoints, Lifetimes};
+
+#[derive(Clone)]
+pub(super) struct DeadEndpointsLeave {
+    settings: Settings,
+    /// The latest crash of each node.
+    crashed: SortedMap<NodeId, Time>,
+}
+
+impl DeadEndpointsLeave {
+    pub(super) const fn new(settings: &Settings) -> DeadEndpointsLeave {
+        DeadEndpointsLeave { settings: *settings, crashed: SortedMap::new() }
+    }
+}
+
+impl Monitor<Dns> for DeadEndpointsLeave {
+    fn name(&self) -> &'static str {
+        "dead-endpoints-leave"
+    }
+
+    fn about(&self) -> &'static str {
+        "a name server that knows a healthy endpoint names none that has been down for longer than `check-timeout`"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
+        let Event::Answered { reply, healthy, .. } = event else { return Verdict::Ok };
+        let servers = self.settings.jobs(world.cluster()).endpoints;
+        for (endpoint, _) in reply.answer.records().iter() {
+            let server = servers[usize::from(endpoint.0)];
+            let (None, Some(&crashed)) = (world.node(server), self.crashed.get(&server)) else { continue };
+            if *healthy != Endpoints::NONE && at.since(crashed) > with_drift(self.settings.check_timeout) {
+                let summary = format!(
+                    "{node} answered with {endpoint:?}, which is {server} and has been down since {crashed}"
+                );
+                let evidence = vec![format!("these endpoints pass its health checks: {healthy:?}")];
+                return violated(self.name(), at, server.to_string(), summary, evidence);
+            }
+        }
+        Verdict::Ok
+    }
+
+    fn on_crash(&mut self, at: Time, node: NodeId, _world: &dyn View<Dns>) -> Verdict {
+        self.crashed.insert(node, at);
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct TtlRespected {
+    lifetimes: Lifetimes,
+    /// When a name server last sent each answer to each resolver, and with which TTL.
+    sent: SortedMap<(Answer, Address), (Time, Duration)>,
+}
+
+impl TtlRespected {
+    pub(super) const fn new(lifetimes: Lifetimes) -> TtlRespected {
+        TtlRespected { lifetimes, sent: SortedMap::new() }
+    }
+}
+
+impl Monitor<Dns> for TtlRespected {
+    fn name(&self) -> &'static str {
+        "ttl-respected"
+    }
+
+    fn about(&self) -> &'static str {
+        "a resolver never extends the life of an answer, except for records with a TTL of zero during `serve-stale`"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Dns>) -> Verdict {
+        if let Event::Answered { to, reply, .. } = *event {
+            self.sent.insert((reply.answer, to), (at, reply.ttl));
+        }
+        let Event::Resolved { to, reply } = *event else { return Verdict::Ok };
+        let stale = match reply.answer {
+            Answer::ServerFailure => return Verdict::Ok,
+            Answer::Records(..) if reply.ttl.is_zero() => self.lifetimes.serve_stale,
+            Answer::Records(..) | Answer::NoSuchName => Duration::ZERO,
+        };
+        // The clients that wait for a reply get it even if its TTL is shorter than its journey.
+        let life = |ttl: Duration| with_drift((ttl + stale).max(self.lifetimes.query_timeout));
+        let source = match self.sent.get(&(reply.answer, node.into())) {
+            Some(&(sent, ttl)) if at + reply.ttl <= sent + life(ttl) => return Verdict::Ok,
+            Some(&(sent, ttl)) => {
+                format!("a name server sent this {} earlier, with a TTL of {ttl}", at.since(sent).rounded())
+            }
+            None => "no name server sent this".to_owned(),
+        };
+        violated(
+            self.name(),
+            at,
+            node.to_string(),
+            format!("{node} answered {to} with {reply:?}, but {source}"),
+            Vec::new(),
+        )
+    }
+}

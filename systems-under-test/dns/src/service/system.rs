@@ -1,0 +1,148 @@
+//! The types of the system, and how it embeds Raft.
+
+use serde::{Deserialize, Serialize};
+use stormglass_consensus::raft::{self, Raft, RaftBug, RaftSetup};
+use stormglass_core::op::request::{RequestOp, RequestRet};
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
+use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
+
+use super::client::DnsClient;
+use super::message::{Event, Message, Timer};
+use super::monitors;
+use super::node::{DnsNode, ENACTOR, ENDPOINT, RESOLVER};
+use super::settings::Settings;
+use crate::{DnsBug, Version, Zone, ZoneCommand};
+
+/// The settings and the planted bug.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(try_from = "Settings", into = "Settings")]
+pub(crate) struct Dns {
+    pub(super) settings: Settings,
+    pub(super) bug: Option<DnsBug>,
+    raft_bug: Option<RaftBug>,
+}
+
+impl Dns {
+    pub(super) const fn raft_setup(&self) -> RaftSetup {
+        RaftSetup { settings: self.settings.raft, bug: self.raft_bug }
+    }
+}
+
+impl TryFrom<Settings> for Dns {
+    type Error = SettingsError;
+
+    fn try_from(settings: Settings) -> Result<Dns, SettingsError> {
+        settings.check().map(|()| Dns { settings, bug: None, raft_bug: None })
+    }
+}
+
+impl From<Dns> for Settings {
+    fn from(system: Dns) -> Settings {
+        system.settings
+    }
+}
+
+impl System for Dns {
+    const NAME: &'static str = "dns";
+    type Node = DnsNode;
+    type Client = DnsClient;
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+    type Op = RequestOp;
+    type Ret = RequestRet;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> DnsNode {
+        DnsNode::new(self, id, cluster)
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> DnsClient {
+        DnsClient::new(self, id, cluster)
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        let Settings { name_servers, endpoints, resolvers, enactors, .. } = self.settings;
+        let jobs: u64 = [name_servers, endpoints, resolvers, enactors].map(u64::from).iter().sum();
+        if cluster.nodes().len() as u64 > jobs {
+            return Err(format!(
+                "`name-servers`, `endpoints`, `resolvers` and `enactors` have work for only {jobs} nodes"
+            ));
+        }
+        Ok(())
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        let Settings { publish_after, clean_up_after, check_timeout, .. } = self.settings;
+        vec![
+            DrawnSetting::span("publish-after", publish_after / 3..=publish_after),
+            DrawnSetting::span("clean-up-after", clean_up_after / 3..=clean_up_after),
+            DrawnSetting::span("check-timeout", check_timeout..=check_timeout * 3 / 2),
+        ]
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Dns>>> {
+        monitors::all(&self.settings)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Raft::<Zone>::checksum(&self.raft_setup())
+    }
+
+    fn roles() -> &'static [Role] {
+        &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, ENDPOINT, RESOLVER, ENACTOR, Role::STOPPED]
+    }
+
+    /// The name servers elect a leader, an enactor publishes a plan, and negative answers expire.
+    fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
+        let Settings { lifetimes, raft, deadline, .. } = self.settings;
+        let cached = lifetimes.negative_ttl.max(lifetimes.failure_ttl);
+        (stopped == 0)
+            .then(|| raft.election_timeout_max * 5 + self.settings.enactor_cycle() + cached + deadline)
+    }
+
+    fn bugs() -> &'static [Bug] {
+        DnsBug::TABLE
+    }
+
+    fn plant(&mut self, bug: &str) -> bool {
+        (self.bug, self.raft_bug) = (DnsBug::named(bug), RaftBug::of_part(bug));
+        self.bug.is_some() || self.raft_bug.is_some()
+    }
+}
+
+impl Embeds<Raft<Zone>> for Dns {
+    #[inline]
+    fn message(message: <Raft<Zone> as Part>::Message) -> Message {
+        Message::Zone(message)
+    }
+
+    #[inline]
+    fn timer(timer: raft::Timer) -> Timer {
+        Timer::Zone(timer)
+    }
+
+    #[inline]
+    fn event(event: raft::Event) -> Event {
+        Event::Zone(event)
+    }
+
+    #[inline]
+    fn event_of(event: &Event) -> Option<&raft::Event> {
+        if let Event::Zone(event) = event { Some(event) } else { None }
+    }
+
+    fn part_of(node: &DnsNode) -> Option<&Raft<Zone>> {
+        node.authority.as_ref().map(|authority| &authority.zone)
+    }
+
+    fn executed(
+        index: Index,
+        command: Command<ZoneCommand>,
+        _: Option<Version>,
+        _: &[(Address, Version)],
+    ) -> Option<Event> {
+        let Command::Leader(command) = command else { return None };
+        Some(Event::Executed { index, command })
+    }
+}
