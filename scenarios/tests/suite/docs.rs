@@ -115,14 +115,19 @@ fn follow(guide: &str) {
 }
 
 #[test]
+fn the_guides_to_comparisons_and_alerts_work() {
+    follow("comparing.md");
+    follow("alerts.md");
+}
+
+#[test]
 fn the_guide_to_a_first_scenario_works() {
     follow("first-scenario.md");
 }
 
 #[test]
-fn the_guides_to_comparisons_and_alerts_work() {
-    follow("comparing.md");
-    follow("alerts.md");
+fn the_guide_to_balancing_works() {
+    follow("balancing.md");
 }
 
 #[test]
@@ -137,6 +142,11 @@ fn the_guides_to_ci_and_engines_work() {
 }
 
 #[test]
+fn the_guide_to_backups_works() {
+    follow("backup.md");
+}
+
+#[test]
 fn the_guide_to_sweeps_on_many_machines_works() {
     follow("fleet.md");
 }
@@ -144,6 +154,7 @@ fn the_guide_to_sweeps_on_many_machines_works() {
 #[test]
 fn the_guides_to_faults_checks_and_systems_work() {
     follow("faults.md");
+    follow("routing.md");
     follow("checks.md");
     follow("systems.md");
 }
