@@ -73,7 +73,8 @@ impl<'c> Row<'c> {
 fn interval(value: &Statistics) -> [f64; 2] {
     let (mean, margin) = (value.mean(), value.margin().unwrap_or(0.0));
     let lowest = if value.min >= 0.0 { 0.0 } else { f64::MIN };
-    let highest = if value.unit == Unit::Share && value.max <= 1.0 { 1.0 } else { f64::MAX };
+    // A sum of shares can exceed 1 by a rounding error.
+    let highest = if value.unit == Unit::Share && value.max <= 1.0 + 1e-9 { 1.0 } else { f64::MAX };
     [mean - margin, mean + margin].map(|end| end.clamp(lowest, highest))
 }
 
