@@ -171,3 +171,48 @@ impl fmt::Debug for Layout {
         f.debug_struct("Layout").finish_non_exhaustive()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use stormglass_core::cluster::Place;
+
+    use super::*;
+
+    /// Regions with these numbers of nodes.
+    fn cluster(sizes: &[u32]) -> Cluster {
+        let places = (0..)
+            .zip(sizes)
+            .flat_map(|(region, &size)| (0..size).map(move |node| Place { region, zone: node % 3 }));
+        let names = (0..sizes.len()).map(|region| format!("r{region}")).collect();
+        Cluster::dense(sizes.iter().sum(), 0).in_regions(
+            names,
+            places.collect(),
+            vec![Duration::ZERO; sizes.len().pow(2)],
+        )
+    }
+
+    /// Whether the deployment promises to survive the loss of each region.
+    fn survives(settings: Settings, sizes: &[u32]) -> Vec<bool> {
+        let layout = Layout::new(&settings.try_into().unwrap(), &cluster(sizes));
+        (0..sizes.len()).map(|lost| layout.works(&|node| layout.region_of(node) != lost)).collect()
+    }
+
+    #[test]
+    fn the_loss_of_any_region_is_survived_with_three_regions_or_a_witness() {
+        let alone = Settings { serve_alone: true, ..Settings::default() };
+        assert_eq!(survives(Settings::default(), &[9, 9, 9]), [true; 3]);
+        assert_eq!(survives(Settings::default(), &[9, 9]), [false; 2]);
+        assert_eq!(survives(alone, &[9, 9]), [true, false]);
+        assert_eq!(survives(Settings { witnesses: 1, ..alone }, &[9, 9, 1]), [true; 3]);
+    }
+
+    #[test]
+    fn the_error_for_an_impossible_layout_names_the_cause() {
+        let error = |witnesses, sizes| {
+            Layout::check(&Settings { witnesses, ..Settings::default() }, &cluster(sizes)).unwrap_err()
+        };
+        assert!(error(0, &[3, 0, 3]).starts_with("r1 has no nodes"));
+        assert!(error(1, &[3, 0]).starts_with("`witnesses` is 1"));
+        assert!(error(0, &[1; 9]).ends_with("at most 8"));
+    }
+}

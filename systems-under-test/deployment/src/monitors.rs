@@ -7,7 +7,6 @@ mod pages;
 mod backups;
 mod replication;
 
-
 use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;

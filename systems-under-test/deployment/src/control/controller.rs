@@ -27,8 +27,10 @@ pub(crate) struct Controller {
     alerts: PendingAlerts,
     /// The directory as this controller has last announced it.
     announced: Directory,
-    /// How many appointments this incarnation has announced. Only a monitor and planted bugs read it.
+    /// How many appointments this incarnation has announced. Only a monitor and a planted bug read it.
     pub(crate) announcements: u64,
+    /// The latest epoch that this incarnation has proposed. Only a planted bug reads it.
+    proposed: Epoch,
 }
 
 impl Controller {
@@ -53,6 +55,7 @@ impl Controller {
             alerts: PendingAlerts::default(),
             announced: initial,
             announcements: 0,
+            proposed: Appointment::FIRST.epoch,
         })
     }
 
@@ -98,9 +101,9 @@ impl Controller {
         }
         self.poll(layout, cx);
         self.report_changes(layout, cx);
-        for change in self.decide(layout, cx) {
-            self.propose(change, layout, cx);
-        }
+        let mut changes = self.decide(layout, cx);
+        changes.iter_mut().for_each(|change| self.plant_bugs(change, layout, cx));
+        self.directory.propose_all(&changes, cx);
     }
 
     pub(crate) fn metrics(&self, layout: &Layout) -> impl Iterator<Item = Metric> {
@@ -123,9 +126,10 @@ impl Controller {
         let Some(directory) = self.directory.machine() else { return Vec::new() };
         let votes = Votes { layout, reports: self.reports.values().collect() };
         let mut changes = self.alerts.changes(directory, &votes, cx.elapsed());
-        let inherited = self.announcements == 0 && directory.appointment != Appointment::FIRST;
-if layout.has(DeploymentBug::FailoverNotResumed) && inherited && !directory.is_verified() { return changes; }
-changes.extend(match layout.settings().is_active_active() {
+        if !directory.is_verified() && self.ignores(directory.appointment, layout) {
+            return changes;
+        }
+        changes.extend(match layout.settings().is_active_active() {
             true => drain_or_restore(directory, &votes, cx),
             false => self.failover.supervise(directory, &votes, cx),
         });
@@ -135,8 +139,12 @@ changes.extend(match layout.settings().is_active_active() {
         changes
     }
 
-    fn propose(&mut self, mut change: Change, layout: &Layout, cx: &mut Cx<'_>) {
-        match change {
+    fn ignores(&self, appointment: Appointment, layout: &Layout) -> bool {
+        layout.has(DeploymentBug::FailoverNotResumed) && appointment.epoch != self.proposed
+    }
+
+    fn plant_bugs(&mut self, change: &mut Change, layout: &Layout, cx: &mut Cx<'_>) {
+        match *change {
             Change::Appoint { after, primary, takeover } if layout.has(DeploymentBug::AnnouncedFirst) => {
                 self.announce(
                     Appointment { epoch: Epoch(after.0 + 1), primary: primary as Region, takeover },
@@ -147,9 +155,9 @@ changes.extend(match layout.settings().is_active_active() {
             Change::Publish { ref mut version, .. } if layout.has(DeploymentBug::PlanVersionVolatile) => {
                 *version = Version(1 + self.announcements);
             }
+            Change::Appoint { after, .. } => self.proposed = Epoch(after.0 + 1),
             _ => {}
         }
-        self.directory.propose(change, cx);
     }
 
     /// Acts on a newly committed appointment at once, without waiting for the next round.
@@ -159,9 +167,11 @@ changes.extend(match layout.settings().is_active_active() {
             return;
         }
         self.observer.on_appointment(appointment, cx.elapsed());
-        if self.directory.leads().is_some() {
+        if self.directory.leads().is_some() && !self.ignores(appointment, layout) {
             cx.point("before-announcement");
-            self.announce(appointment, layout, cx); } }
+            self.announce(appointment, layout, cx);
+        }
+    }
 
     fn announce(&mut self, appointment: Appointment, layout: &Layout, cx: &mut Cx<'_>) {
         self.announcements += 1;

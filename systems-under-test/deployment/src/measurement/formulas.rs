@@ -61,10 +61,10 @@ pub(super) fn failover_time(layout: &Layout, origin: Region, lost: Region) -> Du
     let Settings { detection, ttl, attempt_timeout, probe_interval, .. } = *layout.settings();
     let next = preferred(layout, origin).into_iter().find(|&region| region != lost).unwrap_or(lost);
     let to_next = round_trip(layout, origin, next);
-    // A client resolves the name at its first attempt after the TTL.
-    let dns = attempt_timeout * ttl.as_nanos().div_ceil(attempt_timeout.as_nanos()).max(1) / 2 + to_next;
+    // A client resolves the name at its first attempt after the TTL. Detection falls anywhere in this cycle.
+    let cycle = attempt_timeout * ttl.as_nanos().div_ceil(attempt_timeout.as_nanos()).max(1);
     if layout.settings().is_active_active() {
-        return detection + dns + to_next;
+        return detection + cycle / 2 + to_next * 2;
     }
     let peers =
         (0..layout.cluster.first_of_each_region().len()).filter(|&region| region != lost && region != next);
@@ -73,7 +73,10 @@ pub(super) fn failover_time(layout: &Layout, origin: Region, lost: Region) -> Du
     let round_trips = if layout.stacks.len() > 2 { 3 } else { 1 };
     let promotion = probe_interval + to_peer * round_trips + layout.settings().resend_interval() / 2;
     let copy = to_peer * u64::from(layout.settings().replication == Mode::Synchronous);
-    detection + dns.max(promotion) + copy + to_next
+    // The mean time by which DNS is later than the promotion.
+    let rest = (cycle + to_next).saturating_sub(promotion).min(cycle);
+    let dns = rest * rest.as_millis() / cycle.as_millis().max(1) / 2;
+    detection + promotion + dns + copy + to_next
 }
 
 /// The time from the return of the only region until a client is served: its first election timeout, and the next retry.

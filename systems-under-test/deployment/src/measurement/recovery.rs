@@ -66,7 +66,9 @@ impl Period<'_> {
 
 pub(super) fn periods<'a>(run: &Run<'a>) -> Vec<Period<'a>> {
     let all = run.injected_faults.iter().map(|injected| (injected, &run.plan.faults[injected.fault].inject));
-    let harmful: Vec<_> = all.filter(|(injected, fault)| !HARMLESS.contains(&fault.name()) && injected.effect != Effect::default()).collect();
+    let harmful: Vec<_> = all
+        .filter(|(injected, fault)| !HARMLESS.contains(&fault.name()) && injected.effect != Effect::default())
+        .collect();
     let span = |injected: &InjectedFault| injected.at..injected.until.unwrap_or(run.ended);
     let mut times = vec![Time::ZERO, run.ended];
     times.extend(harmful.iter().flat_map(|(injected, _)| [injected.at, span(injected).end]));

@@ -16,7 +16,8 @@ type AnyMonitor = Box<dyn Monitor<Deployment>>;
 
 pub(super) fn monitors(system: Deployment) -> Vec<AnyMonitor> {
     let replicas = move |cluster: &Cluster| Layout::new(&system, cluster).store_regions();
-    let controllers = Rc::new(move |cluster: &Cluster| Regions::new(vec![Layout::new(&system, cluster).controllers]));
+    let controllers =
+        Rc::new(move |cluster: &Cluster| Regions::new(vec![Layout::new(&system, cluster).controllers]));
     let of_raft = Raft::<Directory>::monitors(&system.settings.directory(), &Group::ALL);
     let mut monitors: Vec<AnyMonitor> = Vec::new();
     for store in stormglass_cross_region::monitors(&system.settings.store(), replicas) {
@@ -54,7 +55,8 @@ impl Monitor<Deployment> for Replication {
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<Deployment>) -> Verdict {
-        self.predicted_rpo = formulas::recovery_point(&Layout::new(&self.system, world.cluster()), &world.faults());
+        self.predicted_rpo =
+            formulas::recovery_point(&Layout::new(&self.system, world.cluster()), &world.faults());
         let directory = self.directory.as_mut().map_or(Verdict::Ok, |directory| directory.on_end(at, world));
         self.store.on_end(at, world).and(directory)
     }
