@@ -65,7 +65,7 @@ fn workplace() -> tempfile::TempDir {
         }
         let copy = folder.path().join("scenarios").join(system.file_name().unwrap());
         for file in fs::read_dir(&system).unwrap().map(|file| file.unwrap().path()) {
-            if file.extension().is_some_and(|ending| ending == "toml") {
+            if file.extension().is_some_and(|ending| ending == "toml" || ending == "yml") {
                 fs::create_dir_all(&copy).unwrap();
                 fs::copy(&file, copy.join(file.file_name().unwrap())).unwrap();
             }
@@ -112,6 +112,12 @@ fn follow(guide: &str) {
             block.iter().for_each(|line| execute(line, folder.path()));
         }
     }
+}
+
+#[test]
+fn the_guides_to_comparisons_and_alerts_work() {
+    follow("comparing.md");
+    follow("alerts.md");
 }
 
 #[test]
