@@ -6,6 +6,7 @@ mod traffic;
 mod pages;
 mod backups;
 mod replication;
+mod story;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::KnownFault;
@@ -14,6 +15,7 @@ use stormglass_core::prelude::*;
 use crate::control::Directory;
 use crate::layout::Layout;
 use crate::{Deployment, Event};
+use story::Story;
 
 /// The kinds of faults that excuse nothing.
 pub(crate) const HARMLESS: [&str; 6] =
@@ -74,7 +76,7 @@ impl Step<'_> {
 }
 
 fn with_layout<I: Invariant>(system: Deployment) -> Box<dyn Monitor<Deployment>> {
-    Box::new(WithLayout { invariant: I::default(), system, layout: None })
+    Box::new(WithLayout { invariant: I::default(), system, layout: None, story: Story::default() })
 }
 
 /// The layout is known only when the run has begun.
@@ -83,6 +85,7 @@ struct WithLayout<I> {
     invariant: I,
     system: Deployment,
     layout: Option<Layout>,
+    story: Story,
 }
 
 impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
@@ -95,13 +98,17 @@ impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
+        self.story.record(at, node, event);
         if matches!(event, Event::Store(_) | Event::Directory(_) | Event::Balancing(_)) {
             return Verdict::Ok;
         }
         let layout = self.layout.get_or_insert_with(|| Layout::new(&self.system, world.cluster()));
         match self.invariant.check(event, &Step { at, node, layout, world }) {
             Ok(()) => Verdict::Ok,
-            Err(summary) => Violation { at: Some(at), ..Violation::new(I::NAME, summary) }.into(),
+            Err(summary) => {
+                Violation { at: Some(at), evidence: self.story.lines(), ..Violation::new(I::NAME, summary) }
+                    .into()
+            }
         }
     }
 }

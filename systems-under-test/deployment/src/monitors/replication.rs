@@ -7,6 +7,7 @@ use stormglass_core::prelude::*;
 use stormglass_cross_region::{EachRegion, Regions};
 use stormglass_kit::{Group, Protocol};
 
+use super::story::Story;
 use crate::control::Directory;
 use crate::layout::Layout;
 use crate::measurement::formulas;
@@ -23,7 +24,13 @@ pub(super) fn monitors(system: Deployment) -> Vec<AnyMonitor> {
     for store in stormglass_cross_region::monitors(&system.settings.store(), replicas) {
         let same = of_raft.iter().find(|monitor| monitor.name() == store.name());
         let directory = same.map(|monitor| EachRegion::new(monitor.clone(), controllers.clone()));
-        monitors.push(Box::new(Replication { system, store, directory, predicted_rpo: None }));
+        monitors.push(Box::new(Replication {
+            system,
+            store,
+            directory,
+            predicted_rpo: None,
+            story: Story::default(),
+        }));
     }
     monitors
 }
@@ -35,6 +42,7 @@ struct Replication {
     store: AnyMonitor,
     directory: Option<EachRegion<Deployment>>,
     predicted_rpo: Option<Duration>,
+    story: Story,
 }
 
 impl Monitor<Deployment> for Replication {
@@ -48,9 +56,19 @@ impl Monitor<Deployment> for Replication {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
         match (event, &mut self.directory) {
-            (Event::Store(_), _) => self.store.on_event(at, node, event, world),
+            (Event::Store(_), Some(_)) => self.store.on_event(at, node, event, world),
+            (Event::Store(_), None) => {
+                let mut verdict = self.store.on_event(at, node, event, world);
+                if let Verdict::Violated(violation) = &mut verdict {
+                    violation.evidence.extend(self.story.lines());
+                }
+                verdict
+            }
             (Event::Directory(_), Some(directory)) => directory.on_event(at, node, event, world),
-            _ => Verdict::Ok,
+            _ => {
+                self.story.record(at, node, event);
+                Verdict::Ok
+            }
         }
     }
 
