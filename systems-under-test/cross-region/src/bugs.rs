@@ -24,7 +24,7 @@ stormglass_core::bugs! {
             name: "read-unconfirmed",
             defect: "a synchronous read does not confirm that the region is still primary",
             mirrors: "stale reads from a deposed primary",
-            schedule: "delayed confirmations reach a replaced primary, which then answers a read",
+            schedule: "a primary is replaced before it notices that it is cut off, and answers a read",
             caught_by: ["linearizable"],
         },
         /// Sent records count as confirmed.

@@ -121,7 +121,7 @@ impl RegionState {
         let request = |client, sequence| Request { client, sequence: Sequence(sequence), op };
         match self.header.take() {
             Some(RegionCommand::Request { client, sequence, version }) => {
-                self.on_request(request(client, sequence), version)
+                self.on_request(request(client, sequence), version);
             }
             Some(RegionCommand::Copy { client, sequence, version }) => {
                 self.on_copy(Record::Operation(request(client, sequence), version));
@@ -255,7 +255,7 @@ impl StateMachine for RegionState {
             RegionCommand::Appoint { .. } | RegionCommand::Begin { .. } => {}
             RegionCommand::Request { .. } | RegionCommand::Copy { .. } => self.header = Some(command),
             RegionCommand::Follow { epoch, after, previous } => {
-                self.on_follow(epoch, RecordId { epoch: previous, position: after })
+                self.on_follow(epoch, RecordId { epoch: previous, position: after });
             }
             RegionCommand::Merge { origin, after } => {
                 let continues = self.streams.get(origin as usize).is_some_and(|stream| after <= stream.len());

@@ -23,6 +23,8 @@ pub(super) struct Losses {
     /// The latest epoch in which a primary has served, and its stream at that time.
     latest: (Epoch, Lineage),
     takeovers: u32,
+    /// Up to which position each region has stored the stream of an epoch, during this epoch.
+    stored: SortedMap<(Epoch, Region), u64>,
     kept: Vec<Write>,
     /// By the epoch in which the writes were acknowledged.
     lost: SortedMap<Epoch, Loss>,
@@ -81,6 +83,7 @@ impl Losses {
             promotions: Vec::new(),
             latest: (Appointment::FIRST.epoch, Lineage::default()),
             takeovers: 0,
+            stored: SortedMap::new(),
             kept: Vec::new(),
             lost: SortedMap::new(),
         }
@@ -117,11 +120,15 @@ impl Losses {
             loss.last = std::cmp::max_by_key(loss.last, write, |write| write.at);
         }
         loss.forced |= self.settings.is_forced(appointment) || later().any(|promotion| promotion.unbounded);
+        let stored = self.stored.range((appointment.epoch, 0)..=(appointment.epoch, Region::MAX));
+        let copies = stored.filter(|&(_, &position)| position >= record.position).count();
         let planned = Takeover::Switchover { from: region };
         let why = if later().all(|it| it.fenced.contains(&region) || it.appointment.takeover == planned) {
             format!("it was a party to the takeover of epoch {latest}")
         } else if loss.cause.is_none() {
             "no fault explains it".to_owned()
+        } else if !loss.forced && regions_of(nodes).is_some_and(|regions| copies >= regions.majority()) {
+            format!("{copies} regions had {record:?}")
         } else if !loss.forced && loss.positions.len() > most as usize {
             format!("a failover may lose at most {most}")
         } else if !loss.forced && loss.span() > rpo {
@@ -155,7 +162,7 @@ impl PartMonitor<Store> for Losses {
     }
 
     fn about(&self) -> &'static str {
-        "acknowledged writes are lost only by a failover without the old primary, after a fault, and within the RPO"
+        "only a failover after a fault loses acknowledged writes: within the RPO, and none that a majority of regions had"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
@@ -165,6 +172,10 @@ impl PartMonitor<Store> for Losses {
                     regions_of(nodes).is_some_and(|regions| fenced.len() >= regions.fencing_quorum());
                 let unbounded = self.settings.is_forced(appointment) && !has_quorum;
                 self.promotions.push(Promotion { at, appointment, fenced: fenced.clone(), unbounded });
+                Verdict::Ok
+            }
+            &StoreEvent::Stored { region, epoch, last, .. } if last.epoch == epoch => {
+                self.stored.insert((epoch, region), last.position);
                 Verdict::Ok
             }
             StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
