@@ -15,6 +15,7 @@ pub fn registry() -> Registry {
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
         stormglass_cross_region::systems(),
+        stormglass_quorum::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }
