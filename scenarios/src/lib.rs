@@ -19,6 +19,7 @@ pub fn registry() -> Registry {
         stormglass_cross_region::systems(),
         stormglass_backup::systems(),
         stormglass_deployment::systems(),
+        stormglass_quorum::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }
