@@ -60,10 +60,10 @@ impl DeploymentNode {
     fn on_store_message(&mut self, from: NodeId, message: StoreMessage, cx: &mut Cx<'_>) {
         match (&message, &mut self.server, &mut self.controller, &mut self.store) {
             (StoreMessage::Reply { .. }, Some(server), ..) => {
-                server.on_store(from, &message, &self.layout, cx)
+                server.on_store(from, &message, &self.layout, cx);
             }
             (StoreMessage::Status(_), _, Some(controller), _) => {
-                controller.on_message(from.into(), Message::Store(message), &self.layout, cx)
+                controller.on_message(from.into(), Message::Store(message), &self.layout, cx);
             }
             (.., Some(store)) => store.on_message(from.into(), message, cx),
             _ => {}
@@ -94,7 +94,7 @@ impl Node<Deployment> for DeploymentNode {
                 server.on_forward(balancer, attempt, request, patience, layout, cx);
             }
             (Message::Served(attempt, answer), Address::Node(server), Some(frontend), _) => {
-                frontend.on_served(server, attempt, answer, cx)
+                frontend.on_served(server, attempt, answer, cx);
             }
             (Message::Balancing(message), Address::Node(node), frontend, server) => {
                 frontend.iter_mut().for_each(|frontend| frontend.balancer.on_message(node, &message, cx));

@@ -67,11 +67,11 @@ impl Controller {
                 self.follow_appointment(layout, cx);
             }
             (_, Message::Reply(probe, answer)) => {
-                self.observer.on_answer(layout.region_of(from), probe, answer, layout, cx)
+                self.observer.on_answer(layout.region_of(from), probe, answer, layout, cx);
             }
             (Address::Node(node), Message::Alive) => self.observer.on_alive(node, now),
             (_, Message::Poll(at)) => {
-                cx.send(from, Message::Report(Box::new(self.observer.report(at, layout, now))))
+                cx.send(from, Message::Report(Box::new(self.observer.report(at, layout, now))));
             }
             (Address::Node(node), Message::Report(report))
                 if self.reports.get(&node).is_none_or(|old| old.polled < report.polled) =>

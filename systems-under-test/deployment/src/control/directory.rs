@@ -112,7 +112,7 @@ impl StateMachine for Directory {
             }
             Change::Verify { epoch } => self.verified = self.verified.max(epoch),
             Change::Drain { region } if !self.drained.contains(&(region as Region)) => {
-                self.drained.push(region as Region)
+                self.drained.push(region as Region);
             }
             Change::Restore { region } => self.drained.retain(|&other| other != region as Region),
             Change::Publish { name, version, records } => {

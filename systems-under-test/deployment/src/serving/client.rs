@@ -105,7 +105,7 @@ impl Client<Deployment> for DeploymentClient {
     fn on_message(&mut self, _from: Address, message: Message, cx: &mut Cx<'_>) {
         match message {
             Message::Reply(sequence, Answer::Done(ret)) if sequence == self.sequence => {
-                self.complete(Outcome::Ok(ret), cx)
+                self.complete(Outcome::Ok(ret), cx);
             }
             Message::Dns(Packet::Reply(reply)) => {
                 let packets = self.resolver.on_reply(reply, cx.elapsed());

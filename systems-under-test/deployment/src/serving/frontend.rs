@@ -40,13 +40,13 @@ impl Frontend {
         }
         let within = layout.system.balancing.settings().attempt_timeout;
         let next = self.balancer.request((from, request), request.op.key(), Some(within), cx);
-        self.follow(Some(next), cx);
+        self.follow(Some(&next), cx);
     }
 
     pub(crate) fn on_served(&mut self, by: NodeId, attempt: AttemptId, answer: Answer, cx: &mut Cx<'_>) {
         if answer == Answer::Refused {
             let next = self.balancer.failed(attempt, Failure::Busy, cx);
-            self.follow(next, cx);
+            self.follow(next.as_ref(), cx);
         } else if let Some(call) = self.balancer.served(attempt, by, cx) {
             self.reply(call, answer, cx);
         }
@@ -54,7 +54,7 @@ impl Frontend {
 
     pub(crate) fn on_timer(&mut self, timer: balancer::Timer, cx: &mut Cx<'_>) {
         let next = self.balancer.on_timer(timer, cx);
-        self.follow(next, cx);
+        self.follow(next.as_ref(), cx);
     }
 
     pub(crate) fn metrics(&self) -> [Metric; 3] {
@@ -65,12 +65,12 @@ impl Frontend {
         ]
     }
 
-    fn follow(&mut self, next: Option<Next<Call>>, cx: &mut Cx<'_>) {
+    fn follow(&mut self, next: Option<&Next<Call>>, cx: &mut Cx<'_>) {
         match next {
-            Some(Next::Send { to, attempt, patience, request: (_, request) }) => {
+            Some(&Next::Send { to, attempt, patience, request: (_, request) }) => {
                 cx.send(to, Message::Forward(attempt, request, patience));
             }
-            Some(Next::Refuse(call)) => self.reply(call, Answer::Refused, cx),
+            Some(&Next::Refuse(call)) => self.reply(call, Answer::Refused, cx),
             None => {}
         }
     }
