@@ -14,6 +14,7 @@ pub fn registry() -> Registry {
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
+        stormglass_storage::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }

@@ -78,7 +78,7 @@ pub use merged_monitors::merge_monitors;
 pub use part::{Embeds, Part};
 pub use part_context::PartContext;
 pub use part_monitor::{Group, GroupView, PartMonitor};
-pub use replicated::{Protocol, Replicated, ReplicatedNode};
+pub use replicated::{JoinedNames, Protocol, Replicated, ReplicatedNode};
 pub use setup::{ProtocolSettings, Setup};
 pub use snapshot::Snapshot;
 pub use state_machine::{Contacts, InvalidSnapshot, StateMachine};

@@ -285,8 +285,8 @@ impl<P: Protocol> Node<Replicated<P>> for ReplicatedNode<P> {
     }
 }
 
-/// The names of a protocol and a state machine, joined at compile time.
-struct JoinedNames {
+/// The name of a generic system, joined at compile time from two names: those of a protocol and a state machine, for example.
+pub struct JoinedNames {
     bytes: [u8; JoinedNames::MAX],
     length: usize,
 }
@@ -295,7 +295,8 @@ impl JoinedNames {
     const MAX: usize = 64;
 
     /// Joins the names with a hyphen. An empty second name adds nothing.
-    const fn new(protocol: &str, machine: &str) -> JoinedNames {
+    #[must_use]
+    pub const fn new(protocol: &str, machine: &str) -> JoinedNames {
         let mut joined = JoinedNames { bytes: [0; JoinedNames::MAX], length: 0 }.with(protocol);
         if !machine.is_empty() {
             joined = joined.with("-").with(machine);
@@ -313,7 +314,9 @@ impl JoinedNames {
         self
     }
 
-    const fn as_str(&self) -> &str {
+    /// The joined name.
+    #[must_use]
+    pub const fn as_str(&self) -> &str {
         match str::from_utf8(self.bytes.split_at(self.length).0) {
             Ok(name) => name,
             Err(_) => panic!("two joined strings are a string"),

@@ -140,4 +140,5 @@ fn the_guides_to_faults_checks_and_systems_work() {
     follow("faults.md");
     follow("checks.md");
     follow("systems.md");
+    follow("storage.md");
 }

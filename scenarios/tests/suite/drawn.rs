@@ -25,6 +25,7 @@ fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
+        stormglass_storage::systems(),
     ];
     let (library, registry) = (library(), registry());
     let storms = library.names().unwrap().into_iter().filter(|name| name.ends_with("/storm"));

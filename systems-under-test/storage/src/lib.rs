@@ -1,0 +1,32 @@
+//! The storage of one machine, as systems under test.
+//!
+//! - [`checkpoint`]: a write-ahead log with checkpoints, for any state machine. It survives crashes.
+//! - [`volume`]: mirrored and parity volumes, below any system. They survive damaged and lost drives.
+
+pub mod checkpoint;
+pub mod volume;
+
+mod sealed;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use stormglass_consensus::RaftKv;
+use stormglass_state_machines::KeyValueStore;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![
+        engines.add_to(linearizable_kv::<checkpoint::Checkpointed<KeyValueStore>>()).erased(),
+        engines.add_to(linearizable_kv::<volume::OnVolume<RaftKv>>()).erased(),
+    ]
+}

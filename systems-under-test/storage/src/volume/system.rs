@@ -1,0 +1,129 @@
+//! A system whose nodes have volumes instead of disks.
+
+use std::fmt;
+
+use serde::{Deserialize, Deserializer, Serialize};
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
+use stormglass_kit::JoinedNames;
+
+use super::inner_monitor::InnerMonitor;
+use super::monitors::{KeepsData, RedundancyRestored};
+use super::{Settings, Setup, VolumeBug, VolumeClient, VolumeEvent, VolumeNode};
+
+/// The time that is allowed for mounting a volume, or for one repair. Both take a few syncs.
+pub(super) const REPAIR_TIME: Duration = Duration::from_millis(500);
+
+/// The system `S` with a volume below each node. It has the settings, monitors and planted bugs of `S`, and those of the volume.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OnVolume<S> {
+    #[serde(flatten)]
+    inner: S,
+    #[serde(default, deserialize_with = "checked")]
+    volume: Settings,
+    #[serde(skip)]
+    bug: Option<VolumeBug>,
+}
+
+/// The timers of the wrapped system, and those of the volume.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Timer<T> {
+    /// A timer of the wrapped system.
+    System(T),
+    /// The next scrub is due.
+    Scrub,
+    /// The volume repeats an operation of a drive that has failed.
+    DriveRetry,
+    /// The volume reports the next completed sync.
+    ReportSync,
+}
+
+/// The events of the wrapped system, and those of the volume.
+#[derive(Clone, Serialize)]
+pub enum Event<E> {
+    /// An event of the wrapped system.
+    System(E),
+    /// An event of the volume.
+    Volume(VolumeEvent),
+}
+
+impl<E: fmt::Debug> fmt::Debug for Event<E> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Event::System(event) => event.fmt(f),
+            Event::Volume(event) => write!(f, "Volume{event:?}"),
+        }
+    }
+}
+
+impl<S: System> OnVolume<S> {
+    const JOINED: &'static JoinedNames = &JoinedNames::new(S::NAME, "on-volume");
+}
+
+impl<S: System> System for OnVolume<S> {
+    const NAME: &'static str = Self::JOINED.as_str();
+    const COPIES: bool = S::COPIES;
+    type Node = VolumeNode<S>;
+    type Client = VolumeClient<S::Client>;
+    type Message = S::Message;
+    type Timer = Timer<S::Timer>;
+    type Event = Event<S::Event>;
+    type Op = S::Op;
+    type Ret = S::Ret;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> VolumeNode<S> {
+        VolumeNode::new(self.inner.node(id, cluster), Setup { settings: self.volume, bug: self.bug })
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> Self::Client {
+        VolumeClient::new(self.inner.client(id, cluster))
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        self.inner.check_cluster(cluster)
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        let mut monitors: Vec<Box<dyn Monitor<Self>>> =
+            vec![Box::new(KeepsData::new(self.volume)), Box::new(RedundancyRestored::new(self.volume))];
+        for monitor in self.inner.monitors() {
+            monitors.push(Box::new(InnerMonitor::new(monitor, self.volume)));
+        }
+        monitors
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        self.inner.drawn_settings()
+    }
+
+    /// Faults may damage drives of all nodes. But with limited spares they could destroy a volume, which is beyond the budget.
+    fn survives(&self, nodes: usize) -> usize {
+        self.volume.spares.map_or(nodes, |_| 0)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        self.inner.checksum()
+    }
+
+    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
+        Some(self.inner.recovers_within(nodes, stopped)? + REPAIR_TIME)
+    }
+
+    fn roles() -> &'static [Role] {
+        S::roles()
+    }
+
+    fn bugs() -> &'static [Bug] {
+        VolumeBug::TABLE
+    }
+
+    fn plant(&mut self, bug: &str) -> bool {
+        VolumeBug::named(bug).inspect(|&bug| self.bug = Some(bug)).is_some() || self.inner.plant(bug)
+    }
+}
+
+fn checked<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Settings, D::Error> {
+    let settings = Settings::deserialize(deserializer)?;
+    settings.check().map(|()| settings).map_err(serde::de::Error::custom)
+}
