@@ -20,6 +20,7 @@ pub fn registry() -> Registry {
         stormglass_backup::systems(),
         stormglass_deployment::systems(),
         stormglass_quorum::systems(),
+        stormglass_storage::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }
