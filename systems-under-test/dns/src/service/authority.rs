@@ -52,8 +52,8 @@ impl Authority {
                         self.healthy_until[place].max(sent + self.settings.check_timeout);
                 }
             }
-            Message::ReadTally(sent) => {
-                cx.send(from, Message::Response(sent, RequestRet::Tally(self.tally().clone())));
+            Message::ReadTally(id) => {
+                cx.send(from, Message::Response(id, RequestRet::Tally(self.tally().clone())));
             }
             _ => {}
         }

@@ -33,10 +33,10 @@ impl DnsClient {
     }
 
     fn attempt(&mut self, cx: &mut Context<'_, Dns>) {
-        let Some((op, _)) = self.open else { return };
+        let Some((op, id)) = self.open else { return };
         self.connected = false;
         match op {
-            RequestOp::Serve { work } => self.request(work, cx),
+            RequestOp::Serve { work } => self.request(id, work, cx),
             RequestOp::Drain { server } => self.edit(server, Record::backup(1), cx),
             RequestOp::Restore { server } => self.edit(server, Record::primary(1), cx),
             RequestOp::Weigh { server, weight } => match u8::try_from(weight) {
@@ -45,13 +45,13 @@ impl DnsClient {
             },
             RequestOp::Tally { balancer } => {
                 let servers = &self.jobs.name_servers;
-                cx.send(servers[balancer as usize % servers.len()], Message::ReadTally(cx.elapsed()));
+                cx.send(servers[balancer as usize % servers.len()], Message::ReadTally(id));
                 cx.set_timer(Timer::Attempt, self.settings.attempt_timeout);
             }
         }
     }
 
-    fn request(&mut self, work: Duration, cx: &mut Context<'_, Dns>) {
+    fn request(&mut self, id: Time, work: Duration, cx: &mut Context<'_, Dns>) {
         let sent = cx.elapsed();
         let mut timeout = self.settings.lifetimes.query_timeout;
         match self.pool.route(sent, cx.rng()) {
@@ -59,7 +59,7 @@ impl DnsClient {
                 let connects = self.pool.connected_at() == Some(sent);
                 cx.send(
                     self.jobs.endpoints[usize::from(endpoint.0)],
-                    Message::Request { sent, work, connects },
+                    Message::Request { id, sent, work, connects },
                 );
                 (self.connected, timeout) = (true, self.settings.attempt_timeout + work);
             }
@@ -98,11 +98,11 @@ impl Client<Dns> for DnsClient {
         match message {
             Message::Dns(Packet::Reply(reply)) => {
                 self.pool.on_reply(reply);
-                if let (Some((RequestOp::Serve { work }, _)), false) = (self.open, self.connected) {
-                    self.request(work, cx);
+                if let (Some((RequestOp::Serve { work }, id)), false) = (self.open, self.connected) {
+                    self.request(id, work, cx);
                 }
             }
-            Message::Response(sent, ret) if self.open.is_some_and(|(_, invoked)| sent >= invoked) => {
+            Message::Response(id, ret) if self.open.is_some_and(|(_, invoked)| id == invoked) => {
                 self.complete(Outcome::Ok(ret), cx);
             }
             Message::Zone(message) => {

@@ -10,7 +10,7 @@ use stormglass_kit::{Index, Part};
 
 use crate::{Endpoint, Endpoints, Packet, Records, Reply, Version, Zone, ZoneCommand};
 
-/// Requests are identified by the time at which they were sent, by the clock of the sender.
+/// A request is identified by the time of its invocation, and a health check by the time at which it was sent.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Message {
     /// Between name servers, or between an operator and a name server.
@@ -27,6 +27,7 @@ pub(crate) enum Message {
     Enact(ZoneCommand),
     /// From a client to an endpoint. `connects` marks the first request of a connection.
     Request {
+        id: Time,
         sent: Time,
         work: Duration,
         connects: bool,

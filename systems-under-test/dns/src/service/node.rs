@@ -70,10 +70,10 @@ impl Node<Dns> for DnsNode {
         match message {
             Message::Dns(packet @ (Packet::Query(_) | Packet::Reply(_))) => self.resolve(from, packet, cx),
             Message::HealthCheck(sent) => cx.send(from, Message::Healthy(sent)),
-            Message::Request { sent, work, connects } => {
+            Message::Request { id, sent, work, connects } => {
                 let Some(endpoint) = self.endpoint else { return };
                 cx.emit(Event::Requested { client: from, endpoint, sent, connects });
-                cx.set_timer(Timer::Done(from, sent), work);
+                cx.set_timer(Timer::Done(from, id), work);
             }
             Message::Plans { latest, active } => {
                 if let Some(command) =
@@ -94,8 +94,8 @@ impl Node<Dns> for DnsNode {
         match (timer, &mut self.authority) {
             (Timer::Zone(timer), Some(authority)) => authority.zone.on_timer(timer, cx),
             (Timer::HealthCheck, Some(authority)) => authority.check_and_report(cx),
-            (Timer::Done(client, sent), _) => {
-                cx.send(client, Message::Response(sent, RequestRet::Served(self.id)));
+            (Timer::Done(client, id), _) => {
+                cx.send(client, Message::Response(id, RequestRet::Served(self.id)));
             }
             _ => {}
         }
