@@ -1,28 +1,42 @@
 //! The shipped systems and their scenarios, with one line for each crate of systems.
 
-use stormglass::subject::AddEngines;
+use std::sync::Arc;
+
+use stormglass::subject::{AddEngines, AnySystem};
 use stormglass::{AvailabilityModel, Library, Registry};
+
+/// Calls this function of each crate of systems, and joins the results.
+macro_rules! of_each_crate {
+    ($($call:tt)*) => {
+        <[Vec<Arc<dyn AnySystem>>]>::concat(&[
+            #[cfg(feature = "stormglass-consensus")] stormglass_consensus::$($call)*,
+            #[cfg(feature = "stormglass-paxos")] stormglass_paxos::$($call)*,
+            #[cfg(feature = "stormglass-commitment")] stormglass_commitment::$($call)*,
+            #[cfg(feature = "stormglass-lock")] stormglass_lock::$($call)*,
+            #[cfg(feature = "stormglass-failover")] stormglass_failover::$($call)*,
+            #[cfg(feature = "stormglass-balancing")] stormglass_balancing::$($call)*,
+            #[cfg(feature = "stormglass-replication")] stormglass_replication::$($call)*,
+            #[cfg(feature = "stormglass-cross-region")] stormglass_cross_region::$($call)*,
+            #[cfg(feature = "stormglass-quorum")] stormglass_quorum::$($call)*,
+            #[cfg(feature = "stormglass-storage")] stormglass_storage::$($call)*,
+            #[cfg(feature = "stormglass-backup")] stormglass_backup::$($call)*,
+            #[cfg(feature = "stormglass-dns")] stormglass_dns::$($call)*,
+            #[cfg(feature = "stormglass-detection")] stormglass_detection::$($call)*,
+            #[cfg(feature = "stormglass-deployment")] stormglass_deployment::$($call)*,
+        ])
+    };
+}
+
+/// Every shipped system that has nodes, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    of_each_crate!(systems())
+}
 
 /// Every shipped system, on the kernel.
 #[must_use]
 pub fn registry() -> Registry {
-    let crates = [
-        stormglass_consensus::systems(),
-        stormglass_paxos::systems(),
-        stormglass_commitment::systems(),
-        stormglass_lock::systems(),
-        stormglass_dns::systems(),
-        stormglass_detection::systems(),
-        stormglass_failover::systems(),
-        stormglass_balancing::systems(),
-        stormglass_replication::systems(),
-        stormglass_cross_region::systems(),
-        stormglass_backup::systems(),
-        stormglass_deployment::systems(),
-        stormglass_quorum::systems(),
-        stormglass_storage::systems(),
-    ];
-    crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
+    registry_of(systems())
 }
 
 /// Every shipped system, on the kernel and on these engines. The availability model runs on no engine, because it has
@@ -31,16 +45,11 @@ pub fn registry() -> Registry {
 /// Each engine compiles every system again, so callers should add only one.
 #[must_use]
 pub fn registry_on(engines: &impl AddEngines) -> Registry {
-    let crates = [
-        stormglass_consensus::systems_on(engines),
-        stormglass_paxos::systems_on(engines),
-        stormglass_commitment::systems_on(engines),
-        stormglass_lock::systems_on(engines),
-        stormglass_failover::systems_on(engines),
-        stormglass_balancing::systems_on(engines),
-        stormglass_replication::systems_on(engines),
-    ];
-    crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
+    registry_of(of_each_crate!(systems_on(engines)))
+}
+
+fn registry_of(systems: Vec<Arc<dyn AnySystem>>) -> Registry {
+    systems.into_iter().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }
 
 /// The shipped scenarios. Cargo finds them next to the manifest, and the command in the folder `scenarios` of the

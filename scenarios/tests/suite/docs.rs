@@ -159,3 +159,9 @@ fn the_guides_to_faults_checks_and_systems_work() {
     follow("systems.md");
     follow("storage.md");
 }
+
+#[test]
+fn the_guides_to_regions_work() {
+    follow("replication.md");
+    follow("deployment.md");
+}

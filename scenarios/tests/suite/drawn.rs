@@ -13,23 +13,10 @@ use stormglass::plan::plan::Plan;
 use stormglass::plan::scenario::{Phases, TimedFault};
 use stormglass::prelude::Duration;
 use stormglass::subject::AnySystem;
-use stormglass_scenarios::{library, registry};
+use stormglass_scenarios::{library, registry, systems};
 
 /// Every shipped system, with its storm.
 fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
-    let crates = [
-        stormglass_consensus::systems(),
-        stormglass_paxos::systems(),
-        stormglass_commitment::systems(),
-        stormglass_lock::systems(),
-        stormglass_dns::systems(),
-        stormglass_detection::systems(),
-        stormglass_failover::systems(),
-        stormglass_balancing::systems(),
-        stormglass_replication::systems(),
-        stormglass_backup::systems(),
-        stormglass_storage::systems(),
-    ];
     let (library, registry) = (library(), registry());
     let storms = library.names().unwrap().into_iter().filter(|name| name.ends_with("/storm"));
     let storms: Vec<Scenario> = storms.map(|name| library.load(&name, &registry).unwrap().scenario).collect();
@@ -37,7 +24,7 @@ fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
         let storm = storms.iter().find(|storm| storm.system == system.name()).unwrap().clone();
         (system, storm)
     };
-    crates.into_iter().flatten().map(storm_of).collect()
+    systems().into_iter().map(storm_of).collect()
 }
 
 /// Every role that nodes have in a few storms is declared by the system.

@@ -13,6 +13,7 @@ mod determinism;
 mod docs;
 mod drawn;
 mod fleet;
+mod formulas;
 mod looking;
 mod mistakes;
 mod parts;
