@@ -44,7 +44,12 @@ fn nodes_have_only_declared_roles() {
                 );
             }
         }
-        assert!(played.is_subset(&declared) && played.len() > 1, "{}: {played:?}", system.name());
+        let has_one_role = system.name() == "quorum";
+        assert!(
+            played.is_subset(&declared) && (played.len() > 1 || has_one_role),
+            "{}: {played:?}",
+            system.name()
+        );
     }
 }
 
@@ -53,7 +58,8 @@ fn nodes_have_only_declared_roles() {
 fn every_system_is_slow_on_slow_machines() {
     for (system, storm) in storms() {
         let name = system.name();
-        let calm = Scenario { nemesis: None, faults: Vec::new(), phases: Phases::default(), ..storm };
+        let calm =
+            Scenario { nemesis: None, outages: None, faults: Vec::new(), phases: Phases::default(), ..storm };
         let slow = Fault::Slow(Slow { target: Target::All, factor: 1_000, step: Duration::ZERO });
         let slow = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(8)).inject(slow);
         let configured = system.configure(&calm.params, None).unwrap();

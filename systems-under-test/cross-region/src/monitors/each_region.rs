@@ -17,10 +17,7 @@ pub struct EachRegion<S: System> {
 
 impl<S: System> EachRegion<S> {
     /// Copies `original` for each of these groups of nodes.
-    pub fn new(
-        original: Box<dyn Monitor<S>>,
-        regions: Rc<dyn Fn(&Cluster) -> Regions>,
-    ) -> EachRegion<S> {
+    pub fn new(original: Box<dyn Monitor<S>>, regions: Rc<dyn Fn(&Cluster) -> Regions>) -> EachRegion<S> {
         EachRegion { original, regions, copies: Vec::new() }
     }
 }
