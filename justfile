@@ -60,7 +60,7 @@ fleet-limits:
 
 # Compares the kernel with a bare event loop, in one run on the same state machines; with instruction counts. `just bench engines` compares it with madsim and turmoil.
 bench *arguments:
-    {{ if arguments =~ '^engines' { "cd harness/engines && cargo run -q --profile sweep -p stormglass-engine-bench -- " + arguments } else { "cargo bench --profile " + (if arguments =~ "--quick" { "dev" } else { "sweep" }) + " -p stormglass-kernel --bench kernel -- " + arguments } }}
+    {{ if arguments =~ '^engines' { "cd harness/engines && cargo run -q --profile benchmark -p stormglass-engine-bench -- " + arguments } else { "cargo bench --profile " + (if arguments =~ "--quick" { "dev" } else { "sweep" }) + " -p stormglass-kernel --bench kernel -- " + arguments } }}
 
 # Runs the command with all engines: `just engines run raft/storm --engine madsim`.
 [working-directory: 'harness/engines']
@@ -102,7 +102,7 @@ page-test *arguments:
     cargo run -q -p stormglass-report --example pages -- target/pages
     cd harness/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && PAGES="$PWD/../../../target/pages" npx playwright test {{arguments}}
 
-# Tests the other engines: madsim, turmoil and real sockets. `just engines-test -p stormglass-madsim` tests one of them.
+# Tests the other engines: madsim, turmoil and real sockets. `just engines-test -p stormglass-madsim` tests one of them. STORMGLASS_REPEATED_SEEDS=200 tests determinism on more seeds.
 [working-directory: 'harness/engines']
 engines-test *arguments:
     cargo fmt --all --check
@@ -170,7 +170,7 @@ schema:
 
 # Checks the schema with tombi (from PyPI): it must accept every shipped scenario, and reject each of a folder of invalid ones.
 schema-check:
-    tombi lint --offline --quiet --error-on-warnings scenarios/*/*.toml harness/engines/scenarios/*/*.toml
+    tombi lint --offline --quiet --error-on-warnings scenarios/*/*.toml harness/engines/scenarios/*/*.toml systems-under-test/published/openraft/scenarios/*/*.toml
     for wrong in harness/files/tests/wrong_scenarios/*.toml; do if tombi lint --offline --quiet $wrong >/dev/null 2>&1; then echo "$wrong is accepted"; exit 1; fi; done
 
 # Reviews changed snapshots one by one (needs cargo-insta).

@@ -3,18 +3,10 @@
 use std::path::Path;
 use std::process::ExitCode;
 
-use stormglass::{Library, Registry, linearizable_kv};
-use stormglass_applications::axum::AxumKv;
-use stormglass_applications::openraft::OpenraftKv;
-use stormglass_applications::tonic::TonicKv;
-use stormglass_engine_driver::Hosted;
-use stormglass_turmoil::TurmoilHosts;
+use stormglass::{Library, Registry};
 
 fn registry() -> Registry {
-    Registry::new()
-        .with(linearizable_kv::<Hosted<AxumKv>>().engine(TurmoilHosts).without_kernel())
-        .with(linearizable_kv::<Hosted<OpenraftKv>>().engine(TurmoilHosts).without_kernel())
-        .with(linearizable_kv::<Hosted<TonicKv>>().engine(TurmoilHosts).without_kernel())
+    stormglass_applications::systems().into_iter().fold(Registry::new(), Registry::with)
 }
 
 fn library() -> Library {

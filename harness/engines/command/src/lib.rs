@@ -2,21 +2,14 @@
 
 use std::path::Path;
 
-use stormglass_applications::axum::AxumKv;
-use stormglass_applications::openraft::OpenraftKv;
-use stormglass_applications::tonic::TonicKv;
 use stormglass_cli::Library;
-use stormglass_engine_driver::Hosted;
-use stormglass_explore::{Registry, linearizable_kv};
-use stormglass_turmoil::TurmoilHosts;
+use stormglass_explore::Registry;
 
 /// All systems that this command can run.
 #[must_use]
 pub fn registry() -> Registry {
-    let registry = stormglass_engine_registry::registry()
-        .with(linearizable_kv::<Hosted<AxumKv>>().engine(TurmoilHosts).without_kernel())
-        .with(linearizable_kv::<Hosted<OpenraftKv>>().engine(TurmoilHosts).without_kernel())
-        .with(linearizable_kv::<Hosted<TonicKv>>().engine(TurmoilHosts).without_kernel());
+    let applications = stormglass_applications::systems().into_iter().chain(stormglass_openraft::systems());
+    let registry = applications.fold(stormglass_engine_registry::registry(), Registry::with);
     #[cfg(all(madsim, feature = "etcd"))]
     let registry = registry.with(stormglass_services::etcd::subject());
     #[cfg(all(madsim, feature = "s3"))]
@@ -40,6 +33,7 @@ pub fn library() -> Library {
     let engines = manifest.join("..");
     let library = Library::in_folder(engines.join("scenarios"))
         .also_in(engines.join("../../scenarios"))
+        .also_in(engines.join("../../systems-under-test/published/openraft/scenarios"))
         // Regressions are kept in this crate, because no other crate knows all these engines and systems.
         .keeping_in(manifest.join("snapshots/regressions"));
     // Scenarios of systems that are not built in would be reported as errors.

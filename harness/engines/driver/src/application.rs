@@ -17,9 +17,14 @@ use std::hash::Hash;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
+use stormglass_core::cluster::Cluster;
+use stormglass_core::monitor::Monitor;
+use stormglass_core::settings::DrawnSetting;
+use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
 
 use crate::host::{ClientHost, ServerHost};
+use crate::hosted::Hosted;
 
 /// The error that a server or a client ends with.
 pub type BoxError = Box<dyn Error + Send + Sync>;
@@ -45,6 +50,8 @@ pub trait Application: Clone + Send + Sync + 'static {
         + Send
         + Sync
         + 'static;
+    /// What servers [emit](ServerHost::emit) for monitors and timelines. `String` is enough for timelines.
+    type Event: Clone + Debug + Serialize + Send + 'static;
 
     /// Runs a server from boot to crash. It is called again after every restart; only data on the [disk](ServerHost::disk) is left then. An error is
     /// a violation. A panic in any of its tasks is a violation too, even if the program catches it.
@@ -53,6 +60,29 @@ pub trait Application: Clone + Send + Sync + 'static {
     /// Runs a client: it takes [operations](ClientHost::next) one at a time, forever, and completes each. An error is a violation. If a client
     /// returns, the verdict is unknown.
     fn client(&self, host: ClientHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static;
+
+    /// Creates the monitors of one run. They see the [events](crate::HostEvent), crashes, roles and disks of all servers.
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Hosted<Self>>>> {
+        Vec::new()
+    }
+
+    /// All roles that servers [set](ServerHost::set_role). If this list is not empty, scenarios that target another role are rejected.
+    fn roles() -> &'static [Role] {
+        &[]
+    }
+
+    /// The settings that a storm draws at random for each seed, unless the scenario sets them.
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
+    /// Checks that the application can run on this cluster with these settings.
+    ///
+    /// # Errors
+    /// What the application needs, in one sentence.
+    fn check_cluster(&self, _cluster: &Cluster) -> Result<(), String> {
+        Ok(())
+    }
 
     /// How many copies of its data can be destroyed without data loss; see [`System::survives`](stormglass_core::system::System::survives).
     fn survives(&self, _nodes: usize) -> usize {

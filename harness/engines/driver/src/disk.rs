@@ -36,7 +36,10 @@ impl<A: Application> HostDisk<A> {
         &self,
         work: impl FnOnce(&mut DiskHandle<'_, Hosted<A>>) -> Result<T, DiskError>,
     ) -> Result<T, DiskError> {
-        self.handle.step(|cx| work(&mut cx.disk())).unwrap_or(Err(DiskError::Io))
+        self.handle.step(|cx| work(&mut cx.disk())).unwrap_or_else(|| {
+            self.handle.shared_run().count_refused_access();
+            Err(DiskError::Io)
+        })
     }
 
     /// Makes the current content of `file` durable.

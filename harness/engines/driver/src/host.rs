@@ -2,7 +2,6 @@
 //!
 //! Servers and clients share most of this API; each has a few methods of its own. Scheduling and networking are up to the engine.
 
-use std::fmt::Display;
 use std::future::poll_fn;
 use std::net::IpAddr;
 use std::rc::Rc;
@@ -18,7 +17,7 @@ use stormglass_core::time::Time;
 
 use crate::application::Application;
 use crate::disk::HostDisk;
-use crate::hosted::{ClientInbox, Hosted, ServerInbox};
+use crate::hosted::{ClientInbox, HostEvent, Hosted, ServerInbox};
 use crate::shared_run::{SharedRun, ip};
 
 /// The harness API of a server.
@@ -89,9 +88,9 @@ impl<A: Application> Host<A, NodeId> {
         HostDisk::of(self.handle.clone())
     }
 
-    /// Adds an event to the timeline.
-    pub fn emit(&self, what: impl Display) {
-        self.handle.step(|cx| cx.emit(what.to_string()));
+    /// Reports an event to the monitors, and adds it to the timeline.
+    pub fn emit(&self, event: impl Into<A::Event>) {
+        self.handle.step(|cx| cx.emit(HostEvent::Emitted(event.into())));
     }
 
     /// Names a place in the code at which the fault `crash-at-point` can crash the server. If the server crashes here, this call never returns.
@@ -109,7 +108,7 @@ impl<A: Application> Host<A, NodeId> {
         self.handle.node(|node, cx| {
             if node.role != role {
                 node.role = role;
-                cx.emit(format!("is {}", role.0));
+                cx.emit(HostEvent::Role(role.0));
             }
         });
     }

@@ -90,6 +90,11 @@ impl<S: System> HostDriver<S> {
         self.inner.over.get()
     }
 
+    /// Ends the run early. Later steps of applications have no effect.
+    pub fn stop(&self) {
+        self.inner.over.set(true);
+    }
+
     /// Runs the events of the lane that are due by `now`. Returns the messages to send.
     #[must_use = "messages that are not sent are lost"]
     pub fn run_due_events(&self, lane: usize, now: Time) -> Vec<OutgoingMessage> {

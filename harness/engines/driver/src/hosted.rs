@@ -1,6 +1,7 @@
 //! Adapts an application to the `System` trait. Its nodes and clients only queue events for the program.
 
 use std::collections::VecDeque;
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::bug::Bug;
@@ -8,6 +9,8 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::monitor::Monitor;
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Awaited, Client, Node, Role, System};
 use stormglass_core::time::Duration;
 
@@ -18,6 +21,27 @@ use crate::application::Application;
 #[serde(transparent)]
 pub struct Hosted<A>(pub A);
 
+/// What monitors and timelines learn about a server.
+#[derive(Clone, Serialize)]
+pub enum HostEvent<E> {
+    /// The program has [emitted](crate::ServerHost::emit) an event.
+    Emitted(E),
+    /// The server has a new [role](crate::ServerHost::set_role) with this name.
+    Role(&'static str),
+    /// The program has returned without an error.
+    Returned,
+}
+
+impl<E: fmt::Debug> fmt::Debug for HostEvent<E> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            HostEvent::Emitted(event) => event.fmt(f),
+            HostEvent::Role(role) => write!(f, "is {role}"),
+            HostEvent::Returned => f.write_str("program returned"),
+        }
+    }
+}
+
 /// Events for a server program, and its reported status.
 #[derive(Clone, Debug)]
 pub struct ServerInbox {
@@ -25,6 +49,14 @@ pub struct ServerInbox {
     pub(crate) awaits: Option<Awaited>,
     /// Results of completed syncs that the program has not read yet.
     pub(crate) synced: VecDeque<(SyncId, Result<(), DiskError>)>,
+}
+
+impl ServerInbox {
+    /// The role that the server has set since it booted.
+    #[must_use]
+    pub const fn role(&self) -> Role {
+        self.role
+    }
 }
 
 /// The current operation of a client program.
@@ -47,7 +79,7 @@ impl<A: Application> System for Hosted<A> {
     type Client = ClientInbox<A::Op>;
     type Message = Never;
     type Timer = Never;
-    type Event = String;
+    type Event = HostEvent<A::Event>;
     type Op = A::Op;
     type Ret = A::Ret;
 
@@ -57,6 +89,22 @@ impl<A: Application> System for Hosted<A> {
 
     fn client(&self, _id: ClientId, _cluster: &Cluster) -> ClientInbox<A::Op> {
         ClientInbox { pending: None, taken: false }
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        self.0.check_cluster(cluster)
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        self.0.monitors()
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        self.0.drawn_settings()
+    }
+
+    fn roles() -> &'static [Role] {
+        A::roles()
     }
 
     fn survives(&self, nodes: usize) -> usize {

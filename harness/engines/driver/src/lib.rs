@@ -27,7 +27,7 @@ pub use disk::HostDisk;
 pub use encoding::{decode, encode};
 pub use host::{ClientHost, Host, ServerHost};
 pub use host_driver::HostDriver;
-pub use hosted::{ClientInbox, Hosted, Never, ServerInbox};
+pub use hosted::{ClientInbox, HostEvent, Hosted, Never, ServerInbox};
 pub use shared_run::{SharedRun, ip};
 pub use stormglass_kernel::{ByteFate, ExternalWorld, OutgoingMessage, Reset};
 pub use thread::{REAL_TIME_LIMIT, RunFn, run_on_own_thread};

@@ -1,6 +1,6 @@
 //! Runs the programs of an application's hosts, and wakes them when something has happened.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io;
@@ -19,7 +19,7 @@ use crate::background::run_with_background;
 use crate::clock::Clock;
 use crate::host::{Handle, Host};
 use crate::host_driver::HostDriver;
-use crate::hosted::Hosted;
+use crate::hosted::{HostEvent, Hosted};
 
 /// The IP address of the host with this index in the cluster.
 #[must_use]
@@ -37,6 +37,7 @@ pub struct SharedRun<A: Application> {
     now: Box<dyn Fn() -> Time>,
     /// Wakers of programs that wait for an operation or a sync, by host.
     waiting: RefCell<BTreeMap<usize, Vec<Waker>>>,
+    refused_accesses: Cell<u64>,
 }
 
 /// The text of an error. Some socket errors contain only an address, so the kind of error is added.
@@ -64,6 +65,7 @@ impl<A: Application> SharedRun<A> {
             cluster: cluster.clone(),
             now: Box::new(now),
             waiting: RefCell::default(),
+            refused_accesses: Cell::new(0),
         })
     }
 
@@ -100,7 +102,7 @@ impl<A: Application> SharedRun<A> {
                 self.driver.step_node(host, now, |node, cx| {
                     let what = "nothing: its program has returned".to_owned();
                     node.awaits = Some(Awaited { what, since: cx.elapsed() });
-                    cx.emit("program returned".to_owned());
+                    cx.emit(HostEvent::Returned);
                 });
             }
             name @ Address::Client(_) => {
@@ -126,6 +128,16 @@ impl<A: Application> SharedRun<A> {
     #[must_use]
     pub fn name(&self, host: usize) -> Address {
         self.cluster.address_at(host)
+    }
+
+    /// How many disk accesses have failed only because their host had crashed or the run was over.
+    #[must_use]
+    pub fn refused_accesses(&self) -> u64 {
+        self.refused_accesses.get()
+    }
+
+    pub(crate) fn count_refused_access(&self) {
+        self.refused_accesses.update(|count| count + 1);
     }
 
     /// The current time.

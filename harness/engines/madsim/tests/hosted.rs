@@ -42,6 +42,7 @@ impl Application for Echo {
     const NAME: &'static str = "echo";
     type Op = KvOp;
     type Ret = KvRet;
+    type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         let echo = *self;

@@ -18,9 +18,9 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
 use crate::host::{TurmoilClock, plan_time};
-use crate::net;
 use crate::packets::{NetworkView, PacketQueues};
 use crate::panics::{self, Panic};
+use crate::{net, sentinel};
 
 /// The engine that runs [`Application`]s on turmoil. The plan's network decides when their TCP segments and datagrams arrive.
 #[derive(Clone, Copy, Debug, Default)]
@@ -78,11 +78,17 @@ fn run<A: Application>(system: &Hosted<A>, plan: &Arc<Plan>, tracing: Tracing) -
     let driver = HostDriver::for_applications(system, plan, tracing);
     let hosted_run = HostedRun::new(&system.0, driver.clone(), &plan.cluster);
     let capture = panics::start_capture();
-    if let Err(panic) = hosted_run.simulate(plan.seed.0) {
-        hosted_run.report_panic(panic);
-    }
+    let mut sim = hosted_run.start(plan.seed.0);
+    let simulated = hosted_run.simulate(&mut sim);
+    driver.stop();
+    // All hosts are stopped, even after a panic: destructors may need the simulation.
+    let stopped = (0..driver.hosts()).map(|host| hosted_run.stop_host(&mut sim, host));
+    let panic = stopped.fold(simulated.err(), |first, stopped| first.or(stopped.err()));
+    drop(sim);
     drop(capture);
-    driver.finish()
+    let mut run = driver.finish();
+    run.verdicts.extend(panic.map(|panic| hosted_run.violation(panic).into()));
+    run
 }
 
 impl<A: Application> HostedRun<A> {
@@ -102,8 +108,8 @@ impl<A: Application> HostedRun<A> {
         }
     }
 
-    /// Runs the simulation until the run is over or a program panics.
-    fn simulate(&self, seed: u64) -> Result<(), Panic> {
+    /// Creates the hosts and their links.
+    fn start(&self, seed: u64) -> turmoil::Sim<'static> {
         let mut sim = turmoil::Builder::new()
             .rng_seed(seed)
             // Otherwise the result depends on the current date.
@@ -121,6 +127,7 @@ impl<A: Application> HostedRun<A> {
                 let shared_run = shared_run.clone();
                 async move {
                     panics::register_host(host);
+                    sentinel::spawn();
                     shared_run.run_host(host, &TurmoilClock).await;
                     Ok(())
                 }
@@ -131,6 +138,11 @@ impl<A: Application> HostedRun<A> {
                 sim.hold(one, other);
             }
         }
+        sim
+    }
+
+    /// Runs the simulation until the run is over or a program panics.
+    fn simulate(&self, sim: &mut turmoil::Sim<'_>) -> Result<(), Panic> {
         let mut packets = PacketQueues::default();
         let driver = &self.shared_run.driver;
         loop {
@@ -138,13 +150,12 @@ impl<A: Application> HostedRun<A> {
             let nothing = driver.run_due_events(driver.nemesis(), self.now.get());
             debug_assert!(nothing.is_empty(), "applications send through their own sockets");
             self.apply_resets();
-            self.crash_and_restart(&mut sim);
-            panics::discard();
+            self.crash_and_restart(sim)?;
             if driver.is_over() {
                 return Ok(());
             }
             sim.links(|links| packets.deliver_due(links, self.now.get(), self));
-            match panics::catch(|| sim.step()) {
+            match sentinel::armed(|| panics::catch(|| sim.step())) {
                 Ok(Ok(_)) => {}
                 Ok(Err(error)) => return Err(Panic { message: error.to_string(), ..Panic::default() }),
                 // The host has crashed, but turmoil has not stopped its tasks yet: panics are expected.
@@ -166,7 +177,7 @@ impl<A: Application> HostedRun<A> {
     }
 
     /// Stops crashed hosts in turmoil, and starts hosts that restart.
-    fn crash_and_restart(&self, sim: &mut turmoil::Sim<'_>) {
+    fn crash_and_restart(&self, sim: &mut turmoil::Sim<'_>) -> Result<(), Panic> {
         let driver = &self.shared_run.driver;
         let nodes = self.cluster.nodes().len();
         let (crashed_hosts, restarting_hosts) = (driver.crashed_hosts(), driver.restarting_hosts());
@@ -177,7 +188,7 @@ impl<A: Application> HostedRun<A> {
             if crashed && !self.down.borrow()[host] {
                 self.down.borrow_mut()[host] = true;
                 self.crash_count.borrow_mut()[host] += 1;
-                sim.crash(ip(host));
+                self.stop_host(sim, host)?;
             }
             // A node processes its own restart event. A dead client has no task, so its events are processed here until it is back.
             let restarts = !gone || restarting_hosts.contains(&host);
@@ -189,9 +200,17 @@ impl<A: Application> HostedRun<A> {
                 debug_assert!(nothing.is_empty(), "applications send through their own sockets");
             }
         }
+        Ok(())
     }
 
-    fn report_panic(&self, panic: Panic) {
+    /// Drops the tasks of a host. Its disk no longer works, so a panic after a disk access is not the program's fault.
+    fn stop_host(&self, sim: &mut turmoil::Sim<'_>, host: usize) -> Result<(), Panic> {
+        let refused = self.shared_run.refused_accesses();
+        let stopped = panics::catch_drops(host, || sim.crash(ip(host)));
+        if self.shared_run.refused_accesses() > refused { Ok(()) } else { stopped }
+    }
+
+    fn violation(&self, panic: Panic) -> Violation {
         let name =
             panic.host.map_or_else(|| "a host".to_owned(), |host| self.cluster.address_at(host).to_string());
         let summary = format!("{name} panicked: {}", panic.message);
@@ -199,10 +218,13 @@ impl<A: Application> HostedRun<A> {
         if panic.message.contains("IO is disabled") {
             evidence.push(REAL_SOCKETS_HINT.to_owned());
         }
-        let at = Some(self.now.get());
-        self.shared_run
-            .driver
-            .report_verdict(Violation { at, evidence, ..Violation::new("panic", summary) }.into());
+        if panic.in_drop {
+            evidence.push(
+                "in a destructor: tasks are dropped when their host crashes, and when the run ends"
+                    .to_owned(),
+            );
+        }
+        Violation { at: Some(self.now.get()), evidence, ..Violation::new("panic", summary) }
     }
 }
 

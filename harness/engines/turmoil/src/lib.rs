@@ -32,11 +32,13 @@ mod host;
 #[cfg(feature = "http")]
 pub mod http;
 mod hosted;
+mod journal;
 pub mod net;
 mod packets;
 mod panics;
 pub mod prelude;
 mod run;
+mod sentinel;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -48,6 +50,7 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
 pub use hosted::TurmoilHosts;
+pub use journal::Journal;
 
 /// The engine.
 #[derive(Clone, Copy, Debug, Default)]

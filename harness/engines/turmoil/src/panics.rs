@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_h
 use std::sync::Once;
 
 use stormglass_core::verdict::describe_location;
-use tokio::runtime::{Handle, Id};
+use tokio::runtime::Handle;
 
 const NO_MESSAGE: &str = "a panic without a message";
 
@@ -21,14 +21,13 @@ thread_local! {
 
 #[derive(Default)]
 struct CaptureState {
-    /// The hosts, by the id of their runtime.
-    hosts: BTreeMap<String, usize>,
-    /// The first panic.
-    first: Option<Panic>,
+    /// The current runtime of each host.
+    runtimes: BTreeMap<usize, Handle>,
+    panics: Vec<Panic>,
 }
 
 /// A panic in a task of a host.
-#[derive(Default)]
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Panic {
     /// The host, if it is known.
     pub(crate) host: Option<usize>,
@@ -36,6 +35,8 @@ pub(crate) struct Panic {
     pub(crate) message: String,
     /// The source location.
     pub(crate) location: Option<String>,
+    /// Whether a destructor panicked while the host was stopped.
+    pub(crate) in_drop: bool,
 }
 
 /// While this value exists, panics of this thread are captured and not printed.
@@ -65,44 +66,46 @@ pub(crate) fn start_capture() -> PanicCapture {
 /// Runs `work`. If any code panics meanwhile, returns the first panic, even if it was caught: tokio catches the panics of tasks.
 pub(crate) fn catch<T>(work: impl FnOnce() -> T) -> Result<T, Panic> {
     let done = catch_unwind(AssertUnwindSafe(work));
-    match (done, take_first()) {
+    match (done, take_panics().into_iter().next()) {
         (_, Some(first)) => Err(first),
         (Ok(done), None) => Ok(done),
         (Err(_), None) => Err(Panic { message: NO_MESSAGE.to_owned(), ..Panic::default() }),
     }
 }
 
-/// Discards captured panics. A program may panic while its crashed host is being stopped, and that is not a violation.
-pub(crate) fn discard() {
-    drop(take_first());
+/// Runs `stop`, which drops the tasks of a host. Destructors can use the runtime, as they can when a task is aborted.
+pub(crate) fn catch_drops(host: usize, stop: impl FnOnce()) -> Result<(), Panic> {
+    let runtime = CAPTURE.with_borrow_mut(|capture| capture.as_mut()?.runtimes.remove(&host));
+    let _entered = runtime.as_ref().map(Handle::enter);
+    drop(catch_unwind(AssertUnwindSafe(stop)));
+    // Not the first panic: the order in which tokio drops tasks depends on other threads.
+    let panic = take_panics().into_iter().min();
+    panic.map_or(Ok(()), |panic| Err(Panic { host: Some(host), in_drop: true, ..panic }))
 }
 
-fn take_first() -> Option<Panic> {
-    CAPTURE.with_borrow_mut(|capture| capture.as_mut()?.first.take())
+fn take_panics() -> Vec<Panic> {
+    CAPTURE
+        .with_borrow_mut(|capture| capture.as_mut().map(|capture| std::mem::take(&mut capture.panics)))
+        .unwrap_or_default()
 }
 
 /// Registers the host that runs on the current runtime.
 pub(crate) fn register_host(host: usize) {
-    let id = name(Handle::current().id());
-    CAPTURE.with_borrow_mut(|capture| capture.get_or_insert_default().hosts.insert(id, host));
+    CAPTURE
+        .with_borrow_mut(|capture| capture.get_or_insert_default().runtimes.insert(host, Handle::current()));
 }
 
-fn name(id: Id) -> String {
-    id.to_string()
-}
-
-/// Stores the first panic of a thread that captures panics. Returns whether it does.
+/// Stores the panic if this thread captures panics. Returns whether it does.
 fn capture_panic(info: &PanicHookInfo<'_>) -> bool {
-    let runtime = Handle::try_current().ok().map(|handle| name(handle.id()));
+    let current = Handle::try_current().ok().map(|handle| handle.id());
     let captured = CAPTURE.try_with(|capture| {
         let mut capture = capture.try_borrow_mut().ok()?;
         let capture = capture.as_mut()?;
-        if capture.first.is_none() {
-            let host = runtime.and_then(|runtime| capture.hosts.get(&runtime).copied());
-            let message = info.payload_as_str().unwrap_or(NO_MESSAGE).to_owned();
-            let location = info.location().map(describe_location);
-            capture.first = Some(Panic { host, message, location });
-        }
+        let host =
+            capture.runtimes.iter().find(|(_, runtime)| Some(runtime.id()) == current).map(|(&host, _)| host);
+        let message = info.payload_as_str().unwrap_or(NO_MESSAGE).to_owned();
+        let location = info.location().map(describe_location);
+        capture.panics.push(Panic { host, message, location, in_drop: false });
         Some(())
     });
     matches!(captured, Ok(Some(())))

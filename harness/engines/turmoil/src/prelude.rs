@@ -2,10 +2,12 @@
 
 pub use stormglass_core::history::Outcome;
 pub use stormglass_core::op::kv::{KvOp, KvRet};
-pub use stormglass_engine_driver::{Application, BoxError, ClientHost, HostDisk, Hosted, ServerHost};
+pub use stormglass_engine_driver::{
+    Application, BoxError, ClientHost, HostDisk, HostEvent, Hosted, ServerHost,
+};
 
 #[cfg(feature = "grpc")]
 pub use crate::grpc;
 #[cfg(feature = "http")]
 pub use crate::http;
-pub use crate::{TurmoilHosts, net};
+pub use crate::{Journal, TurmoilHosts, net};

@@ -35,6 +35,7 @@ impl Application for AxumKv {
     const NAME: &'static str = "axum";
     type Op = KvOp;
     type Ret = KvRet;
+    type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         server::serve(self.bug, host)

@@ -11,12 +11,12 @@ use axum::{Json, Router};
 use serde::{Deserialize, Serialize};
 use stormglass_core::system::Role;
 use stormglass_engine_driver::{BoxError, ServerHost};
+use stormglass_turmoil::Journal;
 use stormglass_turmoil::http::{self, Client};
 use tokio::sync::{Mutex, watch};
 
 use super::store::{Change, Replica, Store};
 use super::{AxumBug, AxumKv, PORT};
-use crate::journal::Journal;
 use crate::run_to_completion;
 
 /// The time between two requests of a replica for new changes.

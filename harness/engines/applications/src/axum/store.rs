@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::disk::DiskError;
+use stormglass_turmoil::Journal;
 
 use super::{AxumBug, AxumKv};
-use crate::journal::Journal;
 
 /// An applied change: `key` now has `value`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

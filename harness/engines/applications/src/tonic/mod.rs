@@ -48,6 +48,7 @@ impl Application for TonicKv {
     const NAME: &'static str = "tonic";
     type Op = KvOp;
     type Ret = KvRet;
+    type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         server::serve(self.bug, host)

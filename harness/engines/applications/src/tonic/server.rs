@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::disk::DiskError;
 use stormglass_engine_driver::{BoxError, ServerHost};
+use stormglass_turmoil::Journal;
 use stormglass_turmoil::grpc;
 use tokio::sync::Mutex;
 use tonic::service::Routes;
@@ -13,7 +14,6 @@ use super::generated::key_value_server::{KeyValue, KeyValueServer};
 use super::messages::{ReadReply, ReadRequest, SwapReply, SwapRequest, Token, WriteReply, WriteRequest};
 use super::store::{ChangeResult, Store};
 use super::{PORT, TonicBug, TonicKv};
-use crate::journal::Journal;
 use crate::run_to_completion;
 
 /// Serves until the host crashes.

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::disk::DiskError;
+use stormglass_turmoil::Journal;
 
 use super::messages::Token;
 use super::{TonicBug, TonicKv};
-use crate::journal::Journal;
 
 /// An applied change and its token.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]

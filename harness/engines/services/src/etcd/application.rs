@@ -50,6 +50,7 @@ impl Application for EtcdLock {
     const NAME: &'static str = "etcd-lock";
     type Op = LockOp;
     type Ret = LockRet;
+    type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         let bug = self.planted;

@@ -56,6 +56,7 @@ impl Application for S3Backup {
     const NAME: &'static str = "s3-backup";
     type Op = KvOp;
     type Ret = KvRet;
+    type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         let backup = *self;

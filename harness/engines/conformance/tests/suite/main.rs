@@ -1,0 +1,10 @@
+//! Tests of systems on all engines. They are one program, so that each system is compiled and linked once.
+#![allow(clippy::unwrap_used, reason = "tests")]
+
+mod bugs;
+mod families;
+mod kinds;
+mod panics_and_hangs;
+mod raft;
+mod soak;
+mod verdicts;

@@ -1,0 +1,18 @@
+//! Runs every scenario and kept plan as a test with the same name.
+
+use std::path::Path;
+use std::process::ExitCode;
+
+use stormglass::{Library, Registry};
+
+fn registry() -> Registry {
+    stormglass_openraft::systems().into_iter().fold(Registry::new(), Registry::with)
+}
+
+fn library() -> Library {
+    Library::in_folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios"))
+}
+
+fn main() -> ExitCode {
+    stormglass::testing::main(registry, library)
+}
