@@ -22,7 +22,7 @@ stormglass_core::bugs! {
         /// A restarted leader serves reads before its state machine has caught up.
         ReadsBeforeCaughtUp {
             name: "reads-before-caught-up",
-            defect: "after a restart, a server reads its empty state machine as soon as `ensure_linearizable` succeeds",
+            defect: "after a restart, a server reads its outdated state machine as soon as `ensure_linearizable` succeeds",
             mirrors: "an earlier version of this application: without a saved commit index, openraft requires a new commit before reads",
             schedule: "a leader acknowledges a write, restarts before an election begins, stays leader, and serves a read before its log is applied",
             caught_by: ["linearizable"],

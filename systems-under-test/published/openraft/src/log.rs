@@ -54,6 +54,9 @@ impl Log {
             Inner { vote: None, purged: None, entries: BTreeMap::new(), journal, host, settings, snapshot };
         records.into_iter().for_each(|record| inner.apply(record));
         inner.report_stored();
+        if let Some(last) = inner.purged {
+            inner.host.emit(Event::FoundLogPurged(last.into()));
+        }
         Log(Arc::new(Mutex::new(inner)))
     }
 }

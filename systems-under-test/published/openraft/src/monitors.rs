@@ -21,6 +21,8 @@ pub(crate) enum Event {
     StoredSnapshot(EntryId),
     /// The log is purged up to this entry.
     Purged(EntryId),
+    /// The same, read from the disk at boot.
+    FoundLogPurged(EntryId),
     /// The leader has committed an entry. A joint configuration has two sets of voters.
     Committed {
         entry: EntryId,
@@ -54,7 +56,11 @@ impl fmt::Debug for EntryId {
 }
 
 pub(crate) fn all() -> Vec<Box<dyn Monitor<Kv>>> {
-    vec![Box::new(CommittedOnQuorum::default()), Box::new(LogsAgree::default())]
+    vec![
+        Box::new(CommittedOnQuorum::default()),
+        Box::new(LogsAgree::default()),
+        Box::new(PurgedInSnapshot::default()),
+    ]
 }
 
 #[derive(Clone, Default)]
@@ -129,6 +135,40 @@ impl Monitor<Kv> for LogsAgree {
             }
             Some(_) => {}
             None => _ = self.applied.insert(entry.index, (node, *entry)),
+        }
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone, Default)]
+struct PurgedInSnapshot {
+    /// The last index in the durable snapshot of each server.
+    snapshots: SortedMap<NodeId, u64>,
+}
+
+impl Monitor<Kv> for PurgedInSnapshot {
+    fn name(&self) -> &'static str {
+        "purged-in-snapshot"
+    }
+
+    fn about(&self) -> &'static str {
+        "when a server boots, its snapshot contains all entries that were purged from its log"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &HostEvent<Event>, _: &dyn View<Kv>) -> Verdict {
+        match event {
+            HostEvent::Emitted(Event::StoredSnapshot(entry)) => _ = self.snapshots.insert(node, entry.index),
+            HostEvent::Emitted(Event::FoundLogPurged(entry))
+                if self.snapshots.get(&node) < Some(&entry.index) =>
+            {
+                let first = self.snapshots.get(&node).map_or(0, |last| last + 1);
+                let summary = format!(
+                    "{node} has the entries {first} to {} neither in its log nor in its snapshot",
+                    entry.index
+                );
+                return Violation { at: Some(at), ..Violation::new(self.name(), summary) }.into();
+            }
+            _ => {}
         }
         Verdict::Ok
     }

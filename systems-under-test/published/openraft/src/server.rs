@@ -70,7 +70,7 @@ fn config(settings: OpenraftKv) -> Result<Config, BoxError> {
 
 struct Server {
     id: u64,
-    /// Set after the first commit since boot. A restarted leader can stay leader while its state machine is still empty, so reads before this commit
+    /// Set after the first commit since boot. A restarted leader can stay leader while its state machine is still behind, so reads before this commit
     /// could be stale.
     caught_up: OnceCell<()>,
     raft: Raft<Types>,
