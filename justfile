@@ -35,6 +35,21 @@ pairs seeds="100": (pair "table" seeds)
 pair *arguments:
     @STORMGLASS_COMMAND="just pair" cargo run -q -p stormglass-pairs --features pairs -- {{arguments}}
 
+# Runs the command with the published crates under test: `just published run raftbare`.
+[working-directory: 'systems-under-test/published']
+published *arguments:
+    @./fetch
+    @STORMGLASS_COMMAND="just published" cargo run -q --target-dir "${CARGO_TARGET_DIR:-../../target}" -- {{arguments}}
+
+# Lints their wrappers, and runs their scenarios and kept plans.
+[working-directory: 'systems-under-test/published']
+published-test: (published "run")
+    rustfmt --check --edition 2024 src/main.rs */src/lib.rs
+    cargo clippy --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace -- -D warnings
+
+# Finds each of their bugs, minimizes it, tests the fixed version, and prints the table: `just published-table foca`.
+published-table *crates: (published "table" crates)
+
 # Counts the lines of code of each protocol and state machine.
 sizes:
     @.ci/sizes
