@@ -1,0 +1,119 @@
+//! Checks of what the libraries report as decided.
+
+use stormglass::prelude::*;
+
+use crate::entry::Entry;
+use crate::system::{ConsensusLibrary, Event, RECOVERY, Settings};
+
+type World<'a> = &'a dyn View<ConsensusLibrary>;
+
+pub(crate) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<ConsensusLibrary>>> {
+    let mut monitors: Vec<Box<dyn Monitor<_>>> = vec![Box::new(Agreement::default()), Box::new(StaysDecided)];
+    // A removed node gets no entries.
+    if !settings.change_voters {
+        monitors.push(Box::new(CatchesUp::default()));
+    }
+    monitors
+}
+
+/// Each entry with the node that decided it first.
+#[derive(Clone, Default)]
+struct Agreement(Vec<(NodeId, Entry)>);
+
+impl Monitor<ConsensusLibrary> for Agreement {
+    fn name(&self) -> &'static str {
+        "agreement"
+    }
+
+    fn about(&self) -> &'static str {
+        "all nodes read the same decided entries, without gaps"
+    }
+
+    fn on_event(&mut self, _at: Time, node: NodeId, event: &Event, _world: World<'_>) -> Verdict {
+        let Event::Decided { to, after, entries, .. } = event else { return Verdict::Ok };
+        for (index, &entry) in (*after..).zip(entries) {
+            match self.0.get(index) {
+                None => self.0.push((node, entry)),
+                Some(&(first, other)) if other != entry => {
+                    let summary = format!(
+                        "entry {} is `{entry:?}` on {node}, but {first} decided `{other:?}`",
+                        index + 1
+                    );
+                    return Violation::new(self.name(), summary).into();
+                }
+                Some(_) => {}
+            }
+        }
+        let read = after + entries.len();
+        if read < *to {
+            return Violation::new(
+                self.name(),
+                format!("{node} has decided {to} entries, but holds only {read}"),
+            )
+            .into();
+        }
+        Verdict::Ok
+    }
+}
+
+#[derive(Clone)]
+struct StaysDecided;
+
+impl Monitor<ConsensusLibrary> for StaysDecided {
+    fn name(&self) -> &'static str {
+        "stays-decided"
+    }
+
+    fn about(&self) -> &'static str {
+        "the decided index of a running node never decreases"
+    }
+
+    fn on_event(&mut self, _at: Time, node: NodeId, event: &Event, _world: World<'_>) -> Verdict {
+        match event {
+            Event::Decided { from, to, .. } if to < from => {
+                Violation::new(self.name(), format!("the decided index of {node} fell from {from} to {to}"))
+                    .into()
+            }
+            _ => Verdict::Ok,
+        }
+    }
+}
+
+/// When each entry was first decided.
+#[derive(Clone, Default)]
+struct CatchesUp(Vec<Time>);
+
+impl Monitor<ConsensusLibrary> for CatchesUp {
+    fn name(&self) -> &'static str {
+        "catches-up"
+    }
+
+    fn about(&self) -> &'static str {
+        "after recovery, a new entry reaches every node within a second"
+    }
+
+    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: World<'_>) -> Verdict {
+        if let Event::Decided { to, .. } = *event {
+            self.0.resize(self.0.len().max(to), at);
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, end: Time, world: World<'_>) -> Verdict {
+        let Some(calm) = world.calm_since() else { return Verdict::Ok };
+        let is_due = |&at: &Time| at >= calm + RECOVERY && end.since(at) >= Duration::from_secs(1);
+        let Some(due) = self.0.iter().rposition(is_due) else { return Verdict::Ok };
+        for &id in world.cluster().nodes() {
+            if let Some(node) = world.node(id).filter(|node| node.applied() <= due) {
+                let summary = format!(
+                    "{id} has {} entries, but entry {} was decided at {}",
+                    node.applied(),
+                    due + 1,
+                    self.0[due]
+                );
+                return Violation::new(self.name(), summary).into();
+            }
+        }
+        Verdict::Ok
+    }
+}
