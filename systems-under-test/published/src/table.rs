@@ -16,6 +16,8 @@ use stormglass::plan::scenario::Expect;
 use stormglass::report::Tally;
 
 const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/findings.toml");
+/// The minimized plans are saved here, for `replay`.
+const PLANS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/target/minimized");
 
 #[derive(Deserialize)]
 struct Findings {
@@ -44,7 +46,7 @@ pub(crate) fn print(app: &App, prefixes: &[String], out: &mut dyn Write) -> Resu
     });
     writeln!(
         out,
-        "| scenario | version | bug | check | seeds | CPU s | minimized: nodes / faults / operations / events | fixed version (seeds passed) |"
+        "| scenario | version | bug | check | seeds | CPU s | minimized: nodes / faults / operations | fixed version (seeds passed) |"
     )?;
     writeln!(out, "|---|---|---|---|--:|--:|---|---|")?;
     let mut all_hold = true;
@@ -82,8 +84,10 @@ fn detect(app: &App, loaded: &Loaded) -> Result<Option<String>, Box<dyn Error>> 
     let minimized =
         minimized.ok_or_else(|| format!("the failure of {} cannot be minimized", loaded.called))?;
     let Size { nodes, faults, operations, .. } = minimized.change.after;
-    let (check, events) = (minimized.signature.check, minimized.report.stats.events);
-    Ok(Some(format!("`{check}` | {runs} | {cpu:.3} | {nodes} / {faults} / {operations} / {events}")))
+    std::fs::create_dir_all(PLANS)?;
+    std::fs::write(format!("{PLANS}/{}.toml", loaded.scenario.name.replace('/', "-")), minimized.file)?;
+    let check = minimized.signature.check;
+    Ok(Some(format!("`{check}` | {runs} | {cpu:.3} | {nodes} / {faults} / {operations}")))
 }
 
 /// Always from seed 0, so that a chosen `first-seed` does not improve the table. On one thread, so that no later seed adds CPU time.

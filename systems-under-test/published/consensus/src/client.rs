@@ -58,7 +58,7 @@ impl Client<ConsensusLibrary> for KvClient {
                 cx.complete(Outcome::Ok(result));
             }
             Message::NotLeader(command) if self.open == Some(command) => {
-                cx.set_timer(Timer::Retry, AFTER_REFUSAL)
+                cx.set_timer(Timer::Retry, AFTER_REFUSAL);
             }
             _ => {}
         }

@@ -214,6 +214,7 @@ impl Node<ConsensusLibrary> for Server {
         if let Some(running) = &mut self.running {
             running.journal.on_synced(sync, &result);
             if result.is_ok() {
+                cx.point("synced");
                 running.work(cx);
             }
         }

@@ -123,8 +123,8 @@ impl<const S: bool> Payload for Message<Item<S>> {
                 ("Accepted", accepted.n, format!("up to {}", accepted.accepted_idx))
             }
             PaxosMsg::Decide(decide) => ("Decide", decide.n, format!("up to {}", decide.decided_idx)),
-            PaxosMsg::PrepareReq { .. } => return "PrepareReq".to_owned(),
-            other => return format!("{other:?}"),
+            // Only the name.
+            other => return format!("{other:?}").chars().take_while(char::is_ascii_alphabetic).collect(),
         };
         format!("{name} ballot {}.n{}, {details}", ballot.n, ballot.pid)
     }

@@ -114,7 +114,7 @@ impl Replica for Adapter {
                     }
                 }
                 raft::Action::SendMessage(to, message) => {
-                    packets.push((NodeId(to.get() as u32), self.packet(message)))
+                    packets.push((NodeId(to.get() as u32), self.packet(message)));
                 }
                 raft::Action::InstallSnapshot(_) => unreachable!("logs are never compacted"),
             }
