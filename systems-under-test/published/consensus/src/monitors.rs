@@ -3,17 +3,12 @@
 use stormglass::prelude::*;
 
 use crate::entry::Entry;
-use crate::system::{ConsensusLibrary, Event, RECOVERY, Settings};
+use crate::system::{ConsensusLibrary, Event, RECOVERY};
 
 type World<'a> = &'a dyn View<ConsensusLibrary>;
 
-pub(crate) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<ConsensusLibrary>>> {
-    let mut monitors: Vec<Box<dyn Monitor<_>>> = vec![Box::new(Agreement::default()), Box::new(StaysDecided)];
-    // A removed node gets no entries.
-    if !settings.change_voters {
-        monitors.push(Box::new(CatchesUp::default()));
-    }
-    monitors
+pub(crate) fn all() -> Vec<Box<dyn Monitor<ConsensusLibrary>>> {
+    vec![Box::new(Agreement::default()), Box::new(StaysDecided), Box::new(CatchesUp::default())]
 }
 
 /// Each entry with the node that decided it first.

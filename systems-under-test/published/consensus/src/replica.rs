@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use stormglass::prelude::{Draws, NodeId};
+use stormglass::prelude::{Draws, NodeId, Time};
 
 use crate::entry::{Command, Entry};
 use crate::store::SharedStore;
@@ -13,7 +13,7 @@ use crate::system::Settings;
 
 /// One node of one version of a library.
 pub(crate) trait Replica {
-    fn tick(&mut self, rng: &mut Draws);
+    fn tick(&mut self, now: Time, rng: &mut Draws);
     fn receive(&mut self, packet: &Packet);
     /// A new session with this peer has begun. Packets of the previous one may be lost.
     fn reconnected(&mut self, _peer: NodeId) {}

@@ -110,7 +110,7 @@ impl Running {
             self.send(cx);
             self.apply(cx);
             if std::mem::take(&mut self.tick_due) {
-                self.replica.tick(cx.rng());
+                self.replica.tick(cx.elapsed(), cx.rng());
             } else if self.inbox.is_empty() {
                 return;
             } else {

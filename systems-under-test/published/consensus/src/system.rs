@@ -39,8 +39,8 @@ pub(crate) struct Settings {
     pub(crate) sessions: bool,
     /// omnipaxos: whether nodes compact their logs and exchange snapshots.
     pub(crate) snapshots: bool,
-    /// raftbare: whether leaders propose random sets of voters.
-    pub(crate) change_voters: bool,
+    /// raftbare: until when leaders propose random sets of voters, by their own clocks.
+    pub(crate) change_voters_until: Duration,
     /// raftbare: whether the timeouts of candidates are shorter than those of followers.
     pub(crate) eager_candidates: bool,
 }
@@ -53,7 +53,7 @@ impl Default for Settings {
             inputs_per_round: 1,
             sessions: false,
             snapshots: false,
-            change_voters: false,
+            change_voters_until: Duration::ZERO,
             eager_candidates: false,
         }
     }
@@ -76,8 +76,8 @@ impl TryFrom<Settings> for ConsensusLibrary {
                 Err("`sessions` and `snapshots` need omnipaxos")
             }
             "raftbare" => Ok(raftbare::VERSIONS),
-            "omnipaxos" if settings.change_voters || settings.eager_candidates => {
-                Err("`change-voters` and `eager-candidates` need raftbare")
+            "omnipaxos" if !settings.change_voters_until.is_zero() || settings.eager_candidates => {
+                Err("`change-voters-until` and `eager-candidates` need raftbare")
             }
             "omnipaxos" if settings.snapshots => Ok(omnipaxos::VERSIONS_WITH_SNAPSHOTS),
             "omnipaxos" => Ok(omnipaxos::VERSIONS),
@@ -183,7 +183,7 @@ impl System for ConsensusLibrary {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors::all(&self.settings)
+        monitors::all()
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use paxos::messages::Message;
 use paxos::messages::sequence_paxos::PaxosMsg;
 use paxos::util::LogEntry;
-use stormglass::prelude::{Draws, NodeId};
+use stormglass::prelude::{Draws, NodeId, Time};
 
 use crate::entry::{Command, Entry};
 use crate::replica::{Packet, Payload, Replica, Setup};
@@ -34,7 +34,7 @@ pub(super) fn start<const S: bool>(setup: Setup) -> Box<dyn Replica> {
 }
 
 impl<const S: bool> Replica for Adapter<S> {
-    fn tick(&mut self, rng: &mut Draws) {
+    fn tick(&mut self, _now: Time, rng: &mut Draws) {
         self.node.tick();
         if S && rng.below(SNAPSHOT_TICKS) == 0 {
             self.node.snapshot(None, true).expect("decided entries can be compacted");

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use stormglass::core::sorted::SortedMap;
-use stormglass::prelude::{Draws, NodeId};
+use stormglass::prelude::{Draws, NodeId, Time};
 
 use crate::entry::{Command, Entry};
 use crate::replica::{Packet, Payload, Replica, Setup};
@@ -51,16 +51,13 @@ pub(super) fn start(setup: Setup) -> Box<dyn Replica> {
 }
 
 impl Replica for Adapter {
-    fn tick(&mut self, rng: &mut Draws) {
+    fn tick(&mut self, now: Time, rng: &mut Draws) {
         if self.ticks_left == 1 {
             self.node.handle_election_timeout();
         }
         self.ticks_left = self.ticks_left.saturating_sub(1);
-        if self.setup.settings.change_voters && self.node.role().is_leader() && rng.below(CHANGE_TICKS) == 0 {
-            // Nodes that an earlier change has removed return as learners.
-            let all = (1 << self.setup.nodes.len()) - 1;
-            let (voters, next) = (self.bits(&self.node.config().voters), rng.between(1, all));
-            self.node.propose_config(config(&self.setup, [voters, next, all & !voters & !next]));
+        if self.node.role().is_leader() {
+            self.administer(now, rng);
         }
     }
 
@@ -136,6 +133,19 @@ impl Replica for Adapter {
 }
 
 impl Adapter {
+    /// Changes the voters at random. Removed nodes return as learners: otherwise they would start elections forever.
+    fn administer(&mut self, now: Time, rng: &mut Draws) {
+        let all = (1 << self.setup.nodes.len()) - 1;
+        let (voters, learners) =
+            (self.bits(&self.node.config().voters), self.bits(&self.node.config().non_voters));
+        let changing = now.since(Time::ZERO) < self.setup.settings.change_voters_until;
+        let next = if changing && rng.below(CHANGE_TICKS) == 0 { rng.between(1, all) } else { 0 };
+        let idle = self.node.commit_index() == self.node.log().last_position().index;
+        if next != 0 || (idle && voters | learners != all) {
+            self.node.propose_config(config(&self.setup, [voters, next, all & !voters & !next]));
+        }
+    }
+
     /// The entries of `log` with an index above `after` and up to `last`, with their commands.
     fn entries(&self, log: &raft::LogEntries, after: u64, last: u64) -> Vec<Entry> {
         let mut entries = Vec::new();
