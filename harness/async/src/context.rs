@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::future::{Future, poll_fn};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::Poll;
 
 use stormglass_core::context::{Context, DiskHandle, OwnedContext};
@@ -18,6 +19,7 @@ use stormglass_core::random::Draws;
 use stormglass_core::system::{Awaited, Role, System};
 use stormglass_core::time::{Duration, Time};
 
+use crate::blocking::Boot;
 use crate::sleep::{Sleep, Sleeps, Timeout};
 
 /// A handle to everything that an async node or client can do. Clones are handles to the same mailbox.
@@ -36,6 +38,7 @@ struct Mailbox<S: System> {
     sleep_timer: S::Timer,
     role: Role,
     awaited: Option<Awaited>,
+    boot: Arc<Boot>,
 }
 
 impl<S: System> Clone for AsyncContext<S> {
@@ -112,13 +115,15 @@ impl<S: System> AsyncContext<S> {
     }
 
     fn completed(&self, sync: SyncId) -> impl Future<Output = Result<(), DiskError>> + use<'_, S> {
-        poll_fn(move |_| {
-            let synced = &mut self.mailbox().synced;
-            match synced.iter().position(|&(other, _)| other == sync) {
-                Some(index) => Poll::Ready(synced.remove(index).1),
-                None => Poll::Pending,
-            }
-        })
+        poll_fn(move |_| self.poll_sync(sync))
+    }
+
+    pub(crate) fn poll_sync(&self, sync: SyncId) -> Poll<Result<(), DiskError>> {
+        let synced = &mut self.mailbox().synced;
+        match synced.iter().position(|&(other, _)| other == sync) {
+            Some(index) => Poll::Ready(synced.remove(index).1),
+            None => Poll::Pending,
+        }
     }
 
     /// Sends a message. It can be lost, duplicated, delayed or reordered.
@@ -193,6 +198,7 @@ impl<S: System> AsyncContext<S> {
             sleep_timer,
             role: Role::MEMBER,
             awaited: None,
+            boot: Arc::new(Boot::new()),
         };
         AsyncContext { mailbox: Rc::new(RefCell::new(mailbox)) }
     }
@@ -253,6 +259,10 @@ impl<S: System> AsyncContext<S> {
 
     pub(crate) fn sleeps<T>(&self, change: impl FnOnce(&mut Sleeps) -> T) -> T {
         change(&mut self.mailbox.borrow_mut().sleeps)
+    }
+
+    pub(crate) fn boot(&self) -> Arc<Boot> {
+        self.mailbox().boot.clone()
     }
 
     pub(crate) fn role(&self) -> Role {

@@ -87,13 +87,19 @@
 //! Use [`select!`], [`race`] and [`AsyncContext::timeout`] to wait for several things at once. They are cancel safe. Combinators of other crates
 //! work too, unless they need wakers between polls or draw random numbers.
 //!
+//! [`blocking()`] runs code that is not async, such as a storage engine, on the disk of the node.
+//!
 //! This crate does not depend on any engine.
 
 mod process;
 mod context;
 mod sleep;
 mod race;
+mod blocking;
 
+#[doc(hidden)]
+pub use blocking::Progress;
+pub use blocking::{File, Io, blocking};
 pub use context::AsyncContext;
 pub use process::AsyncProcess;
 pub use race::{Either, Race, race};

@@ -107,6 +107,13 @@ impl<S: System> Client<S> for AsyncProcess<S> {
     }
 }
 
+/// A crash drops the node.
+impl<S: System> Drop for AsyncProcess<S> {
+    fn drop(&mut self) {
+        self.context.boot().end(|| self.state = State::Returned);
+    }
+}
+
 impl<S: System> Clone for AsyncProcess<S> {
     fn clone(&self) -> Self {
         panic!(

@@ -181,7 +181,7 @@ impl PreparedCase {
 
     /// Runs a plan and judges it.
     pub(crate) fn run_and_judge(&self, plan: &Arc<Plan>, tracing: Tracing) -> JudgedRun {
-        let watched = watchdog::watch(&plan.scenario, self.engine_name(), plan.seed);
+        let watched = watchdog::watch(&self.system, plan, self.engine_name());
         let run = match (&self.engine, self.logs.as_ref().filter(|_| tracing != Tracing::Off)) {
             (Some(engine), _) => self.system.run_on(engine.name, plan, tracing),
             (None, Some(logs)) => {

@@ -2,16 +2,25 @@
 //!
 //! A step that never ends cannot be interrupted, and CI would only show a job that timed out. So the watchdog reports
 //! each run that is still going after a while, and again each time its duration has doubled. It does not affect
-//! results.
+//! results. If the run is inside blocking code, the watchdog repeats it up to that step, to report the node and the virtual time.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use stormglass_async::Progress;
+use stormglass_core::id::Address;
 use stormglass_core::random::Seed;
+use stormglass_core::time::Time;
+use stormglass_kernel::Kernel;
+use stormglass_plan::engine::Engine;
+use stormglass_plan::plan::Plan;
+use stormglass_subject::ConfiguredSystem;
+
+use crate::timeline::last_steps;
 
 /// How long a run may take before it is reported.
 pub const LATE_AFTER: Duration = Duration::from_secs(60);
@@ -27,15 +36,21 @@ pub struct LateRun {
     pub seed: Seed,
     /// How long it has run, in real time.
     pub elapsed: Duration,
+    /// The node whose blocking code is running, and the virtual time.
+    pub blocked: Option<(Address, Time)>,
 }
 
 impl fmt::Display for LateRun {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let LateRun { scenario, engine, seed, elapsed } = self;
+        let LateRun { scenario, engine, seed, elapsed, blocked } = self;
+        write!(f, "{scenario}, seed {seed}, on {engine}: still running after {elapsed:.0?} of real time; ")?;
+        if let Some((node, at)) = blocked {
+            write!(f, "blocking code of {node} has not returned at {at}; ")?;
+        }
         write!(
             f,
-            "{scenario}, seed {seed}, on {engine}: still running after {elapsed:.0?} of real time; a loop in a node or \
-             client that waits for the clock never ends, because virtual time stops while code runs: `replay {scenario} --seed {seed}`"
+            "a loop in a node or client that waits for the clock never ends, because virtual time stops while code runs: \
+             `replay {scenario} --seed {seed}`"
         )
     }
 }
@@ -48,11 +63,34 @@ struct Watchdog {
     running: Mutex<BTreeMap<u64, Running>>,
 }
 
+#[derive(Clone)]
 struct Running {
     since: Instant,
     /// When to report it next.
     report_after: Duration,
-    late: LateRun,
+    system: Arc<dyn ConfiguredSystem>,
+    plan: Arc<Plan>,
+    engine: &'static str,
+    progress: Arc<Progress>,
+}
+
+impl Running {
+    fn describe(self) -> LateRun {
+        let (scenario, engine, seed) = (self.plan.scenario.clone(), self.engine, self.plan.seed);
+        LateRun { scenario, engine, seed, elapsed: now() - self.since, blocked: self.blocked() }
+    }
+
+    /// On a thread of its own: if the system is not deterministic, the second run can hang too.
+    fn blocked(self) -> Option<(Address, Time)> {
+        let resumption = self.progress.running().filter(|_| self.engine == Kernel::NAME)?;
+        let (sender, found) = mpsc::channel();
+        let repeat = move || {
+            Progress::panic_at(resumption);
+            sender.send(last_steps(&*self.system, &self.plan).and_then(|last| Some((last.address?, last.at))))
+        };
+        thread::Builder::new().spawn(repeat).ok()?;
+        found.recv_timeout(LATE_AFTER).ok()?
+    }
 }
 
 /// Starts the watchdog, which calls `report` for every run that takes longer than `report_after`, until the process ends.
@@ -68,7 +106,7 @@ pub fn start(report_after: Duration, report: impl Fn(&LateRun) + Send + 'static)
             loop {
                 #[expect(clippy::disallowed_methods, reason = "the watchdog measures real time")]
                 thread::sleep(report_after / 4);
-                watchdog.late().iter().for_each(&report);
+                watchdog.late().into_iter().for_each(|run| report(&run.describe()));
             }
         };
         // If the thread cannot start, runs continue without a watchdog.
@@ -77,11 +115,16 @@ pub fn start(report_after: Duration, report: impl Fn(&LateRun) + Send + 'static)
 }
 
 /// Watches a run until the returned guard is dropped.
-pub(crate) fn watch(scenario: &str, engine: &'static str, seed: Seed) -> Option<WatchGuard> {
+pub(crate) fn watch(
+    system: &Arc<dyn ConfiguredSystem>,
+    plan: &Arc<Plan>,
+    engine: &'static str,
+) -> Option<WatchGuard> {
     let watchdog = WATCHDOG.get()?;
     let number = watchdog.next.fetch_add(1, Ordering::Relaxed);
-    let late = LateRun { scenario: scenario.to_owned(), engine, seed, elapsed: Duration::ZERO };
-    watchdog.running().insert(number, Running { since: now(), report_after: watchdog.report_after, late });
+    let (system, plan, progress) = (system.clone(), plan.clone(), Progress::start());
+    let run = Running { since: now(), report_after: watchdog.report_after, system, plan, engine, progress };
+    watchdog.running().insert(number, run);
     Some(WatchGuard { watchdog, number })
 }
 
@@ -103,14 +146,14 @@ impl Watchdog {
     }
 
     /// The runs that have taken too long, each reported once per doubling.
-    fn late(&self) -> Vec<LateRun> {
+    fn late(&self) -> Vec<Running> {
         let now = now();
         let mut running = self.running();
         let late = running.values_mut().filter_map(|run| {
             let elapsed = now.saturating_duration_since(run.since);
             (elapsed >= run.report_after).then(|| {
                 run.report_after = elapsed * 2;
-                LateRun { elapsed, ..run.late.clone() }
+                run.clone()
             })
         });
         late.collect()

@@ -34,6 +34,8 @@ pub mod testing;
 mod guides {
     #[doc = include_str!("../../../docs/first-system.md")]
     struct FirstSystem;
+    #[doc = include_str!("../../../docs/blocking.md")]
+    struct Blocking;
     #[doc = include_str!("../../../docs/composing.md")]
     struct Composing;
     #[doc = include_str!("../../../docs/ci.md")]

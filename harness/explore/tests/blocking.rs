@@ -1,0 +1,164 @@
+//! Blocking code ends cleanly at a crash, and its mistakes are reported with the node and the virtual time.
+#![allow(clippy::unwrap_used, reason = "tests")]
+
+use std::cell::{Cell, RefCell};
+use std::io;
+use std::sync::mpsc::channel;
+use std::thread;
+
+use serde::{Deserialize, Serialize};
+use stormglass_async::{AsyncContext, AsyncProcess, File, Io, blocking};
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::prelude::*;
+use stormglass_explore::{Registry, SystemUnderTest, audited, watchdog};
+use stormglass_plan::scenario::Scenario;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Scripted {
+    script: String,
+}
+
+impl System for Scripted {
+    const NAME: &'static str = "scripted";
+    const COPIES: bool = false;
+    type Node = AsyncProcess<Scripted>;
+    type Client = AsyncProcess<Scripted>;
+    type Message = ();
+    type Timer = ();
+    type Event = ();
+    type Op = KvOp;
+    type Ret = KvRet;
+    fn node(&self, id: NodeId, _cluster: &Cluster) -> Self::Node {
+        let script = if id == NodeId(2) { &self.script } else { "sync" };
+        AsyncProcess::new((), |cx| node(cx, script.to_owned()))
+    }
+    fn client(&self, _id: ClientId, _cluster: &Cluster) -> Self::Client {
+        AsyncProcess::new((), async |cx| {
+            loop {
+                cx.next_operation().await;
+                cx.complete(Outcome::Ok(KvRet::Written));
+            }
+        })
+    }
+}
+
+thread_local! {
+    static KEPT: RefCell<Option<File>> = const { RefCell::new(None) };
+    static OPEN_ENGINES: Cell<u32> = const { Cell::new(0) };
+}
+
+/// Marks its file when it is closed, which a crash must prevent.
+struct Engine(File);
+
+impl Engine {
+    fn open(io: &Io) -> Engine {
+        let file = io.file("data").unwrap();
+        assert!(file.is_empty().unwrap(), "a destructor reached the disk");
+        OPEN_ENGINES.set(OPEN_ENGINES.get() + 1);
+        Engine(file)
+    }
+}
+
+impl Drop for Engine {
+    fn drop(&mut self) {
+        OPEN_ENGINES.set(OPEN_ENGINES.get() - 1);
+        drop((self.0.write(0, b"closed"), self.0.sync()));
+    }
+}
+
+async fn node(cx: AsyncContext<Scripted>, script: String) {
+    let engine = blocking(&cx, |io| Engine::open(&io)).await;
+    let first_boot = cx.elapsed() < Time::ZERO + Duration::from_secs(1);
+    cx.sleep(Duration::from_secs(1)).await;
+    match &*script {
+        "outside" => drop(engine.0.len()),
+        "idle" => std::future::pending().await,
+        "cancel" => {
+            let code = blocking(&cx, move |io| run("sync", &io, &engine, first_boot));
+            assert!(cx.timeout(Duration::from_millis(500), code).await.is_err());
+        }
+        _ => blocking(&cx, move |io| run(&script, &io, &engine, first_boot)).await.unwrap(),
+    }
+}
+
+fn run(script: &str, io: &Io, Engine(file): &Engine, first_boot: bool) -> io::Result<()> {
+    loop {
+        match script {
+            "unwrap" => file.sync().unwrap(),
+            "retry" => while file.sync().is_err() {},
+            "poll" => while !io.exists("ready")? {},
+            "deadlock" => loop {
+                thread::park();
+            },
+            "thread" => thread::scope(|scope| scope.spawn(|| file.sync()).join().unwrap())?,
+            "keep" if first_boot => KEPT.set(Some(file.clone())),
+            "keep" => KEPT.take().unwrap().sync()?,
+            "files" => use_files(io)?,
+            _ => {}
+        }
+        file.sync()?;
+    }
+}
+
+fn use_files(io: &Io) -> io::Result<()> {
+    let (file, mut bytes) = (io.file("old")?, [9; 3]);
+    file.write(1, &[1, 2, 3])?;
+    file.set_len(3)?;
+    io.rename("old", "new")?;
+    io.file("new")?.read(0, &mut bytes)?;
+    assert_eq!(bytes, [0, 1, 2]);
+    assert_eq!(file.read(1, &mut bytes).unwrap_err().kind(), io::ErrorKind::UnexpectedEof);
+    assert_eq!(io.remove("old").unwrap_err().kind(), io::ErrorKind::NotFound);
+    io.remove("new")
+}
+
+const SCENARIO: &str = r#"
+name = "scripted/SCRIPT"
+about = "n2 begins its script a second after each start, while the others sync."
+system = "scripted"
+cluster = { nodes = 3, clients = 1, ids = "dense" }
+workload.kv = { rate = 5 }
+disk.sync = { constant = "70ms" }
+fault = [{ at = "3s", lasts = "1s", inject.crash = { target = ["n2"], unsynced = "nothing" } }]
+"#;
+
+fn verdict(script: &str) -> Verdict {
+    let scenario =
+        toml::from_str::<Scenario>(&SCENARIO.replace("SCRIPT", script)).unwrap().param("script", script);
+    let registry = Registry::new().with(SystemUnderTest::<Scripted>::unjudged());
+    let report = audited(&*registry.get("scripted").unwrap().case(&scenario).unwrap(), Seed(1)).unwrap();
+    assert_eq!(OPEN_ENGINES.get(), 0, "{script}: every engine is dropped");
+    report.verdict
+}
+
+#[test]
+fn abandoned_code_ends_without_reaching_the_disk() {
+    for script in ["sync", "files", "unwrap", "retry", "idle", "cancel"] {
+        assert_eq!(verdict(script), Verdict::Ok, "{script}");
+    }
+}
+
+#[test]
+fn mistakes_are_reported_with_node_and_time() {
+    for (script, words, second) in [
+        ("poll", "blocking code never returns", 1),
+        ("thread", "a thread that was started inside the node", 1),
+        ("outside", "a file was used outside `blocking`", 1),
+        ("keep", "a file was used after the crash", 5),
+    ] {
+        let Verdict::Violated(violation) = verdict(script) else { panic!("{script} is not reported") };
+        assert!(format!("{violation:?}").contains(words), "{violation:?}");
+        assert_eq!(violation.subject.as_deref(), Some("n2"), "{script}");
+        assert_eq!(violation.at, Some(Time::ZERO + Duration::from_secs(second)), "{script}");
+    }
+}
+
+#[test]
+fn the_watchdog_finds_the_node_and_time_of_a_deadlock() {
+    let (sender, reports) = channel();
+    watchdog::start(std::time::Duration::from_millis(200), move |late| drop(sender.send(late.to_string())));
+    thread::spawn(|| verdict("deadlock"));
+    let expected = format!("blocking code of n2 has not returned at {}", Time::ZERO + Duration::from_secs(1));
+    let mut reports = std::iter::from_fn(|| reports.recv_timeout(watchdog::LATE_AFTER).ok());
+    assert!(reports.any(|report| report.starts_with("scripted/deadlock") && report.contains(&expected)));
+}
