@@ -44,7 +44,7 @@ published *arguments:
 # Lints their wrappers, and runs their scenarios and kept plans.
 [working-directory: 'systems-under-test/published']
 published-test: (published "run")
-    rustfmt --check --edition 2024 src/main.rs */src/lib.rs
+    rustfmt --check --edition 2024 src/main.rs */src/lib.rs */src/*/*.rs
     cargo clippy --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace -- -D warnings
 
 # Finds each of their bugs, minimizes it, tests the fixed version, and prints the table: `just published-table foca`.
