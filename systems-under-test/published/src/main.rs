@@ -11,7 +11,10 @@ use stormglass::{App, Library, Registry};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let registry = Registry::new().with(published_consensus::system()).with(published_membership::system());
+    let registry = Registry::new()
+        .with(published_consensus::system())
+        .with(published_membership::system())
+        .with(published_storage::system());
     let app = App::new(registry, Library::in_folder(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios")));
     let mut arguments = std::env::args().skip(1);
     if arguments.next().as_deref() != Some("table") {
