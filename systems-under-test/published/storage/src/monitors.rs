@@ -49,7 +49,7 @@ impl Monitor<StorageEngine> for Durable {
                 self.interrupted.clear();
             }
             Event::Found(found) if *found == self.committed || self.interrupted.contains(found) => {
-                self.current.clone_from(found)
+                self.current.clone_from(found);
             }
             Event::Found(found) => {
                 let summary = format!("{node} finds {found:?}, but it has committed {:?}", self.committed);
