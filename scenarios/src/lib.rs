@@ -11,9 +11,15 @@ pub fn registry() -> Registry {
         stormglass_paxos::systems(),
         stormglass_commitment::systems(),
         stormglass_lock::systems(),
+        stormglass_dns::systems(),
+        stormglass_detection::systems(),
         stormglass_failover::systems(),
         stormglass_balancing::systems(),
         stormglass_replication::systems(),
+        stormglass_cross_region::systems(),
+        stormglass_backup::systems(),
+        stormglass_deployment::systems(),
+        stormglass_quorum::systems(),
     ];
     crates.into_iter().flatten().fold(Registry::new().with(AvailabilityModel), Registry::with)
 }

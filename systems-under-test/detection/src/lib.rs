@@ -1,0 +1,32 @@
+//! Failure detection: heartbeats, probes, phi accrual, and gossip with suspicion and incarnations.
+//!
+//! A detector is *complete* if it reports every crashed node, and *accurate* if it reports no other. Without a bound on delays, no
+//! detector is both (Chandra and Toueg, *Unreliable failure detectors for reliable distributed systems*, JACM 1996). These are always
+//! complete, and accurate once the network is timely again.
+//!
+//! [`Detector`] and [`ObserverClock`] do no I/O and set no timers, so any system can contain them.
+
+mod detector;
+mod observer_clock;
+mod service;
+mod bugs;
+
+pub use bugs::DetectionBug;
+pub use detector::Detector;
+pub use observer_clock::ObserverClock;
+
+use std::sync::Arc;
+
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, SystemUnderTest};
+
+/// The systems of this crate, on the kernel.
+#[must_use]
+pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+    systems_on(&KernelOnly)
+}
+
+/// The systems of this crate, on the kernel and on these engines.
+#[must_use]
+pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    vec![engines.add_to(SystemUnderTest::<service::Detection>::unjudged()).erased()]
+}
