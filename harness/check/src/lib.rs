@@ -34,6 +34,7 @@
 //! numbers: the same history gives the same verdict everywhere.
 
 pub use stormglass_availability as availability;
+#[cfg(feature = "isolation")]
 pub use stormglass_isolation as isolation;
 pub use stormglass_judges as histories;
 pub use stormglass_linearizability as linearizability;

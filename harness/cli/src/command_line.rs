@@ -5,11 +5,9 @@ use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser};
 use stormglass_explore::sweep::WORKER;
 use stormglass_explore::watchdog;
-use stormglass_fleet::build;
 
 use crate::app::App;
 use crate::commands::Command;
@@ -46,7 +44,10 @@ impl App {
         let app = self.called_as(invocation::of_process());
         let parsed = match app.parse(std::env::args_os()) {
             Ok(parsed) => parsed,
-            Err(version) if version.kind() == ErrorKind::DisplayVersion => return print_version(&version),
+            #[cfg(feature = "fleet")]
+            Err(version) if version.kind() == clap::error::ErrorKind::DisplayVersion => {
+                return print_version(&version);
+            }
             Err(help) if !help.use_stderr() => help.exit(),
             Err(error) => return report(&UsageError::new(error.to_string().trim_end())),
         };
@@ -101,8 +102,9 @@ impl App {
 }
 
 /// Prints the version with the identity of the build: two builds of the same version can contain different systems.
+#[cfg(feature = "fleet")]
 fn print_version(version: &clap::Error) -> ExitCode {
-    let build = build::identity().unwrap_or_else(|error| format!("unknown: {error}"));
+    let build = stormglass_fleet::build::identity().unwrap_or_else(|error| format!("unknown: {error}"));
     // Like the help, the version is printed successfully even if standard output is closed.
     let _ = writeln!(std::io::stdout(), "{}, build {build}", version.to_string().trim_end());
     ExitCode::SUCCESS

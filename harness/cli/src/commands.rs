@@ -11,9 +11,12 @@ use crate::exit::{ExitStatus, UsageError};
 mod alerts;
 mod blame;
 mod bugs;
+#[cfg(feature = "formats")]
 mod check;
+#[cfg(feature = "report")]
 mod compare;
 mod explain;
+#[cfg(feature = "fleet")]
 mod fleet;
 mod keep;
 mod list;
@@ -23,9 +26,29 @@ mod replay;
 mod run;
 mod schema;
 
-/// The table of all commands, in the order of the help text.
+/// The table of all commands, in the order of the help text. Without its feature, a command says how to get it.
 macro_rules! commands {
-    ($($module:ident::$Command:ident,)+) => {
+    ($($module:ident::$Command:ident $(if $feature:literal)?,)+) => {
+        $($(
+            #[cfg(not(feature = $feature))]
+            mod $module {
+                use super::{App, ExitStatus, UsageError, Write};
+
+                #[derive(Debug, clap::Args)]
+                #[command(about = concat!("(needs the feature stormglass/", $feature, ")"))]
+                pub(crate) struct $Command {
+                    #[arg(hide = true, allow_hyphen_values = true)]
+                    arguments: Vec<String>,
+                }
+
+                impl $Command {
+                    pub(crate) fn execute(&self, _: &App, _: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+                        Err(UsageError::needs_feature(concat!("`", stringify!($module), "`"), $feature))
+                    }
+                }
+            }
+        )?)+
+
         /// A command with its arguments.
         #[derive(Debug, Subcommand)]
         pub(crate) enum Command {
@@ -52,11 +75,11 @@ commands! {
     explain::Explain,
     blame::Blame,
     keep::Keep,
-    compare::Compare,
+    compare::Compare if "report",
     alerts::Alerts,
     bugs::Bugs,
-    fleet::Fleet,
-    check::Check,
+    fleet::Fleet if "fleet",
+    check::Check if "formats",
     model::Model,
     new::New,
     schema::Schema,

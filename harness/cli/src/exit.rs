@@ -42,6 +42,11 @@ impl UsageError {
     pub fn new(text: impl Into<String>) -> UsageError {
         UsageError(text.into())
     }
+
+    /// The error for a command or an option that this build leaves out.
+    pub(crate) fn needs_feature(what: &str, feature: &str) -> UsageError {
+        UsageError(format!("{what} is not in this build; use `cargo run --features stormglass/{feature}`"))
+    }
 }
 
 impl From<Diagnostics> for UsageError {

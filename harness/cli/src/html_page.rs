@@ -4,10 +4,10 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::Seed;
-use stormglass_explore::Case;
 use stormglass_explore::blame::{Blame, Forks};
 use stormglass_explore::shrink::Effort;
-use stormglass_report::{Failure, Page, html_page};
+use stormglass_explore::{Case, Recording};
+use stormglass_report::Failure;
 
 use crate::app::App;
 use crate::exit::UsageError;
@@ -38,8 +38,23 @@ pub(crate) fn write(
         .record(seed)
         .map_err(|problem| UsageError::new(format!("seed {seed} cannot be shown as a page: {problem}")))?;
     let blame = blame(case, failure, recording.report.stats.events, jobs);
-    let page = Page { failure: *failure, recording: &recording, blame: blame.as_ref() };
-    html_page(&page, out).map_err(|error| UsageError::new(format!("the page cannot be written: {error}")))
+    draw(failure, &recording, blame.as_ref(), out)
+}
+
+#[cfg(feature = "report")]
+fn draw(
+    failure: &Failure<'_>,
+    recording: &Recording,
+    blame: Option<&Blame>,
+    out: &mut dyn Write,
+) -> Result<(), UsageError> {
+    stormglass_report::html_page(&stormglass_report::Page { failure: *failure, recording, blame }, out)
+        .map_err(|error| UsageError::new(format!("the page cannot be written: {error}")))
+}
+
+#[cfg(not(feature = "report"))]
+fn draw(_: &Failure<'_>, _: &Recording, _: Option<&Blame>, _: &mut dyn Write) -> Result<(), UsageError> {
+    Err(UsageError::needs_feature("output as HTML", "report"))
 }
 
 /// Finds the decisive event of a failure, if the run is short enough.

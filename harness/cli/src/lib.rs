@@ -13,6 +13,9 @@
 //! Each command is a file in `commands`. Commands share the modules above them in this list, and do not use each other. No crate
 //! below this one prints.
 
+// Shared modules have items that only optional commands use. The build with all commands finds those that none uses.
+#![cfg_attr(not(feature = "default"), allow(dead_code))]
+
 pub mod exit;
 pub mod invocation;
 mod output;
@@ -32,6 +35,7 @@ mod html_page;
 mod sweep_report;
 mod sweeps;
 mod slow_build;
+#[cfg(feature = "formats")]
 mod history_models;
 
 mod commands;

@@ -16,6 +16,7 @@ use stormglass_report::sweeps::{self, ScenarioResult};
 
 use crate::app::App;
 use crate::exit::UsageError;
+use crate::files;
 use crate::output::{not_printed, print};
 
 use failures::FailurePages;
@@ -37,6 +38,16 @@ pub(crate) struct ReportOptions {
     /// How much work to spend on minimizing: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT", conflicts_with = "no_shrink")]
     effort: Option<Effort>,
+}
+
+impl ReportOptions {
+    /// Rejects a report that cannot be written, before the seeds run.
+    pub(crate) fn check(&self) -> Result<(), UsageError> {
+        if !cfg!(feature = "report") && (self.html.is_some() || self.format == ReportFormat::Junit) {
+            return Err(UsageError::needs_feature("output as HTML or JUnit", "report"));
+        }
+        self.html.as_deref().map_or(Ok(()), files::check_folder)
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -95,7 +106,10 @@ impl SweepReport<'_> {
         let write: fn(&[ScenarioResult<'_>]) -> String = match format {
             ReportFormat::Text => return self.print_text(results, &mut pages, out),
             ReportFormat::Json => sweeps::json_lines,
+            #[cfg(feature = "report")]
             ReportFormat::Junit => sweeps::junit,
+            #[cfg(not(feature = "report"))]
+            ReportFormat::Junit => return self.options.check(),
             ReportFormat::Github => sweeps::github,
         };
         let results = results.iter().map(|result| pages.scenario_result(result));

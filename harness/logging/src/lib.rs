@@ -29,8 +29,12 @@ use std::sync::Arc;
 
 use stormglass_core::trace::Logs;
 use tracing::Dispatch;
+use tracing_subscriber::Registry;
+#[cfg(feature = "span-filters")]
+use tracing_subscriber::filter::EnvFilter as Filter;
+#[cfg(not(feature = "span-filters"))]
+use tracing_subscriber::filter::Targets as Filter;
 use tracing_subscriber::layer::SubscriberExt as _;
-use tracing_subscriber::{EnvFilter, Registry};
 
 use interest::InterestGuard;
 pub use layer::{Lines, LogLayer};
@@ -54,8 +58,8 @@ pub struct Listener {
 }
 
 impl Directives {
-    fn filter(&self) -> EnvFilter {
-        EnvFilter::builder().parse(&self.text).expect("the filter was parsed before")
+    fn filter(&self) -> Filter {
+        self.text.parse().expect("the filter was parsed before")
     }
 }
 
@@ -71,7 +75,10 @@ impl FromStr for Directives {
         if text.trim().is_empty() {
             return Err(invalid("it is empty".to_owned()));
         }
-        EnvFilter::builder().parse(text).map_err(|error| invalid(error.to_string()))?;
+        if !cfg!(feature = "span-filters") && text.contains('[') {
+            return Err(invalid("spans and fields need the feature stormglass/span-filters".to_owned()));
+        }
+        Filter::from_str(text).map_err(|error| invalid(error.to_string()))?;
         Ok(Directives { text: text.to_owned(), _interest: InterestGuard::new() })
     }
 }

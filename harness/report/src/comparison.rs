@@ -3,7 +3,9 @@
 mod tables;
 mod text;
 mod json;
+#[cfg(feature = "html")]
 mod chart;
+#[cfg(feature = "html")]
 mod html;
 
 use std::collections::BTreeSet;

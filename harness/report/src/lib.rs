@@ -9,6 +9,7 @@ pub mod comparison;
 pub mod failure;
 pub mod figures;
 pub mod snapshot;
+#[cfg(feature = "html")]
 pub mod page;
 pub mod result;
 pub mod summary;
@@ -19,6 +20,7 @@ pub mod traces;
 pub use availability::availability_page;
 pub use blame::blame_page;
 pub use failure::{Failure, failure_page};
+#[cfg(feature = "html")]
 pub use page::{Page, html_page};
 pub use result::{Outcome, Tally};
 pub use snapshot::{snapshot_line, snapshot_page};

@@ -1,6 +1,7 @@
 //! The results of sweeps in the formats of other tools.
 
 mod github;
+#[cfg(feature = "junit")]
 mod junit;
 mod lines;
 
@@ -9,6 +10,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
 
 pub use github::github;
+#[cfg(feature = "junit")]
 pub use junit::junit;
 pub use lines::json_lines;
 

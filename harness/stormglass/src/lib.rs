@@ -11,6 +11,30 @@
 //!     App::new(registry, Library::in_folder("scenarios")).main()
 //! }
 //! ```
+//!
+//! # Where to look
+//!
+//! | to | see |
+//! |---|---|
+//! | write nodes as state machines | [`core::system`], [`core::context`] |
+//! | write nodes as async functions or blocking code | [`async_nodes`] |
+//! | check invariants during a run | [`core::monitor`] |
+//! | check what clients saw | [`SystemUnderTest`], [`check`] |
+//! | choose the cluster, the workload and the faults | [`Scenario`] |
+//! | run scenarios with `cargo test` | [`testing`] |
+//!
+//! # Features
+//!
+//! All but `proptest` are on by default. Running, minimizing, blaming and keeping failures need none of them.
+//!
+//! | feature | adds |
+//! |---|---|
+//! | `report` | HTML pages, JUnit XML, and the command `compare` |
+//! | `formats` | the command `check`, which reads the histories of other tools |
+//! | `isolation` | the checker of isolation levels |
+//! | `fleet` | the command `fleet`: sweeps on many machines |
+//! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
+//! | `proptest` | strategies that generate plans and histories |
 
 pub use stormglass_alerts as alerts;
 pub use stormglass_async as async_nodes;

@@ -12,7 +12,6 @@ use stormglass_report::columns;
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
-use crate::history_models;
 use crate::output::print;
 
 /// List systems, scenarios, faults, and everything else that scenarios can use
@@ -62,7 +61,10 @@ impl List {
             Listing::Settings => settings(app, names)?,
             Listing::Checks => checks(app, names)?,
             Listing::Bugs => bugs(app, names)?,
-            Listing::Models => history_models::table(),
+            #[cfg(feature = "formats")]
+            Listing::Models => crate::history_models::table(),
+            #[cfg(not(feature = "formats"))]
+            Listing::Models => return Err(UsageError::needs_feature("`list models`", "formats")),
         };
         print(out, &text)?;
         Ok(ExitStatus::Ok)

@@ -15,7 +15,7 @@ use crate::library::{KERNEL, Loaded};
 use crate::output::{Output, count, notice, print};
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport};
 use crate::sweeps::{PreparedSweep, Until, exit_status, run_all};
-use crate::{files, kept, slow_build, stop};
+use crate::{kept, slow_build, stop};
 
 /// Run scenarios over many seeds. Without names, run all scenarios and summarize them by system
 #[derive(Debug, Default, Args)]
@@ -99,7 +99,7 @@ impl Run {
             [("--all", self.all), ("--faults", self.faults), ("--availability", self.availability)];
         match text_only.iter().find(|(_, given)| *given && self.report.format != ReportFormat::Text) {
             Some((option, _)) => Err(UsageError::new(format!("`{option}` only works with --format text"))),
-            None => self.report.html.as_deref().map_or(Ok(()), files::check_folder),
+            None => self.report.check(),
         }
     }
 

@@ -144,7 +144,9 @@ pub(super) fn print_example(
         out,
         &format!("\nExample: one of the planted bugs of {system}, found and minimized. The bug: {defect}.\n"),
     )?;
-    pages.html.get_or_insert(Path::new(EXAMPLE_PAGES));
+    if cfg!(feature = "report") {
+        pages.html.get_or_insert(Path::new(EXAMPLE_PAGES));
+    }
     print(out, &pages.page(result, FirstFailure { report, similar: (0, &[]) })?.page)
 }
 

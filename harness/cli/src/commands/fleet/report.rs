@@ -10,7 +10,6 @@ use stormglass_fleet::{Folder, Status, SweepRequest};
 use crate::app::App;
 use crate::args::cores;
 use crate::exit::{ExitStatus, UsageError};
-use crate::files;
 use crate::output::notice;
 use crate::sweep_report::{ReportOptions, Rows, SweepReport, SweepResult};
 
@@ -26,7 +25,7 @@ pub(crate) struct Report {
 
 impl Report {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        self.options.html.as_deref().map_or(Ok(()), files::check_folder)?;
+        self.options.check()?;
         let folder = Folder::open(&self.sweep)?;
         folder.check_build()?;
         let status = Status::read(&folder)?;
