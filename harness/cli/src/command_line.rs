@@ -2,38 +2,17 @@
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{CommandFactory, FromArgMatches, Parser};
+use clap::{CommandFactory, FromArgMatches};
 use stormglass_explore::sweep::WORKER;
 use stormglass_explore::watchdog;
 
 use crate::app::App;
-use crate::commands::Command;
+use crate::commands::CommandLine;
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
 use crate::{invocation, stop, suggestions};
-
-/// Deterministic chaos testing for distributed systems.
-///
-/// Runs a system in a simulated network, injects faults, and checks what clients saw and what nodes did. The same scenario and seed
-/// give the same run on every machine.
-#[derive(Debug, Parser)]
-#[command(
-    version,
-    display_name = "stormglass",
-    after_help = "Exit codes: 0 as expected, 1 a check was violated or a planted bug was not found, 2 invalid input, \
-                  3 undecided or stopped by Ctrl-C or SIGTERM, 141 the output was closed."
-)]
-struct CommandLine {
-    #[command(subcommand)]
-    command: Option<Command>,
-
-    /// The folder of scenario files
-    #[arg(long, global = true, value_name = "FOLDER")]
-    folder: Option<PathBuf>,
-}
 
 impl App {
     /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code.

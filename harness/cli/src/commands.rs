@@ -2,8 +2,9 @@
 //! file and register it here.
 
 use std::io::Write;
+use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Parser, Subcommand};
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
@@ -15,9 +16,13 @@ mod bugs;
 mod check;
 #[cfg(feature = "report")]
 mod compare;
+#[cfg(feature = "setup")]
+mod completions;
 mod explain;
 #[cfg(feature = "fleet")]
 mod fleet;
+#[cfg(feature = "setup")]
+mod init;
 mod keep;
 mod list;
 mod model;
@@ -25,6 +30,26 @@ mod new;
 mod replay;
 mod run;
 mod schema;
+
+/// Deterministic chaos testing for distributed systems.
+///
+/// Runs a system in a simulated network, injects faults, and checks what clients saw and what nodes did. The same scenario and seed
+/// give the same run on every machine.
+#[derive(Debug, Parser)]
+#[command(
+    version,
+    display_name = "stormglass",
+    after_help = "Exit codes: 0 as expected, 1 a check was violated or a planted bug was not found, 2 invalid input, \
+                  3 undecided or stopped by Ctrl-C or SIGTERM, 141 the output was closed."
+)]
+pub(crate) struct CommandLine {
+    #[command(subcommand)]
+    pub(crate) command: Option<Command>,
+
+    /// The folder of scenario files
+    #[arg(long, global = true, value_name = "FOLDER")]
+    pub(crate) folder: Option<PathBuf>,
+}
 
 /// The table of all commands, in the order of the help text. Without its feature, a command says how to get it.
 macro_rules! commands {
@@ -81,9 +106,11 @@ commands! {
     fleet::Fleet if "fleet",
     check::Check if "formats",
     model::Model,
+    init::Init if "setup",
     new::New,
     schema::Schema,
     list::List,
+    completions::Completions if "setup",
 }
 
 impl Default for Command {

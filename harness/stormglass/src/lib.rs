@@ -12,6 +12,8 @@
 //! }
 //! ```
 //!
+//! `stormglass init FOLDER` writes such a crate, with a small system, scenarios, tests and a workflow for CI.
+//!
 //! # Where to look
 //!
 //! | to | see |
@@ -33,6 +35,7 @@
 //! | `formats` | the command `check`, which reads the histories of other tools |
 //! | `isolation` | the checker of isolation levels |
 //! | `fleet` | the command `fleet`: sweeps on many machines |
+//! | `setup` | the commands `init` and `completions` |
 //! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
 //! | `proptest` | strategies that generate plans and histories |
 

@@ -12,6 +12,7 @@ use stormglass_report::{Outcome, columns, results_table};
 use super::failures::FailurePages;
 use super::result::{FirstFailure, SweepResult};
 use crate::exit::UsageError;
+use crate::library::KERNEL;
 use crate::output::{count, print};
 
 /// The folder for the page of the example, if the user specified none.
@@ -144,7 +145,7 @@ pub(super) fn print_example(
         out,
         &format!("\nExample: one of the planted bugs of {system}, found and minimized. The bug: {defect}.\n"),
     )?;
-    if cfg!(feature = "report") {
+    if cfg!(feature = "report") && result.scenario.engine.as_deref().is_none_or(|engine| engine == KERNEL) {
         pages.html.get_or_insert(Path::new(EXAMPLE_PAGES));
     }
     print(out, &pages.page(result, FirstFailure { report, similar: (0, &[]) })?.page)
