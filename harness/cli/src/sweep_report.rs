@@ -43,8 +43,11 @@ pub(crate) struct ReportOptions {
 impl ReportOptions {
     /// Rejects a report that cannot be written, before the seeds run.
     pub(crate) fn check(&self) -> Result<(), UsageError> {
-        if !cfg!(feature = "report") && (self.html.is_some() || self.format == ReportFormat::Junit) {
-            return Err(UsageError::needs_feature("output as HTML or JUnit", "report"));
+        if !cfg!(feature = "report") && self.html.is_some() {
+            return Err(UsageError::needs_feature("output as HTML", "report"));
+        }
+        if !cfg!(feature = "junit") && self.format == ReportFormat::Junit {
+            return Err(UsageError::needs_feature("output as JUnit XML", "junit"));
         }
         self.html.as_deref().map_or(Ok(()), files::check_folder)
     }
@@ -106,9 +109,9 @@ impl SweepReport<'_> {
         let write: fn(&[ScenarioResult<'_>]) -> String = match format {
             ReportFormat::Text => return self.print_text(results, &mut pages, out),
             ReportFormat::Json => sweeps::json_lines,
-            #[cfg(feature = "report")]
+            #[cfg(feature = "junit")]
             ReportFormat::Junit => sweeps::junit,
-            #[cfg(not(feature = "report"))]
+            #[cfg(not(feature = "junit"))]
             ReportFormat::Junit => return self.options.check(),
             ReportFormat::Github => sweeps::github,
         };

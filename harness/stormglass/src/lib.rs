@@ -31,7 +31,8 @@
 //!
 //! | feature | adds |
 //! |---|---|
-//! | `report` | HTML pages, JUnit XML, and the command `compare` |
+//! | `report` | HTML pages, and the command `compare` |
+//! | `junit` | results as JUnit XML |
 //! | `formats` | the command `check`, which reads the histories of other tools |
 //! | `isolation` | the checker of isolation levels |
 //! | `fleet` | the command `fleet`: sweeps on many machines |

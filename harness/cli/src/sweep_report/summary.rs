@@ -145,7 +145,8 @@ pub(super) fn print_example(
         out,
         &format!("\nExample: one of the planted bugs of {system}, found and minimized. The bug: {defect}.\n"),
     )?;
-    if cfg!(feature = "report") && result.scenario.engine.as_deref().is_none_or(|engine| engine == KERNEL) {
+    let case = pages.app.registry.get(system).and_then(|subject| subject.case(&result.scenario).ok());
+    if cfg!(feature = "report") && case.is_some_and(|case| case.engine() == KERNEL) {
         pages.html.get_or_insert(Path::new(EXAMPLE_PAGES));
     }
     print(out, &pages.page(result, FirstFailure { report, similar: (0, &[]) })?.page)
