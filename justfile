@@ -174,6 +174,15 @@ lint:
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
+# Builds the book in target/book; `just book serve` shows it (needs mkdocs-material from PyPI).
+book command="build":
+    cargo build
+    PYTHONDONTWRITEBYTECODE=1 mkdocs {{command}}
+
+# Generates, builds and tests the crates of `init`, and follows the tutorial (needs nextest): `just flavours async tutorial`.
+flavours *parts:
+    .ci/flavours {{parts}}
+
 # Updates the JSON Schema of scenario files.
 schema:
     cargo run --release -- schema --output scenarios/scenario.schema.json

@@ -136,6 +136,12 @@ fn the_guide_to_debugging_works() {
 }
 
 #[test]
+fn the_guides_to_pages_and_new_crates_work() {
+    follow("page.md");
+    follow("your-crate.md");
+}
+
+#[test]
 fn the_guides_to_ci_and_engines_work() {
     follow("ci.md");
     follow("engines.md");

@@ -1,0 +1,76 @@
+# The book. `just book` builds it.
+site_name: Stormglass
+site_description: Deterministic chaos testing for distributed systems
+site_dir: target/book
+strict: true
+use_directory_urls: false
+hooks: [docs/hooks.py]
+exclude_docs: |
+  *.py
+  *.pyc
+  *.rs
+  Cargo.toml
+validation:
+  omitted_files: warn
+  unrecognized_links: warn
+  anchors: warn
+theme:
+  name: material
+  font: false
+  icon:
+    logo: material/weather-lightning
+  features: [navigation.tabs, navigation.footer, content.code.copy]
+  palette:
+    - { media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey }
+    - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey }
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc: { permalink: true }
+nav:
+  - Start:
+      - index.md
+      - tutorial.md
+      - first-scenario.md
+      - limits.md
+  - Your system:
+      - your-crate.md
+      - first-system.md
+      - async.md
+      - blocking.md
+      - applications.md
+      - monitors.md
+      - composing.md
+  - Failures and CI:
+      - page.md
+      - debugging.md
+      - ci.md
+      - fleet.md
+  - Shipped systems:
+      - systems.md
+      - storage.md
+      - backup.md
+      - replication.md
+      - balancing.md
+      - routing.md
+      - deployment.md
+      - comparing.md
+      - alerts.md
+  - Reference:
+      - faults.md
+      - checks.md
+      - engines.md
+      - glossary.md
+  - Decisions:
+      - decisions/README.md
+      - decisions/builds.md
+      - decisions/checks.md
+      - decisions/determinism.md
+      - decisions/disks.md
+      - decisions/engines.md
+      - decisions/fleet.md
+      - decisions/kernel.md
+      - decisions/minimizing.md
+      - decisions/pages.md
+      - decisions/plans.md
+      - decisions/systems.md
