@@ -186,7 +186,7 @@ engines-services *arguments:
 # Checks formatting, lints and documentation as CI does.
 lint:
     cargo fmt --all --check
-    cargo clippy --workspace --all-targets --features stormglass-pairs/pairs -- -D warnings
+    cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
 # Builds the book in target/book; `just book serve` shows it (needs mkdocs-material from PyPI).
@@ -197,6 +197,28 @@ book command="build":
 # Generates, builds and tests the crates of `init`, and follows the tutorial (needs nextest): `just flavours async tutorial`.
 flavours *parts:
     .ci/flavours {{parts}}
+
+# Packages every crate and builds it from its package, without uploading. `--no-verify` leaves out the builds.
+publish-check *arguments:
+    CARGO_PROFILE_DEV_OPT_LEVEL=0 cargo publish --dry-run --workspace {{arguments}}
+
+# The same for the engines. The patches stand for the crates that must be published before them.
+[working-directory: 'harness/engines']
+engines-publish-check *arguments:
+    CARGO_PROFILE_DEV_OPT_LEVEL=0 cargo publish --dry-run --workspace {{arguments}} \
+        $(for name in core plan kernel; do echo "--config patch.crates-io.stormglass-$name.path='../$name'"; done)
+
+# Fails if an interface has changed more since a commit than the version allows (needs cargo-semver-checks): `just semver main -p stormglass-core`.
+semver baseline *crates="--workspace":
+    cargo semver-checks --baseline-rev {{baseline}} {{crates}}
+
+# Compiles everything with the oldest supported Rust: `rust-version` in Cargo.toml.
+oldest-rust:
+    #!/usr/bin/env bash
+    set -euo pipefail
+    oldest=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+    if [[ $(rustc --version) == "rustc $oldest."* ]]; then echo "Rust $oldest is the compiler of all other recipes"; exit; fi
+    rustup run --install "$oldest.0" cargo check --workspace --locked
 
 # Updates the JSON Schema of scenario files.
 schema:

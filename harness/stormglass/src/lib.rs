@@ -58,21 +58,6 @@ pub use stormglass_subject as subject;
 
 pub mod testing;
 
-/// Compiles and runs the code in the guides.
-#[cfg(doctest)]
-mod guides {
-    #[doc = include_str!("../../../docs/first-system.md")]
-    struct FirstSystem;
-    #[doc = include_str!("../../../docs/blocking.md")]
-    struct Blocking;
-    #[doc = include_str!("../../../docs/composing.md")]
-    struct Composing;
-    #[doc = include_str!("../../../docs/ci.md")]
-    struct Ci;
-    #[doc = include_str!("../../../docs/checks.md")]
-    struct Checks;
-}
-
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
 pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};

@@ -15,3 +15,8 @@ fn every_snippet_of_the_chapter_is_in_this_crate() {
         assert!(files.iter().any(|file| file.contains(snippet)), "not in this crate:\n{snippet}");
     }
 }
+
+#[test]
+fn init_writes_the_code_of_this_crate() {
+    assert_eq!(include_str!("../../../init/templates/tokio/lib.rs"), include_str!("../src/lib.rs"));
+}

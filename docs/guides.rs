@@ -1,0 +1,15 @@
+//! The Rust blocks of the guides are the tests of this crate.
+
+#[cfg(doctest)]
+mod guides {
+    #[doc = include_str!("first-system.md")]
+    struct FirstSystem;
+    #[doc = include_str!("blocking.md")]
+    struct Blocking;
+    #[doc = include_str!("composing.md")]
+    struct Composing;
+    #[doc = include_str!("ci.md")]
+    struct Ci;
+    #[doc = include_str!("checks.md")]
+    struct Checks;
+}
