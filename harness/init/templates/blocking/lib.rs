@@ -94,7 +94,8 @@ async fn server(cx: AsyncContext<Shop>, settings: Shop) {
 }
 
 async fn client(cx: AsyncContext<Shop>, server: NodeId) {
-    for request in 0.. {
+    // A client can crash too. After its restart, it must not use the same ids again.
+    for request in cx.wall_clock().as_nanos().. {
         let op = cx.next_operation().await;
         cx.send(server, Message::Request { id: request, op });
         let response = cx.timeout(Duration::from_millis(300), async {

@@ -86,7 +86,8 @@ async fn server(cx: AsyncContext<Shop>, backup: NodeId, bug: Option<ShopBug>) {
 
 /// A client sends one request at a time.
 async fn client(cx: AsyncContext<Shop>, primary: NodeId, backup: NodeId) {
-    for request in 0.. {
+    // A client can crash too. After its restart, it must not use the same ids again.
+    for request in cx.wall_clock().as_nanos().. {
         let op = cx.next_operation().await;
         let server = if matches!(op, KvOp::Read { .. }) { backup } else { primary };
         cx.send(server, Message::Request { id: request, op });
