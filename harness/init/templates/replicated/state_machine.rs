@@ -100,6 +100,11 @@ struct Customer {
 }
 
 impl Client<Shop> for Customer {
+    fn on_start(&mut self, cx: &mut Context<'_, Shop>) {
+        // A client can crash too. After its restart, it must not use the same ids again.
+        self.request = cx.wall_clock().as_nanos();
+    }
+
     fn on_invoke(&mut self, op: KvOp, cx: &mut Context<'_, Shop>) {
         let server = if matches!(op, KvOp::Read { .. }) { self.backup } else { self.primary };
         cx.send(server, Message::Request { id: self.request, op });
