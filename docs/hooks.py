@@ -10,6 +10,7 @@ from mkdocs.structure.files import File, InclusionLevel
 
 ROOT = Path(__file__).resolve().parent.parent
 COMMAND = os.environ.get("STORMGLASS", ROOT / "target/debug/stormglass")
+ENVIRONMENT = os.environ | {"STORMGLASS_COMMAND": "stormglass"}
 # A link from a guide to a file outside docs/.
 OUTSIDE = re.compile(r"\]\(\.\./([^)#]+)")
 # A command in page.md that writes a page, at the end of its block.
@@ -22,7 +23,7 @@ def on_files(files, config):
     linked = {path for guide in guides for path in OUTSIDE.findall(guide.read_text("utf-8"))}
     added = {f"repository/{path}": (ROOT / path).read_bytes() for path in linked}
     for arguments, name in PAGE.findall((ROOT / "docs/page.md").read_text("utf-8")):
-        run = subprocess.run([COMMAND, *arguments.split()], cwd=ROOT, capture_output=True)
+        run = subprocess.run([COMMAND, *arguments.split()], cwd=ROOT, env=ENVIRONMENT, capture_output=True)
         if not run.stdout.startswith(b"<!doctype"):
             raise PluginError(f"`{arguments}` wrote no page: {run.stderr.decode()}")
         added[f"pages/{name}"] = run.stdout
