@@ -2,40 +2,17 @@
 
 use std::ffi::OsString;
 use std::io::Write;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::error::ErrorKind;
-use clap::{CommandFactory, FromArgMatches, Parser};
+use clap::{CommandFactory, FromArgMatches};
 use stormglass_explore::sweep::WORKER;
 use stormglass_explore::watchdog;
-use stormglass_fleet::build;
 
 use crate::app::App;
-use crate::commands::Command;
+use crate::commands::CommandLine;
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
 use crate::{invocation, stop, suggestions};
-
-/// Deterministic chaos testing for distributed systems.
-///
-/// Runs a system in a simulated network, injects faults, and checks what clients saw and what nodes did. The same scenario and seed
-/// give the same run on every machine.
-#[derive(Debug, Parser)]
-#[command(
-    version,
-    display_name = "stormglass",
-    after_help = "Exit codes: 0 as expected, 1 a check was violated or a planted bug was not found, 2 invalid input, \
-                  3 undecided or stopped by Ctrl-C or SIGTERM, 141 the output was closed."
-)]
-struct CommandLine {
-    #[command(subcommand)]
-    command: Option<Command>,
-
-    /// The folder of scenario files
-    #[arg(long, global = true, value_name = "FOLDER")]
-    folder: Option<PathBuf>,
-}
 
 impl App {
     /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code.
@@ -46,7 +23,10 @@ impl App {
         let app = self.called_as(invocation::of_process());
         let parsed = match app.parse(std::env::args_os()) {
             Ok(parsed) => parsed,
-            Err(version) if version.kind() == ErrorKind::DisplayVersion => return print_version(&version),
+            #[cfg(feature = "fleet")]
+            Err(version) if version.kind() == clap::error::ErrorKind::DisplayVersion => {
+                return print_version(&version);
+            }
             Err(help) if !help.use_stderr() => help.exit(),
             Err(error) => return report(&UsageError::new(error.to_string().trim_end())),
         };
@@ -101,8 +81,9 @@ impl App {
 }
 
 /// Prints the version with the identity of the build: two builds of the same version can contain different systems.
+#[cfg(feature = "fleet")]
 fn print_version(version: &clap::Error) -> ExitCode {
-    let build = build::identity().unwrap_or_else(|error| format!("unknown: {error}"));
+    let build = stormglass_fleet::build::identity().unwrap_or_else(|error| format!("unknown: {error}"));
     // Like the help, the version is printed successfully even if standard output is closed.
     let _ = writeln!(std::io::stdout(), "{}, build {build}", version.to_string().trim_end());
     ExitCode::SUCCESS

@@ -2,8 +2,9 @@
 //! file and register it here.
 
 use std::io::Write;
+use std::path::PathBuf;
 
-use clap::Subcommand;
+use clap::{Parser, Subcommand};
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
@@ -11,10 +12,17 @@ use crate::exit::{ExitStatus, UsageError};
 mod alerts;
 mod blame;
 mod bugs;
+#[cfg(feature = "formats")]
 mod check;
+#[cfg(feature = "report")]
 mod compare;
+#[cfg(feature = "setup")]
+mod completions;
 mod explain;
+#[cfg(feature = "fleet")]
 mod fleet;
+#[cfg(feature = "setup")]
+mod init;
 mod keep;
 mod list;
 mod model;
@@ -23,9 +31,49 @@ mod replay;
 mod run;
 mod schema;
 
-/// The table of all commands, in the order of the help text.
+/// Deterministic chaos testing for distributed systems.
+///
+/// Runs a system in a simulated network, injects faults, and checks what clients saw and what nodes did. The same scenario and seed
+/// give the same run on every machine.
+#[derive(Debug, Parser)]
+#[command(
+    version,
+    display_name = "stormglass",
+    after_help = "Exit codes: 0 as expected, 1 a check was violated or a planted bug was not found, 2 invalid input, \
+                  3 undecided or stopped by Ctrl-C or SIGTERM, 141 the output was closed."
+)]
+pub(crate) struct CommandLine {
+    #[command(subcommand)]
+    pub(crate) command: Option<Command>,
+
+    /// The folder of scenario files
+    #[arg(long, global = true, value_name = "FOLDER")]
+    pub(crate) folder: Option<PathBuf>,
+}
+
+/// The table of all commands, in the order of the help text. Without its feature, a command says how to get it.
 macro_rules! commands {
-    ($($module:ident::$Command:ident,)+) => {
+    ($($module:ident::$Command:ident $(if $feature:literal)?,)+) => {
+        $($(
+            #[cfg(not(feature = $feature))]
+            mod $module {
+                use super::{App, ExitStatus, UsageError, Write};
+
+                #[derive(Debug, clap::Args)]
+                #[command(about = concat!("(needs the feature stormglass/", $feature, ")"))]
+                pub(crate) struct $Command {
+                    #[arg(hide = true, allow_hyphen_values = true)]
+                    arguments: Vec<String>,
+                }
+
+                impl $Command {
+                    pub(crate) fn execute(&self, _: &App, _: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+                        Err(UsageError::needs_feature(concat!("`", stringify!($module), "`"), $feature))
+                    }
+                }
+            }
+        )?)+
+
         /// A command with its arguments.
         #[derive(Debug, Subcommand)]
         pub(crate) enum Command {
@@ -52,15 +100,17 @@ commands! {
     explain::Explain,
     blame::Blame,
     keep::Keep,
-    compare::Compare,
+    compare::Compare if "report",
     alerts::Alerts,
     bugs::Bugs,
-    fleet::Fleet,
-    check::Check,
+    fleet::Fleet if "fleet",
+    check::Check if "formats",
     model::Model,
+    init::Init if "setup",
     new::New,
     schema::Schema,
     list::List,
+    completions::Completions if "setup",
 }
 
 impl Default for Command {

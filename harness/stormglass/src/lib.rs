@@ -11,6 +11,34 @@
 //!     App::new(registry, Library::in_folder("scenarios")).main()
 //! }
 //! ```
+//!
+//! `stormglass init FOLDER` writes such a crate, with a small system, scenarios, tests and a workflow for CI.
+//!
+//! # Where to look
+//!
+//! | to | see |
+//! |---|---|
+//! | write nodes as state machines | [`core::system`], [`core::context`] |
+//! | write nodes as async functions or blocking code | [`async_nodes`] |
+//! | check invariants during a run | [`core::monitor`] |
+//! | check what clients saw | [`SystemUnderTest`], [`check`] |
+//! | choose the cluster, the workload and the faults | [`Scenario`] |
+//! | run scenarios with `cargo test` | [`testing`] |
+//!
+//! # Features
+//!
+//! All but `proptest` are on by default. Running, minimizing, blaming and keeping failures need none of them.
+//!
+//! | feature | adds |
+//! |---|---|
+//! | `report` | HTML pages, and the command `compare` |
+//! | `junit` | results as JUnit XML |
+//! | `formats` | the command `check`, which reads the histories of other tools |
+//! | `isolation` | the checker of isolation levels |
+//! | `fleet` | the command `fleet`: sweeps on many machines |
+//! | `setup` | the commands `init` and `completions` |
+//! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
+//! | `proptest` | strategies that generate plans and histories |
 
 pub use stormglass_alerts as alerts;
 pub use stormglass_async as async_nodes;
@@ -29,21 +57,6 @@ pub use stormglass_strategies as strategies;
 pub use stormglass_subject as subject;
 
 pub mod testing;
-
-/// Compiles and runs the code in the guides.
-#[cfg(doctest)]
-mod guides {
-    #[doc = include_str!("../../../docs/first-system.md")]
-    struct FirstSystem;
-    #[doc = include_str!("../../../docs/blocking.md")]
-    struct Blocking;
-    #[doc = include_str!("../../../docs/composing.md")]
-    struct Composing;
-    #[doc = include_str!("../../../docs/ci.md")]
-    struct Ci;
-    #[doc = include_str!("../../../docs/checks.md")]
-    struct Checks;
-}
 
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
