@@ -107,10 +107,6 @@ impl<S: System> Hosts<S> {
         }
     }
 
-    pub(crate) const fn len(&self) -> usize {
-        self.activity.len()
-    }
-
     pub(crate) const fn run_applications(&mut self) {
         self.applications = true;
     }
