@@ -86,7 +86,7 @@ impl<S: System> World<S> {
             inbox.push(describe(input));
         }
         self.schedule.messages_to(host as u32, |key, from, message| {
-            in_flight.push((key, describe_message(from, message)))
+            in_flight.push((key, describe_message(from, message)));
         });
         for (from, message) in self.held.messages_to(host as u32) {
             held.push(describe_message(from, message));
