@@ -43,7 +43,7 @@ published *arguments:
 
 # Lints their wrappers, and runs their scenarios and kept plans.
 [working-directory: 'systems-under-test/published']
-published-test: (published "run")
+published-test: (published "run" "--all")
     rustfmt --check --edition 2024 src/main.rs */src/lib.rs */src/*/*.rs
     cargo clippy --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace -- -D warnings
 
