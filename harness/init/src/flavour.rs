@@ -64,6 +64,11 @@ impl Flavour {
         if self == Flavour::Tokio { include_str!("../templates/tokio/dependencies.in") } else { "" }
     }
 
+    /// For debug builds. Without optimisation, one seed of a tokio application takes seconds.
+    pub(crate) fn opt_level(self) -> &'static str {
+        if self == Flavour::Tokio { "1" } else { "0" }
+    }
+
     /// The option with which the nightly run writes HTML pages. Only the kernel supports them.
     pub(crate) fn pages(self) -> &'static str {
         if self == Flavour::Tokio { "" } else { " --html target/reports" }

@@ -64,6 +64,7 @@ impl NewCrate {
                 .replace("{{dependencies}}", self.flavour.dependencies())
                 .replace("{{stormglass}}", &source.dependency("harness/stormglass", &folder))
                 .replace("{{turmoil}}", &source.dependency("harness/engines/turmoil", &folder))
+                .replace("{{opt-level}}", self.flavour.opt_level())
                 .replace("{{pages}}", self.flavour.pages());
             let file = folder.join(path);
             file.parent().map_or(Ok(()), fs::create_dir_all).map_err(not_written)?;
