@@ -180,12 +180,12 @@ fn skip_alerts_without_promtool(sweeps: &mut Vec<PreparedSweep>) -> Option<Strin
     Some(format!("warning: the alerts of {} were NOT CHECKED: {INSTALL}", count(with_alerts, "scenario")))
 }
 
-/// A tenth of the seeds of a scenario that must pass. A planted bug is searched for until it is found.
+/// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.
 fn tour_seeds(scenario: &Scenario) -> Range<u64> {
     let all = scenario.seed_range();
-    match scenario.must_find_bug() {
-        true => all,
-        false => all.start..all.end.min(all.start + scenario.seeds.div_ceil(10).max(5)),
+    match scenario.expect.is_ok() {
+        false => all,
+        true => all.start..all.end.min(all.start + scenario.seeds.div_ceil(10).max(5)),
     }
 }
 
