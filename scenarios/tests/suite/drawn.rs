@@ -44,7 +44,7 @@ fn nodes_have_only_declared_roles() {
                 );
             }
         }
-        let has_one_role = system.name() == "quorum";
+        let has_one_role = declared.iter().filter(|&&role| role != "stopped").count() == 1;
         assert!(
             played.is_subset(&declared) && (played.len() > 1 || has_one_role),
             "{}: {played:?}",
