@@ -102,8 +102,15 @@ fn killed_fifty_times() {
     assert_eq!(place.call("fleet run shop/mine --seeds 10 --out first").1, Some(0));
     let range = start.elapsed();
     let sweep = "fleet run shop/mine --seeds 1000..4000 --task-seeds 10 --out sweep";
+    let finished = || fs::read_dir(place.path().join("sweep/results/shop/mine")).map_or(0, Iterator::count);
     for kill in 0..50 {
-        let wait = |step: u32| std::thread::sleep(range * ((kill * 7919 + step * 104_729) % 200) / 100);
+        // The load may have fallen since then. So a wait also ends before the sweep could run out of ranges.
+        let wait = |step: u32| {
+            let end = Instant::now() + range * ((kill * 7919 + step * 104_729) % 200) / 100;
+            while Instant::now() < end && finished() < 4 * (kill as usize + 1) {
+                std::thread::sleep(std::time::Duration::from_millis(1));
+            }
+        };
         let mut supervisor = place.command(sweep).stdout(Stdio::null()).spawn().unwrap();
         wait(1);
         if kill % 2 == 1 {
