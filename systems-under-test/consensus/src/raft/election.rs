@@ -45,7 +45,9 @@ impl<M: StateMachine> Replica<M> {
         }
         self.leader = None;
         self.reset_election_timer(cx);
-        if !self.may_campaign() {
+        // With a stalled disk, a server would enter term after term without asking for votes. Its refusals would carry these terms,
+        // and end the elections of the others.
+        if !self.may_campaign() || !self.term_is_durable() {
             return;
         }
         if self.setup.settings.pre_vote {
