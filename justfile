@@ -206,7 +206,7 @@ publish-check *arguments:
 [working-directory: 'harness/engines']
 engines-publish-check *arguments:
     CARGO_PROFILE_DEV_OPT_LEVEL=0 cargo publish --dry-run --workspace {{arguments}} \
-        $(for name in core plan kernel; do echo "--config patch.crates-io.stormglass-$name.path='../$name'"; done)
+        $(for name in core plan threads kernel; do echo "--config patch.crates-io.stormglass-$name.path='../$name'"; done)
 
 # Fails if an interface has changed more since a commit than the version allows (needs cargo-semver-checks): `just semver main -p stormglass-core`.
 semver baseline *crates="--workspace":

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::random::Seed;
+use stormglass_core::trace::Trace;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::blame::{Blame, Forks};
 use stormglass_explore::report::Line;
@@ -95,6 +96,10 @@ impl Case for CheckedCase {
             }
         }
         Ok(report)
+    }
+
+    fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
+        self.case.trace_until_panic(seed, tracing)
     }
 
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {

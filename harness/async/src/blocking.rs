@@ -8,6 +8,7 @@
 
 mod boot;
 mod call;
+mod cursor;
 mod file;
 mod io;
 mod node_disk;
@@ -21,6 +22,7 @@ use stormglass_core::system::System;
 
 pub(crate) use boot::Boot;
 use call::Stack;
+pub use cursor::Cursor;
 pub use file::File;
 pub use io::Io;
 pub use progress::Progress;

@@ -99,7 +99,7 @@ mod blocking;
 
 #[doc(hidden)]
 pub use blocking::Progress;
-pub use blocking::{File, Io, blocking};
+pub use blocking::{Cursor, File, Io, blocking};
 pub use context::AsyncContext;
 pub use process::AsyncProcess;
 pub use race::{Either, Race, race};

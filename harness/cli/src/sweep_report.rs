@@ -130,6 +130,9 @@ impl SweepReport<'_> {
             Rows::Systems => summary::print_systems(results, out)?,
             Rows::Scenarios { faults } => summary::print_scenarios(results, faults, out)?,
         }
+        if let [result] = results {
+            summary::print_replay(result, self.app, out)?;
+        }
         summary::print_failures(results, pages, out)?;
         if self.rows == Rows::Systems && pages.effort.is_some() {
             summary::print_example(results, pages, out)?;

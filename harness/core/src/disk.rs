@@ -25,6 +25,7 @@ use file::File;
 
 mod disk_fault;
 mod crash;
+mod describe;
 mod drives;
 mod file;
 mod power_loss;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_core::random::Seed;
+use stormglass_core::trace::Trace;
 use stormglass_kernel::Kernel;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::{Engine as _, Tracing};
@@ -29,6 +30,12 @@ pub trait Case: Send + Sync {
     /// The timeline up to a panic; `None` if the run does not panic or cannot be traced.
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
         let _ = seed;
+        None
+    }
+
+    /// The trace of a run that panics, up to the panic; `None` if the engine cannot keep it.
+    fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
+        let _ = (seed, tracing);
         None
     }
 

@@ -37,6 +37,6 @@ pub use registry::Registry;
 pub use report::Report;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
 pub use subject::{Regression, Subject};
-pub use sweep::{Sweep, audited, with_timeline};
+pub use sweep::{Sweep, audited, traced, with_timeline};
 pub use timeline::{LastSteps, milestones};
 pub use walk::Walk;

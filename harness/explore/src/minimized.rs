@@ -172,10 +172,7 @@ struct ShrinkTrial<'h> {
 impl Trial for ShrinkTrial<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted.
     fn attempt(&self, plan: &Arc<Plan>) -> Attempt {
-        // A fault that begins with the heal phase may outlast it, and then no system recovers.
-        let unhealed = self.original.check == "recovers"
-            && plan.faults.iter().any(|fault| fault.at >= plan.timeline.heal);
-        if unhealed || self.check_case.system.check_cluster(plan).is_err() {
+        if self.check_case.system.check_cluster(plan).is_err() {
             return Attempt { finding: None, work: 0 };
         }
         let CheckResult { finding, cause, mut work } =

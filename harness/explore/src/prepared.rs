@@ -8,6 +8,7 @@ use stormglass_availability::Measured;
 use stormglass_core::history::History;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Trace;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_kernel::Kernel;
 use stormglass_logging::{Directives, Listener};
@@ -23,6 +24,7 @@ use crate::case::Case;
 use crate::cluster_events;
 use crate::common_figures;
 use crate::minimized::{Minimized, PANIC};
+use crate::panics::catch_panic;
 use crate::recording::Recording;
 use crate::recovery;
 use crate::report::Report;
@@ -183,20 +185,25 @@ impl PreparedCase {
     /// Runs a plan and judges it.
     pub(crate) fn run_and_judge(&self, plan: &Arc<Plan>, tracing: Tracing) -> JudgedRun {
         let watched = watchdog::watch(&self.system, plan, self.engine_name());
-        let run = match (&self.engine, self.logs.as_ref().filter(|_| tracing != Tracing::Off)) {
-            (Some(engine), _) => self.system.run_on(engine.name, plan, tracing),
-            (None, Some(logs)) => {
-                let listener = Listener::new(logs);
-                listener.capture(|| {
-                    let mut simulation = self.system.start(plan, tracing);
-                    simulation.record_logs(listener.logs());
-                    simulation.finish()
-                })
-            }
-            (None, None) => self.system.start(plan, tracing).finish(),
+        let run = match &self.engine {
+            Some(engine) => self.system.run_on(engine.name, plan, tracing),
+            None => self.simulate(plan, tracing, Simulation::finish),
         };
         drop(watched);
         self.judge_run(plan, run)
+    }
+
+    /// Starts a plan in the kernel, and passes it to `run`. Log lines go into its trace.
+    fn simulate<T>(&self, plan: &Arc<Plan>, tracing: Tracing, run: fn(Box<dyn Simulation>) -> T) -> T {
+        let Some(logs) = self.logs.as_ref().filter(|_| tracing != Tracing::Off) else {
+            return run(self.system.start(plan, tracing));
+        };
+        let listener = Listener::new(logs);
+        listener.capture(|| {
+            let mut simulation = self.system.start(plan, tracing);
+            simulation.record_logs(listener.logs());
+            run(simulation)
+        })
     }
 
     /// Judges a run of a plan.
@@ -254,8 +261,17 @@ impl Case for PreparedCase {
     }
 
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
-        let plan = self.plan_of(seed).ok().filter(|_| self.engine.is_none())?;
-        timeline::last_steps(&*self.system, &plan)
+        let (case, plan) = self.with_drawn_settings(seed).ok().filter(|_| self.engine.is_none())?;
+        timeline::last_steps(&*case.system, &plan)
+    }
+
+    fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
+        let (case, plan) = self.with_drawn_settings(seed).ok().filter(|_| self.engine.is_none())?;
+        let trace = |mut simulation: Box<dyn Simulation>| {
+            drop(catch_panic(|| simulation.run_until(Time::MAX)));
+            Trace { records: simulation.take_records() }
+        };
+        catch_panic(|| case.simulate(&plan, tracing, trace)).ok()
     }
 
     fn measuring(mut self: Box<Self>) -> Box<dyn Case> {

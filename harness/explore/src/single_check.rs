@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_async::Progress;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
@@ -16,6 +17,9 @@ use crate::shrink::effort::RUN_COST;
 /// The cost of an event on another engine, relative to the kernel. A millisecond of virtual time costs the same,
 /// because these engines poll for due timers.
 const OTHER_ENGINE_FACTOR: u64 = 32;
+
+/// The cost of a call of blocking code, in events. A storage engine reads or writes a page with it, and does much in one event.
+const CALL_COST: u64 = 16;
 
 /// The result of one run, and its cost.
 pub(crate) struct SingleCheckRun {
@@ -67,6 +71,7 @@ impl PreparedCase {
         begin: impl FnOnce() -> Box<dyn Simulation>,
     ) -> SingleCheckRun {
         let (mut before, mut after) = (0, 0);
+        let calls = Progress::calls();
         let mut running = None;
         let judged = catch_panic(|| {
             let simulation = running.insert(begin());
@@ -84,6 +89,6 @@ impl PreparedCase {
         });
         // After a panic the simulation is still here.
         let after = running.map_or(after, |simulation| simulation.stats().events);
-        SingleCheckRun { judged, work: RUN_COST + after - before }
+        SingleCheckRun { judged, work: RUN_COST + after - before + CALL_COST * (Progress::calls() - calls) }
     }
 }

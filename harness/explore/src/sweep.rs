@@ -193,6 +193,16 @@ fn nondeterministic(case: &dyn Case, seed: Seed, report: &Report) -> Result<Repo
     Ok(Report { verdicts: vec![verdict.clone()], verdict, ..report.clone() })
 }
 
+/// Runs a seed with a trace. If the run panics, the trace ends there.
+///
+/// # Errors
+/// If no plan can be drawn for the seed.
+pub fn traced(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
+    let mut report = run_catching_panics(case, seed, tracing)?;
+    report.trace = report.trace.or_else(|| case.trace_until_panic(seed, tracing));
+    Ok(report)
+}
+
 /// Runs a seed and reports a panic of the system's code as a violation.
 pub(crate) fn run_catching_panics(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
     match catch_panic(|| case.run(seed, tracing)) {

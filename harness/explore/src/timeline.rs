@@ -99,10 +99,10 @@ pub struct LastSteps {
     pub timeline: Vec<Line>,
 }
 
-/// Runs a plan until it panics, and then again with a trace; `None` if it does not panic.
+/// Runs a plan until it panics, and then again with a trace; `None` if no step panics.
 pub(crate) fn last_steps(system: &dyn ConfiguredSystem, plan: &Arc<Plan>) -> Option<LastSteps> {
     let panics = |tracing| {
-        let mut simulation = system.start(plan, tracing);
+        let mut simulation = catch_panic(|| system.start(plan, tracing)).ok()?;
         catch_panic(|| simulation.run_until(plan.timeline.end)).is_err().then_some(simulation)
     };
     let first = panics(Tracing::Off)?;

@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use std::cell::{Cell, RefCell};
-use std::io;
+use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::sync::mpsc::channel;
 use std::thread;
 
@@ -10,8 +10,10 @@ use serde::{Deserialize, Serialize};
 use stormglass_async::{AsyncContext, AsyncProcess, File, Io, blocking};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
-use stormglass_explore::{Registry, SystemUnderTest, audited, watchdog};
+use stormglass_explore::{Case, Registry, SystemUnderTest, audited, traced, watchdog};
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::scenario::Scenario;
+use stormglass_threads::{DETECTS, REFUSED, allow};
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Scripted {
@@ -30,6 +32,9 @@ impl System for Scripted {
     type Ret = KvRet;
     fn node(&self, id: NodeId, _cluster: &Cluster) -> Self::Node {
         let script = if id == NodeId(2) { &self.script } else { "sync" };
+        if script == "spawn-early" {
+            thread::spawn(|| ());
+        }
         AsyncProcess::new((), |cx| node(cx, script.to_owned()))
     }
     fn client(&self, _id: ClientId, _cluster: &Cluster) -> Self::Client {
@@ -72,6 +77,7 @@ async fn node(cx: AsyncContext<Scripted>, script: String) {
     cx.sleep(Duration::from_secs(1)).await;
     match &*script {
         "outside" => drop(engine.0.len()),
+        "spawn-async" => drop(thread::spawn(|| ())),
         "idle" => std::future::pending().await,
         "cancel" => {
             let code = blocking(&cx, move |io| run("sync", &io, &engine, first_boot));
@@ -90,9 +96,15 @@ fn run(script: &str, io: &Io, Engine(file): &Engine, first_boot: bool) -> io::Re
             "deadlock" => loop {
                 thread::park();
             },
-            "thread" => thread::scope(|scope| scope.spawn(|| file.sync()).join().unwrap())?,
+            "thread" => allow(|| thread::scope(|scope| scope.spawn(|| file.sync()).join().unwrap()))?,
+            "allowed" => allow(|| thread::spawn(|| ()).join().unwrap()),
+            "spawn" => drop(thread::spawn(|| ())),
+            "try-spawn" => drop(thread::Builder::new().spawn(|| ())),
             "keep" if first_boot => KEPT.set(Some(file.clone())),
             "keep" => KEPT.take().unwrap().sync()?,
+            "flush" => loop {
+                file.cursor().sync_on_flush().flush()?;
+            },
             "files" => use_files(io)?,
             _ => {}
         }
@@ -109,7 +121,19 @@ fn use_files(io: &Io) -> io::Result<()> {
     assert_eq!(bytes, [0, 1, 2]);
     assert_eq!(file.read(1, &mut bytes).unwrap_err().kind(), io::ErrorKind::UnexpectedEof);
     assert_eq!(io.remove("old").unwrap_err().kind(), io::ErrorKind::NotFound);
+    assert_eq!(use_cursor(file.cursor())?, use_cursor(io::Cursor::new(bytes.to_vec()))?);
     io.remove("new")
+}
+
+fn use_cursor(mut cursor: impl Read + Write + Seek) -> io::Result<Vec<u8>> {
+    let mut read = Vec::new();
+    for to in [SeekFrom::End(2), SeekFrom::Current(-3), SeekFrom::Start(0)] {
+        cursor.seek(to)?;
+        cursor.read_to_end(&mut read)?;
+        cursor.write_all(&[7, 8])?;
+    }
+    assert_eq!(cursor.seek(SeekFrom::End(-99)).unwrap_err().kind(), io::ErrorKind::InvalidInput);
+    Ok(read)
 }
 
 const SCENARIO: &str = r#"
@@ -122,18 +146,22 @@ disk.sync = { constant = "70ms" }
 fault = [{ at = "3s", lasts = "1s", inject.crash = { target = ["n2"], unsynced = "nothing" } }]
 "#;
 
-fn verdict(script: &str) -> Verdict {
+fn case(script: &str) -> Box<dyn Case> {
     let scenario =
         toml::from_str::<Scenario>(&SCENARIO.replace("SCRIPT", script)).unwrap().param("script", script);
     let registry = Registry::new().with(SystemUnderTest::<Scripted>::unjudged());
-    let report = audited(&*registry.get("scripted").unwrap().case(&scenario).unwrap(), Seed(1)).unwrap();
+    registry.get("scripted").unwrap().case(&scenario).unwrap()
+}
+
+fn verdict(script: &str) -> Verdict {
+    let report = audited(&*case(script), Seed(1)).unwrap();
     assert_eq!(OPEN_ENGINES.get(), 0, "{script}: every engine is dropped");
     report.verdict
 }
 
 #[test]
 fn abandoned_code_ends_without_reaching_the_disk() {
-    for script in ["sync", "files", "unwrap", "retry", "idle", "cancel"] {
+    for script in ["sync", "flush", "files", "unwrap", "retry", "idle", "cancel"] {
         assert_eq!(verdict(script), Verdict::Ok, "{script}");
     }
 }
@@ -151,6 +179,44 @@ fn mistakes_are_reported_with_node_and_time() {
         assert_eq!(violation.subject.as_deref(), Some("n2"), "{script}");
         assert_eq!(violation.at, Some(Time::ZERO + Duration::from_secs(second)), "{script}");
     }
+}
+
+#[test]
+fn a_thread_is_reported_even_if_it_does_nothing() {
+    assert_eq!(verdict("allowed"), Verdict::Ok);
+    if !DETECTS {
+        return;
+    }
+    for script in ["spawn", "try-spawn", "spawn-async"] {
+        let Verdict::Violated(violation) = verdict(script) else { panic!("{script} is not reported") };
+        assert!(violation.summary.contains(REFUSED), "{violation:?}");
+        assert_eq!(violation.subject.as_deref(), Some("n2"), "{script}");
+        assert_eq!(violation.at, Some(Time::ZERO + Duration::from_secs(1)), "{script}");
+    }
+    let early = verdict("spawn-early").to_string();
+    assert!(early.contains(&format!("n2 at {}, in its constructor: {REFUSED}", Time::ZERO)), "{early}");
+}
+
+#[test]
+fn the_trace_of_a_panic_ends_with_its_step() {
+    let report = traced(&*case("outside"), Seed(1), Tracing::On).unwrap();
+    let last = report.trace.unwrap().records.pop().unwrap();
+    assert_eq!((last.address, last.at), (Some(NodeId(2).into()), Time::ZERO + Duration::from_secs(1)));
+}
+
+#[test]
+fn the_log_of_the_disk_shows_every_change() {
+    let case = case("files").logging(&"disk".parse().unwrap());
+    let records = traced(&*case, Seed(1), Tracing::On).unwrap().trace.unwrap().records;
+    let lines: Vec<_> =
+        records.iter().filter_map(|record| record.text.strip_prefix("TRACE disk: ")).collect();
+    let expected = [
+        "create old",
+        "write bytes 1..4 of a removed file",
+        "set the length of a removed file to 3",
+        "rename old to new",
+    ];
+    assert_eq!(lines[3..7], expected);
 }
 
 #[test]

@@ -13,6 +13,7 @@ use stormglass_core::time::{Duration, Time};
 
 use crate::compiled_once::CompiledOnce;
 use crate::queue::Key;
+use crate::single_thread;
 use crate::timers::{Popped, Timers};
 
 pub(crate) use client::ClientState;
@@ -94,11 +95,21 @@ impl<S: System> Hosts<S> {
             pending_crash: None,
             repeated_crash: None,
         };
+        let mut nodes = Vec::with_capacity(cluster.nodes().len());
+        for &id in cluster.nodes() {
+            single_thread::create(id.into(), &mut || nodes.push(Some(system.node(id, cluster))));
+        }
+        let mut clients = Vec::with_capacity(hosts - nodes.len());
+        for id in cluster.clients() {
+            single_thread::create(id.into(), &mut || {
+                clients.push(ClientState::new(id, system.client(id, cluster)))
+            });
+        }
         Hosts {
             activity: vec![Activity { gate: Gate::Open, busy_until: Time::ZERO }; hosts],
             timers: (0..hosts).map(|_| Timers::new()).collect(),
-            nodes: cluster.nodes().iter().map(|&id| Some(system.node(id, cluster))).collect(),
-            clients: cluster.clients().map(|id| ClientState::new(id, system.client(id, cluster))).collect(),
+            nodes,
+            clients,
             machines: (0..hosts).map(|_| machine()).collect(),
             clocks_changed: false,
             slowed: false,

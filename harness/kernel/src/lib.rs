@@ -90,6 +90,7 @@ mod monitored_run;
 mod external_world;
 mod world;
 mod schedule;
+mod single_thread;
 mod queue;
 mod hosts;
 mod timers;

@@ -10,6 +10,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
 
+use crate::single_thread;
 use crate::world::{Observation, World};
 
 /// A run with its monitors. A copy continues exactly like the original.
@@ -60,40 +61,25 @@ impl<S: System> MonitoredRun<S> {
     /// Processes the next event if it is due by `limit`. Returns `false` if there is none, or if the run has reached its limit of
     /// events.
     pub fn step(&mut self, limit: Time) -> bool {
-        let limit = limit.min(self.end_time());
-        if let Some(by) = self.recovers_by {
-            if self.step_and_check(limit.min(by)) {
-                return true;
-            }
-            if self.stopped || limit < by {
-                return false;
-            }
-            self.check_recovery(by);
-        }
-        self.step_and_check(limit)
+        self.run(limit, 0)
     }
 
     /// Processes all events that are due by `limit`. Returns `false` if the run has reached its limit of events.
     pub fn run_until(&mut self, limit: Time) -> bool {
-        let limit = limit.min(self.end_time());
-        if let Some(by) = self.recovers_by.filter(|&by| by <= limit) {
-            while self.step_and_check(by) {}
-            if !self.stopped {
-                self.check_recovery(by);
-            }
-        }
-        while self.step_and_check(limit) {}
+        self.run(limit, usize::MAX);
         !self.stopped
+    }
+
+    /// Processes all events that are due by `limit`, and sets the clock to it.
+    pub fn advance_to(&mut self, limit: Time) {
+        self.run_until(limit);
+        self.world.advance_clock(limit);
     }
 
     /// Processes events until a monitor reports a verdict. Returns `None` at the end of the run.
     pub fn run_to_verdict(&mut self) -> Option<&Verdict> {
         let known = self.verdicts.len();
-        while self.verdicts.len() == known {
-            if !self.step(Time::MAX) {
-                break;
-            }
-        }
+        self.run(Time::MAX, known + 1);
         self.verdicts.get(known)
     }
 
@@ -133,13 +119,33 @@ impl<S: System> MonitoredRun<S> {
         self.world.plan().timeline.end
     }
 
-    #[inline]
-    fn step_and_check(&mut self, limit: Time) -> bool {
-        if self.stopped || !self.world.step(limit) {
-            return false;
+    /// Processes events that are due by `limit`. Pauses after an event if there are this many verdicts, and then returns `true`.
+    fn run(&mut self, limit: Time, verdicts: usize) -> bool {
+        let limit = limit.min(self.end_time());
+        if let Some(by) = self.recovers_by.filter(|&by| by <= limit) {
+            if self.process_events(by, verdicts) {
+                return true;
+            }
+            if !self.stopped {
+                self.check_recovery(by);
+            }
         }
-        self.check_step();
-        !self.stopped
+        self.process_events(limit, verdicts)
+    }
+
+    /// The event loop. Every system compiles it, so there is only one.
+    fn process_events(&mut self, limit: Time, verdicts: usize) -> bool {
+        let mut paused = false;
+        single_thread::run(&mut || {
+            while !self.stopped && self.world.step(limit) {
+                self.check_step();
+                if self.verdicts.len() >= verdicts || stormglass_threads::was_refused() {
+                    paused = !self.stopped;
+                    break;
+                }
+            }
+        });
+        paused
     }
 
     /// Lets the monitors check the last step, and checks the limit of events.

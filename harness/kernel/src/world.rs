@@ -123,7 +123,11 @@ impl<S: System> World<S> {
     /// Processes all events that are due by `limit`, and sets the clock to it.
     pub fn run_until(&mut self, limit: Time) {
         while self.step(limit) {}
-        self.schedule.advance_to(limit);
+        self.advance_clock(limit);
+    }
+
+    pub(crate) fn advance_clock(&mut self, now: Time) {
+        self.schedule.advance_to(now);
     }
 
     #[inline(always)]

@@ -8,6 +8,7 @@ use stormglass_core::trace::Logs;
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Subscriber};
+use tracing_log::NormalizeEvent as _;
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 use tracing_subscriber::registry::{LookupSpan, Scope};
@@ -65,7 +66,8 @@ where
     }
 
     fn on_event(&self, event: &Event<'_>, cx: Context<'_, S>) {
-        let metadata = event.metadata();
+        let from_log = event.normalized_metadata();
+        let metadata = from_log.as_ref().unwrap_or(event.metadata());
         let mut line = format!("{} {}:", metadata.level(), metadata.target());
         for span in cx.event_scope(event).into_iter().flat_map(Scope::from_root) {
             write!(line, " {}", span.name()).expect(INFALLIBLE);
@@ -97,6 +99,7 @@ impl Visit for Fields {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
             "message" => write!(self.message, "{value:?}"),
+            "log.target" | "log.module_path" | "log.file" | "log.line" => Ok(()),
             name => write!(self.others, " {name}={value:?}"),
         }
         .expect(INFALLIBLE);

@@ -109,6 +109,8 @@ impl Listener {
     /// Creates a listener that captures the events selected by these directives.
     #[must_use]
     pub fn new(directives: &Directives) -> Listener {
+        // This fails if the process has a logger already. Then that one gets the lines of the crate `log`.
+        _ = tracing_log::LogTracer::init();
         let lines = Arc::new(Lines::default());
         let subscriber = Registry::default().with(LogLayer::new(lines.clone())).with(directives.filter());
         Listener { dispatch: Dispatch::new(subscriber), lines }

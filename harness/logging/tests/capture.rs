@@ -81,3 +81,13 @@ fn listeners_on_different_threads_do_not_mix() {
     assert_eq!((quiet.len() as u64, loud.len() as u64, silent.len()), (LINES, LINES * 2, 0));
     assert!(quiet.iter().all(|line| line.contains("said")));
 }
+
+#[test]
+fn lines_of_the_crate_log_are_filtered_and_captured() {
+    let listener = listener("fat=debug");
+    listener.capture(|| {
+        tracing_log::log::debug!(target: "fat", "cluster {}", 3);
+        tracing_log::log::warn!(target: "other", "not selected");
+    });
+    assert_eq!(listener.logs().take(), ["DEBUG fat: cluster 3"]);
+}

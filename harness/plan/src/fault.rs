@@ -151,7 +151,8 @@ macro_rules! faults {
             }
 
             /// The shortest and the longest time that drawn faults last; `None` if they happen at one moment.
-            pub(crate) const fn lasts(self) -> Option<(Duration, Duration)> {
+            #[must_use]
+            pub const fn lasts(self) -> Option<(Duration, Duration)> {
                 match self { $( Kind::$Kind => $Kind::LASTS, )+ }
             }
 

@@ -63,7 +63,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     let shown = minimized.map_or(report, |minimized| &minimized.report);
     let head = |word: &str, check: &str, subject: Option<&str>| {
         let subject = subject.map(|subject| format!(" · {subject}")).unwrap_or_default();
-        let of = if seeds > 1 { format!(" (one of {seeds})") } else { String::new() };
+        let of = if seeds > 1 { format!(" (of {seeds} seeds run)") } else { String::new() };
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
     match &shown.verdict {

@@ -116,6 +116,7 @@ pub fn long_time(span: Duration) -> String {
         0..60 => format!("{secs} s"),
         60..3_600 => format!("{} min {} s", secs / 60, secs % 60),
         3_600..86_400 => format!("{} h {} min", secs / 3_600, secs % 3_600 / 60),
+        86_400..172_800 => format!("1 day {} h", secs % 86_400 / 3_600),
         _ => format!("{} days {} h", secs / 86_400, secs % 86_400 / 3_600),
     }
 }

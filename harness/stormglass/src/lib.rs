@@ -55,6 +55,7 @@ pub use stormglass_report as report;
 #[cfg(feature = "proptest")]
 pub use stormglass_strategies as strategies;
 pub use stormglass_subject as subject;
+pub use stormglass_threads as threads;
 
 pub mod testing;
 

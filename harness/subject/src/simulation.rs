@@ -106,8 +106,7 @@ where
     }
 
     fn advance_to(&mut self, limit: Time) {
-        MonitoredRun::run_until(self, limit);
-        self.world_mut().run_until(limit);
+        MonitoredRun::advance_to(self, limit);
     }
 
     fn run_to_verdict(&mut self) -> Option<Verdict> {

@@ -74,6 +74,7 @@ impl Running<'_> {
         if thread::panicking() && !call.resumed_by_panic.get() {
             return Err(stopped());
         }
+        Progress::count_call();
         call.calls.update(|calls| calls + 1);
         if call.abandoned.get() {
             if call.calls.get() == MAX_REFUSALS {

@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 
 thread_local! {
     static PROGRESS: Arc<Progress> = Arc::default();
+    static CALLS: Cell<u64> = const { Cell::new(0) };
     static PANIC_AT: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
@@ -32,6 +33,16 @@ impl Progress {
     #[must_use]
     pub fn running(&self) -> Option<u64> {
         self.running.load(Relaxed).then(|| self.resumptions.load(Relaxed))
+    }
+
+    /// How often blocking code on this thread has used a file or waited. The minimizer counts this as work.
+    #[must_use]
+    pub fn calls() -> u64 {
+        CALLS.get()
+    }
+
+    pub(super) fn count_call() {
+        CALLS.set(CALLS.get() + 1);
     }
 
     /// Makes this thread panic instead of that resumption. Then it counts from zero again, for the next run.

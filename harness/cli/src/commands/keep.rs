@@ -59,7 +59,11 @@ impl Keep {
         // The file comes first, because the output may be closed early.
         plan_file::save(&file, &plan_file::minimized(&title, report.seed, &minimized))?;
         print(out, &failure_page(&failure))?;
-        print(out, &format!(" kept     {}: tests run it first", file.display()))?;
+        let expected = match run.scenario.must_find_bug() {
+            true => "it must still find the planted bug",
+            false => "it fails until the bug is fixed",
+        };
+        print(out, &format!(" kept     {}: tests run it first, and {expected}", file.display()))?;
         Ok(ExitStatus::Ok)
     }
 

@@ -12,7 +12,7 @@ use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Minimized, Report};
+use stormglass_explore::{Minimized, Report, traced};
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_report::figures::figures_table;
@@ -63,7 +63,8 @@ pub(crate) struct Replay {
     /// Print every event
     #[arg(long)]
     trace: bool,
-    /// Print the log lines of systems and libraries with their time and node. The filter is that of RUST_LOG: info, raft=debug,warn
+    /// Print the log lines of systems and libraries with their time and node. The filter is that of RUST_LOG: info, raft=debug,warn.
+    /// `disk` shows every change of a file
     #[arg(long, value_name = "FILTER", conflicts_with_all = ["at", "step"])]
     log: Option<Directives>,
     /// Measure and print the availability of the system: outages, failovers, and latencies by region
@@ -182,7 +183,7 @@ impl Replay {
     ) -> Result<ExitStatus, UsageError> {
         if self.trace || self.log.is_some() {
             let tracing = if self.trace { Tracing::On } else { Tracing::Overview };
-            let traced = run.case.run(run.seed, tracing).map_err(|problem| run.error(&problem))?;
+            let traced = traced(&*run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
             let records = traced.trace.iter().flat_map(|trace| &trace.records);
             for record in records.filter(|record| self.trace || record.kind == Kind::Log) {
                 print(out, &record.to_string())?;
@@ -235,10 +236,13 @@ impl Replay {
             html_page::write(app, &*run.case, &failure(run, &report, minimized), cores(), out)?;
             return Ok(exit_status(&report.verdict));
         }
-        let report = run.case.run(run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
+        let report = traced(&*run.case, run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
         let Some(trace) = &report.trace else {
             let name = &run.scenario.name;
-            return Err(UsageError::new(format!("`{name}` is a calculation, which has no events")));
+            return Err(UsageError::new(match report.verdict.check() {
+                "panic" => format!("`{name}` left no trace: {}", report.verdict),
+                _ => format!("`{name}` is a calculation, which has no events"),
+            }));
         };
         let mut out = std::io::BufWriter::new(out);
         let written = match self.format {

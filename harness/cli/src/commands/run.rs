@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{INSTALL, Promtool, needs_promtool};
+use stormglass_files::Override;
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 
@@ -29,6 +30,9 @@ pub(crate) struct Run {
     /// The number of seeds, or a range such as 100..200 [default: the number in each scenario]
     #[arg(long, value_name = "N|A..B", value_parser = seeds, allow_negative_numbers = true)]
     seeds: Option<Range<u64>>,
+    /// Change a value of the named scenarios: cluster.nodes=5
+    #[arg(long, value_name = "KEY=VALUE", requires = "scenarios")]
+    set: Vec<Override>,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -107,7 +111,7 @@ impl Run {
     fn prepare(&self, app: &App) -> Result<Vec<PreparedSweep>, UsageError> {
         let mut sweeps = Vec::new();
         for name in app.scenarios(&self.scenarios)? {
-            let loaded = app.library.load(&name, &app.registry)?;
+            let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
             let engines = match self.engine.as_deref() {
                 Some("all") => loaded.case(&app.registry)?.engines().into_iter().map(Some).collect(),
                 engine => vec![engine],

@@ -11,6 +11,7 @@ use stormglass_report::{Outcome, columns, results_table};
 
 use super::failures::FailurePages;
 use super::result::{FirstFailure, SweepResult};
+use crate::app::App;
 use crate::exit::UsageError;
 use crate::library::KERNEL;
 use crate::output::{count, print};
@@ -87,6 +88,13 @@ pub(super) fn print_scenarios(
     Ok(())
 }
 
+/// An expected violation has no page. This prints the command that shows it.
+pub(super) fn print_replay(result: &SweepResult, app: &App, out: &mut dyn Write) -> Result<(), UsageError> {
+    let Some(found) = &result.tally.found else { return Ok(()) };
+    let replay = app.line(&format!("replay {} --seed {}", result.called, found.seed));
+    print(out, &format!("\n replay   {replay}"))
+}
+
 fn scenario_table<'r>(results: impl IntoIterator<Item = &'r SweepResult>) -> String {
     results_table(results.into_iter().map(|result| (&result.scenario, &result.tally)))
 }
@@ -157,7 +165,8 @@ pub(super) fn print_totals(results: &[SweepResult], out: &mut dyn Write) -> Resu
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
     let time = results.iter().fold(Duration::ZERO, |sum, result| sum + result.tally.virtual_time);
     let scenarios = count(results.len(), "scenario");
-    let mut totals = format!("\n{scenarios}, {runs} runs, {} of virtual time", long_time(time));
+    let runs = count(runs as usize, "run");
+    let mut totals = format!("\n{scenarios}, {runs}, {} of virtual time", long_time(time));
     let planted: Vec<_> = results.iter().filter(|result| result.scenario.must_find_bug()).collect();
     if !planted.is_empty() {
         let found = planted.iter().filter(|result| result.outcome() == Outcome::Found).count();

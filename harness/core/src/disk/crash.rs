@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::file::{File, Replaced};
+use super::power_loss::Written;
 use super::{Disk, FileId, WriteMark, apply_name};
 use crate::random::{Draws, Ratio};
 
@@ -10,7 +11,7 @@ use crate::random::{Draws, Ratio};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(extend("examples" = ["nothing", "everything", { "sectors": 0.5 }])))]
+#[cfg_attr(feature = "schema", schemars(extend("examples" = ["nothing", "everything", "any", { "sectors": 0.5 }])))]
 pub enum CrashLoss {
     /// Only the process dies. The page cache survives: the restarted process reads it, and a later loss of power can still take
     /// what is in it.
@@ -19,6 +20,8 @@ pub enum CrashLoss {
     Everything,
     /// The machine loses power while the page cache is written back: each sector had been written with this probability.
     Sectors(Ratio),
+    /// The machine loses power, and each crash draws how much had been written back: a single sector, all but one, or a random share.
+    Any,
 }
 
 impl CrashLoss {
@@ -95,8 +98,12 @@ impl Disk {
                 }
                 0
             }
-            CrashLoss::Sectors(written) => {
+            CrashLoss::Sectors(_) | CrashLoss::Any => {
                 for file in &mut self.files {
+                    let written = match loss {
+                        CrashLoss::Sectors(share) => Written::Share(share),
+                        _ => file.draw_written(draws),
+                    };
                     file.lose_power(written, atomic, draws, &mut damage);
                 }
                 draws.between(0, self.pending_names.len() as u64) as usize

@@ -14,7 +14,7 @@ pub(super) struct File {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Change {
-    mark: WriteMark,
+    pub(super) mark: WriteMark,
     pub(super) kind: ChangeKind,
 }
 

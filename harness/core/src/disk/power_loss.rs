@@ -20,6 +20,17 @@ use crate::random::{Draws, Ratio};
 /// The size of a sector in bytes. Most disks write a sector atomically.
 pub const SECTOR: usize = 512;
 
+/// Which sectors had been written back when the power failed.
+#[derive(Clone, Copy)]
+pub(super) enum Written {
+    /// Each with this probability.
+    Share(Ratio),
+    /// Only the sector at this offset. It is torn if the disk can tear sectors.
+    Only(usize),
+    /// All but the sector at this offset. It is torn if the disk can tear sectors.
+    AllBut(usize),
+}
+
 /// Which pending writes of one sector reached the disk.
 #[derive(Default)]
 struct Sector {
@@ -35,10 +46,26 @@ struct Sector {
 type Kept = (usize, Range<usize>);
 
 impl File {
-    /// The host loses power while the page cache is written back. Each sector has been written with the probability `written`.
+    /// With many unsynced sectors, a share hardly ever gives the two extremes. But they are the hardest for a recovery, because
+    /// everything around the one sector looks valid.
+    pub(super) fn draw_written(&self, draws: &mut Draws) -> Written {
+        // Every write is equally likely: a short one is often a header or a commit record.
+        let writes: Vec<_> = (0..self.pending.len())
+            .map(|index| self.range_of(index))
+            .filter(|range| !range.is_empty())
+            .collect();
+        let offset = draws.pick(&writes).map(|range| range.start + draws.below(range.len() as u64) as usize);
+        match (offset, draws.below(3)) {
+            (Some(offset), 0) => Written::Only(offset),
+            (Some(offset), 1) => Written::AllBut(offset),
+            _ => Written::Share(Ratio::from_percent(draws.between(0, 100) as u32)),
+        }
+    }
+
+    /// The host loses power while the page cache is written back.
     pub(super) fn lose_power(
         &mut self,
-        written: Ratio,
+        written: Written,
         atomic: usize,
         draws: &mut Draws,
         damage: &mut CrashDamage,
@@ -69,7 +96,7 @@ impl File {
     }
 
     /// The parts of pending writes that reached the disk, in order.
-    fn kept_writes(&self, written: Ratio, atomic: usize, draws: &mut Draws) -> Vec<Kept> {
+    fn kept_writes(&self, written: Written, atomic: usize, draws: &mut Draws) -> Vec<Kept> {
         let size = atomic.max(SECTOR);
         let mut sectors: BTreeMap<usize, Sector> = BTreeMap::new();
         for index in 0..self.pending.len() {
@@ -84,13 +111,18 @@ impl File {
         for (number, mut sector) in sectors {
             let within =
                 |index: usize| intersection(&self.range_of(index), &(number * size..(number + 1) * size));
-            if draws.chance(written) {
-                sector.held = draws.between(1, sector.writes.len() as u64) as usize;
-            }
+            let all = sector.writes.len();
+            let chosen = matches!(written, Written::Only(at) | Written::AllBut(at) if at / size == number);
+            sector.held = match written {
+                Written::Share(share) if draws.chance(share) => draws.between(1, all as u64) as usize,
+                Written::Only(_) if chosen && atomic >= SECTOR => all,
+                Written::AllBut(_) if !chosen => all,
+                _ => 0,
+            };
             let lost = sector.writes[sector.held..].iter().map(|&index| within(index));
             if let Some(lost) = lost.reduce(|all, one| all.start.min(one.start)..all.end.max(one.end))
                 && atomic < SECTOR
-                && draws.below(2) == 0
+                && (chosen || matches!(written, Written::Share(_)) && draws.below(2) == 0)
             {
                 sector.torn = tear(&lost, atomic, draws);
             }
@@ -107,7 +139,7 @@ impl File {
     }
 
     /// How many pending changes of the length reached the disk: all that the surviving data requires, and possibly some of the next.
-    fn kept_lengths(&self, kept: &[Kept], written: Ratio, draws: &mut Draws) -> usize {
+    fn kept_lengths(&self, kept: &[Kept], written: Written, draws: &mut Draws) -> usize {
         let mut length = self.durable.len();
         // The index of each change of the length, and the smaller of the lengths before and after it.
         let mut changes: Vec<(usize, usize)> = Vec::new();
@@ -124,7 +156,8 @@ impl File {
             kept.iter().any(|(write, range)| *write > index && range.end > end)
         };
         let certain = changes.iter().rposition(required).map_or(0, |last| last + 1);
-        certain + changes[certain..].iter().take_while(|_| draws.chance(written)).count()
+        let share = if let Written::Share(share) = written { share } else { Ratio::from_percent(50) };
+        certain + changes[certain..].iter().take_while(|_| draws.chance(share)).count()
     }
 
     /// The range of the file that the pending change at this index writes.

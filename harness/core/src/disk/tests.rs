@@ -301,3 +301,26 @@ fn a_full_or_unreadable_disk_still_does_everything_else() {
     assert!(disk.write(file, 2, b"!").is_ok());
     assert_eq!((disk.remove_fault(1), disk.read(file)), (1, Ok(&b"ne!"[..])));
 }
+
+#[test]
+fn any_loss_often_keeps_only_the_header_or_all_but_the_header() {
+    let outcomes = |loss, atomic| {
+        (0..200).map(move |seed| {
+            let (mut disk, file) = disk_with("data");
+            disk.write(file, SECTOR as u64, &[1; 64 * SECTOR]).unwrap();
+            disk.write(file, 0, &[2; 100]).unwrap();
+            disk.crash(loss, atomic, &mut draws(seed));
+            let count = |value| disk.cached("data").unwrap().iter().filter(|&&byte| byte == value).count();
+            (count(2), count(1))
+        })
+    };
+    for (atomic, header, pages) in
+        [(SECTOR, 100..101, 0), (SECTOR, 0..1, 64 * SECTOR), (1, 1..100, 0), (1, 1..100, 64 * SECTOR)]
+    {
+        let times =
+            |loss| outcomes(loss, atomic).filter(|kept| header.contains(&kept.0) && kept.1 == pages).count();
+        assert!(times(CrashLoss::Any) > 15, "{header:?} {pages}");
+        assert_eq!(times(CrashLoss::Sectors(Ratio::from_percent(50))), 0);
+    }
+    assert!(outcomes(CrashLoss::Any, SECTOR).all(|(header, pages)| header % 100 == 0 && pages % SECTOR == 0));
+}

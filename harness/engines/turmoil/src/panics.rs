@@ -9,6 +9,7 @@ use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_h
 use std::sync::Once;
 
 use stormglass_core::verdict::describe_location;
+use stormglass_threads::{REFUSED, forbid, was_refused};
 use tokio::runtime::Handle;
 
 const NO_MESSAGE: &str = "a panic without a message";
@@ -64,9 +65,11 @@ pub(crate) fn start_capture() -> PanicCapture {
 }
 
 /// Runs `work`. If any code panics meanwhile, returns the first panic, even if it was caught: tokio catches the panics of tasks.
+/// Starting a thread counts as a panic.
 pub(crate) fn catch<T>(work: impl FnOnce() -> T) -> Result<T, Panic> {
-    let done = catch_unwind(AssertUnwindSafe(work));
+    let (done, thread) = forbid(|| (catch_unwind(AssertUnwindSafe(work)), was_refused()));
     match (done, take_panics().into_iter().next()) {
+        (_, first) if thread => Err(Panic { message: REFUSED.to_owned(), ..first.unwrap_or_default() }),
         (_, Some(first)) => Err(first),
         (Ok(done), None) => Ok(done),
         (Err(_), None) => Err(Panic { message: NO_MESSAGE.to_owned(), ..Panic::default() }),

@@ -23,6 +23,8 @@ const AFTERMATH: Duration = Duration::from_millis(500);
 const NAMED: usize = 3;
 /// At most this many faults are marked as needed.
 const FAULTS: usize = 4;
+/// A run with at most this many operations can show them all.
+const FEW_OPERATIONS: usize = 8;
 
 /// Everything that the timeline of this violation can show, in order of time.
 pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
@@ -52,10 +54,16 @@ fn outage(violation: &Violation, run: &TracedRun<'_>) -> Option<(Time, Time)> {
     Some((from, served.filter(|&served| served > at).min().unwrap_or(end)))
 }
 
-/// The conflicting operations, and those that wrote the values that they returned.
+/// The conflicting operations, and those that wrote the values that they returned. A single operation explains nothing, such as a
+/// read of a value from another key, so a small run then shows all operations.
 fn operations(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
     let conflicting: BTreeSet<OperationId> = violation.operations.iter().copied().collect();
-    let sources: BTreeSet<OperationId> = conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
+    let mut sources: BTreeSet<OperationId> =
+        conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
+    let all = run.outline.operations().len();
+    if conflicting.len() == 1 && sources.is_empty() && all <= FEW_OPERATIONS {
+        sources.extend((0..all).map(OperationId));
+    }
     let item = |&id: &OperationId| {
         let operation = run.outline.operation(id);
         let invoked = operation.invoked.at;

@@ -33,10 +33,19 @@ impl<S: System> World<S> {
         if self.faults.are_cancelled() {
             return;
         }
-        match self.plan.faults[index].inject.waits_for_leader() {
-            true => self.faults.wait_for_leader(index as u32, id),
-            false => self.begin_fault(index, id),
+        let PlannedFault { at, until, ref inject, .. } = self.plan.faults[index];
+        let healing = at >= self.plan.timeline.heal;
+        if inject.waits_for_leader() {
+            if !healing {
+                self.faults.wait_for_leader(index as u32, id);
+            }
+            return;
         }
+        // Events of the same time happen in any order, so the planned end may have passed already.
+        if at == until && (healing || inject.kind().lasts().is_some()) {
+            self.schedule.push_control(until, id.child(0), ControlEvent::EndFault { fault: index as u32 });
+        }
+        self.begin_fault(index, id);
     }
 
     /// A fault that has waited for a leader begins. It lasts as long as planned.

@@ -1,6 +1,7 @@
 //! Records of the trace.
 
 use stormglass_core::context::Effect;
+use stormglass_core::disk::{Disk, WriteMark};
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
@@ -49,6 +50,7 @@ impl<S: System> World<S> {
             Effect::SetTimer { timer, .. } if self.trace.is_some() => {
                 self.causes.insert_timer(host, *timer, cause);
             }
+            Effect::Write { mark } => log_change(self.hosts.disk(host as usize), *mark),
             Effect::Sync { .. } => self.record_cause(id, cause),
             _ => {}
         }
@@ -85,4 +87,9 @@ impl<S: System> World<S> {
     pub(super) fn general_record(&self, kind: Kind, id: CausalId, text: String) -> Record {
         Record { at: self.now(), address: None, peer: None, kind, id, cause: id, text }
     }
+}
+
+/// Changes of files are many, so they are log lines: `--log disk` shows them.
+fn log_change(disk: &Disk, mark: WriteMark) {
+    tracing::trace!(target: "disk", "{}", disk.describe(mark).unwrap_or_default());
 }

@@ -211,3 +211,13 @@ fn a_restarted_node_is_not_busy() {
     assert_eq!(seen.of(1, 200, 201), [Note::Started { records: 0 }]);
     assert_eq!(seen.ticks(1, 205, 215), 1);
 }
+
+/// The seed decides the order of its beginning, its end and the heal phase.
+#[test]
+fn a_fault_without_duration_ends_at_once() {
+    for (seed, heal) in (0..16).zip([500, 1_000].into_iter().cycle()) {
+        let mut plan = plan(2, [(500, 500, crash(&[1]))]);
+        (plan.seed, plan.timeline.heal) = (Seed(seed), ms(heal));
+        assert_eq!(run(&Probe::default(), plan).run.injected_faults[0].until, Some(ms(500)), "seed {seed}");
+    }
+}

@@ -29,8 +29,12 @@ pub struct CrashInRecovery {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_unsynced: Option<CrashLoss>,
     /// What happens to writes that no sync has covered.
-    #[serde(default = "power_loss")]
+    #[serde(default = "any_loss")]
     pub unsynced: CrashLoss,
+}
+
+const fn any_loss() -> CrashLoss {
+    CrashLoss::Any
 }
 
 impl Definition for CrashInRecovery {

@@ -21,6 +21,7 @@ pub(super) fn unsynced(unsynced: CrashLoss) -> String {
         CrashLoss::Nothing => ", the process only".to_owned(),
         CrashLoss::Everything => ", unsynced writes lost".to_owned(),
         CrashLoss::Sectors(kept) => format!(", {kept} of sectors kept"),
+        CrashLoss::Any => ", some sectors kept".to_owned(),
     }
 }
 

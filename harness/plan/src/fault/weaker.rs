@@ -23,7 +23,7 @@ pub(super) fn steps<F: Clone + PartialEq + Into<Fault>>(fault: &F, changes: &[fn
 pub(super) fn lose(unsynced: &mut CrashLoss, loss: CrashLoss) {
     let simpler = matches!(
         (&*unsynced, loss),
-        (CrashLoss::Sectors(_), _) | (CrashLoss::Everything, CrashLoss::Nothing)
+        (CrashLoss::Sectors(_) | CrashLoss::Any, _) | (CrashLoss::Everything, CrashLoss::Nothing)
     );
     if simpler {
         *unsynced = loss;

@@ -34,6 +34,8 @@ pub(crate) enum Behaviour {
     PanicsAmongChannels,
     /// A task holds a value whose destructor panics.
     PanicsInDrop,
+    /// The server passes work to a thread.
+    StartsThread,
     /// The server holds values whose destructors spawn tasks.
     SpawnsInDrop,
     /// The server holds a value whose destructor expects a working disk.
@@ -81,6 +83,7 @@ impl Application for Echo {
                 }
                 Behaviour::Counts => count(&host).await,
                 Behaviour::PanicsAmongChannels => panic_among_channels().await,
+                Behaviour::StartsThread => Ok(tokio::task::spawn_blocking(|| ()).await?),
                 Behaviour::PanicsInDrop => {
                     tokio::spawn(hold(OnDrop(|| panic!("the guard was not released")))).await?
                 }

@@ -256,3 +256,12 @@ fn assertions_stay_on_in_release_builds() {
     let release = tables.find(|table| table.starts_with("profile.release]")).unwrap();
     assert!(release.contains("\ndebug-assertions = true") && release.contains("\noverflow-checks = true"));
 }
+
+#[test]
+fn a_thread_is_a_violation_with_its_host_and_time() {
+    if stormglass_threads::DETECTS {
+        let run = run(Behaviour::StartsThread, []);
+        assert_eq!(summaries(&run), [format!("n1 panicked: {}", stormglass_threads::REFUSED)]);
+        assert!(run.verdicts[0].violation().unwrap().at.is_some());
+    }
+}
