@@ -31,9 +31,6 @@ struct Finding {
     bug: String,
     /// A version without the bug, if there is one.
     fixed: Option<String>,
-    /// Whether minimizing is skipped, because it takes minutes.
-    #[serde(default)]
-    unminimized: bool,
 }
 
 /// Prints the findings whose scenarios begin with one of `prefixes`, or all if there is none.
@@ -53,11 +50,11 @@ pub(crate) fn print(app: &App, prefixes: &[String], out: &mut dyn Write) -> Resu
     )?;
     writeln!(out, "|---|---|---|---|--:|--:|---|---|")?;
     let mut all_hold = true;
-    for Finding { scenario, bug, fixed, unminimized } in findings {
+    for Finding { scenario, bug, fixed } in findings {
         let mut loaded = app.library.load(&scenario, &app.registry)?;
         let version = loaded.scenario.params.get("version").and_then(toml::Value::as_str);
         let version = version.ok_or_else(|| format!("{scenario} does not set `params.version`"))?;
-        let found = detect(app, &loaded, unminimized)?;
+        let found = detect(app, &loaded)?;
         all_hold &= found.is_some();
         write!(
             out,
@@ -78,13 +75,10 @@ pub(crate) fn print(app: &App, prefixes: &[String], out: &mut dyn Write) -> Resu
 }
 
 /// The cells from the check to the minimized size; `None` if no seed finds the bug.
-fn detect(app: &App, loaded: &Loaded, unminimized: bool) -> Result<Option<String>, Box<dyn Error>> {
+fn detect(app: &App, loaded: &Loaded) -> Result<Option<String>, Box<dyn Error>> {
     let start = ProcessTime::now();
     let Tally { found: Some(report), runs, .. } = sweep(app, loaded)? else { return Ok(None) };
     let cpu = start.elapsed().as_secs_f64();
-    if unminimized {
-        return Ok(Some(format!("`{}` | {runs} | {cpu:.3} | not minimized", report.verdict.check())));
-    }
     let minimized =
         minimize_failure(&*loaded.case(&app.registry)?, &report, &loaded.scenario.expect, Effort::DEFAULT, 1);
     let minimized =
