@@ -50,6 +50,10 @@ published-test: (published "run" "--all")
 # Finds each of their bugs, minimizes it, tests the fixed version, and prints the table: `just published-table foca`.
 published-table *crates: (published "table" crates)
 
+# The same for openraft, which runs on turmoil.
+openraft-table:
+    @systems-under-test/published/openraft/table
+
 # Counts the lines of code of each protocol and state machine.
 sizes:
     @.ci/sizes
@@ -92,7 +96,7 @@ bench *arguments:
 engines *arguments:
     STORMGLASS_COMMAND="just engines" cargo run -q --release -p stormglass-engines -- {{arguments}}
 
-# Measures how many CPU seconds builds take, from a fresh clone: about ten minutes on two cores.
+# Measures how many CPU seconds builds take, from a fresh clone: about a quarter of an hour on two cores.
 build-times *folder:
     .ci/build-times {{folder}}
 

@@ -248,7 +248,7 @@ impl Loaded {
         let source = match &self.source {
             Some(source) => source.overridden(values)?,
             None => {
-                let text = toml::to_string(&self.scenario)
+                let text = stormglass_files::scenario_text::write(&self.scenario)
                     .map_err(|error| self.error(&Problem::new("", error.to_string())))?;
                 Source::new(&self.scenario.name, text).overridden(values)?
             }

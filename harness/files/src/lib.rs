@@ -43,6 +43,7 @@
 pub mod source;
 pub mod diagnostic;
 pub mod scenario_file;
+pub mod scenario_text;
 pub mod overrides;
 pub mod plan_file;
 pub mod schema;

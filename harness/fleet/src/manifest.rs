@@ -35,6 +35,7 @@ pub struct PlannedSweep {
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct SweepRequest {
     /// The scenario. Workers read it from here, so that editing its file changes nothing halfway.
+    #[serde(with = "stormglass_files::scenario_text")]
     pub scenario: Scenario,
     /// What the user calls it: its name, or the path of its file.
     pub called: String,

@@ -102,7 +102,7 @@ impl<S: System> Hosts<S> {
         let mut clients = Vec::with_capacity(hosts - nodes.len());
         for id in cluster.clients() {
             single_thread::create(id.into(), &mut || {
-                clients.push(ClientState::new(id, system.client(id, cluster)))
+                clients.push(ClientState::new(id, system.client(id, cluster)));
             });
         }
         Hosts {

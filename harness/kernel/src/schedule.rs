@@ -106,7 +106,11 @@ impl<S: System> Schedule<S> {
     /// The cause of everything that follows from the event `id`: the event itself, or a different id in a forked run.
     #[inline(always)]
     pub(crate) fn salted(&self, id: CausalId) -> CausalId {
-        if self.salt == 0 { id } else { CausalId::from_u64(mix(id.as_u64(), self.salt)) }
+        if self.salt == 0 {
+            return id;
+        }
+        std::hint::cold_path();
+        CausalId::from_u64(mix(id.as_u64(), self.salt))
     }
 
     pub(crate) fn set_salt(&mut self, salt: u64) {

@@ -86,11 +86,10 @@ impl<T: Copy + Ord> Timers<T> {
     /// Sets `timer`. Returns the event to queue, if one is needed.
     #[inline]
     pub(crate) fn set(&mut self, timer: T, due: Key) -> Option<Key> {
-        let Ok(index) = self.find(timer) else {
+        let Some(slot) = self.find(timer) else {
             self.insert(Slot::new(timer, due));
             return Some(due);
         };
-        let slot = &mut self.slots[index];
         slot.due = due;
         let was = std::mem::replace(&mut slot.state, State::Armed);
         if was != State::Idle && slot.queued_at <= due.at() {
@@ -101,10 +100,10 @@ impl<T: Copy + Ord> Timers<T> {
 
     #[inline]
     pub(crate) fn cancel(&mut self, timer: T) {
-        if let Ok(index) = self.find(timer)
-            && self.slots[index].state == State::Armed
+        if let Some(slot) = self.find(timer)
+            && slot.state == State::Armed
         {
-            self.slots[index].state = State::Cancelled;
+            slot.state = State::Cancelled;
         }
     }
 
@@ -116,8 +115,7 @@ impl<T: Copy + Ord> Timers<T> {
     /// A queued event of `timer` is due.
     #[inline]
     pub(crate) fn popped(&mut self, timer: T, key: Key, now: Time) -> Popped {
-        let Ok(index) = self.find(timer) else { return Popped::Obsolete };
-        let slot = &mut self.slots[index];
+        let Some(slot) = self.find(timer) else { return Popped::Obsolete };
         if !slot.is_queued(key) {
             return Popped::Obsolete;
         }
@@ -164,11 +162,13 @@ impl<T: Copy + Ord> Timers<T> {
 
     /// Most hosts have few timers. A linear search is then faster than a binary search.
     #[inline]
-    fn find(&self, timer: T) -> Result<usize, usize> {
-        if self.slots.len() > MANY {
-            return self.slots.binary_search_by(|slot| slot.timer.cmp(&timer));
+    fn find(&mut self, timer: T) -> Option<&mut Slot<T>> {
+        let slots = &mut self.slots[..];
+        if slots.len() > MANY {
+            std::hint::cold_path();
+            return slots.binary_search_by(|slot| slot.timer.cmp(&timer)).ok().map(|index| &mut slots[index]);
         }
-        self.slots.iter().position(|slot| slot.timer == timer).ok_or(0)
+        slots.iter_mut().find(|slot| slot.timer == timer)
     }
 }
 

@@ -73,3 +73,14 @@ fn invalid_comparisons_are_rejected() {
         assert!(error.contains(expected), "{arguments}: {error}");
     }
 }
+
+#[test]
+fn run_changes_a_value_and_names_it_in_the_command_that_replays() {
+    let run = |value| crate::support::stormglass(&["run", "raft/bug-read-local-leader", "--set", value]);
+    let (printed, _) = run("cluster.nodes=3").unwrap();
+    assert!(
+        printed.contains("replay raft/bug-read-local-leader --set 'cluster.nodes=3' --seed "),
+        "{printed}"
+    );
+    assert!(run("cluster.nodes=0").unwrap_err().contains("nodes"));
+}

@@ -28,8 +28,10 @@ impl<S: System> World<S> {
         for (index, effect) in effects.iter_mut().enumerate() {
             self.execute(step, id.child(index as u64), effect);
         }
-        effects.clear();
-        // The list that was left in its place owns no memory.
+        // Executed effects own no memory, and neither does the list that was left in this one's place.
+        for _ in 0..effects.len() {
+            std::mem::forget(effects.pop());
+        }
         std::mem::forget(std::mem::replace(&mut self.effects, effects));
     }
 
@@ -81,6 +83,7 @@ impl<S: System> World<S> {
                     self.schedule.push(key, Event::Timer { host: step.host, timer: *timer });
                 }
             }
+            Effect::Write { .. } => {}
             rare => {
                 let effect = std::mem::replace(rare, executed());
                 self.execute_rare(step, id, effect);

@@ -29,6 +29,7 @@ const NO_HOST: u32 = u32::MAX;
 
 impl<S: System> World<S> {
     /// The time of a fault has come. It begins now, or it waits for the next leader.
+    #[cold]
     pub(super) fn fault_due(&mut self, index: usize, id: CausalId) {
         if self.faults.are_cancelled() {
             return;
@@ -49,6 +50,7 @@ impl<S: System> World<S> {
     }
 
     /// A fault that has waited for a leader begins. It lasts as long as planned.
+    #[cold]
     pub(super) fn begin_waiting_fault(&mut self, index: usize, id: CausalId) {
         if self.faults.are_cancelled() {
             return;
@@ -61,6 +63,7 @@ impl<S: System> World<S> {
     }
 
     /// Begins a fault. Its target is chosen now and does not change later.
+    #[cold]
     fn begin_fault(&mut self, index: usize, id: CausalId) {
         self.ledger.add_event(NO_HOST, id, self.schedule.now());
         let plan = self.plan.clone();
@@ -106,6 +109,7 @@ impl<S: System> World<S> {
     }
 
     /// Ends a fault, if it is active.
+    #[cold]
     pub(super) fn end_fault(&mut self, index: usize, id: CausalId) {
         let now = self.now();
         let Some(on) = self.faults.end(index, now) else { return };
@@ -131,6 +135,7 @@ impl<S: System> World<S> {
     }
 
     /// The heal phase begins: all active faults end, and no fault waits for a leader any more.
+    #[cold]
     pub(super) fn heal(&mut self, id: CausalId) {
         self.record(|world| world.general_record(Kind::Phase, id, "heal".to_owned()));
         self.faults.take_waiting();

@@ -65,6 +65,7 @@ pub struct FileSnapshot {
 impl<S: System> World<S> {
     /// The state of one node or client. `None` if it does not exist.
     #[must_use]
+    #[cold]
     pub fn snapshot(&self, address: Address) -> Option<HostSnapshot> {
         let host = self.plan.cluster.index_of(address)?;
         let open = self.hosts.client(host).and_then(|client| client.open).map(|id| {

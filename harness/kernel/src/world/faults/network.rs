@@ -46,6 +46,7 @@ impl<S: System> World<S> {
     }
 
     /// Cuts the nodes of a flapping fault off in even turns, and reconnects them in odd turns.
+    #[cold]
     pub(in crate::world) fn flap(&mut self, index: usize, turn: u32) {
         let Some(active) = self.faults.active(index) else { return };
         let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));

@@ -93,6 +93,7 @@ impl<S: System> World<S> {
     }
 
     /// The pending crash of a host happens.
+    #[cold]
     pub(in crate::world) fn crash_now(&mut self, host: u32, id: CausalId) {
         let Some(PendingCrash { fault, unsynced, .. }) = self.hosts.disarm_crash(host) else { return };
         self.crash_node(fault, host, unsynced, id);
@@ -103,6 +104,7 @@ impl<S: System> World<S> {
 
     /// A node crashes and stays down until the fault ends. It loses its memory, timers and inbox, and the part of its disk that
     /// `unsynced` names. If only its process had crashed before, a power loss now destroys the page cache.
+    #[cold]
     pub(super) fn crash_node(&mut self, index: usize, host: u32, unsynced: CrashLoss, id: CausalId) {
         self.hosts.begin_downtime(host, index);
         if self.hosts.is_down(host) {
@@ -153,6 +155,7 @@ impl<S: System> World<S> {
     }
 
     /// A host restarts before the fault ends. It may crash again during its recovery.
+    #[cold]
     pub(in crate::world) fn restart_early(&mut self, index: usize, host: u32, id: CausalId) {
         if self.faults.active(index).is_some() {
             self.hosts.arm_repeated_crash(host, index);
@@ -161,6 +164,7 @@ impl<S: System> World<S> {
     }
 
     /// A rolling restart reaches a host.
+    #[cold]
     pub(in crate::world) fn rolling_restart(&mut self, index: usize, host: u32, id: CausalId) {
         if self.faults.active(index).is_none() {
             return;
@@ -182,6 +186,7 @@ impl<S: System> World<S> {
     }
 
     /// A node restarts, unless another fault has stopped it in the meantime.
+    #[cold]
     pub(in crate::world) fn restart_node(&mut self, host: u32, id: CausalId) {
         let now = self.now();
         let Some(stopped_by) = self.hosts.restart(host, now) else { return };
