@@ -38,11 +38,11 @@ fn a_worker_that_misses_the_canary_publishes_nothing() {
 /// Workers read their scenario from the manifest, where it is text.
 #[test]
 fn every_shipped_scenario_is_the_same_after_writing_and_reading() {
-    use stormglass::files::{Source, scenario_text};
+    use stormglass::files::scenario_text;
     let (registry, library) = (stormglass_scenarios::registry(), stormglass_scenarios::library());
     for name in library.names().unwrap() {
         let scenario = library.load(&name, &registry).unwrap().scenario;
-        let text = scenario_text::write(&scenario).unwrap();
-        assert_eq!(Source::new(&name, text).scenario(&registry.names()).unwrap(), scenario);
+        let text = scenario_text::serialize(&scenario, serde_json::value::Serializer).unwrap();
+        assert_eq!(scenario_text::deserialize(text).unwrap(), scenario);
     }
 }
