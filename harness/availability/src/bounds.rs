@@ -3,6 +3,8 @@
 //! A violation needs certain evidence. If the history leaves something open (a gap that did not end, a failover after
 //! which no client sent a request) and it might break the bound, the verdict is unknown.
 
+mod of_run;
+
 use serde::{Deserialize, Serialize};
 use stormglass_core::history::{History, Operation};
 use stormglass_core::random::Ratio;
@@ -27,13 +29,13 @@ pub struct Bounds {
     /// The minimum share of time in which operations succeed, such as 0.999. Time without operations does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub availability: Option<Ratio>,
-    /// The minimum share of operations that succeed.
+    /// The minimum share of requests that succeed in time, including those that a blocked client never sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub success: Option<Ratio>,
     /// The maximum time without a successful operation while clients send requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unavailable_at_most: Option<Duration>,
-    /// Recovery time objective: the maximum time from the loss of a leader until clients are served again.
+    /// Recovery time objective: the maximum time from a fault until each client that it interrupted is served again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rto: Option<Duration>,
     /// The maximum time from the loss of a leader until another node detects it.
@@ -106,6 +108,10 @@ impl Bounds {
     /// The verdict on a measurement. The summary is about the first broken bound in the order of the fields; the
     /// evidence names all others.
     pub fn judge(&self, measured: &Measured) -> Verdict {
+        self.verdict(measured, &|findings| self.judge_failovers(measured, findings))
+    }
+
+    fn verdict(&self, measured: &Measured, judge_failovers: &dyn Fn(&mut Findings)) -> Verdict {
         let defaults = Bounds { of: self.of, measured: self.measured, ..Bounds::default() };
         if *self == defaults {
             return Verdict::unknown(CHECK, "no bound is set: there is nothing to check");
@@ -114,7 +120,7 @@ impl Bounds {
         for service in measured.services.iter().filter(|service| self.of.includes(&service.scope)) {
             self.judge_service(service, measured, &mut findings);
         }
-        self.judge_failovers(measured, &mut findings);
+        judge_failovers(&mut findings);
         self.judge_latencies(measured, &mut findings);
         let mut violations = findings.violations.into_iter();
         if let Some(mut first) = violations.next() {
@@ -196,6 +202,10 @@ impl Bounds {
                 findings.violations.push(loss(failover, &format!(" (limit: {bound})"), measured));
             }
         }
+        self.judge_unexplained_losses(measured, findings);
+    }
+
+    fn judge_unexplained_losses(&self, measured: &Measured, findings: &mut Findings) {
         let unexplained = &measured.lost_without_failover;
         if (self.rpo.is_some() || self.lost_writes.is_some()) && !unexplained.is_empty() {
             findings.violations.push(Violation {

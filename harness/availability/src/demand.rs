@@ -12,6 +12,7 @@
 
 use stormglass_core::time::{Duration, Time};
 
+use super::limits::Limits;
 use super::sample::Sample;
 
 /// How a gap ended.
@@ -31,9 +32,16 @@ pub(super) struct Gap {
     pub(super) from: Time,
     pub(super) until: Time,
     pub(super) ended: GapEnd,
+    /// Until when requests certainly failed. If clients paused before the success, the service may have returned at any time since.
+    pub(super) certain: Time,
+    pub(super) is_outage: bool,
 }
 
 impl Gap {
+    const fn new(from: Time, until: Time, ended: GapEnd) -> Gap {
+        Gap { from, until, ended, certain: until, is_outage: false }
+    }
+
     pub(super) fn length(&self) -> Duration {
         self.until.since(self.from)
     }
@@ -58,25 +66,47 @@ pub(super) struct Demand {
 }
 
 impl Demand {
-    /// The demand of `samples`, which are in order of invocation, in a history that ended at `end`.
-    pub(super) fn of<'s>(
-        samples: impl Iterator<Item = &'s Sample> + Clone,
-        quiet: Duration,
-        end: Time,
-    ) -> Demand {
-        let mut served: Vec<Time> = samples.clone().filter_map(Sample::served).collect();
+    /// The demand of `samples`, which are in order of their due times, in a history that ended at `end`.
+    pub(super) fn of(samples: &[&Sample], limits: &Limits, end: Time) -> Demand {
+        let mut served: Vec<Time> = samples.iter().filter_map(|sample| sample.served()).collect();
         served.sort_unstable();
-        let requests: Vec<DemandSpan> = samples.map(|sample| request(sample, &served, end)).collect();
-        let mut demand_spans: Vec<DemandSpan> = Vec::new();
+        let counted: Vec<&Sample> = samples.iter().copied().filter(|sample| sample.counts).collect();
+        let requests: Vec<DemandSpan> = counted.iter().map(|sample| request(sample, &served, end)).collect();
+        let (quiet, mut demand_spans) = (limits.quiet(&counted), Vec::<DemandSpan>::new());
         for request in &requests {
             match demand_spans.last_mut() {
-                Some(last) if request.from <= last.until + quiet => {
+                Some(last)
+                    if request.from <= last.until + quiet
+                        && !limits.is_planned_pause(last.until, request.from) =>
+                {
                     last.until = last.until.max(request.until);
                 }
                 _ => demand_spans.push(*request),
             }
         }
-        let gaps = gaps(&demand_spans, &requests, &served);
+        // For each request, the latest end of it and all earlier requests.
+        let latest_ends: Vec<Time> = requests
+            .iter()
+            .scan(Time::ZERO, |latest, request| {
+                *latest = (*latest).max(request.until);
+                Some(*latest)
+            })
+            .collect();
+        let mut gaps = gaps(&demand_spans, &requests, &latest_ends, &served);
+        for gap in &mut gaps {
+            let due = requests.partition_point(|it| it.from < gap.from)
+                ..requests.partition_point(|it| it.from < gap.until);
+            gap.is_outage = limits.is_outage(gap.length(), &counted[due.clone()], gap.until);
+            let resumed = (due.start.max(1)..due.end).rfind(|&index| {
+                (gap.from..requests[index].from).contains(&latest_ends[index - 1])
+                    && latest_ends[index - 1] > gap.from
+            });
+            if let Some(index) = resumed
+                .filter(|&index| counted[index].ok && gap.until.since(requests[index].from) < limits.long)
+            {
+                gap.certain = latest_ends[index - 1];
+            }
+        }
         Demand { demand_spans, served, gaps }
     }
 
@@ -90,21 +120,18 @@ impl Demand {
 /// operation. Its client may be dead, and an abandoned request must not turn every later pause into an outage.
 fn request(sample: &Sample, served: &[Time], end: Time) -> DemandSpan {
     let until = sample.completed.unwrap_or_else(|| {
-        let next = served.partition_point(|&at| at < sample.invoked);
+        let next = served.partition_point(|&at| at < sample.due);
         served.get(next).copied().unwrap_or(end)
     });
-    DemandSpan { from: sample.invoked, until }
+    DemandSpan { from: sample.due, until }
 }
 
-fn gaps(demand_spans: &[DemandSpan], requests: &[DemandSpan], served: &[Time]) -> Vec<Gap> {
-    // For each request, the latest end of it and all earlier requests.
-    let latest_ends: Vec<Time> = requests
-        .iter()
-        .scan(Time::ZERO, |latest, request| {
-            *latest = (*latest).max(request.until);
-            Some(*latest)
-        })
-        .collect();
+fn gaps(
+    demand_spans: &[DemandSpan],
+    requests: &[DemandSpan],
+    latest_ends: &[Time],
+    served: &[Time],
+) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for span in demand_spans {
         let inside =
@@ -113,13 +140,13 @@ fn gaps(demand_spans: &[DemandSpan], requests: &[DemandSpan], served: &[Time]) -
         let mut open_since = Some(span.from);
         for &at in &served[inside] {
             if let Some(from) = open_since.filter(|&from| from < at) {
-                gaps.push(Gap { from, until: at, ended: GapEnd::Served });
+                gaps.push(Gap::new(from, at, GapEnd::Served));
             }
-            open_since = next_request(at, requests, &latest_ends);
+            open_since = next_request(at, requests, latest_ends);
         }
         if let Some(from) = open_since.filter(|&from| from < span.until) {
             let ended = if nothing_after { GapEnd::Never } else { GapEnd::Silence };
-            gaps.push(Gap { from, until: span.until, ended });
+            gaps.push(Gap::new(from, span.until, ended));
         }
     }
     gaps
@@ -140,7 +167,7 @@ mod tests {
     use stormglass_core::id::ClientId;
 
     use super::*;
-    use crate::sample::Label;
+    use crate::{Label, MeasurementSettings};
 
     fn ms(millis: u64) -> Time {
         Time::ZERO + Duration::from_millis(millis)
@@ -149,19 +176,27 @@ mod tests {
     /// The demand of operations given as (invoked, completed, succeeded) in milliseconds, with pauses up to 100 ms.
     fn demand(operations: &[(u64, Option<u64>, bool)]) -> Demand {
         let sample = |(index, &(invoked, completed, ok)): (usize, &(u64, Option<u64>, bool))| Sample {
-            id: OperationId(index),
+            id: Some(OperationId(index)),
             client: ClientId(0),
             label: Label { region: String::new(), kind: String::new() },
-            invoked: ms(invoked),
+            due: ms(invoked),
+            sent: Some(ms(invoked)),
             completed: completed.map(ms),
             ok,
+            late: false,
+            counts: true,
         };
         let samples: Vec<Sample> = operations.iter().enumerate().map(sample).collect();
-        Demand::of(samples.iter(), Duration::from_millis(100), ms(10_000))
+        let settings =
+            MeasurementSettings { quiet: Duration::from_millis(100), ..MeasurementSettings::default() };
+        let mut demand =
+            Demand::of(&samples.iter().collect::<Vec<_>>(), &Limits::fixed(settings), ms(10_000));
+        demand.gaps.iter_mut().for_each(|gap| *gap = Gap::new(gap.from, gap.until, gap.ended));
+        demand
     }
 
     fn gap(from: u64, until: u64, ended: GapEnd) -> Gap {
-        Gap { from: ms(from), until: ms(until), ended }
+        Gap::new(ms(from), ms(until), ended)
     }
 
     /// A gap begins with the first request without success, not with the last success.

@@ -76,7 +76,8 @@ pub(super) fn failovers(
         .collect();
     failovers.sort_by_key(|failover| failover.lost);
     let mut unexplained = Vec::new();
-    for sample in samples.iter().filter(|sample| events.lost.contains(&sample.id)) {
+    for sample in samples {
+        let Some(id) = sample.id.filter(|id| events.lost.contains(id)) else { continue };
         // A write that was not acknowledged may be lost.
         let Some(acknowledged) = sample.served() else { continue };
         // The old leader may acknowledge writes until the new one is elected. These are lost with it, too.
@@ -84,9 +85,9 @@ pub(super) fn failovers(
         match failovers.iter_mut().find(explains) {
             Some(failover) => {
                 failover.rpo = failover.rpo.max(failover.lost.since(acknowledged));
-                failover.lost_writes.push(sample.id);
+                failover.lost_writes.push(id);
             }
-            None => unexplained.push(sample.id),
+            None => unexplained.push(id),
         }
     }
     (failovers, unexplained)
@@ -168,9 +169,7 @@ fn recovery(
     let restored = match change.to {
         Some((elected, _)) => demand.served.iter().copied().find(|&at| at >= elected),
         // Without a successor, only a request sent after the loss shows that the system recovered.
-        None => {
-            samples.iter().filter(|sample| sample.invoked >= change.lost).filter_map(Sample::served).min()
-        }
+        None => samples.iter().filter(|sample| sample.due >= change.lost).filter_map(Sample::served).min(),
     };
     let demand_spans =
         |at: Time| demand.demand_spans.iter().find(|span| (span.from..=span.until).contains(&at));

@@ -80,7 +80,7 @@ impl Percentiles {
 pub(super) fn latencies(region: &str, samples: &[&Sample], faults: &Faults, end: Time) -> Vec<Latency> {
     let mut by_phase: [(Vec<Duration>, u64); 3] = Default::default();
     for sample in samples {
-        let fault_phase = faults.fault_phase(sample.invoked, sample.completed.unwrap_or(end));
+        let fault_phase = faults.fault_phase(sample.due, sample.completed.unwrap_or(end));
         let (served, unserved) = &mut by_phase[fault_phase as usize];
         match sample.latency() {
             Some(latency) => served.push(latency),

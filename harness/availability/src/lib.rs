@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! history + cluster events ──measure──▶ Measured ──bounds──▶ Verdict
+//! history + plan ──▶ Requests ──measure──▶ Measures ──bounds──▶ Verdict and figures
 //!
 //! MTBF, MTTR, structure ──model──▶ availability ──prediction──▶ interval ─┐
 //!                        └─renewal──▶ years of outages ──▶ measured value ─┴▶ agree?
@@ -36,7 +37,12 @@ mod demand;
 mod failover;
 mod cluster_events;
 mod latency;
+mod limits;
+mod losses;
 mod measure;
+mod measures;
+mod recovery;
+mod requests;
 mod sample;
 mod service;
 mod share;
@@ -56,7 +62,11 @@ pub use compat::root::*;
 pub use demand::GapEnd;
 pub use failover::{Failover, Rto};
 pub use latency::{FaultPhase, Latency, Percentiles};
+pub use losses::Loss;
 pub use measure::{Measured, measure};
+pub use measures::Measures;
+pub use recovery::Interruption;
+pub use requests::Requests;
 pub use sample::Label;
 pub use service::{Scope, Service, Unavailable, Window};
 pub use settings::MeasurementSettings;

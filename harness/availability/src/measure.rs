@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::history::{History, Operation, OperationId};
+use stormglass_core::id::ClientId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Undecided;
 
@@ -10,6 +11,7 @@ use super::cluster_events::ClusterEvents;
 use super::demand::Demand;
 use super::failover::{Failover, failovers};
 use super::latency::{Faults, Latency, Percentiles, latencies};
+use super::limits::Limits;
 use super::sample::{Label, Sample, samples};
 use super::service::{Scope, Service};
 use super::settings::MeasurementSettings;
@@ -59,34 +61,63 @@ pub fn measure<O, R>(
     settings: &MeasurementSettings,
 ) -> Result<Measured, Undecided> {
     let samples = samples(history, label)?;
-    let end =
-        samples.iter().map(|sample| sample.completed.unwrap_or(sample.invoked)).max().unwrap_or(Time::ZERO);
-    let mut scopes: BTreeMap<Scope, Vec<&Sample>> = BTreeMap::new();
-    for sample in &samples {
-        let Label { region, kind } = sample.label.clone();
-        for scope in [Scope::Whole, Scope::Region(region), Scope::Kind(kind), Scope::Client(sample.client)] {
-            scopes.entry(scope).or_default().push(sample);
-        }
-    }
-    let demand_of = |samples: &[&Sample]| Demand::of(samples.iter().copied(), settings.quiet, end);
-    let demand = Demand::of(samples.iter(), settings.quiet, end);
-    let (failovers, lost_without_failover) = failovers(&samples, &demand, events, settings);
-    let faults = Faults::of(events);
+    let end = samples.iter().map(|sample| sample.completed.unwrap_or(sample.due)).max().unwrap_or(Time::ZERO);
+    Ok(measure_samples(&samples, events, &Limits::fixed(*settings), end).0)
+}
+
+/// Measures samples, which are in order of their due times. At least one counts. Also returns the demand of each client.
+pub(super) fn measure_samples(
+    samples: &[Sample],
+    events: &ClusterEvents,
+    limits: &Limits,
+    end: Time,
+) -> (Measured, BTreeMap<ClientId, Demand>) {
     let mut measured = Measured {
-        services: Vec::with_capacity(scopes.len()),
-        failovers,
-        lost_without_failover,
+        services: Vec::new(),
+        failovers: Vec::new(),
+        lost_without_failover: Vec::new(),
         latencies: Vec::new(),
         percentiles: BTreeMap::new(),
         events: events.clone(),
     };
-    for (scope, samples) in scopes {
-        if let Scope::Region(region) = &scope {
-            measured.latencies.extend(latencies(region, &samples, &faults, end));
-            let all = samples.iter().filter_map(|sample| sample.latency()).collect();
-            measured.percentiles.extend(Percentiles::of(all).map(|all| (region.clone(), all)));
+    let (faults, mut demands) = (Faults::of(events), BTreeMap::new());
+    for (scope, mut own) in scopes(samples) {
+        let demand = Demand::of(&own, limits, end);
+        own.retain(|sample| sample.counts);
+        if own.is_empty() {
+            continue;
         }
-        measured.services.push(Service::of(scope, &samples, &demand_of(&samples), events, settings));
+        measured.services.push(Service::of(scope.clone(), &own, &demand, events, &limits.settings));
+        match scope {
+            Scope::Whole => {
+                (measured.failovers, measured.lost_without_failover) =
+                    failovers(samples, &demand, events, &limits.settings);
+            }
+            Scope::Region(region) => {
+                measured.latencies.extend(latencies(&region, &own, &faults, end));
+                let all = own.iter().filter_map(|sample| sample.latency()).collect();
+                measured.percentiles.extend(Percentiles::of(all).map(|all| (region, all)));
+            }
+            Scope::Kind(_) => {}
+            Scope::Client(client) => _ = demands.insert(client, demand),
+        }
     }
-    Ok(measured)
+    (measured, demands)
+}
+
+/// The samples of each scope, in the order of [`Measured::services`].
+fn scopes(samples: &[Sample]) -> Vec<(Scope, Vec<&Sample>)> {
+    let (mut regions, mut kinds) =
+        (BTreeMap::<&str, Vec<&Sample>>::new(), BTreeMap::<&str, Vec<&Sample>>::new());
+    let mut clients: BTreeMap<ClientId, Vec<&Sample>> = BTreeMap::new();
+    for sample in samples {
+        regions.entry(&sample.label.region).or_default().push(sample);
+        kinds.entry(&sample.label.kind).or_default().push(sample);
+        clients.entry(sample.client).or_default().push(sample);
+    }
+    let mut scopes = vec![(Scope::Whole, samples.iter().collect())];
+    scopes.extend(regions.into_iter().map(|(name, own)| (Scope::Region(name.to_owned()), own)));
+    scopes.extend(kinds.into_iter().map(|(name, own)| (Scope::Kind(name.to_owned()), own)));
+    scopes.extend(clients.into_iter().map(|(client, own)| (Scope::Client(client), own)));
+    scopes
 }

@@ -19,26 +19,34 @@ pub struct Label {
     pub kind: String,
 }
 
-/// One operation.
+/// One request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sample {
-    pub(super) id: OperationId,
+    /// `None` if it was never sent.
+    pub(super) id: Option<OperationId>,
     pub(super) client: ClientId,
     pub(super) label: Label,
-    pub(super) invoked: Time,
+    /// When its user made it.
+    pub(super) due: Time,
+    /// When its client sent it.
+    pub(super) sent: Option<Time>,
     pub(super) completed: Option<Time>,
     pub(super) ok: bool,
+    /// Whether its time limit had passed before it was sent.
+    pub(super) late: bool,
+    /// Whether it is measured. The success of one that is not still ends a gap.
+    pub(super) counts: bool,
 }
 
 impl Sample {
-    /// When it succeeded, if it did.
+    /// When it was answered with `ok`, if it was.
     pub(super) fn served(&self) -> Option<Time> {
         self.completed.filter(|_| self.ok)
     }
 
-    /// Its latency, if it succeeded.
+    /// Its latency, if it succeeded in time.
     pub(super) fn latency(&self) -> Option<Duration> {
-        self.served().map(|at| at.since(self.invoked))
+        self.served().filter(|_| !self.late).map(|at| at.since(self.due))
     }
 }
 
@@ -52,38 +60,41 @@ pub(super) fn samples<O, R>(
     label: impl Fn(&Operation<O, R>) -> Label,
 ) -> Result<Vec<Sample>, Undecided> {
     let sample = |(index, operation): (usize, &Operation<O, R>)| Sample {
-        id: OperationId(index),
+        id: Some(OperationId(index)),
         client: operation.client,
         label: label(operation),
-        invoked: operation.invoked.at,
+        due: operation.invoked.at,
+        sent: Some(operation.invoked.at),
         completed: operation.completed.map(|moment| moment.at),
         ok: operation.outcome.ok().is_some(),
+        late: false,
+        counts: true,
     };
     let samples: Vec<Sample> = history.operations().iter().enumerate().map(sample).collect();
     let undecided = |reason: String| Err(Undecided { check: CHECK.to_owned(), reason });
     let Some(first) = samples.first() else {
         return undecided("the history has no operations: there is nothing to measure".to_owned());
     };
-    if let Some(pair) = samples.windows(2).find(|pair| pair[1].invoked < pair[0].invoked) {
+    if let Some(index) = (1..samples.len()).find(|&index| samples[index].due < samples[index - 1].due) {
         return undecided(format!(
-            "time ran backwards: operation {} was invoked at {:?}, after one at {:?}",
-            pair[1].id.0, pair[1].invoked, pair[0].invoked
+            "time ran backwards: operation {index} was invoked at {:?}, after one at {:?}",
+            samples[index].due,
+            samples[index - 1].due
         ));
     }
-    if let Some(backwards) =
-        samples.iter().find(|sample| sample.completed.is_some_and(|at| at < sample.invoked))
+    if let Some(index) = samples.iter().position(|sample| sample.completed.is_some_and(|at| at < sample.due))
     {
         return undecided(format!(
-            "time ran backwards: operation {} was completed before it was invoked, at {:?}",
-            backwards.id.0, backwards.invoked
+            "time ran backwards: operation {index} was completed before it was invoked, at {:?}",
+            samples[index].due
         ));
     }
     if !samples.iter().any(|sample| sample.served().is_some()) {
         let invoked = samples.len();
         return undecided(format!("none of {invoked} operations succeeded: the system never worked"));
     }
-    match samples.iter().any(|sample| sample.completed.unwrap_or(sample.invoked) > first.invoked) {
+    match samples.iter().any(|sample| sample.completed.unwrap_or(sample.due) > first.due) {
         true => Ok(samples),
-        false => undecided(format!("all operations happened at {}: no time was measured", first.invoked)),
+        false => undecided(format!("all operations happened at {}: no time was measured", first.due)),
     }
 }

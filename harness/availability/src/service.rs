@@ -88,7 +88,7 @@ impl Unavailable {
 pub struct Service {
     /// The scope.
     pub scope: Scope,
-    /// The number of invoked operations.
+    /// The number of requests. In a run, it includes those that were never sent.
     pub invoked: u64,
     /// The number of successful operations.
     pub served: u64,
@@ -96,7 +96,7 @@ pub struct Service {
     pub windows: Vec<Window>,
     /// The time with requests, including pauses up to [`MeasurementSettings::quiet`].
     pub measured: Duration,
-    /// The outages of at least [`MeasurementSettings::shortest`], in order.
+    /// The outages, in order: see [`MeasurementSettings::shortest`].
     pub unavailable: Vec<Unavailable>,
     /// The longest gap, even if it is too short for an outage; `None` if there was no gap.
     pub longest: Option<Unavailable>,
@@ -150,20 +150,22 @@ impl Service {
         events: &ClusterEvents,
         settings: &MeasurementSettings,
     ) -> Service {
+        let mut completions: Vec<Time> = samples.iter().filter_map(|sample| sample.completed).collect();
+        completions.sort_unstable();
         let unavailable = |gap: &Gap| Unavailable {
             from: gap.from,
             until: gap.until,
             ended: gap.ended,
-            invoked: invoked_in(samples, gap),
+            invoked: invoked_in(samples, &completions, gap),
             causes: causes(events, gap, settings.shortest),
         };
-        let long = demand.gaps.iter().filter(|gap| gap.length() >= settings.shortest);
+        let long = demand.gaps.iter().filter(|gap| gap.is_outage);
         // The first of equally long gaps.
         let longest = demand.gaps.iter().rev().max_by_key(|gap| gap.length());
         Service {
             scope,
             invoked: samples.len() as u64,
-            served: demand.served.len() as u64,
+            served: samples.iter().filter_map(|sample| sample.latency()).count() as u64,
             windows: windows(samples, settings.window),
             measured: demand.measured(),
             unavailable: long.map(unavailable).collect(),
@@ -173,9 +175,9 @@ impl Service {
 }
 
 /// The number of operations that were open during the gap, including the ones that ended it.
-fn invoked_in(samples: &[&Sample], gap: &Gap) -> u64 {
-    let begun = &samples[..samples.partition_point(|sample| sample.invoked < gap.until)];
-    begun.iter().filter(|sample| sample.completed.is_none_or(|at| at > gap.from)).count() as u64
+fn invoked_in(samples: &[&Sample], completions: &[Time], gap: &Gap) -> u64 {
+    let begun = samples.partition_point(|sample| sample.due < gap.until);
+    (begun - completions.partition_point(|&at| at <= gap.from)) as u64
 }
 
 /// All causes that overlapped the gap, with a tolerance of `slack` at its beginning. A response on its way can hide a
@@ -198,9 +200,9 @@ fn windows(samples: &[&Sample], length: Duration) -> Vec<Window> {
     let length = length.as_nanos().max(1);
     let mut counts: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
     for sample in samples {
-        let (invoked, served) = counts.entry(sample.invoked.as_nanos() / length).or_default();
+        let (invoked, served) = counts.entry(sample.due.as_nanos() / length).or_default();
         *invoked += 1;
-        *served += u64::from(sample.served().is_some());
+        *served += u64::from(sample.latency().is_some());
     }
     let window =
         |(index, (invoked, served))| Window { from: Time::from_nanos(index * length), invoked, served };

@@ -10,9 +10,11 @@ use stormglass_core::time::Duration;
 pub struct MeasurementSettings {
     /// The length of the windows in which the share of successful operations is counted.
     pub window: Duration,
-    /// The minimum length of an outage. Shorter gaps count as latency.
+    /// The minimum length of an outage. Shorter gaps count as latency. In a run, the default adapts to the system: a gap is an outage if a
+    /// request failed in it, or if it is far longer than the usual response time.
     pub shortest: Duration,
-    /// The maximum pause between requests. Longer pauses count neither as uptime nor as downtime.
+    /// The maximum pause between requests. Longer pauses count neither as uptime nor as downtime. In a run, it is at least 25 usual
+    /// intervals.
     pub quiet: Duration,
 }
 

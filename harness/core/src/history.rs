@@ -7,6 +7,7 @@
 //! Checkers see only this history. They do not see the state of nodes, the faults or the network.
 
 mod reason;
+mod retractions;
 
 use std::fmt;
 
@@ -16,6 +17,7 @@ use crate::id::{ClientId, NodeId, ProcessId};
 use crate::time::Time;
 
 pub use reason::Reason;
+pub use retractions::{Answer, Retractions};
 
 /// The outcome of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -97,11 +99,13 @@ pub struct OperationId(pub usize);
 pub struct History<O, R> {
     operations: Vec<Operation<O, R>>,
     next_rank: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    retracted: Option<retractions::Retracted>,
 }
 
 impl<O, R> Default for History<O, R> {
     fn default() -> Self {
-        History { operations: Vec::new(), next_rank: 0 }
+        History { operations: Vec::new(), next_rank: 0, retracted: None }
     }
 }
 
@@ -183,7 +187,11 @@ impl<O, R> History<O, R> {
             outcome: outcome(one),
             server: one.server,
         });
-        History { operations: operations.collect(), next_rank: self.next_rank }
+        History {
+            operations: operations.collect(),
+            next_rank: self.next_rank,
+            retracted: self.retracted.clone(),
+        }
     }
 
     fn moment(&mut self, at: Time) -> Moment {

@@ -112,7 +112,7 @@
 //! | write a system | [`system`], [`context`], [`disk`], [`clock`], [`cluster`], [`id`], [`cost`], [`settings`] |
 //! | use time and randomness | [`time`], [`random`] |
 //! | reuse common parts | [`sorted`] and [`numbered`] (maps and sets), [`op`] (operations), [`retry`] (backoff), [`journal`] and [`durable_counters`] (storage) |
-//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`] |
+//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`], [`coverage`], [`tolerance`] |
 //! | measure a run | [`figure`], [`metric`] |
 //! | plant bugs | [`bug`] |
 //!
@@ -137,6 +137,8 @@ pub mod history;
 pub mod trace;
 pub mod monitor;
 pub mod verdict;
+pub mod coverage;
+pub mod tolerance;
 pub mod figure;
 pub mod metric;
 pub mod op;

@@ -4,11 +4,14 @@
 //! reads the system but never changes it. A monitor stores what it needs from earlier events, in bounded memory.
 
 use crate::cluster::Cluster;
+use crate::coverage::Coverage;
 use crate::disk::Disk;
 use crate::figure::Figure;
+use crate::history::Retractions;
 use crate::id::NodeId;
 use crate::system::System;
 use crate::time::Time;
+use crate::tolerance::Impact;
 use crate::verdict::Verdict;
 
 /// Read access to all nodes and disks at one moment.
@@ -24,6 +27,11 @@ pub trait View<S: System> {
 
     /// The faults that have begun, in order. Each call builds the list again.
     fn faults(&self) -> Vec<KnownFault>;
+
+    /// What each of [these faults](View::faults) does, in the same order.
+    fn impacts(&self) -> Vec<Impact> {
+        vec![Impact::Other; self.faults().len()]
+    }
 
     /// When the last fault ended; `None` while one is active.
     fn calm_since(&self) -> Option<Time>;
@@ -71,6 +79,17 @@ pub trait Monitor<S: System>: CloneMonitor<S> {
     /// What this monitor has measured. Called once: after `on_end`, or after its verdict.
     fn figures(&self) -> Vec<Figure> {
         Vec::new()
+    }
+
+    /// How many cases this monitor has judged and excused so far. With `None`, reports count all events of the system.
+    fn coverage(&self) -> Option<Coverage> {
+        None
+    }
+
+    /// The writes that the system has lost so far, for the measures `lost writes` and `RPO`. A monitor that returns `Some` must do so from the
+    /// start. It then runs to the end, also after its verdict and if its check is turned off.
+    fn retractions(&self) -> Option<Retractions> {
+        None
     }
 }
 

@@ -18,7 +18,7 @@ use stormglass_plan::plan::Plan;
 use stormglass_subject::FinishedRun;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 
-use crate::prepared::JudgedRun;
+use crate::judging::JudgedRun;
 
 /// A fault that loses, holds or corrupts at least this share of messages counts as a cut.
 const CUT_RATE: Ratio = Ratio::from_percent(50);
@@ -72,7 +72,7 @@ impl OutageCause {
 
 /// The time of the outage that the violation reports, and how long it was allowed to last.
 fn outage(plan: &Plan, judged: &JudgedRun, violation: &Violation) -> Option<(Time, Time, Duration)> {
-    let measured = judged.availability.as_ref()?.as_ref().ok()?;
+    let measured = judged.measures.as_ref()?.as_ref().ok()?.measured();
     let is_meant = |scope: String| Some(scope) == violation.subject;
     let service = measured.services.iter().find(|service| is_meant(service.scope.to_string()));
     let gap = service.unwrap_or(measured.whole()).longest.as_ref()?;

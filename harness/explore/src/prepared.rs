@@ -4,15 +4,14 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use stormglass_availability::Measured;
 use stormglass_core::history::History;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
-use stormglass_core::verdict::{Undecided, Verdict};
+use stormglass_core::verdict::Verdict;
 use stormglass_kernel::Kernel;
 use stormglass_logging::{Directives, Listener};
-use stormglass_plan::engine::{BudgetExceeded, Effect, Engine, Tracing};
+use stormglass_plan::engine::{Effect, Engine, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -21,18 +20,16 @@ use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo, FinishedRun, S
 
 use crate::blame::{Blame, Forks};
 use crate::case::Case;
-use crate::cluster_events;
-use crate::common_figures;
-use crate::minimized::{Minimized, PANIC};
+use crate::figures;
+use crate::judging::JudgedRun;
+use crate::minimized::Minimized;
 use crate::panics::catch_panic;
 use crate::recording::Recording;
-use crate::recovery;
 use crate::report::Report;
 use crate::shrink::Options;
-use crate::sweep::HANG;
 use crate::timeline::{self, LastSteps, TracedRun};
 use crate::walk::{Walk, Walker};
-use crate::watchdog;
+use crate::{watchdog, written_faults};
 
 /// Where the plan of a seed comes from.
 #[derive(Clone)]
@@ -131,55 +128,6 @@ impl PreparedCase {
         }
     }
 
-    fn is_enabled(&self, check: &str) -> bool {
-        // These are always enabled: the run must finish, and the bounds that the scenario asserts must hold.
-        ["limits", "availability", PANIC, HANG, "ended", "network"].contains(&check)
-            || self.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
-    }
-
-    /// The availability of one run if it was requested, and the verdict on the bounds that the scenario asserts.
-    fn availability(
-        &self,
-        plan: &Plan,
-        run: &FinishedRun,
-        outline: &Outline,
-    ) -> (Option<Result<Measured, Undecided>>, Verdict) {
-        if !self.measures && plan.availability.is_none() {
-            return (None, Verdict::Ok);
-        }
-        let lost = self.subject.lost_writes(&*run.history, plan.timeline.settle);
-        let measured = cluster_events::measured(plan, run, outline, lost);
-        let verdict = match (&plan.availability, &measured) {
-            (None, _) => Verdict::Ok,
-            (Some(bounds), Ok(measured)) => bounds.judge(measured),
-            (Some(_), Err(undecided)) => Verdict::Unknown(undecided.clone()),
-        };
-        (Some(measured), verdict)
-    }
-
-    fn verdicts(&self, plan: &Plan, run: &mut FinishedRun, outline: &Outline) -> Vec<Verdict> {
-        self.system.evaluate(plan, run, &|name| self.is_enabled(name));
-        let mut verdicts = std::mem::take(&mut run.verdicts);
-        if let Some(stood) = &run.recovery {
-            verdicts.push(recovery::judge(&*self.system, plan, &*run.history, outline, stood));
-        }
-        verdicts.extend(self.subject.judge(&*run.history, &|name| self.is_enabled(name)));
-        verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
-        verdicts
-    }
-}
-
-/// A run with its verdicts.
-pub(crate) struct JudgedRun {
-    pub(crate) run: FinishedRun,
-    pub(crate) outline: Outline,
-    /// Every verdict that is not ok.
-    pub(crate) verdicts: Vec<Verdict>,
-    pub(crate) availability: Option<Result<Measured, Undecided>>,
-    expected_loss: Option<String>,
-}
-
-impl PreparedCase {
     fn engine_name(&self) -> &'static str {
         self.engine.as_ref().map_or(Kernel::NAME, |engine| engine.name)
     }
@@ -207,24 +155,13 @@ impl PreparedCase {
             run(simulation)
         })
     }
-
-    /// Judges a run of a plan.
-    pub(crate) fn judge_run(&self, plan: &Plan, mut run: FinishedRun) -> JudgedRun {
-        let outline = run.history.outline();
-        let (availability, bounded) = self.availability(plan, &run, &outline);
-        let mut verdicts = self.verdicts(plan, &mut run, &outline);
-        verdicts.extend(Some(bounded).filter(|verdict| !verdict.is_ok()));
-        let expected_loss =
-            run.beyond_budget.as_ref().and_then(|beyond| remove_expected_losses(beyond, &mut verdicts));
-        JudgedRun { run, outline, verdicts, availability, expected_loss }
-    }
 }
 
 impl Case for PreparedCase {
     fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
-        let JudgedRun { run, outline, verdicts, availability, expected_loss } =
+        let JudgedRun { mut run, outline, verdicts, measures, expected_loss } =
             case.run_and_judge(&plan, tracing);
         let effects = effects(&plan, &run, &outline);
         let verdict = verdicts.iter().cloned().fold(Verdict::Ok, Verdict::and);
@@ -238,7 +175,11 @@ impl Case for PreparedCase {
             }
             _ => Vec::new(),
         };
-        let operations = outline.operations();
+        if let Some(Ok(measures)) = &measures {
+            figures::add_measured(&plan, measures, &mut run.figures);
+        }
+        written_faults::count_targets(&plan, &run.injected_faults, &mut run.figures);
+        let (operations, measures) = (outline.operations(), measures.filter(|_| self.measures));
         Ok(Report {
             seed: plan.seed,
             digest: run.digest,
@@ -246,12 +187,11 @@ impl Case for PreparedCase {
             invoked: operations.len(),
             succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
             effects,
-            common_figures: match availability.as_ref().filter(|_| self.measures) {
-                Some(measured) => common_figures::of(&plan, &outline, measured.as_ref().ok()),
-                None => Vec::new(),
-            },
+            common_figures: measures.as_ref().map_or(Vec::new(), |measures| {
+                figures::common(&plan, &outline, measures.as_ref().ok(), self.subject.finds_losses())
+            }),
             alerts_checked: false,
-            availability: availability.filter(|_| self.measures).map(Box::new),
+            availability: measures.map(|measures| Box::new(measures.map(|it| it.measured().clone()))),
             expected_loss,
             faults: run.injected_faults.iter().filter(|injected| !injected.on.is_empty()).count(),
             verdict,
@@ -355,24 +295,6 @@ impl Case for PreparedCase {
     }
 }
 
-/// Removes the violations that are expected, because faults damaged more copies than the system promises to survive.
-/// Returns a description of the first one. Violations before that moment stay. So do violations that lost copies do not
-/// explain: reaching a limit, or missing an asserted availability.
-fn remove_expected_losses(beyond: &BudgetExceeded, verdicts: &mut Vec<Verdict>) -> Option<String> {
-    let mut first = None;
-    verdicts.retain(|verdict| {
-        let Some(violation) = verdict.violation() else { return true };
-        let excused = violation.at.is_none_or(|at| at >= beyond.at)
-            && !["limits", "availability"].contains(&&violation.check[..]);
-        if excused {
-            first
-                .get_or_insert_with(|| format!("{}: {}; {}", violation.check, violation.summary, beyond.why));
-        }
-        !excused
-    });
-    first
-}
-
 /// The total effect of each kind of fault, with the number of operations that were in progress during these faults.
 fn effects(plan: &Plan, run: &FinishedRun, outline: &Outline) -> BTreeMap<Kind, (u64, Effect)> {
     let mut effects: BTreeMap<Kind, (u64, Effect)> = BTreeMap::new();
@@ -392,31 +314,4 @@ fn effects(plan: &Plan, run: &FinishedRun, outline: &Outline) -> BTreeMap<Kind, 
         *sum += Effect { overlapped: overlapped as u64, ..injected.effect };
     }
     effects
-}
-
-#[cfg(test)]
-mod tests {
-    use stormglass_core::time::Duration;
-    use stormglass_core::verdict::Violation;
-
-    use super::*;
-
-    fn violation(check: &str, at: u64) -> Verdict {
-        let at = Some(Time::ZERO + Duration::from_secs(at));
-        Violation { at, ..Violation::new(check, "it broke") }.into()
-    }
-
-    /// Only violations after the budget was exceeded are expected, and only those that lost data can explain.
-    #[test]
-    fn violations_that_data_loss_does_not_explain_are_kept() {
-        let beyond =
-            BudgetExceeded { at: Time::ZERO + Duration::from_secs(5), why: "two copies are gone".to_owned() };
-        let before = violation("linearizable", 4);
-        let bound = violation("availability", 6);
-        let mut verdicts = vec![before.clone(), violation("linearizable", 5), bound.clone()];
-        let loss = remove_expected_losses(&beyond, &mut verdicts);
-        assert_eq!(loss.as_deref(), Some("linearizable: it broke; two copies are gone"));
-        assert_eq!(verdicts, [before, bound]);
-        assert_eq!(remove_expected_losses(&beyond, &mut verdicts), None);
-    }
 }

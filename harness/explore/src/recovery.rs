@@ -7,32 +7,56 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Recovery;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::judge::RECOVERS;
-use stormglass_subject::{ClientHistory, ConfiguredSystem};
+use stormglass_subject::{ClientHistory, ConfiguredSystem, FinishedRun, Judgement};
 
 use crate::prepared::Outline;
+use crate::silence::Silences;
 
 /// At most this many failed operations are listed.
 const SHOWN: usize = 3;
 /// An operation that is open at the end of the run counts as failed if it has waited for the promised recovery time, divided by this.
 const OPEN_DIVISOR: u64 = 4;
 
-/// Judges the operations that were invoked after the promised recovery time.
+/// Judges the requests after the faults. Without a promise, some must succeed. With one, all must after the promised time.
 pub(crate) fn judge(
     system: &dyn ConfiguredSystem,
+    plan: &Plan,
+    run: &FinishedRun,
+    outline: &Outline,
+) -> Judgement {
+    let silences = Silences::of(plan, run, outline);
+    let Some(recovery) = &run.recovery else {
+        let verdict = silences.until_the_end();
+        return Judgement::new(verdict, silences.coverage(Time::MAX));
+    };
+    let coverage = silences.coverage(recovery.by);
+    if let Some(node) = recovery.gave_up.first() {
+        let summary = format!("{node} has stopped permanently, but no fault destroyed data on its disk");
+        return Judgement::new(
+            Violation { at: Some(recovery.by), ..Violation::new(RECOVERS.name, summary) }.into(),
+            coverage,
+        );
+    }
+    // With too many nodes stopped permanently, the system promises nothing.
+    let (nodes, stopped) = (plan.cluster.nodes().len(), recovery.stopped.len());
+    if !system.promises_recovery(nodes, stopped) {
+        return Judgement::new(Verdict::Ok, coverage.judged_at_most(0));
+    }
+    let within = system.recovers_within(nodes, stopped).unwrap_or(Duration::MAX);
+    let verdict = after_the_promised_time(plan, &*run.history, outline, recovery)
+        .and(silences.blocked_client(recovery.by, recovery.within / OPEN_DIVISOR))
+        .and(silences.longer_than(within, within / OPEN_DIVISOR))
+        .and(silences.without_any_fault());
+    Judgement::new(verdict, coverage)
+}
+
+/// Judges the operations that were invoked after the promised recovery time.
+fn after_the_promised_time(
     plan: &Plan,
     history: &dyn ClientHistory,
     outline: &Outline,
     recovery: &Recovery,
 ) -> Verdict {
-    if let Some(node) = recovery.gave_up.first() {
-        let summary = format!("{node} has stopped permanently, but no fault destroyed data on its disk");
-        return Violation { at: Some(recovery.by), ..Violation::new(RECOVERS.name, summary) }.into();
-    }
-    let nodes = plan.cluster.nodes().len();
-    // With too many nodes stopped permanently, the system promises nothing.
-    if !system.promises_recovery(nodes, recovery.stopped.len()) {
-        return Verdict::Ok;
-    }
     let late: Vec<OperationId> = (0..outline.len())
         .map(OperationId)
         .filter(|&id| {

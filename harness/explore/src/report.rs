@@ -14,6 +14,9 @@ use stormglass_plan::kind::Kind;
 /// The check of alerting rules, which `stormglass-alerts` adds to a case.
 pub const ALERTS: &str = "alerts";
 
+/// The cases of a written fault in the [counts](stormglass_core::coverage) of a run: the members that it hit, and those that the budget spared.
+pub const TARGETS: &str = "targets";
+
 /// The result of one run.
 #[must_use]
 #[derive(Clone, Debug)]
@@ -36,9 +39,9 @@ pub struct Report {
     pub effects: BTreeMap<Kind, (u64, Effect)>,
     /// The availability, or why it could not be measured. Only for a case that [measures](crate::Case::measuring) it.
     pub availability: Option<Box<Result<Measured, Undecided>>>,
-    /// What the system and its monitors measured.
+    /// What the system and its monitors measured, what the bounds of the scenario judged, and the [counts](stormglass_core::coverage) of each check.
     pub figures: Vec<Figure>,
-    /// Availability, errors, latencies and machines. Only for a case that [measures](crate::Case::measuring) them.
+    /// Availability, errors, latencies, recovery times, losses and machines. Only for a case that [measures](crate::Case::measuring) them.
     pub common_figures: Vec<Figure>,
     /// Whether alerting rules were tested with this run.
     pub alerts_checked: bool,

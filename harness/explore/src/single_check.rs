@@ -9,9 +9,10 @@ use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
+use crate::judging::JudgedRun;
 use crate::minimized::PANIC;
 use crate::panics::{Panic, catch_panic};
-use crate::prepared::{JudgedRun, PreparedCase};
+use crate::prepared::PreparedCase;
 use crate::shrink::effort::RUN_COST;
 
 /// The cost of an event on another engine, relative to the kernel. A millisecond of virtual time costs the same,

@@ -22,6 +22,7 @@ use crate::case::Case;
 use crate::minimized::PANIC;
 use crate::prepared::{PlanSource, PreparedCase};
 use crate::report::ALERTS;
+use crate::written_faults;
 
 pub use crate::compat::subject::*;
 
@@ -175,6 +176,10 @@ impl Subject for SystemSubject {
         };
         // Some errors of a scenario only appear when a plan is drawn, so draw one now.
         case.plan_of(Seed(0))?;
+        // Seeds draw the size of the cluster, on which the budget depends.
+        let may_lose_a_copy =
+            |seed| case.plan_of(Seed(seed)).is_ok_and(|plan| case.system.may_lose_a_copy(&plan));
+        written_faults::reject_spared(scenario, || (0..32).any(may_lose_a_copy))?;
         Ok(Box::new(case))
     }
 

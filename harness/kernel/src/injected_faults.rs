@@ -5,6 +5,7 @@ use stormglass_core::monitor::KnownFault;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
+use stormglass_core::tolerance::Impact;
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
 use stormglass_plan::plan::Plan;
 
@@ -54,6 +55,16 @@ impl InjectedFaults {
                     .collect(),
             });
         known.collect()
+    }
+
+    /// What each of these faults does.
+    pub(crate) fn impacts(&self, plan: &Plan) -> Vec<Impact> {
+        let known = self.injected.iter().filter(|injected| !injected.on.is_empty());
+        known.map(|injected| plan.impact_of(&plan.faults[injected.fault].inject)).collect()
+    }
+
+    pub(crate) const fn is_beyond_budget(&self) -> bool {
+        self.budget_exceeded.is_some()
     }
 
     /// When the last fault ended; `None` while one is active.

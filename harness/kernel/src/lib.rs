@@ -87,6 +87,7 @@
 
 mod kernel;
 mod monitored_run;
+mod monitors;
 mod external_world;
 mod world;
 mod schedule;

@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use stormglass_core::figure::Figure;
-use stormglass_core::monitor::Monitor;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
 
+use crate::monitors::Monitors;
 use crate::single_thread;
 use crate::world::{Observation, World};
 
@@ -17,11 +16,7 @@ use crate::world::{Observation, World};
 #[derive(Clone)]
 pub struct MonitoredRun<S: System> {
     world: World<S>,
-    /// The monitors that have not reported a verdict yet.
-    monitors: Vec<Box<dyn Monitor<S>>>,
-    verdicts: Vec<Verdict>,
-    /// What the monitors that have reported a verdict had measured until then.
-    figures: Vec<Figure>,
+    monitors: Monitors<S>,
     /// When the system must have recovered. `None` after this was checked.
     recovers_by: Option<Time>,
     recovery: Option<Recovery>,
@@ -30,17 +25,13 @@ pub struct MonitoredRun<S: System> {
 }
 
 impl<S: System> MonitoredRun<S> {
-    /// A run of the plan, before its first event. Monitors that the plan disables do not run.
+    /// A run of the plan, before its first event. Monitors that the plan disables report no verdict.
     #[must_use]
     pub fn new(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> MonitoredRun<S> {
         let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-        let mut monitors = system.monitors();
-        monitors.retain(|monitor| plan.counts(monitor.name()));
         MonitoredRun {
             world: World::new(system.clone(), plan.clone(), tracing),
-            monitors,
-            verdicts: Vec::new(),
-            figures: Vec::new(),
+            monitors: Monitors::new(system, plan),
             recovers_by: within.map(|within| (plan.timeline.heal + within).min(plan.timeline.end)),
             recovery: None,
             stopped: false,
@@ -78,15 +69,22 @@ impl<S: System> MonitoredRun<S> {
 
     /// Processes events until a monitor reports a verdict. Returns `None` at the end of the run.
     pub fn run_to_verdict(&mut self) -> Option<&Verdict> {
-        let known = self.verdicts.len();
+        let known = self.monitors.verdicts().len();
         self.run(Time::MAX, known + 1);
-        self.verdicts.get(known)
+        self.monitors.verdicts().get(known)
     }
 
     /// Ends the run now, without the monitors' final checks.
     #[must_use]
     pub fn stop(self) -> Run<S::Op, S::Ret> {
-        Run { figures: self.figures, ..self.world.into_run(self.verdicts, self.recovery) }
+        self.into_run(false)
+    }
+
+    fn into_run(self, has_ended: bool) -> Run<S::Op, S::Ret> {
+        let (verdicts, figures, retractions) = self.monitors.finish(self.world.plan(), has_ended);
+        let mut run = Run { figures, ..self.world.into_run(verdicts, self.recovery) };
+        retractions.iter().for_each(|retractions| run.history.retract(retractions));
+        run
     }
 
     /// Processes all remaining events and ends the run.
@@ -105,14 +103,10 @@ impl<S: System> MonitoredRun<S> {
                 self.world.plan().limits.events,
                 self.end_time()
             );
-            self.verdicts.push(Verdict::unknown("limits", reason));
+            self.monitors.report(Verdict::unknown("limits", reason));
         }
-        let MonitoredRun { monitors, verdicts, figures, world, .. } = &mut self;
-        check(monitors, verdicts, figures, |monitor| monitor.on_end(now, world));
-        for monitor in monitors {
-            figures.append(&mut monitor.figures());
-        }
-        self.stop()
+        self.monitors.check(|monitor| monitor.on_end(now, &self.world));
+        self.into_run(true)
     }
 
     fn end_time(&self) -> Time {
@@ -139,7 +133,7 @@ impl<S: System> MonitoredRun<S> {
         single_thread::run(&mut || {
             while !self.stopped && self.world.step(limit) {
                 self.check_step();
-                if self.verdicts.len() >= verdicts || stormglass_threads::was_refused() {
+                if self.monitors.verdicts().len() >= verdicts || stormglass_threads::was_refused() {
                     paused = !self.stopped;
                     break;
                 }
@@ -158,16 +152,17 @@ impl<S: System> MonitoredRun<S> {
     }
 
     fn notify_monitors(&mut self) {
-        let MonitoredRun { monitors, verdicts, figures, world, .. } = self;
+        let MonitoredRun { monitors, world, .. } = self;
         let now = world.now();
+        if world.is_beyond_budget() {
+            monitors.exceed_budget();
+        }
         for observation in world.observations() {
             match observation {
                 Observation::Emitted(node, event) => {
-                    check(monitors, verdicts, figures, |monitor| monitor.on_event(now, *node, event, world));
+                    monitors.observe(|monitor| monitor.on_event(now, *node, event, world));
                 }
-                Observation::Crashed(node) => {
-                    check(monitors, verdicts, figures, |monitor| monitor.on_crash(now, *node, world));
-                }
+                Observation::Crashed(node) => monitors.observe(|monitor| monitor.on_crash(now, *node, world)),
                 Observation::Reset(_) => {}
             }
         }
@@ -175,7 +170,7 @@ impl<S: System> MonitoredRun<S> {
 
     /// Adds a verdict that does not come from a monitor.
     pub(crate) fn report_verdict(&mut self, verdict: Verdict) {
-        self.verdicts.push(verdict);
+        self.monitors.report(verdict);
     }
 
     /// Whether the run has reached its limit of events.
@@ -192,24 +187,5 @@ impl<S: System> MonitoredRun<S> {
     pub(crate) fn check_recovery(&mut self, by: Time) {
         self.recovery = Some(self.world.recovery(by));
         self.recovers_by = None;
-    }
-}
-
-/// Calls all monitors. Removes those that report a verdict.
-fn check<S: System>(
-    monitors: &mut Vec<Box<dyn Monitor<S>>>,
-    verdicts: &mut Vec<Verdict>,
-    figures: &mut Vec<Figure>,
-    mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict,
-) {
-    let mut index = 0;
-    while let Some(monitor) = monitors.get_mut(index) {
-        match call(&mut **monitor) {
-            Verdict::Ok => index += 1,
-            verdict => {
-                verdicts.push(verdict);
-                figures.append(&mut monitors.remove(index).figures());
-            }
-        }
     }
 }

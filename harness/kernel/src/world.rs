@@ -22,6 +22,7 @@ use stormglass_core::monitor::{KnownFault, View};
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
+use stormglass_core::tolerance::Impact;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
@@ -232,6 +233,11 @@ impl<S: System> World<S> {
         Run { verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
     }
 
+    /// Whether faults have destroyed more copies than the system survives.
+    pub(crate) fn is_beyond_budget(&self) -> bool {
+        self.faults.is_beyond_budget()
+    }
+
     pub(crate) fn plan(&self) -> &Plan {
         &self.plan
     }
@@ -271,6 +277,10 @@ impl<S: System> View<S> for World<S> {
 
     fn faults(&self) -> Vec<KnownFault> {
         self.faults.known(&self.plan)
+    }
+
+    fn impacts(&self) -> Vec<Impact> {
+        self.faults.impacts(&self.plan)
     }
 
     fn calm_since(&self) -> Option<Time> {

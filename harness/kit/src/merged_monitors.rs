@@ -1,6 +1,8 @@
 //! One check for all groups of a system that run the same protocol.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
+use stormglass_core::history::Retractions;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::system::System;
@@ -61,5 +63,13 @@ impl<S: System> Monitor<S> for Merged<S> {
 
     fn figures(&self) -> Vec<Figure> {
         self.0.iter().flat_map(|monitor| monitor.figures()).collect()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        self.0.iter().filter_map(|monitor| monitor.coverage()).reduce(Coverage::plus)
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.0.iter().filter_map(|monitor| monitor.retractions()).reduce(Retractions::and)
     }
 }

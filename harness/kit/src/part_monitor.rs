@@ -3,8 +3,10 @@
 use std::marker::PhantomData;
 
 use stormglass_core::cluster::Cluster;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::disk::Disk;
 use stormglass_core::figure::Figure;
+use stormglass_core::history::Retractions;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::system::System;
@@ -133,6 +135,16 @@ pub trait PartMonitor<P: Part>: Clone + 'static {
         Vec::new()
     }
 
+    /// As [`Monitor::coverage`].
+    fn coverage(&self) -> Option<Coverage> {
+        None
+    }
+
+    /// As [`Monitor::retractions`].
+    fn retractions(&self) -> Option<Retractions> {
+        None
+    }
+
     /// Converts this monitor to one of a system that embeds the part.
     fn lift<S: Embeds<P>>(self, group: &Group) -> Box<dyn Monitor<S>> {
         Box::new(Lifted { monitor: self, group: *group, part: PhantomData })
@@ -177,6 +189,14 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
 
     fn figures(&self) -> Vec<Figure> {
         self.monitor.figures()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        self.monitor.coverage()
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.monitor.retractions()
     }
 }
 

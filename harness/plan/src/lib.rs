@@ -39,6 +39,7 @@ pub mod engine;
 pub mod effect;
 
 mod environment;
+mod impact;
 mod random;
 mod compat;
 

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use stormglass_availability::{Failover, Measured, Percentiles, Scope, Service, Share, Unavailable};
+use stormglass_availability::{Measured, Measures, Percentiles, Scope, Service, Share, Unavailable};
+use stormglass_core::figure::Figure;
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::{Duration, Skew};
 use stormglass_core::verdict::Undecided;
@@ -23,7 +24,7 @@ const INFALLIBLE: &str = "writing to a string cannot fail";
 pub fn availability_page(measured: &Measured) -> String {
     let mut page = String::new();
     let services = measured.services.iter().filter(|service| !matches!(service.scope, Scope::Client(_)));
-    let headings = ["", "invoked", "ok", "available", "outages", "MTBF", "MTTR", "longest"];
+    let headings = ["", "requests", "ok", "available", "outages", "MTBF", "MTTR", "longest"];
     page.push_str(&columns(headings, services.map(service)));
     page.push_str("\n\n");
     outages(&mut page, measured);
@@ -73,8 +74,7 @@ fn outages(page: &mut String, measured: &Measured) {
         let causes = measured.events.describe_all(&outage.causes);
         let why = if causes.is_empty() { "cause unknown".to_owned() } else { causes.join("; ") };
         let (from, length, invoked) = (outage.from, outage.length().rough(), outage.invoked);
-        writeln!(page, " {from:>9}  outage of {length} ({invoked} operations invoked): {why}")
-            .expect(INFALLIBLE);
+        writeln!(page, " {from:>9}  outage of {length} ({invoked} requests): {why}").expect(INFALLIBLE);
     }
     if outages.len() > SHOWN {
         writeln!(page, "            and {} more outages", outages.len() - SHOWN).expect(INFALLIBLE);
@@ -92,7 +92,11 @@ fn failovers(page: &mut String, measured: &Measured) {
         let detected = failover
             .detection
             .map_or("not detected".to_owned(), |span| format!("detected after {}", span.rough()));
-        let rto = recovery(failover).map_or("no recovery".to_owned(), |span| format!("RTO {}", span.rough()));
+        let rto = match failover.rto.at_most {
+            None => "no recovery".to_owned(),
+            Some(_) if failover.rto.at_least.is_zero() => "no client waited".to_owned(),
+            Some(span) => format!("RTO {}", span.rough()),
+        };
         let rpo = match failover.lost_writes.len() {
             0 => "RPO 0".to_owned(),
             lost => format!("RPO {}, {lost} writes lost", failover.rpo.rough()),
@@ -122,11 +126,6 @@ fn failovers(page: &mut String, measured: &Measured) {
 fn signed(skew: Skew) -> String {
     let sign = if skew.as_nanos() < 0 { "-" } else { "" };
     format!("{sign}{}", Duration::from_nanos(skew.as_nanos().unsigned_abs()).rough())
-}
-
-/// The recovery time: until an operation succeeded again. `None` if none did.
-fn recovery(failover: &Failover) -> Option<Duration> {
-    failover.rto.at_most
 }
 
 fn three(percentiles: Option<Percentiles>) -> [String; 3] {
@@ -171,6 +170,9 @@ struct Failovers {
     rto: Option<(Duration, Seed)>,
     rpo: Option<(Duration, Seed)>,
     lost: u64,
+    /// The most writes that were lost at once.
+    largest_loss: Option<(u64, Seed)>,
+    unsent: u64,
 }
 
 /// Keeps the longest duration with its seed. If two are equal, the first.
@@ -201,7 +203,8 @@ impl AvailabilitySummary {
         all.lost += measured.lost_without_failover.len() as u64;
         for failover in &measured.failovers {
             all.lost += failover.lost_writes.len() as u64;
-            match recovery(failover) {
+            match failover.rto.at_most {
+                Some(_) if failover.rto.at_least.is_zero() => {}
                 Some(rto) => longest(&mut all.rto, rto, seed),
                 None => all.unserved += 1,
             }
@@ -214,21 +217,49 @@ impl AvailabilitySummary {
         }
     }
 
+    /// Adds the common figures of that run. They also have the recoveries and losses that were no failover.
+    pub(crate) fn add_figures(&mut self, seed: Seed, figures: &[Figure]) {
+        let all = &mut self.failovers;
+        for figure in figures.iter().filter(|figure| figure.value > 0.0) {
+            let (span, count) =
+                (Duration::from_nanos((figure.value * 1e9).round() as u64), figure.value as u64);
+            match &figure.name[..] {
+                Measures::RTO => longest(&mut all.rto, span, seed),
+                Measures::RPO => longest(&mut all.rpo, span, seed),
+                Measures::LOST_WRITES if all.largest_loss.is_none_or(|(most, _)| count > most) => {
+                    all.largest_loss = Some((count, seed));
+                }
+                Measures::UNSENT => all.unsent += count,
+                _ => {}
+            }
+        }
+    }
+
     /// The availability of each scope as a table, and a summary of failovers.
     #[must_use]
     pub fn page(&self) -> String {
         let rows = self.scopes.iter().map(|(scope, sum)| sum.row(scope));
         let headings =
-            ["", "invoked", "ok", "available", "outages", "MTBF", "MTTR", "longest", "p50", "p99", "p99.9"];
+            ["", "requests", "ok", "available", "outages", "MTBF", "MTTR", "longest", "p50", "p99", "p99.9"];
         let mut page = columns(headings, rows);
-        let Failovers { count, unserved, detection, rto, rpo, lost } = &self.failovers;
+        let Failovers { count, unserved, detection, rto, rpo, lost, largest_loss, unsent } = &self.failovers;
         let at = |worst: &Option<(Duration, Seed)>| match worst {
             Some((span, seed)) => format!("at most {} (seed {seed})", span.rough()),
             None => "none".to_owned(),
         };
         write!(page, "\n {count} failovers: detection {}; RTO {}", at(detection), at(rto)).expect(INFALLIBLE);
         write!(page, ", {unserved} without recovery; RPO {}", at(rpo)).expect(INFALLIBLE);
-        write!(page, ", {lost} acknowledged writes lost").expect(INFALLIBLE);
+        match largest_loss {
+            Some((most, seed)) => {
+                write!(page, ", at most {most} acknowledged writes lost at once (seed {seed})")
+            }
+            None => write!(page, ", {lost} acknowledged writes lost"),
+        }
+        .expect(INFALLIBLE);
+        if *unsent > 0 {
+            write!(page, "\n {unsent} requests were never sent, because their clients were busy")
+                .expect(INFALLIBLE);
+        }
         if let Some((seed, why)) = &self.first_unknown {
             write!(page, "\n unknown in {} runs; seed {seed}: {why}", self.unknown).expect(INFALLIBLE);
         }

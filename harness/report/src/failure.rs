@@ -10,6 +10,8 @@ use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
 use stormglass_plan::scenario::Scenario;
 
+use crate::coverage::Checked;
+
 /// The content of a failure page.
 #[derive(Clone, Copy)]
 pub struct Failure<'f> {
@@ -67,7 +69,20 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
     match &shown.verdict {
-        Verdict::Ok => page.push_str(&head("OK", "every check", None)),
+        Verdict::Ok => {
+            let checked = Checked::in_run(&shown.figures);
+            let idle = checked.idle();
+            page.push_str(&head(
+                "OK",
+                if idle.is_empty() { "every check" } else { "each check that judged something" },
+                None,
+            ));
+            if !idle.is_empty() {
+                indent(&mut page, &format!("nothing was judged by: {}", idle.join(", ")));
+            }
+            checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
+            shown.expected_loss.iter().for_each(|loss| indent(&mut page, &format!("expected loss: {loss}")));
+        }
         Verdict::Unknown(Undecided { check, reason }) => {
             page.push_str(&head("UNKNOWN", check, None));
             indent(&mut page, &scenario.about);

@@ -3,13 +3,18 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use stormglass_availability::Measures;
 use stormglass_availability::interval::student_quantile;
 use stormglass_core::figure::{Figure, Unit};
+use stormglass_explore::Report;
 
+use crate::coverage::is_measurement;
 use crate::table::filled_columns;
 
 /// The share on each side of a confidence interval of 99 %.
 const TAIL: f64 = 0.005;
+/// A run shows at most this many rows for one figure.
+const ROWS: usize = 3;
 /// Sums count in these parts of a unit.
 const PARTS: f64 = 1e15;
 /// A smaller difference between a prediction and an interval is a rounding error.
@@ -120,6 +125,11 @@ impl Statistics {
         self.sum.mean(self.samples)
     }
 
+    /// The sum of all values.
+    pub(crate) fn total(&self) -> f64 {
+        self.sum.mean(1)
+    }
+
     /// The mean of the predictions.
     #[must_use]
     pub fn predicted(&self) -> Option<f64> {
@@ -159,6 +169,13 @@ impl Figures {
         self.0.is_empty()
     }
 
+    /// The same without the counts of checks, which [`Checked`](crate::coverage::Checked) shows.
+    #[must_use]
+    pub fn measurements(&self) -> Figures {
+        let measurements = self.0.iter().filter(|(name, _)| is_measurement(name));
+        Figures(measurements.map(|(name, one)| (name.clone(), one.clone())).collect())
+    }
+
     /// Adds the figures of a run. A value such as 0 / 0 is no measurement.
     pub fn add(&mut self, figures: &[Figure]) {
         for figure in figures.iter().filter(|figure| figure.value.is_finite()) {
@@ -172,13 +189,16 @@ impl Figures {
     }
 
     fn add_statistics(&mut self, name: &str, more: &Statistics) {
-        self.0.entry(name.to_owned()).and_modify(|own| own.merge(more)).or_insert_with(|| more.clone());
+        match self.0.get_mut(name) {
+            Some(own) => own.merge(more),
+            None => _ = self.0.insert(name.to_owned(), more.clone()),
+        }
     }
 
     /// A table with a row for each figure.
     #[must_use]
     pub fn table(&self) -> String {
-        let rows = self.0.iter().map(|(name, one)| {
+        let rows = self.0.iter().filter(|(name, _)| is_measurement(name)).map(|(name, one)| {
             let text = |value| with_unit(value, one.unit);
             let outside = if one.agrees() == Some(false) { ", outside the interval" } else { "" };
             vec![
@@ -197,6 +217,14 @@ impl Figures {
     }
 }
 
+/// The figures of a run, followed by its common figures with other names.
+#[must_use]
+pub fn all_figures(report: &Report) -> Vec<Figure> {
+    let is_new = |common: &&Figure| report.figures.iter().all(|own| own.name != common.name);
+    let all = report.figures.iter().chain(report.common_figures.iter().filter(is_new));
+    all.filter(|figure| is_measurement(&figure.name)).cloned().collect()
+}
+
 /// A table of the figures of one run.
 #[must_use]
 pub fn figures_table(figures: &[Figure]) -> String {
@@ -205,7 +233,7 @@ pub fn figures_table(figures: &[Figure]) -> String {
 
 /// The cells of this table.
 pub(crate) fn figure_rows(figures: &[Figure]) -> Vec<Vec<String>> {
-    let rows = figures.iter().map(|figure| {
+    let rows = shown(figures).into_iter().map(|figure| {
         vec![
             figure.name.clone(),
             with_unit(figure.value, figure.unit),
@@ -215,6 +243,34 @@ pub(crate) fn figure_rows(figures: &[Figure]) -> Vec<Vec<String>> {
         ]
     });
     rows.collect()
+}
+
+/// The measurements of a run. Of many with the same name, the largest one stands for all.
+fn shown(figures: &[Figure]) -> Vec<Figure> {
+    let mut shown: Vec<Figure> = Vec::new();
+    let mut summed_up = Vec::new();
+    for figure in figures.iter().filter(|figure| is_measurement(&figure.name)) {
+        if summed_up.contains(&&figure.name) {
+            continue;
+        }
+        let same: Vec<&Figure> = figures.iter().filter(|other| other.name == figure.name).collect();
+        let largest = same.iter().max_by(|one, other| one.value.total_cmp(&other.value));
+        let Some(&largest) =
+            largest.filter(|_| same.len() > ROWS || figure.name == Measures::RTO && same.len() > 1)
+        else {
+            shown.push(figure.clone());
+            continue;
+        };
+        let count = same.len() as f64;
+        let mean = with_unit(same.iter().map(|one| one.value).sum::<f64>() / count, figure.unit);
+        shown.push(Figure {
+            predicted: same.iter().map(|one| one.predicted).sum::<Option<f64>>().map(|sum| sum / count),
+            about: format!("the largest of {count}, whose mean is {mean}; {}", largest.about),
+            ..largest.clone()
+        });
+        summed_up.push(&figure.name);
+    }
+    shown
 }
 
 /// A rounded number with its unit: `12.5ms`, `99.95 %`.

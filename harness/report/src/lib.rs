@@ -7,6 +7,7 @@ pub mod availability;
 pub mod blame;
 pub mod comparison;
 pub mod failure;
+pub mod coverage;
 pub mod figures;
 pub mod snapshot;
 #[cfg(feature = "html")]

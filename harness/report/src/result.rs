@@ -13,6 +13,7 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::availability::AvailabilitySummary;
+use crate::coverage::Checked;
 use crate::figures::Figures;
 
 /// The combined results of one scenario over many seeds.
@@ -66,7 +67,8 @@ pub enum Outcome {
     Ok,
     /// The planted bug was found, as expected.
     Found,
-    /// There was no violation, but in at least one run a check could not decide, or the sweep was interrupted.
+    /// There was no violation, but in at least one run a check could not decide, the sweep was interrupted, or it
+    /// [missed](Checked::missing) what the scenario asks for.
     Unknown,
     /// The planted bug was not found, or only by a check that is not expected to find it.
     NotFound,
@@ -84,7 +86,9 @@ impl Tally {
             self.first_loss.get_or_insert_with(|| (report.seed, loss.clone()));
         }
         if let Some(run) = &report.availability {
-            self.availability.get_or_insert_default().add(report.seed, run);
+            let summary = self.availability.get_or_insert_default();
+            summary.add(report.seed, run);
+            summary.add_figures(report.seed, &report.common_figures);
         }
         self.figures.add(&report.figures);
         self.common_figures.add(&report.common_figures);
@@ -131,12 +135,28 @@ impl Tally {
         ineffective.map(|(&kind, &(faults, _))| (kind, faults))
     }
 
+    /// Kinds of faults that the budget kept from every node, with their number.
+    pub fn always_spared(&self) -> impl Iterator<Item = (Kind, u64)> + '_ {
+        let spared = self
+            .effects
+            .iter()
+            .filter(|(_, (_, effect))| effect.spared > 0 && Effect { spared: 0, ..*effect }.is_none());
+        spared.map(|(&kind, &(faults, _))| (kind, faults))
+    }
+
+    /// What each check has judged and excused.
+    #[must_use]
+    pub fn checked(&self) -> Checked {
+        Checked::in_sweep(&self.figures)
+    }
+
     /// The outcome of the sweep, compared with what the scenario expects.
     #[must_use]
     pub fn outcome(&self, scenario: &Scenario) -> Outcome {
         match (&scenario.expect, &self.found) {
             (Expect::Ok, _) if self.violated > 0 => Outcome::Violated,
             (Expect::Ok, _) if self.unknown > 0 || self.skipped > 0 => Outcome::Unknown,
+            (Expect::Ok, _) if self.checked().missing(scenario).is_some() => Outcome::Unknown,
             (Expect::Ok, _) => Outcome::Ok,
             (Expect::Violated | Expect::ViolatedBy(_), Some(_)) => Outcome::Found,
             (Expect::Violated | Expect::ViolatedBy(_), None) if self.skipped > 0 => Outcome::Unknown,

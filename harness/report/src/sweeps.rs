@@ -60,6 +60,9 @@ impl ScenarioResult<'_> {
                 format!("the planted bug {bug} was not found in {runs} seeds by a check that should find it")
             }
             (_, Outcome::NotFound) => format!("no violation in {runs} seeds, where one was expected"),
+            (_, Outcome::Unknown) if self.tally.unknown == 0 && self.tally.skipped == 0 => {
+                self.tally.checked().missing(self.scenario).unwrap_or_default()
+            }
             (_, Outcome::Unknown) if self.tally.unknown == 0 => {
                 format!("interrupted after {runs} seeds; {} were not run", self.tally.skipped)
             }

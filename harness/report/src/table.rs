@@ -40,7 +40,17 @@ pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
         (Some(_), 0) => "; alerts NOT CHECKED".to_owned(),
         (Some(_), checked) => format!("; alerts checked in {checked} of {}", tally.runs),
     };
-    outcome(scenario, tally) + &alerts
+    let (checked, mut result) = (tally.checked(), outcome(scenario, tally));
+    if tally.outcome(scenario) == Outcome::Ok {
+        for (words, names) in
+            [("NOT CHECKED", checked.all_excused()), ("NOT INJECTED", checked.not_injected())]
+        {
+            if !names.is_empty() {
+                result += &format!("; {words}: {}", names.join(", "));
+            }
+        }
+    }
+    result + &alerts
 }
 
 fn outcome(scenario: &Scenario, tally: &Tally) -> String {
@@ -58,6 +68,9 @@ fn outcome(scenario: &Scenario, tally: &Tally) -> String {
             format!("NOT FOUND by the expected check, but {}", by(tally.first_violation()))
         }
         Outcome::NotFound => "NOT FOUND".to_owned(),
+        Outcome::Unknown if tally.unknown == 0 && tally.skipped == 0 => {
+            format!("UNKNOWN: {}", tally.checked().missing(scenario).unwrap_or_default())
+        }
         Outcome::Unknown if tally.unknown == 0 => {
             format!("INTERRUPTED, {} seeds not run", tally.skipped)
         }

@@ -8,7 +8,7 @@ use stormglass_core::history::OperationId;
 use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::operation::Op;
@@ -72,6 +72,11 @@ pub trait AnySystem: Send + Sync {
     /// Runs the judges whose names are `wanted`, and returns the verdicts that are not ok.
     fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict>;
 
+    /// The names of the judges that [`AnySystem::judge`] runs.
+    fn judges(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// Whether [`AnySystem::lost_writes`] can find lost writes.
     fn finds_losses(&self) -> bool;
 
@@ -102,6 +107,16 @@ pub trait ConfiguredSystem: Send + Sync {
 
     /// Whether it promises to recover after faults while `stopped` of `nodes` nodes have stopped permanently.
     fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool;
+
+    /// The time that it promises for this; `None` if it promises none, or does not tell.
+    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
+        None
+    }
+
+    /// Whether its budget lets a fault destroy the data of any node of this plan.
+    fn may_lose_a_copy(&self, _plan: &Plan) -> bool {
+        true
+    }
 
     /// Starts a run in the kernel.
     fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation>;

@@ -25,7 +25,7 @@ pub struct Judge<O, R> {
 /// The check that operations succeed again within the promised time after all faults have ended.
 pub const RECOVERS: CheckInfo = CheckInfo {
     name: "recovers",
-    about: "after all faults have ended, operations complete ok within the time that the system promises",
+    about: "after all faults have ended, operations complete ok again, within the time that the system promises if it promises one",
 };
 
 /// The check of the bounds in `[availability]`.

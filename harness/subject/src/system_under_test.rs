@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use stormglass_availability::Measures;
 use stormglass_core::bug::Bug;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, OperationId};
@@ -12,9 +13,9 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::{durability, vacuity};
+use stormglass_judges::vacuity;
 use stormglass_kernel::MonitoredRun;
 use stormglass_linearizability::{KvModel, linearizable};
 use stormglass_plan::configure::{configure, to_table};
@@ -27,11 +28,15 @@ use stormglass_plan::workload::Operations;
 
 use crate::any_system::{AnySystem, ConfiguredSystem};
 use crate::engines::{EngineSet, Runners};
+use crate::evaluation::{Evaluation, Objective, RunCheck};
 use crate::history::ClientHistory;
-use crate::judge::{AVAILABILITY, CheckInfo, Judge, Losses, RECOVERS};
+use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS};
+use crate::judgement::Judgement;
 use crate::migrations::Migrations;
 use crate::simulation::{FinishedRun, Simulation};
 use crate::whole_run::WholeRun;
+
+pub use crate::lost_writes::lost_kv_writes;
 
 type RunJudge<S> = fn(&WholeRun<'_, S>) -> Verdict;
 type Measure<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
@@ -39,11 +44,9 @@ type Measure<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 /// A system with its judges and engines.
 pub struct SystemUnderTest<S: System> {
     judges: Vec<Judge<S::Op, S::Ret>>,
-    losses: Option<Box<Losses<S::Op, S::Ret>>>,
+    evaluation: Arc<Evaluation<S>>,
     engines: EngineSet,
     migrations: Migrations,
-    run_judges: Vec<(CheckInfo, RunJudge<S>)>,
-    measure: Option<Measure<S>>,
     runners: Arc<Runners<S>>,
 }
 
@@ -57,9 +60,7 @@ impl<S: System> SystemUnderTest<S> {
         let judge = |history: &History<S::Op, S::Ret>| vacuity(history, |op| op.kind());
         let system = SystemUnderTest {
             judges: Vec::new(),
-            losses: None,
-            run_judges: Vec::new(),
-            measure: None,
+            evaluation: Arc::new(Evaluation::new()),
             migrations: Migrations::new(),
             engines: EngineSet::new(S::NAME),
             runners: Arc::default(),
@@ -91,14 +92,52 @@ impl<S: System> SystemUnderTest<S> {
         about: &'static str,
         judge: RunJudge<S>,
     ) -> SystemUnderTest<S> {
-        self.run_judges.push((CheckInfo { name, about }, judge));
+        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Whole(judge)));
         self
+    }
+
+    /// Adds a judge of a property that holds only with some settings, or for a part of a run. It says how much it has judged.
+    #[must_use]
+    pub fn partly_judged_by(
+        mut self,
+        name: &'static str,
+        about: &'static str,
+        judge: fn(&WholeRun<'_, S>) -> Judgement,
+    ) -> SystemUnderTest<S> {
+        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Partial(judge)));
+        self
+    }
+
+    /// Adds the check that clients are served again in time while faults last, and the figure `RTO`.
+    #[must_use]
+    pub fn recovering_by(
+        mut self,
+        name: &'static str,
+        about: &'static str,
+        objective: Objective<S>,
+    ) -> SystemUnderTest<S> {
+        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Recovery(objective)));
+        self
+    }
+
+    /// Sets the function that picks figures from the measures of a run, and adds predictions to them. It is not called if no request succeeded.
+    #[must_use]
+    pub fn reporting(
+        mut self,
+        figures: fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>,
+    ) -> SystemUnderTest<S> {
+        self.evaluation().measured_figures = Some(figures);
+        self
+    }
+
+    fn evaluation(&mut self) -> &mut Evaluation<S> {
+        Arc::get_mut(&mut self.evaluation).expect("the system has not been configured yet")
     }
 
     /// Sets the function that measures the figures of a run. They follow those of the monitors.
     #[must_use]
     pub fn measured_by(mut self, measure: Measure<S>) -> SystemUnderTest<S> {
-        self.measure = Some(measure);
+        self.evaluation().figures = Some(measure);
         self
     }
 
@@ -128,14 +167,14 @@ impl<S: System> SystemUnderTest<S> {
         self
     }
 
-    /// Sets the function that finds lost writes: acknowledged writes that reads after a given time no longer return. It
-    /// is needed to measure the recovery point.
+    /// Sets the function that finds lost writes: acknowledged writes that reads after a given time no longer return. Bounds
+    /// on losses need it. A [monitor](stormglass_core::monitor::Monitor::retractions) can add those that no read reveals.
     #[must_use]
     pub fn lost_writes_found_by(
         mut self,
         losses: impl Fn(&History<S::Op, S::Ret>, Time) -> BTreeSet<OperationId> + Send + Sync + 'static,
     ) -> SystemUnderTest<S> {
-        self.losses = Some(Box::new(losses));
+        self.evaluation().losses = Some(Box::new(losses));
         self
     }
 
@@ -150,26 +189,20 @@ impl<S: System> SystemUnderTest<S> {
     }
 }
 
-/// The acknowledged writes of a key-value history that no read returned after `settled`, although no later write
-/// replaced them. If a key was written again, its earlier writes do not count as lost.
-#[must_use]
-pub fn lost_kv_writes(history: &History<KvOp, KvRet>, settled: Time) -> BTreeSet<OperationId> {
-    let acknowledged = "acknowledged";
-    let report = durability::lost_writes(history, settled, |_| acknowledged, &acknowledged);
-    report.levels.into_values().flat_map(|kept| kept.lost).collect()
-}
-
 /// A linearizable key-value store, such as most consensus systems provide.
 #[must_use]
 pub fn linearizable_kv<S>() -> SystemUnderTest<S>
 where
     S: System<Op = KvOp, Ret = KvRet>,
 {
-    SystemUnderTest::unjudged().lost_writes_found_by(lost_kv_writes).judged_by(
-        "linearizable",
-        "every operation takes effect at one moment between its invocation and its completion",
-        is_linearizable,
-    )
+    // No read may be stale, so every one can reveal a loss.
+    SystemUnderTest::unjudged()
+        .lost_writes_found_by(|history, _| lost_kv_writes(history, Time::ZERO))
+        .judged_by(
+            "linearizable",
+            "every operation takes effect at one moment between its invocation and its completion",
+            is_linearizable,
+        )
 }
 
 /// The judge of [`linearizable_kv`]. It is not generic over the system, so that the search is compiled only once.
@@ -211,14 +244,13 @@ where
         for judge in &self.judges {
             checks.push(CheckInfo { name: judge.name, about: judge.about });
         }
-        for &(check, _) in &self.run_judges {
+        for &(check, _) in &self.evaluation.checks {
             checks.push(check);
         }
         for monitor in &system.monitors() {
             checks.push(CheckInfo { name: monitor.name(), about: monitor.about() });
         }
-        checks.extend(system.recovers_within(1, 0).and(Some(RECOVERS)));
-        checks.push(AVAILABILITY);
+        checks.extend([RECOVERS, AVAILABILITY]);
         checks
     }
 
@@ -236,8 +268,11 @@ where
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
         let system: S = configure(params, bug)?;
-        let (run_judges, runners) = (self.run_judges.clone(), self.runners.clone());
-        Ok(Arc::new(Configured { system, run_judges, measure: self.measure, runners }))
+        Ok(Arc::new(Configured {
+            system,
+            evaluation: self.evaluation.clone(),
+            runners: self.runners.clone(),
+        }))
     }
 
     fn read_operation(&self, op: &Op, path: &str) -> Result<Op, Problem> {
@@ -250,12 +285,16 @@ where
         judges.map(|judge| (judge.judge)(history)).filter(|verdict| !verdict.is_ok()).collect()
     }
 
+    fn judges(&self) -> Vec<&'static str> {
+        self.judges.iter().map(|judge| judge.name).collect()
+    }
+
     fn finds_losses(&self) -> bool {
-        self.losses.is_some()
+        self.evaluation.losses.is_some()
     }
 
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
-        let losses = self.losses.as_ref();
+        let losses = self.evaluation.losses.as_ref();
         losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
     }
 }
@@ -268,9 +307,18 @@ fn typed<S: System>(history: &dyn ClientHistory) -> &History<S::Op, S::Ret> {
 /// A system with its settings.
 struct Configured<S: System> {
     system: S,
-    run_judges: Vec<(CheckInfo, RunJudge<S>)>,
-    measure: Option<Measure<S>>,
+    evaluation: Arc<Evaluation<S>>,
     runners: Arc<Runners<S>>,
+}
+
+impl<S: System> Configured<S> {
+    /// The plan with all monitors on, if another check may read their figures. The verdicts of those that were off are dropped later.
+    fn monitored(&self, plan: &Arc<Plan>) -> Arc<Plan> {
+        match plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some()) {
+            true => Arc::new(Plan { checks: None, ..Plan::clone(plan) }),
+            false => plan.clone(),
+        }
+    }
 }
 
 impl<S: System> ConfiguredSystem for Configured<S>
@@ -287,25 +335,7 @@ where
     }
 
     fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
-        let whole = WholeRun {
-            system: &self.system,
-            plan,
-            cluster: &plan.placed_cluster(),
-            history: typed::<S>(&*run.history),
-            injected_faults: &run.injected_faults,
-            downs: &run.downs,
-            figures: &[],
-            ended: run.stats.ended,
-        };
-        if let Some(measure) = self.measure {
-            let mut measured = measure(&WholeRun { figures: &run.figures, ..whole });
-            run.figures.append(&mut measured);
-        }
-        for (check, judge) in &self.run_judges {
-            if wanted(check.name) {
-                run.verdicts.push(judge(&WholeRun { figures: &run.figures, ..whole }));
-            }
-        }
+        self.evaluation.add_to(&self.system, plan, run, wanted);
     }
 
     fn copies(&self) -> bool {
@@ -316,11 +346,21 @@ where
         self.system.recovers_within(nodes, stopped).is_some()
     }
 
+    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
+        self.system.recovers_within(nodes, stopped)
+    }
+
+    fn may_lose_a_copy(&self, plan: &Plan) -> bool {
+        let (nodes, cluster) = (plan.cluster.nodes(), plan.placed_cluster());
+        self.system.survives(nodes.len()) > 0
+            && nodes.iter().any(|&node| self.system.survives_loss_of(node, &cluster))
+    }
+
     fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {
-        Box::new(MonitoredRun::new(&self.system, plan, tracing))
+        Box::new(MonitoredRun::new(&self.system, &self.monitored(plan), tracing))
     }
 
     fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun {
-        self.runners.run(engine, &self.system, plan, tracing).into()
+        self.runners.run(engine, &self.system, &self.monitored(plan), tracing).into()
     }
 }

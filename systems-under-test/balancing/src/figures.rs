@@ -4,7 +4,7 @@ use stormglass_core::figure::{Figure, Unit};
 use stormglass_core::history::Operation;
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::time::{Duration, Time};
-use stormglass_subject::WholeRun;
+use stormglass_subject::{Measures, WholeRun};
 
 use crate::balancer::Balancing;
 
@@ -13,27 +13,18 @@ const PERIOD: Duration = Duration::from_secs(5);
 /// How those details begin.
 pub(crate) const SERIES: &str = "in steps of 5s:";
 
-pub(crate) fn measure(run: &WholeRun<'_, Balancing>) -> Vec<Figure> {
+pub(crate) fn measure(run: &WholeRun<'_, Balancing>, measures: &Measures) -> Vec<Figure> {
     if !run.system.settings().figures {
         return Vec::new();
     }
-    let (mut latencies, mut errors) = (Vec::new(), Vec::<(u64, u64)>::new());
-    for request in requests(run) {
-        let (failed, all) = period_of(&mut errors, request.invoked.at);
-        *all += 1;
-        match request.outcome.ok().and(request.completed) {
-            Some(completed) => latencies.push(completed.at.since(request.invoked.at)),
-            None => *failed += 1,
-        }
+    let mut errors = Vec::<(u64, u64)>::new();
+    for window in &measures.measured().whole().windows {
+        let (failed, all) = period_of(&mut errors, window.from);
+        (*failed, *all) = (*failed + window.invoked - window.served, *all + window.invoked);
     }
-    latencies.sort_unstable();
-    let mut figures = Vec::new();
-    for (name, percent) in [("p50", 50), ("p99", 99)] {
-        if let Some(index) = (latencies.len() * percent).div_ceil(100).checked_sub(1) {
-            figures.push(Figure::time(name, latencies[index]).about("of successful requests"));
-        }
-    }
-    figures.push(over_time(Figure::share, "errors", &errors));
+    let mut figures = measures.service_figures();
+    figures.retain(|figure| ["p50", "p99", Measures::UNSENT].contains(&&figure.name[..]));
+    figures.push(over_time(Figure::share, Measures::ERRORS, &errors));
     figures
 }
 

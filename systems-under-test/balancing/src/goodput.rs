@@ -5,11 +5,12 @@
 //! (Huang et al., *Metastable Failures in the Wild*, OSDI 2022). It counts planned requests, so those
 //! that a blocked client never sent count as failed.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::history::OperationId;
 use stormglass_core::op::request::RequestOp;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_subject::WholeRun;
+use stormglass_subject::{Judgement, WholeRun};
 
 use crate::balancer::Balancing;
 use crate::figures::{SERIES, ratio, requests};
@@ -21,17 +22,20 @@ pub(crate) const ABOUT: &str = "`goodput-within` after the last fault, and under
 const ENOUGH: u64 = 50;
 const RECOVERED: f64 = 0.9;
 
-pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Verdict {
-    let (Some(within), Some(first)) = (run.system.settings().goodput_within, run.injected_faults.first())
-    else {
-        return Verdict::Ok;
-    };
+pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Judgement {
+    match run.system.settings().goodput_within.zip(run.injected_faults.first()) {
+        Some((within, first)) => Judgement::new(verdict(run, within, first.at), Coverage::new("runs", 1, 0)),
+        None => Judgement::new(Verdict::Ok, Coverage::new("runs", 0, 0)),
+    }
+}
+
+fn verdict(run: &WholeRun<'_, Balancing>, within: Duration, first: Time) -> Verdict {
     let healed =
-        run.injected_faults.iter().map(|fault| fault.until.unwrap_or(run.ended)).fold(first.at, Time::max);
+        run.injected_faults.iter().map(|fault| fault.until.unwrap_or(run.ended)).fold(first, Time::max);
     // Later requests may still be open when the run ends.
     let decided = run.plan.timeline.end.since(Time::ZERO + run.system.settings().client_deadline);
     let (from, until) = (healed + within, run.plan.timeline.chaos.min(Time::ZERO + decided));
-    let (served_before, offered_before) = served_and_offered(run, Time::ZERO, first.at);
+    let (served_before, offered_before) = served_and_offered(run, Time::ZERO, first);
     let (served, offered) = served_and_offered(run, from, until);
     if served_before < ENOUGH || offered < ENOUGH {
         let reason = format!(
@@ -45,10 +49,8 @@ pub(crate) fn judge(run: &WholeRun<'_, Balancing>) -> Verdict {
     let summary = format!(
         "the last fault ended at {healed}, but {served} of {offered} requests from {from} to {until} succeeded"
     );
-    let mut evidence = vec![format!(
-        "before the first fault at {}, {served_before} of {offered_before} succeeded",
-        first.at
-    )];
+    let mut evidence =
+        vec![format!("before the first fault at {}, {served_before} of {offered_before} succeeded", first)];
     let series = run.figures.iter().filter(|figure| figure.about.starts_with(SERIES));
     evidence.extend(series.map(|figure| format!("{:20} {}", figure.name, figure.about)));
     // The timeline leads up to the first request that should have succeeded again.

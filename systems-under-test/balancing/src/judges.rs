@@ -24,8 +24,8 @@ pub(crate) fn subject() -> SystemUnderTest<Balancing> {
         "requests are distributed by weight; a correct balancer fails this test less than once in 10¹⁰ tallies",
         by_weight,
     )
-    .run_judged_by(goodput::CHECK, goodput::ABOUT, goodput::judge)
-    .measured_by(figures::measure)
+    .partly_judged_by(goodput::CHECK, goodput::ABOUT, goodput::judge)
+    .reporting(figures::measure)
     .with_migrations(Migrations::new().replaced(NameKind::Check, "somebody-to-choose", "servers-available"))
 }
 

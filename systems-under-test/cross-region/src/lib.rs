@@ -38,13 +38,14 @@ mod gateway;
 mod store;
 mod bugs;
 mod monitors;
+mod promises;
 mod system;
 
 pub use bugs::CrossRegionBug;
 pub use command::RegionCommand;
 pub use event::{Acknowledgement, StoreEvent};
 pub use message::{Refusal, Shipment, Status, StoreMessage, StoreTimer};
-pub use monitors::{EachRegion, monitors};
+pub use monitors::{EachRegion, monitors, monitors_with_detection};
 pub use regions::{Appointment, Epoch, Region, Regions, Takeover};
 pub use settings::{ConflictRule, Mode, StoreSettings, StoreSetup};
 pub use state::RegionState;

@@ -5,6 +5,7 @@ mod fenced;
 mod streams;
 mod conflicts;
 mod losses;
+mod superseded;
 mod convergence;
 
 use std::rc::Rc;
@@ -16,7 +17,9 @@ use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
 pub use each_region::EachRegion;
 
 /// The figure that counts changes of the epoch.
-pub(crate) const TAKEOVERS: &str = "takeovers";
+const TAKEOVERS: &str = "takeovers";
+/// A fault can cause a failover for this long after it has ended, unless the system says otherwise.
+const AFTERMATH: Duration = Duration::from_secs(3);
 
 /// New monitors for one run: those of Raft for each region, and those of the replication between regions. They report the figures `lag`,
 /// `longest lag`, `RPO`, `lost writes` and `takeovers`.
@@ -24,12 +27,21 @@ pub fn monitors<S: Embeds<Store> + Embeds<RegionRaft>>(
     settings: &StoreSettings,
     regions: impl Fn(&Cluster) -> Regions + 'static,
 ) -> Vec<Box<dyn Monitor<S>>> {
+    monitors_with_detection(settings, Duration::ZERO, regions)
+}
+
+/// As [`monitors()`], for a system whose controllers can still fail over for `detection` after a fault has ended.
+pub fn monitors_with_detection<S: Embeds<Store> + Embeds<RegionRaft>>(
+    settings: &StoreSettings,
+    detection: Duration,
+    regions: impl Fn(&Cluster) -> Regions + 'static,
+) -> Vec<Box<dyn Monitor<S>>> {
     let mut monitors = vec![
         fenced::Fenced::new(settings).lift(&Group::ALL),
         streams::RegionsMatch::default().lift(&Group::ALL),
         streams::ExecutedOnce.lift(&Group::ALL),
         conflicts::Conflicts::new(settings).lift(&Group::ALL),
-        losses::Losses::new(settings).lift(&Group::ALL),
+        losses::Losses::new(settings, detection.max(AFTERMATH)).lift(&Group::ALL),
         convergence::Convergence::new(settings).lift(&Group::ALL),
     ];
     let regions = Rc::new(regions);

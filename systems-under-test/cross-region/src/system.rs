@@ -83,7 +83,7 @@ impl System for CrossRegion {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<CrossRegion>>> {
-        crate::monitors(&self.settings.store, regions)
+        crate::monitors_with_detection(&self.settings.store, self.settings.detection, regions)
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {

@@ -1,13 +1,11 @@
 //! What clients have experienced in a finished run: its judges, and its figures with their predictions.
 
-mod downtime;
-mod recovery;
 pub(crate) mod formulas;
 mod figures;
 
-use stormglass_core::verdict::Verdict;
-use stormglass_cross_region::Mode;
-use stormglass_subject::{SystemUnderTest, WholeRun, lost_kv_writes};
+use stormglass_subject::{
+    FaultModel, Judgement, RecoveryObjective, SystemUnderTest, WholeRun, lost_kv_writes,
+};
 
 use crate::Deployment;
 use crate::layout::Layout;
@@ -17,16 +15,16 @@ type Run<'a> = WholeRun<'a, Deployment>;
 pub(crate) fn subject() -> SystemUnderTest<Deployment> {
     SystemUnderTest::unjudged()
         .lost_writes_found_by(lost_kv_writes)
-        .measured_by(figures::all)
-        .run_judged_by(
+        .reporting(figures::all)
+        .partly_judged_by(
             "linearizable",
-            "clients see a single copy: always with synchronous replication or one region, and with asynchronous replication if the primary never changes",
+            "with one primary at a time, clients see a single copy, except for the answers that an asynchronous failover takes back",
             linearizable,
         )
-        .run_judged_by(
-            recovery::CHECK,
-            "while outages, cuts and stalled disks leave enough of the deployment, clients that are not cut off wait no longer than the RTO",
-            recovery::judge,
+        .recovering_by(
+            "served-within-rto",
+            "while faults leave enough of the deployment, clients that are not cut off wait no longer than the RTO",
+            objective,
         )
 }
 
@@ -37,17 +35,22 @@ fn intended_layout(run: &Run<'_>) -> Layout {
     Layout::new(&system, run.cluster)
 }
 
-fn linearizable(run: &Run<'_>) -> Verdict {
-    let promised = match run.system.settings.replication {
-        Mode::Synchronous => true,
-        Mode::Asynchronous => {
-            !run.figures.iter().any(|figure| figure.name == "takeovers" && figure.value > 0.0)
-        }
-        Mode::ActiveActive => intended_layout(run).stacks.len() == 1,
-    };
-    if promised {
-        stormglass_linearizability::linearizable(&stormglass_linearizability::KvModel, run.history)
-    } else {
-        Verdict::Ok
-    }
+fn linearizable(run: &Run<'_>) -> Judgement {
+    run.system.settings.replication.linearizability(intended_layout(run).stacks.len(), run.history)
+}
+
+fn objective<'a>(run: &'a Run<'a>) -> RecoveryObjective<'a> {
+    let layout = intended_layout(run);
+    RecoveryObjective::new(run.system.settings.rto, fault_model(layout.clone()))
+        .predicted(move |interruption| figures::expected_wait(run, &layout, interruption.client, 1))
+}
+
+/// A region whose disks fail still answers, so controllers do not let another one serve alone.
+fn fault_model(layout: Layout) -> FaultModel<'static> {
+    let settings = *layout.settings();
+    let model = FaultModel::new(move |works| {
+        let lost = layout.regions().filter(|&region| !layout.region_works(region, works));
+        layout.works(works).then(|| lost.collect())
+    });
+    model.tolerating(settings.tolerance()).tolerating_failing_disks(!settings.serve_alone)
 }

@@ -9,19 +9,15 @@ mod replication;
 mod story;
 
 use stormglass_consensus::raft::Raft;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
 use crate::control::Directory;
 use crate::layout::Layout;
 use crate::{Deployment, Event};
 use story::Story;
-
-/// The kinds of faults that excuse nothing.
-pub(crate) const HARMLESS: [&str; 6] =
-    ["clock-jump", "clock-offset", "clock-drift", "duplicate", "hot-key", "surge"];
-/// The kinds of faults that take nodes down while they last.
-pub(crate) const OUTAGES: [&str; 3] = ["region-outage", "zone-outage", "crash"];
 
 pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
     let mut monitors = vec![
@@ -44,8 +40,10 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
 trait Invariant: Clone + Default + 'static {
     const NAME: &'static str;
     const ABOUT: &'static str;
+    /// What it counts as a case.
+    const CASES: &'static str;
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String>;
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String>;
 }
 
 /// When and where an event was reported.
@@ -54,6 +52,7 @@ struct Step<'a> {
     node: NodeId,
     layout: &'a Layout,
     world: &'a dyn View<Deployment>,
+    cases: &'a mut Coverage,
 }
 
 impl Step<'_> {
@@ -65,18 +64,23 @@ impl Step<'_> {
         Some(&self.world.node(node)?.controller.as_ref()?.directory)
     }
 
-    /// The harmful faults that were active during the last `span`.
-    fn faults_within(&self, span: Duration) -> Vec<KnownFault> {
-        let mut faults = self.world.faults();
-        faults.retain(|fault| {
-            !HARMLESS.contains(&fault.kind) && fault.until.is_none_or(|until| self.at.since(until) <= span)
+    /// The faults that were active during the last `span`, without the harmless ones and the degradation that the deployment tolerates.
+    fn faults_within(&self, span: Duration) -> Vec<(KnownFault, Impact)> {
+        let mut faults: Vec<(KnownFault, Impact)> =
+            self.world.faults().into_iter().zip(self.world.impacts()).collect();
+        faults.retain(|(fault, impact)| {
+            *impact != Impact::Harmless && fault.until.is_none_or(|until| self.at.since(until) <= span)
         });
+        let impacts: Vec<Impact> = faults.iter().map(|&(_, impact)| impact).collect();
+        let is_mild = self.layout.settings().tolerance().covers(&impacts);
+        faults.retain(|(_, impact)| !is_mild || !matches!(impact, Impact::Degraded(..)));
         faults
     }
 }
 
 fn with_layout<I: Invariant>(system: Deployment) -> Box<dyn Monitor<Deployment>> {
-    Box::new(WithLayout { invariant: I::default(), system, layout: None, story: Story::default() })
+    let cases = Coverage::new(I::CASES, 0, 0);
+    Box::new(WithLayout { invariant: I::default(), system, layout: None, story: Story::default(), cases })
 }
 
 /// The layout is known only when the run has begun.
@@ -86,6 +90,7 @@ struct WithLayout<I> {
     system: Deployment,
     layout: Option<Layout>,
     story: Story,
+    cases: Coverage,
 }
 
 impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
@@ -97,13 +102,17 @@ impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
         I::ABOUT
     }
 
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
         self.story.record(at, node, event);
         if matches!(event, Event::Store(_) | Event::Directory(_) | Event::Balancing(_)) {
             return Verdict::Ok;
         }
         let layout = self.layout.get_or_insert_with(|| Layout::new(&self.system, world.cluster()));
-        match self.invariant.check(event, &Step { at, node, layout, world }) {
+        match self.invariant.check(event, &mut Step { at, node, layout, world, cases: &mut self.cases }) {
             Ok(()) => Verdict::Ok,
             Err(summary) => {
                 Violation { at: Some(at), evidence: self.story.lines(), ..Violation::new(I::NAME, summary) }

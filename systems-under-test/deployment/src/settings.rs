@@ -4,8 +4,10 @@ use serde::{Deserialize, Serialize};
 use stormglass_backup::BackupSettings;
 use stormglass_balancing::balancer::{self, Policy, RetryBudget};
 use stormglass_consensus::raft;
+use stormglass_core::random::Ratio;
 use stormglass_core::settings::{SettingsError, nonzero_counts, nonzero_spans};
 use stormglass_core::time::Duration;
+use stormglass_core::tolerance::Tolerance;
 use stormglass_cross_region::{ConflictRule, Mode, StoreSettings};
 use stormglass_dns::Lifetimes;
 
@@ -129,6 +131,11 @@ impl Settings {
         self.replication == Mode::ActiveActive
     }
 
+    /// The degradation of the nodes that work under which the deployment keeps its promises about time.
+    pub(crate) const fn tolerance(&self) -> Tolerance {
+        Tolerance::new(Ratio::from_percent(1), self.heartbeat)
+    }
+
     /// How long after a poll the reports that answer it count.
     pub(crate) fn report_valid(&self) -> Duration {
         self.detection * 2 / 3
@@ -164,6 +171,15 @@ impl Settings {
             check_quorum: self.pre_vote,
             ..raft_with(self.heartbeat * 2)
         }
+    }
+
+    /// The same for one of `count` controllers. Each has a part of the range of election timeouts to itself. Votes take a round trip between
+    /// regions, so controllers with similar timeouts would split them again and again.
+    pub(crate) fn directory_of(&self, number: u64, count: u64) -> raft::Settings {
+        let all = self.directory();
+        let slot = (all.election_timeout_max - all.election_timeout_min) / count;
+        let election_timeout_min = all.election_timeout_min + slot * number;
+        raft::Settings { election_timeout_min, election_timeout_max: election_timeout_min + slot / 4, ..all }
     }
 
     pub(crate) fn balancing(&self) -> balancer::Settings {

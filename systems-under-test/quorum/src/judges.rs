@@ -5,7 +5,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_subject::system_under_test::is_linearizable;
-use stormglass_subject::{SystemUnderTest, WholeRun};
+use stormglass_subject::{Judgement, SystemUnderTest, WholeRun};
 
 use crate::{Content, Mode, Quorum, RegisterOp, RegisterRet};
 
@@ -14,7 +14,7 @@ type Observed = Operation<RegisterOp, RegisterRet>;
 /// The system with its checks on histories.
 pub(crate) fn subject() -> SystemUnderTest<Quorum> {
     SystemUnderTest::unjudged()
-        .run_judged_by(
+        .partly_judged_by(
             "linearizable",
             "in ABD mode, every operation takes effect at one moment between its invocation and its completion",
             linearizable,
@@ -27,9 +27,9 @@ pub(crate) fn subject() -> SystemUnderTest<Quorum> {
 }
 
 /// ABD keeps its tombstones, so a delete is the write of a unique value.
-fn linearizable(run: &WholeRun<'_, Quorum>) -> Verdict {
+fn linearizable(run: &WholeRun<'_, Quorum>) -> Judgement {
     if run.system.settings.mode != Mode::Abd {
-        return Verdict::Ok;
+        return Judgement::not_promised();
     }
     let op = |&RegisterOp { key, write }: &RegisterOp| {
         write.map_or(KvOp::Read { key }, |content| KvOp::Write { key, value: content.number() })
@@ -38,7 +38,10 @@ fn linearizable(run: &WholeRun<'_, Quorum>) -> Verdict {
         RegisterRet::Found(content) => KvRet::Value(content.map(Content::number)),
         RegisterRet::Written => KvRet::Written,
     };
-    is_linearizable(&run.history.map(|one| op(&one.op), |one| one.outcome.map(ret)))
+    Judgement::of_history(
+        is_linearizable(&run.history.map(|one| op(&one.op), |one| one.outcome.map(ret))),
+        run.history,
+    )
 }
 
 /// Lamport's regular register. A read that finds nothing can follow any delete, because tombstones are purged.

@@ -10,7 +10,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_judges::durability;
 use stormglass_linearizability::{KvModel, linearizable};
-use stormglass_subject::SystemUnderTest;
+use stormglass_subject::{Judgement, SystemUnderTest, lost_kv_writes};
 
 /// The history of the clients, with durability levels.
 type ClientHistory = History<KvOp, Acknowledged>;
@@ -23,27 +23,29 @@ pub(crate) fn passive() -> SystemUnderTest<PassiveKv> {
         .lost_writes_found_by(|history: &ClientHistory, settled_at| {
             let unswapped =
                 |answer: &Acknowledged| may_be_lost(answer) && answer.ret == KvRet::Swapped(false);
-            let report = durability::lost_writes(
-                &without_levels(history, unswapped),
-                settled_at,
-                |_| Level::Primary,
-                &Level::Primary,
-            );
-            report.levels.into_values().flat_map(|kept| kept.lost).collect()
+            lost_kv_writes(&without_levels(history, unswapped), settled_at)
         })
-        .judged_by(
+        .partly_judged_by(
             "durability",
             "no write is lost that was acknowledged by the primary and at least one backup",
-            check_durability,
-        )
-        .judged_by(
-            "linearizable",
-            "in synchronous mode, every operation takes effect at one moment between its invocation and its completion",
-            |history| match history.operations().iter().all(agreed_by_all) {
-                true => linearizable(&KvModel, &without_levels(history, may_be_lost)),
-                false => Verdict::Ok,
+            |run| match run.history.operations().iter().any(is_strong) {
+                true => Judgement::of_history(check_durability(run.history), run.history),
+                false => Judgement::not_promised(),
             },
         )
+        .partly_judged_by(
+            "linearizable",
+            "in synchronous mode, every operation takes effect at one moment between its invocation and its completion",
+            |run| match run.history.operations().iter().all(agreed_by_all) {
+                true => Judgement::of_history(linearizable(&KvModel, &without_levels(run.history, may_be_lost)), run.history),
+                false => Judgement::not_promised(),
+            },
+        )
+}
+
+/// Whether a backup had stored an operation before its client received the result.
+fn is_strong(operation: &Operation<KvOp, Acknowledged>) -> bool {
+    operation.outcome.ok().is_some_and(|answer| !may_be_lost(answer))
 }
 
 /// Whether a promotion may lose the operation. The client's session may be lost with it, so a late copy of the request may be
@@ -66,15 +68,9 @@ fn settled_at(history: &ClientHistory) -> Option<Time> {
 
 /// Checks durability with the reads after the settle phase.
 fn check_durability(history: &ClientHistory) -> Verdict {
-    let operations = history.operations();
     let Some(settled_at) = settled_at(history) else {
         return Verdict::unknown("durability", "there are no operations after the settle phase");
     };
-    let strong =
-        |operation: &Operation<_, Acknowledged>| operation.outcome.ok().is_some_and(|it| !may_be_lost(it));
-    if !operations.iter().any(strong) {
-        return Verdict::Ok;
-    }
     let level = |id| history.operation(id).outcome.ok().map_or(Level::Primary, |answer| answer.level);
     let report =
         durability::lost_writes(&without_levels(history, may_be_lost), settled_at, level, &Level::Backups(1));

@@ -76,7 +76,7 @@ impl Compare {
             let SweepResult { scenario, called, tally, .. } = result;
             // A system knows best how to measure itself: its figures replace common ones of the same name.
             let mut figures = tally.common_figures.clone();
-            figures.0.extend(tally.figures.0.clone());
+            figures.0.extend(tally.figures.measurements().0);
             Variant { label, scenario, seeds, tally, figures, replay: app.line(&format!("replay {called}")) }
         });
         let mut comparison = Comparison { title: self.title(), variants: variants.collect() };

@@ -15,7 +15,7 @@ use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Minimized, Report, traced};
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
-use stormglass_report::figures::figures_table;
+use stormglass_report::figures::{all_figures, figures_table};
 use stormglass_report::traces;
 use stormglass_report::{Failure, availability_page, failure_page};
 
@@ -199,8 +199,9 @@ impl Replay {
             Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,
             None => {}
         }
-        if !report.figures.is_empty() {
-            print(out, &format!("{}\n", figures_table(&report.figures)))?;
+        let figures = all_figures(&report);
+        if !figures.is_empty() {
+            print(out, &format!("{}\n", figures_table(&figures)))?;
         }
         print(out, &failure_page(&failure(&run, &report, minimized)))?;
         if let Some(file) = &self.save {

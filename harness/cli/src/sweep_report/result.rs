@@ -42,6 +42,13 @@ impl SweepResult {
         self.exit_status() == ExitStatus::Ok
     }
 
+    /// Whether it passed, but a check excused all of its cases, or a written fault never hit anything.
+    pub(super) fn is_partly_checked(&self) -> bool {
+        let checked = self.tally.checked();
+        self.outcome() == Outcome::Ok
+            && !(checked.all_excused().is_empty() && checked.not_injected().is_empty())
+    }
+
     /// The first failure of each kind; none if the result is as expected. Runs that could not be decided count only if no check was
     /// violated.
     pub(super) fn failures(&self) -> Vec<FirstFailure<'_>> {

@@ -45,7 +45,8 @@ pub(super) fn print_systems(results: &[SweepResult], out: &mut dyn Write) -> Res
         ]
     });
     print(out, &columns(["system", "passed", "bugs found", "runs", "operations", "faults"], rows))?;
-    let unexpected: Vec<&SweepResult> = results.iter().filter(|result| !result.is_expected()).collect();
+    let unexpected: Vec<&SweepResult> =
+        results.iter().filter(|result| !result.is_expected() || result.is_partly_checked()).collect();
     match unexpected.is_empty() {
         true => Ok(()),
         false => print(out, &format!("\n{}", scenario_table(unexpected))),
@@ -67,7 +68,7 @@ pub(super) fn print_scenarios(
         if let Some(availability) = &tally.availability {
             print(out, &format!("\navailability of {name}\n{}", availability.page()))?;
         }
-        if !tally.figures.is_empty() && !scenario.must_find_bug() {
+        if !tally.figures.measurements().is_empty() && !scenario.must_find_bug() {
             print(out, &format!("\nfigures of {name}\n{}", tally.figures.table()))?;
         }
         if let Some((seed, loss)) = &tally.first_loss {
@@ -76,6 +77,18 @@ pub(super) fn print_scenarios(
         // A sweep that ended when it found its bug has not injected all of its faults.
         if tally.settled() {
             continue;
+        }
+        let (checked, spared) = (tally.checked(), tally.always_spared());
+        if results.len() == 1 && !checked.is_empty() {
+            print(out, &format!("\nchecks of {name}\n{}", checked.table()))?;
+        } else if !checked.idle().is_empty() {
+            print(out, &format!("judged nothing in {name}: {}", checked.idle().join(", ")))?;
+        }
+        let spared: Vec<&str> = spared.map(|(kind, _)| kind.name()).collect();
+        let spared = (!spared.is_empty())
+            .then(|| format!("the `budget` spared every node from {}", spared.join(", ")));
+        for warning in checked.warnings().into_iter().chain(spared) {
+            print(out, &format!("warning: {name}: {warning}"))?;
         }
         for (kind, faults) in tally.without_effect() {
             let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
@@ -183,8 +196,12 @@ pub(super) fn print_totals(
         let found = planted.iter().filter(|result| result.outcome() == Outcome::Found).count();
         totals += &format!("; planted bugs found: {found} of {}", planted.len());
     }
+    let partly_checked = results.iter().filter(|result| result.is_partly_checked()).count();
     totals += &match results.iter().filter(|result| !result.is_expected()).count() {
         0 if !side_failures.is_empty() => String::new(),
+        0 if partly_checked > 0 => {
+            format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
+        }
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };

@@ -109,6 +109,25 @@ impl Kv {
     }
 }
 
+/// A write and a compare-and-swap, if the chaos phase has some and the last phase has none. Otherwise faults could make all of them fail.
+fn missing_writes(schedule: &Schedule<'_, KvOp>, used: &mut UsedKeys) -> Vec<(ClientId, KvOp)> {
+    let mut missing = Vec::new();
+    for kind in ["write", "cas"] {
+        let last = schedule.operations().iter().rfind(|planned| planned.op.kind() == kind);
+        let Some(last) = last.filter(|last| last.at < schedule.timeline.settle) else { continue };
+        if schedule.timeline.settle == schedule.timeline.end {
+            break;
+        }
+        let (key, value) = (last.op.get::<KvOp>().key(), schedule.next_id + missing.len() as u64);
+        let written = used.entry(key).or_default();
+        let expect = written[0];
+        *written = [value, expect];
+        let op = if kind == "cas" { KvOp::Cas { key, expect, value } } else { KvOp::Write { key, value } };
+        missing.push((last.client, op));
+    }
+    missing
+}
+
 /// Several clients read each used key, or only one if there are many keys.
 fn final_reads(used: &UsedKeys, clients: u32) -> Vec<(ClientId, KvOp)> {
     let readers = READERS.min(clients);
@@ -134,8 +153,9 @@ impl Operations for KvOp {
         let mut used = UsedKeys::new();
         let keys = schedule.size("keys", kv.keys);
         schedule.traffic(kv.rate, |slot, draws| kv.draw_op(keys, slot, draws, &mut used));
-        let reads = final_reads(&used, schedule.clients());
-        schedule.last(reads.into_iter());
+        let mut last = missing_writes(schedule, &mut used);
+        last.append(&mut final_reads(&used, schedule.clients()));
+        schedule.last(last.into_iter());
         Ok(())
     }
 

@@ -114,7 +114,7 @@ impl<'p> HtmlTemplate<'p> {
             of: needed.without.runs,
         });
         // The table scrolls, so the promises of the system come first.
-        let mut figures = report.figures.clone();
+        let mut figures = crate::figures::all_figures(report);
         figures
             .sort_by_key(|figure| (figure.at_least.or(figure.at_most).is_none(), figure.predicted.is_none()));
         let stats = &report.stats;

@@ -4,6 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{ReportedFailure, ScenarioResult};
+use crate::coverage::Checked;
 use crate::result::Outcome;
 use crate::summary::Summary;
 
@@ -11,13 +12,17 @@ use crate::summary::Summary;
 #[must_use]
 pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
     let lines = results.iter().map(|result| {
+        let checks = result.tally.checked();
         let line = Line {
             scenario: &result.scenario.name,
             system: &result.scenario.system,
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
-            summary: Summary::of(result.tally),
+            summary: Summary { figures: result.tally.figures.measurements(), ..Summary::of(result.tally) },
+            checks: &checks,
+            judged_nothing: checks.idle(),
+            not_injected: checks.not_injected(),
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
             failures: result.failures.iter().map(failure).collect(),
         };
@@ -38,6 +43,13 @@ struct Line<'r> {
     alerts_checked: Option<u64>,
     #[serde(flatten)]
     summary: Summary,
+    /// For each check and each kind of its cases, how many were judged and excused.
+    checks: &'r Checked,
+    #[serde(rename = "judged-nothing")]
+    judged_nothing: Vec<&'r str>,
+    /// The written faults that never hit anything.
+    #[serde(rename = "not-injected")]
+    not_injected: Vec<&'r str>,
     /// The same as `virtual-time`, for older scripts.
     #[serde(rename = "virtual-seconds")]
     virtual_seconds: f64,

@@ -9,7 +9,7 @@ use stormglass_core::monitor::Monitor;
 
 use super::{Backup, Settings};
 
-pub(super) use objectives::{REDO_TIME, RTO};
+pub(super) use objectives::{REDO_TIME, TAKEOVER_TIME};
 
 pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Backup>>> {
     let mut monitors = crate::monitors(&settings.backups());

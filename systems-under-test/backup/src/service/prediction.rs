@@ -7,7 +7,7 @@ use stormglass_availability::model::recovery_time;
 use stormglass_core::prelude::*;
 use stormglass_subject::WholeRun;
 
-use super::monitors::{REDO_TIME, RTO};
+use super::monitors::{REDO_TIME, TAKEOVER_TIME};
 use super::system::Layout;
 use super::{Backup, Settings};
 use crate::StoreSettings;
@@ -18,7 +18,9 @@ const SAMPLES: u64 = 256;
 /// For each takeover, the time until the service was back and its lost writes were redone.
 pub(super) fn recovery_times(run: &WholeRun<'_, Backup>) -> Vec<Figure> {
     let mut figures = Vec::new();
-    for pair in run.figures.windows(2).filter(|pair| pair[0].name == RTO && pair[1].name == REDO_TIME) {
+    for pair in
+        run.figures.windows(2).filter(|pair| pair[0].name == TAKEOVER_TIME && pair[1].name == REDO_TIME)
+    {
         let figure =
             Figure { value: pair[0].value + pair[1].value, ..Figure::time("recovery time", Duration::ZERO) };
         figures.push(match predict(run) {

@@ -39,7 +39,12 @@ impl Layout {
 }
 
 pub(crate) fn subject() -> SystemUnderTest<Backup> {
-    SystemUnderTest::unjudged().lost_writes_found_by(lost_kv_writes).measured_by(prediction::recovery_times)
+    SystemUnderTest::unjudged()
+        .lost_writes_found_by(lost_kv_writes)
+        .measured_by(prediction::recovery_times)
+        .reporting(|_, measures| {
+            measures.recoveries().into_iter().map(|recovery| measures.recovery_figure(recovery)).collect()
+        })
 }
 
 impl Backup {

@@ -1,5 +1,6 @@
 //! Lag: the true time from the commit of a record in one region to its commit in another. Without faults it must be bounded.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
@@ -18,6 +19,7 @@ pub(super) struct Convergence {
     copies: u64,
     total: Duration,
     longest: Duration,
+    coverage: Coverage,
 }
 
 impl Convergence {
@@ -29,6 +31,7 @@ impl Convergence {
             copies: 0,
             total: Duration::ZERO,
             longest: Duration::ZERO,
+            coverage: Coverage::new("runs", 0, 0),
         }
     }
 
@@ -75,7 +78,9 @@ impl PartMonitor<Store> for Convergence {
     fn on_end(&mut self, at: Time, nodes: Nodes<'_>) -> Verdict {
         let calm =
             nodes.faults().iter().all(|fault| fault.until.is_some_and(|until| until + self.bound <= at));
-        let Some(regions) = regions_of(nodes).filter(|_| calm) else { return Verdict::Ok };
+        let Some(regions) = regions_of(nodes).filter(|_| self.coverage.count(calm)) else {
+            return Verdict::Ok;
+        };
         for (origin, record, added) in self.due(at) {
             for region in 0..regions.count() {
                 let mut states = regions.nodes(region).iter().filter_map(|&node| state_of(node, nodes));
@@ -88,6 +93,10 @@ impl PartMonitor<Store> for Convergence {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.coverage)
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 
@@ -54,6 +55,11 @@ impl<S: System> Monitor<S> for EachRegion<S> {
             .iter_mut()
             .map(|(cluster, monitor)| monitor.on_end(at, &OneRegion { cluster, world }));
         verdicts.fold(Verdict::Ok, Verdict::and)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        let copies = self.copies.iter().filter_map(|(_, monitor)| monitor.coverage());
+        Some(copies.fold(self.original.coverage()?, Coverage::plus))
     }
 }
 

@@ -3,22 +3,24 @@
 //! An acknowledged write is lost if the primary of a later epoch serves without its record. This also finds lost writes that no client
 //! notices, because the key is written again.
 
+use stormglass_core::coverage::Coverage;
+use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
+use super::superseded::{Superseded, answer};
 use super::{Nodes, TAKEOVERS, regions_of, violated};
 use crate::{
     Acknowledgement, Appointment, Epoch, Lineage, Mode, Region, Store, StoreEvent, StoreSettings, Takeover,
 };
 
-/// A fault can cause a failover for this long after it has ended.
-const AFTERMATH: Duration = Duration::from_secs(3);
-
 #[derive(Clone)]
 pub(super) struct Losses {
     settings: StoreSettings,
+    /// A fault can cause a failover for this long after it has ended.
+    aftermath: Duration,
     promotions: Vec<Promotion>,
     /// The latest epoch in which a primary has served, and its stream at that time.
     latest: (Epoch, Lineage),
@@ -28,6 +30,7 @@ pub(super) struct Losses {
     kept: Vec<Write>,
     /// By the epoch in which the writes were acknowledged.
     lost: SortedMap<Epoch, Loss>,
+    superseded: Superseded,
 }
 
 #[derive(Clone)]
@@ -51,13 +54,26 @@ struct Write {
 struct Loss {
     first: Write,
     last: Write,
-    positions: Vec<u64>,
+    /// One for each record.
+    writes: Vec<Write>,
     cause: Option<KnownFault>,
     /// Whether a forced failover has given up the bounds.
     forced: bool,
 }
 
 impl Loss {
+    const fn new(write: Write, cause: Option<KnownFault>) -> Loss {
+        Loss { first: write, last: write, writes: Vec::new(), cause, forced: false }
+    }
+
+    fn add(&mut self, write: Write) {
+        if self.writes.iter().all(|known| known.ack.record != write.ack.record) {
+            self.writes.push(write);
+            self.first = std::cmp::min_by_key(self.first, write, |write| write.at);
+            self.last = std::cmp::max_by_key(self.last, write, |write| write.at);
+        }
+    }
+
     /// The true time from the first to the last write, or the time on the leader's clock if that ran slower.
     fn span(&self) -> Duration {
         let Loss { first, last, .. } = self;
@@ -67,7 +83,7 @@ impl Loss {
 
     fn describe(&self) -> String {
         let Loss { first, last, .. } = self;
-        let writes = match self.positions.len() {
+        let writes = match self.writes.len() {
             1 => format!("{:?}, acknowledged at {}", first.ack.request, first.at),
             count => format!("{count} writes, acknowledged from {} to {}", first.at, last.at),
         };
@@ -77,9 +93,11 @@ impl Loss {
 }
 
 impl Losses {
-    pub(super) fn new(settings: &StoreSettings) -> Losses {
+    pub(super) fn new(settings: &StoreSettings, aftermath: Duration) -> Losses {
         Losses {
             settings: *settings,
+            aftermath,
+            superseded: Superseded::default(),
             promotions: Vec::new(),
             latest: (Appointment::FIRST.epoch, Lineage::default()),
             takeovers: 0,
@@ -111,14 +129,10 @@ impl Losses {
                 .filter(|it| appointment.epoch < it.appointment.epoch && it.appointment.epoch <= latest)
         };
         let loss = self.lost.entry(appointment.epoch).or_insert_with(|| {
-            let cause = cause(&write, later().next().map_or(at, |promotion| promotion.at), at, nodes);
-            Loss { first: write, last: write, positions: Vec::new(), cause, forced: false }
+            let promoted = later().next().map_or(at, |promotion| promotion.at);
+            Loss::new(write, cause(&write, promoted, at, self.aftermath, nodes))
         });
-        if !loss.positions.contains(&record.position) {
-            loss.positions.push(record.position);
-            loss.first = std::cmp::min_by_key(loss.first, write, |write| write.at);
-            loss.last = std::cmp::max_by_key(loss.last, write, |write| write.at);
-        }
+        loss.add(write);
         loss.forced |= self.settings.is_forced(appointment) || later().any(|promotion| promotion.unbounded);
         let stored = self.stored.range((appointment.epoch, 0)..=(appointment.epoch, Region::MAX));
         let copies = stored.filter(|&(_, &position)| position >= record.position).count();
@@ -129,7 +143,7 @@ impl Losses {
             "no fault explains it".to_owned()
         } else if !loss.forced && regions_of(nodes).is_some_and(|regions| copies >= regions.majority()) {
             format!("{copies} regions had {record:?}")
-        } else if !loss.forced && loss.positions.len() > most as usize {
+        } else if !loss.forced && loss.writes.len() > most as usize {
             format!("a failover may lose at most {most}")
         } else if !loss.forced && loss.span() > rpo {
             format!("the RPO is {rpo}")
@@ -139,12 +153,43 @@ impl Losses {
         let summary = format!("{}, but {why}", loss.describe());
         violated(self.name(), at, region, summary)
     }
+
+    /// A node serves with a disk that was wiped. It may have forgotten its epoch, so no takeover shows what it lacks.
+    fn serves_after_wipe(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        serving: (Epoch, Lineage),
+        nodes: Nodes<'_>,
+    ) -> Verdict {
+        let wipe =
+            nodes.faults().into_iter().rfind(|fault| fault.kind == "wipe" && fault.nodes.contains(&node));
+        let Some(wipe) = wipe else { return Verdict::Ok };
+        let lost: Vec<Write> = self
+            .kept
+            .extract_if(.., |write| write.at <= wipe.at && !serving.1.contains(write.ack.record))
+            .collect();
+        let Some(&first) = lost.first() else { return Verdict::Ok };
+        self.superseded.taken_over(&serving.1);
+        self.latest = serving;
+        let loss =
+            self.lost.entry(first.ack.appointment.epoch).or_insert_with(|| Loss::new(first, Some(wipe)));
+        lost.into_iter().for_each(|write| loss.add(write));
+        let summary = format!("{}, but only a failover may lose writes", loss.describe());
+        violated(self.name(), at, first.ack.region, summary)
+    }
 }
 
 /// The likeliest cause of a loss. Of the faults at that time, one that hit the old primary comes first, then one of a whole region.
-fn cause(write: &Write, promoted: Time, now: Time, nodes: Nodes<'_>) -> Option<KnownFault> {
+fn cause(
+    write: &Write,
+    promoted: Time,
+    now: Time,
+    aftermath: Duration,
+    nodes: Nodes<'_>,
+) -> Option<KnownFault> {
     let end = |fault: &KnownFault| fault.until.unwrap_or(now);
-    let recent = nodes.faults().into_iter().filter(|fault| end(fault) + AFTERMATH >= write.at.min(promoted));
+    let recent = nodes.faults().into_iter().filter(|fault| end(fault) + aftermath >= write.at.min(promoted));
     recent.max_by_key(|fault| {
         let overlap = end(fault).min(promoted).since(fault.at.max(write.at));
         (
@@ -181,21 +226,52 @@ impl PartMonitor<Store> for Losses {
             StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
                 self.latest = (appointment.epoch, lineage.clone());
                 self.takeovers += 1;
+                self.superseded.taken_over(lineage);
                 let writes = std::mem::take(&mut self.kept).into_iter();
                 // The last violation has the whole loss.
                 writes.fold(Verdict::Ok, |verdict, write| self.judge(at, write, nodes).and(verdict))
             }
-            StoreEvent::Acknowledged(ack) if ack.is_write() => {
-                self.judge(at, Write { at, node, ack: **ack }, nodes)
+            StoreEvent::Serving(appointment, lineage) => {
+                self.serves_after_wipe(at, node, (appointment.epoch, lineage.clone()), nodes)
+            }
+            StoreEvent::Acknowledged(ack) => {
+                self.superseded.answered(at, **ack, self.latest.0);
+                if ack.is_write() {
+                    self.judge(at, Write { at, node, ack: **ack }, nodes)
+                } else {
+                    Verdict::Ok
+                }
             }
             _ => Verdict::Ok,
         }
     }
 
+    /// A write that a forced failover has lost is excused.
+    fn coverage(&self) -> Option<Coverage> {
+        let lost = |forced| {
+            self.lost
+                .values()
+                .filter(|loss| loss.forced == forced)
+                .map(|loss| loss.writes.len() as u64)
+                .sum::<u64>()
+        };
+        let kept = if self.settings.mode == Mode::ActiveActive { 0 } else { self.kept.len() as u64 };
+        Some(Coverage::new("writes", kept + lost(false), lost(true)))
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        let mut retractions = self.superseded.retractions();
+        for loss in self.lost.values() {
+            let gone = loss.writes.iter().filter(|write| !self.superseded.was_repeated(&write.ack, write.at));
+            retractions.add_loss(gone.map(|write| answer(write.at, &write.ack)).collect());
+        }
+        Some(retractions)
+    }
+
     /// The worst loss of the run, because the bounds are for one failover.
     fn figures(&self) -> Vec<Figure> {
         let longest = self.lost.values().map(Loss::span).max().unwrap_or_default();
-        let largest = self.lost.values().map(|loss| loss.positions.len()).max().unwrap_or(0);
+        let largest = self.lost.values().map(|loss| loss.writes.len()).max().unwrap_or(0);
         let details: Vec<String> = self.lost.values().map(Loss::describe).collect();
         let mut rpo = Figure::time("RPO", longest);
         let mut writes = Figure::count("lost writes", largest as f64).about(details.join("; "));

@@ -41,7 +41,8 @@ impl Controller {
         for change in traffic::changes(&initial, layout) {
             initial.apply(change);
         }
-        let setup = RaftSetup { settings: layout.settings().directory(), bug: layout.system.raft_bug };
+        let settings = layout.settings().directory_of(number as u64, layout.controllers.len() as u64);
+        let setup = RaftSetup { settings, bug: layout.system.raft_bug };
         let mut directory = Raft::new(setup, me, &layout.controllers).starting_from(initial.clone());
         directory.on_start(cx);
         let phase = layout.settings().probe_interval * cx.rng().below(1_000) / 1_000;

@@ -13,13 +13,13 @@ use stormglass_plan::plan::Plan;
 use crate::Settings;
 use crate::layout::Layout;
 
-/// The share of time in which enough regions are up, and the share in which the clients of `origin` are served.
+/// The share of time in which enough regions are up, and the share in which one of some `clients` in `origin` is served.
 ///
 /// Each region is up with A = MTBF / (MTBF + MTTR). The first share adds the probabilities of all sets of regions that are enough: if
 /// one region is, this is 1 − ∏(1 − Aᵢ). The second subtracts how often clients must move or wait for a restart, times how long it takes.
 pub(super) fn availability(
     layout: &Layout,
-    origin: Region,
+    (origin, clients): (Region, u64),
     outages: Outages,
     span: Duration,
 ) -> Option<(f64, f64)> {
@@ -39,7 +39,7 @@ pub(super) fn availability(
         }
         enough += share;
         let &used = order.iter().find(|&&region| has(set, region))?;
-        let failover = failover_time(layout, origin, used).as_secs_f64();
+        let failover = failover_time(layout, origin, used, clients).as_secs_f64();
         if works(set & !(1 << used)) {
             lost += share * failover / mtbf;
         }
@@ -56,15 +56,15 @@ pub(super) fn preferred(layout: &Layout, origin: Region) -> Vec<Region> {
     if layout.settings().is_active_active() { layout.nearest(origin) } else { layout.regions().collect() }
 }
 
-/// The time from the loss of a region until a client in `origin` is served elsewhere: detection, then DNS and promotion side by side.
-pub(super) fn failover_time(layout: &Layout, origin: Region, lost: Region) -> Duration {
+/// The time from the loss of a region until the first of some `clients` in `origin` is served elsewhere: detection, then DNS and promotion side by side.
+pub(super) fn failover_time(layout: &Layout, origin: Region, lost: Region, clients: u64) -> Duration {
     let Settings { detection, ttl, attempt_timeout, probe_interval, .. } = *layout.settings();
     let next = preferred(layout, origin).into_iter().find(|&region| region != lost).unwrap_or(lost);
     let to_next = round_trip(layout, origin, next);
     // A client resolves the name at its first attempt after the TTL. Detection falls anywhere in this cycle.
     let cycle = attempt_timeout * ttl.as_nanos().div_ceil(attempt_timeout.as_nanos()).max(1);
     if layout.settings().is_active_active() {
-        return detection + cycle / 2 + to_next * 2;
+        return detection + cycle / (clients + 1) + to_next * 2;
     }
     let peers =
         (0..layout.cluster.first_of_each_region().len()).filter(|&region| region != lost && region != next);
@@ -75,7 +75,8 @@ pub(super) fn failover_time(layout: &Layout, origin: Region, lost: Region) -> Du
     let copy = to_peer * u64::from(layout.settings().replication == Mode::Synchronous);
     // The mean time by which DNS is later than the promotion.
     let rest = (cycle + to_next).saturating_sub(promotion).min(cycle);
-    let dns = rest * rest.as_millis() / cycle.as_millis().max(1) / 2;
+    let dns = (0..clients.min(64)).fold(rest, |time, _| time * rest.as_millis() / cycle.as_millis().max(1))
+        / (clients + 1);
     detection + promotion + dns + copy + to_next
 }
 

@@ -1,26 +1,31 @@
 //! Checks of a state that the loop must reach in time.
 
+use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
-use super::{OUTAGES, Step};
+use super::Step;
 use crate::control::Directory;
 use crate::layout::majority;
 
-/// Looks at the directory once per round. A finding is a violation if it lasts for longer than the loop needs, while no fault begins or
-/// ends, the only active faults are outages, and a majority of controllers is up.
+/// Looks at the directory once per round. A finding is a violation if it lasts for longer than the loop needs. That time starts again only with
+/// a fault that the deployment does not tolerate, or when a node that the loop needs goes down or returns.
 #[derive(Clone, Default)]
 pub(super) struct Audit {
     /// Time that is allowed in addition.
     pub(super) grace: Duration,
+    /// The nodes that are needed besides the controllers.
+    pub(super) needed: Vec<NodeId>,
     next: Time,
-    wrong_since: Option<Time>,
+    /// The finding of the latest rounds, and since when.
+    wrong: Option<(String, Time)>,
 }
 
 impl Audit {
     pub(super) fn run(
         &mut self,
-        step: &Step<'_>,
-        finding: &dyn Fn(&Directory) -> Option<String>,
+        step: &mut Step<'_>,
+        finding: &dyn Fn(&Step<'_>, &Directory) -> Option<String>,
     ) -> Result<(), String> {
         let (settings, controllers) = (step.layout.settings(), &step.layout.controllers);
         if step.at < self.next {
@@ -29,25 +34,36 @@ impl Audit {
         self.next = step.at + settings.probe_interval;
         let leaders =
             controllers.iter().filter_map(|&node| step.raft(node)).filter(|raft| raft.leads().is_some());
-        let Some(summary) = leaders.max_by_key(|raft| raft.leads()).and_then(|raft| finding(raft.machine()?))
-        else {
-            self.wrong_since = None;
+        let directory = leaders.max_by_key(|raft| raft.leads()).and_then(|raft| raft.machine());
+        let Some(summary) = directory.and_then(|directory| finding(step, directory)) else {
+            step.cases.count(directory.is_some());
+            self.wrong = None;
             return Ok(());
         };
-        let since = *self.wrong_since.get_or_insert(step.at);
+        self.wrong.take_if(|(known, _)| *known != summary);
+        let since = self.wrong.get_or_insert((summary.clone(), step.at)).1;
         let bound = self.grace
             + settings.detection * 2
             + settings.probe_interval * 4
             + settings.directory().election_timeout_max * 2;
-        if step.at.since(since) <= bound || !majority(controllers, &|node| step.is_up(node)) {
-            return Ok(());
-        }
-        let faults = step.faults_within(bound);
-        match faults.iter().all(|fault| {
-            OUTAGES.contains(&fault.kind) && fault.until.is_none() && step.at.since(fault.at) > bound
-        }) {
+        let is_excused = step.at.since(since) > bound
+            && (!majority(controllers, &|node| step.is_up(node))
+                || step
+                    .faults_within(bound)
+                    .iter()
+                    .any(|(fault, impact)| self.delays(fault, *impact, bound, step)));
+        match step.cases.count(!is_excused) && step.at.since(since) > bound {
             true => Err(format!("{summary}, for more than {bound}")),
             false => Ok(()),
         }
+    }
+
+    /// Whether a recent fault may have kept the loop from its work.
+    fn delays(&self, fault: &KnownFault, impact: Impact, bound: Duration, step: &Step<'_>) -> bool {
+        let is_needed = |node| step.layout.controllers.contains(node) || self.needed.contains(node);
+        // Other kinds take their nodes down again and again.
+        let stays_down = ["region-outage", "zone-outage", "crash"].contains(&fault.kind);
+        let is_steady = stays_down && fault.until.is_none() && step.at.since(fault.at) > bound;
+        impact != Impact::Down || !is_steady && fault.nodes.iter().any(is_needed)
     }
 }

@@ -22,9 +22,10 @@ pub(super) struct BackedUpElsewhere {
 
 impl Invariant for BackedUpElsewhere {
     const NAME: &'static str = "backed-up-elsewhere";
+    const CASES: &'static str = "rounds";
     const ABOUT: &'static str = "each region has a recent backup in another one, if there is one, and drills restore a state that its store had";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let (layout, region) = (step.layout, step.layout.region_of(step.node));
         match event {
             Event::BackingUp => {
@@ -51,7 +52,15 @@ impl Invariant for BackedUpElsewhere {
         let longest = layout.settings().backup_interval * 2;
         // A new leader of the store begins a new schedule.
         self.audit.grace = layout.settings().backup_interval;
-        self.audit.run(step, &|_| {
+        if self.audit.needed.is_empty() {
+            self.audit.needed = layout
+                .stacks
+                .iter()
+                .flat_map(|stack| stack.replicas.iter().chain([&stack.archive]))
+                .copied()
+                .collect();
+        }
+        self.audit.run(step, &|step, _| {
             let able = |&region: &Region| {
                 layout.region_works(region, &|node| step.is_up(node))
                     && step.is_up(layout.stacks[region].archive)

@@ -1,7 +1,9 @@
 //! The decisions of controllers, checked against the answers that observers have really received, in true time.
 
+use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_core::tolerance::Impact;
 use stormglass_cross_region::Region;
 
 use super::{Invariant, Step};
@@ -57,7 +59,7 @@ fn nearly(span: Duration) -> Duration {
 fn a_clock_stopped(within: Duration, step: &Step<'_>) -> bool {
     let is_controller = |node| step.layout.controllers.contains(node);
     let faults = step.faults_within(within);
-    faults.iter().any(|fault| fault.kind == "clock-freeze" && fault.nodes.iter().any(is_controller))
+    faults.iter().any(|(fault, _)| fault.kind == "clock-freeze" && fault.nodes.iter().any(is_controller))
 }
 
 #[derive(Clone, Default)]
@@ -65,19 +67,22 @@ pub(super) struct FailoverJustified(Answers);
 
 impl Invariant for FailoverJustified {
     const NAME: &'static str = "failover-justified";
+    const CASES: &'static str = "failovers";
     const ABOUT: &'static str = "a region loses its traffic only if a majority of observers could not write through it for the detection time";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let detection = step.layout.settings().detection;
         match event {
             &Event::Probed(region, Answer::Done(_)) => self.0.add(region, step),
-            Event::FailingOver(from)
-                if !self.0.were_missing(from.index, detection, step) && !a_clock_stopped(detection, step) =>
-            {
-                return Err(format!(
-                    "{} fails over from {from}, although the probes of most observers have written there within the last {detection}",
-                    step.node
-                ));
+            Event::FailingOver(from) => {
+                let is_justified = self.0.were_missing(from.index, detection, step);
+                let is_excused = !is_justified && a_clock_stopped(detection, step);
+                if step.cases.count(!is_excused) && !is_justified {
+                    return Err(format!(
+                        "{} fails over from {from}, although the probes of most observers have written there within the last {detection}",
+                        step.node
+                    ));
+                }
             }
             _ => {}
         }
@@ -110,9 +115,10 @@ impl NoFlapping {
 
 impl Invariant for NoFlapping {
     const NAME: &'static str = "no-flapping";
+    const CASES: &'static str = "decisions";
     const ABOUT: &'static str = "traffic returns only to a stable region; beyond the flap limit failbacks wait, and detection takes twice as long";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let crate::Settings { detection, failback_after, flap_limit, flap_window, .. } =
             *step.layout.settings();
         let limit = || format!("after {flap_limit} appointments within {flap_window}");
@@ -137,46 +143,75 @@ impl Invariant for NoFlapping {
             {
                 format!("fails over from {from} as fast as before, {}", limit())
             }
+            Event::FailingBack(_) | Event::FailingOver(_) => {
+                step.cases.count(true);
+                return Ok(());
+            }
             _ => return Ok(()),
         };
-        if a_clock_stopped(failback_after + detection * 2, step) {
-            Ok(())
-        } else {
-            Err(format!("{} {mistake}", step.node))
-        }
+        let is_excused = a_clock_stopped(failback_after + detection * 2, step);
+        if step.cases.count(!is_excused) { Err(format!("{} {mistake}", step.node)) } else { Ok(()) }
     }
 }
 
 #[derive(Clone, Default)]
-pub(super) struct ZoneLossAbsorbed;
+pub(super) struct ZoneLossAbsorbed {
+    /// When the next round is counted.
+    next: Time,
+}
+
+impl ZoneLossAbsorbed {
+    /// The recent fault that took down nodes of only one zone of a redundant region, and whether it was the only one that mattered there.
+    fn loss_in(region: Region, step: &Step<'_>) -> Option<(KnownFault, bool)> {
+        let (layout, settings) = (step.layout, step.layout.settings());
+        let zone = |&node: &NodeId| layout.cluster.place_of(node.into()).zone;
+        let nodes = layout.cluster.nodes_in(region);
+        let zones = nodes.iter().map(|node| zone(node) as usize + 1).max().unwrap_or(1);
+        // The layout wraps around, so it spreads every part only over zones of equal size.
+        if zones < 3 || !nodes.len().is_multiple_of(zones) || settings.replicas != 3 || settings.balancers < 2
+        {
+            return None;
+        }
+        let faults = step.faults_within(settings.rto);
+        let in_zone = |fault: &KnownFault, first: &NodeId| {
+            fault.nodes.iter().all(|node| nodes.contains(node) && zone(node) == zone(first))
+        };
+        let (loss, _) = faults.iter().find(|(fault, impact)| {
+            *impact == Impact::Down && fault.nodes.first().is_some_and(|first| in_zone(fault, first))
+        })?;
+        // A server of another region that restarts changes nothing here.
+        let is_needed = |node: &NodeId| {
+            nodes.contains(node)
+                || layout.controllers.contains(node)
+                || layout.stacks.iter().any(|stack| stack.replicas.contains(node))
+        };
+        let is_alone = faults.iter().all(|(other, impact)| {
+            other == loss || *impact == Impact::Down && !other.nodes.iter().any(is_needed)
+        });
+        Some((loss.clone(), is_alone))
+    }
+}
 
 impl Invariant for ZoneLossAbsorbed {
     const NAME: &'static str = "zone-loss-absorbed";
+    const CASES: &'static str = "rounds after a zone loss";
     const ABOUT: &'static str = "a region with three zones, three replicas and two balancers keeps its traffic when only nodes of one zone go down";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
-        let (Event::FailingOver(from), settings) = (event, step.layout.settings()) else { return Ok(()) };
-        let place = |&node: &NodeId| step.layout.cluster.place_of(node.into());
-        let nodes = step.layout.cluster.nodes_in(from.index);
-        let zones = nodes.iter().map(|node| place(node).zone as usize + 1).max().unwrap_or(1);
-        // The layout wraps around, so it spreads every part only over zones of equal size.
-        let redundant = zones >= 3
-            && nodes.len().is_multiple_of(zones)
-            && settings.replicas == 3
-            && settings.balancers >= 2;
-        let [fault] = &step.faults_within(settings.rto)[..] else { return Ok(()) };
-        let in_one_zone = fault.nodes.windows(2).all(|pair| place(&pair[0]) == place(&pair[1]));
-        if redundant
-            && in_one_zone
-            && super::OUTAGES.contains(&fault.kind)
-            && fault.nodes.iter().all(|node| nodes.contains(node))
-        {
-            return Err(format!(
-                "{} fails over from {from}, although the {} at {} hit only one of its {zones} zones",
-                step.node, fault.kind, fault.at
-            ));
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
+        if step.at >= self.next {
+            self.next = step.at + step.layout.settings().detection;
+            for region in step.layout.regions() {
+                if let Some((_, is_alone)) = Self::loss_in(region, step) {
+                    step.cases.count(is_alone);
+                }
+            }
         }
-        Ok(())
+        let Event::FailingOver(from) = event else { return Ok(()) };
+        let Some((fault, true)) = Self::loss_in(from.index, step) else { return Ok(()) };
+        Err(format!(
+            "{} fails over from {from}, although the {} at {} hit only one of its zones",
+            step.node, fault.kind, fault.at
+        ))
     }
 }
 
@@ -185,10 +220,12 @@ pub(super) struct EpochsCommitted;
 
 impl Invariant for EpochsCommitted {
     const NAME: &'static str = "epochs-committed";
+    const CASES: &'static str = "appointments";
     const ABOUT: &'static str = "the directory has committed an appointment before a controller announces it";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let Event::Appointed(epoch, primary) = event else { return Ok(()) };
+        step.cases.count(true);
         match step
             .raft(step.node)
             .and_then(|raft| raft.machine())

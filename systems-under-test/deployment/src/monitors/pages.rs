@@ -1,6 +1,8 @@
 //! Operators hear of every outage, and only once.
 
-use stormglass_core::time::Duration;
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
 use super::audit::Audit;
 use super::{Invariant, Step};
@@ -15,13 +17,14 @@ pub(super) struct IncidentsPaged {
 
 impl Invariant for IncidentsPaged {
     const NAME: &'static str = "incidents-paged";
+    const CASES: &'static str = "rounds";
     const ABOUT: &'static str = "each node that stays down has an open page for itself, its zone or its region; pages resolve when all nodes are up";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         if let &Event::Paged(page, ..) = event {
             self.sent.push(page);
         }
-        self.audit.run(step, &|directory| {
+        self.audit.run(step, &|step, directory| {
             let open = || {
                 directory.alerts.iter().filter(|(page, _)| self.sent.contains(page)).map(|&(_, alert)| alert)
             };
@@ -40,25 +43,39 @@ impl Invariant for IncidentsPaged {
     }
 }
 
-/// The first page for the first fault.
+/// The first page for the latest outage: when that began, and the number and text of the page.
 #[derive(Clone, Default)]
-pub(super) struct OnePagePerIncident(Option<(u64, String)>);
+pub(super) struct OnePagePerIncident(Option<(Time, u64, String)>);
 
 impl Invariant for OnePagePerIncident {
     const NAME: &'static str = "one-page-per-incident";
-    const ABOUT: &'static str = "the outage of a zone or a region causes only one page about its nodes, if it is the only fault so far";
+    const CASES: &'static str = "pages about outages";
+    const ABOUT: &'static str = "the outage of a zone or a region causes only one page about its nodes, unless another fault hits them or a controller";
 
-    fn check(&mut self, event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let Event::Paged(page, alert, text) = event else { return Ok(()) };
-        let [fault] = &step.faults_within(Duration::MAX)[..] else { return Ok(()) };
-        if !fault.kind.ends_with("-outage")
-            || !alert.nodes(step.layout).any(|node| fault.nodes.contains(&node))
-        {
+        let (layout, rto) = (step.layout, step.layout.settings().rto);
+        let is_about = |fault: &KnownFault| alert.nodes(layout).any(|node| fault.nodes.contains(&node));
+        let mut outages = step.faults_within(rto).into_iter().map(|(fault, _)| fault);
+        let Some(fault) = outages.rfind(|fault| fault.kind.ends_with("-outage") && is_about(fault)) else {
+            return Ok(());
+        };
+        let in_region =
+            |node: &NodeId| fault.nodes.iter().any(|&own| layout.region_of(own) == layout.region_of(*node));
+        let interferes = |(other, impact): &(KnownFault, Impact)| {
+            *other != fault
+                && (*impact != Impact::Down
+                    || other.nodes.iter().any(|node| layout.controllers.contains(node) || in_region(node)))
+        };
+        // The pages of an earlier fault may still be open, or on their way.
+        let is_alone = !step.faults_within(step.at.since(fault.at) + rto).iter().any(interferes);
+        if !step.cases.count(is_alone) {
             return Ok(());
         }
-        match self.0.get_or_insert_with(|| (*page, text.clone())) {
-            (first, _) if first == page => Ok(()),
-            (_, first) => Err(format!(
+        self.0.take_if(|(began, ..)| *began != fault.at);
+        match self.0.get_or_insert_with(|| (fault.at, *page, text.clone())) {
+            (_, first, _) if first == page => Ok(()),
+            (.., first) => Err(format!(
                 "the {} at {} causes two pages: \"{first}\" and \"{text}\"",
                 fault.kind, fault.at
             )),

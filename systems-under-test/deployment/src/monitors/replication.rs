@@ -3,6 +3,8 @@
 use std::rc::Rc;
 
 use stormglass_consensus::raft::Raft;
+use stormglass_core::coverage::Coverage;
+use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
 use stormglass_cross_region::{EachRegion, Regions};
 use stormglass_kit::{Group, Protocol};
@@ -20,8 +22,12 @@ pub(super) fn monitors(system: Deployment) -> Vec<AnyMonitor> {
     let controllers =
         Rc::new(move |cluster: &Cluster| Regions::new(vec![Layout::new(&system, cluster).controllers]));
     let of_raft = Raft::<Directory>::monitors(&system.settings.directory(), &Group::ALL);
+    // A region that has returned must pass a probe before controllers trust it again, and after many appointments they take twice as long.
+    let detection = system.settings.detection * 2;
     let mut monitors: Vec<AnyMonitor> = Vec::new();
-    for store in stormglass_cross_region::monitors(&system.settings.store(), replicas) {
+    for store in
+        stormglass_cross_region::monitors_with_detection(&system.settings.store(), detection, replicas)
+    {
         let same = of_raft.iter().find(|monitor| monitor.name() == store.name());
         let directory = same.map(|monitor| EachRegion::new(monitor.clone(), controllers.clone()));
         monitors.push(Box::new(Replication {
@@ -77,6 +83,15 @@ impl Monitor<Deployment> for Replication {
             formulas::recovery_point(&Layout::new(&self.system, world.cluster()), &world.faults());
         let directory = self.directory.as_mut().map_or(Verdict::Ok, |directory| directory.on_end(at, world));
         self.store.on_end(at, world).and(directory)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        let directory = self.directory.as_ref().and_then(Monitor::coverage);
+        Some(directory.into_iter().fold(self.store.coverage()?, Coverage::plus))
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.store.retractions()
     }
 
     fn figures(&self) -> Vec<Figure> {

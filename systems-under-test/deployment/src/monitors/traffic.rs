@@ -9,10 +9,11 @@ pub(super) struct TrafficFollows(Audit);
 
 impl Invariant for TrafficFollows {
     const NAME: &'static str = "traffic-follows";
+    const CASES: &'static str = "rounds";
     const ABOUT: &'static str = "DNS sends clients to the regions that accept writes";
 
-    fn check(&mut self, _event: &Event, step: &Step<'_>) -> Result<(), String> {
-        self.0.run(step, &|directory| {
+    fn check(&mut self, _event: &Event, step: &mut Step<'_>) -> Result<(), String> {
+        self.0.run(step, &|step, directory| {
             let active = directory.active(step.layout);
             let wrong = directory.routed(step.layout).into_iter().find(|region| !active.contains(region))?;
             Some(format!(
@@ -29,12 +30,13 @@ pub(super) struct WithinCapacity(Audit);
 
 impl Invariant for WithinCapacity {
     const NAME: &'static str = "within-capacity";
+    const CASES: &'static str = "rounds";
     const ABOUT: &'static str =
         "DNS sends a region more clients than it can carry only if all active regions together lack capacity";
 
-    fn check(&mut self, _event: &Event, step: &Step<'_>) -> Result<(), String> {
+    fn check(&mut self, _event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         let layout = step.layout;
-        self.0.run(step, &|directory| {
+        self.0.run(step, &|_, directory| {
             let mut load = vec![0.0; layout.stacks.len()];
             for origin in 0..layout.cluster.region_count() {
                 let total: u64 = directory.routes(origin).map(|(_, weight)| weight).sum();

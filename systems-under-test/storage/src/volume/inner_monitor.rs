@@ -2,7 +2,9 @@
 
 use std::cell::OnceCell;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
+use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 
@@ -76,6 +78,14 @@ impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
 
     fn figures(&self) -> Vec<Figure> {
         self.monitor.figures()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        self.monitor.coverage()
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.monitor.retractions()
     }
 }
 

@@ -23,6 +23,12 @@ pub(super) fn shorten(search: &mut Search<'_>) {
         let Some((from, to)) = longest_gap(&search.best, &tried) else { return };
         let gap = to.since(from);
         let best = search.best.clone();
+        // Any system fails to recover if it gets no time.
+        let settling = from < best.timeline.settle && to > best.timeline.heal;
+        if settling && search.finding.signature.check == "recovers" {
+            tried.insert(gap);
+            continue;
+        }
         let parts = (0..PARTS).map(|halvings| gap / (1 << halvings)).filter(|&part| part >= MIN_GAP);
         let candidates = parts.map(|part| earlier(&best, from, part));
         if search.first(candidates).is_none() {

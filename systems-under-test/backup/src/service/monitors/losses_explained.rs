@@ -1,5 +1,7 @@
 //! Attributes each loss of acknowledged writes to a fault.
 
+use stormglass_core::coverage::Coverage;
+use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 
@@ -89,6 +91,25 @@ impl Monitor<Backup> for LossesExplained {
                 .at_most(f64::from(self.settings.rpo_writes))
                 .about(about)
         };
-        self.epochs.takeovers().iter().map(figure).collect()
+        self.epochs
+            .takeovers()
+            .iter()
+            .max_by_key(|takeover| takeover.lost.len())
+            .map(figure)
+            .into_iter()
+            .collect()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("takeovers", self.epochs.takeovers().len() as u64, 0))
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        let mut retractions = Retractions::default();
+        for takeover in self.epochs.takeovers() {
+            retractions
+                .add_loss(takeover.lost.iter().map(|write| Answer::to(write.id.0, write.at)).collect());
+        }
+        Some(retractions)
     }
 }

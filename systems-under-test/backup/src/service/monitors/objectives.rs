@@ -1,5 +1,6 @@
 //! Measures the recovery point and the recovery time of each takeover, and checks them against their objectives.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 
 use super::epochs::{Acknowledged, Epochs, Takeover, describe};
@@ -7,8 +8,8 @@ use crate::archive::verdict;
 use crate::service::{Backup, ServiceEvent, Settings};
 
 /// The figure for the time without a primary.
-pub(crate) const RTO: &str = "RTO";
-/// The figure for the further time until all lost writes were redone. It follows the [`RTO`] of its takeover.
+pub(crate) const TAKEOVER_TIME: &str = "takeover time";
+/// The figure for the further time until all lost writes were redone. It follows the [`TAKEOVER_TIME`] of its takeover.
 pub(crate) const REDO_TIME: &str = "redo time";
 
 #[derive(Clone)]
@@ -73,12 +74,13 @@ impl Monitor<Backup> for RecoveryPoint {
     }
 
     fn figures(&self) -> Vec<Figure> {
-        let figure = |takeover: &Takeover<'_>| {
-            Figure::time("RPO", span(takeover.lost))
+        let longest = self.epochs.takeovers().iter().map(|takeover| span(takeover.lost)).max();
+        let figure = |span| {
+            Figure::time("RPO", span)
                 .at_most(self.settings.rpo)
                 .about("from the first lost write to the last")
         };
-        self.epochs.takeovers().iter().map(figure).collect()
+        longest.map(figure).into_iter().collect()
     }
 }
 
@@ -140,6 +142,11 @@ impl Monitor<Backup> for RecoveryTime {
         verdict(self.name(), at, slow.map(|(_, outage)| format!("{outage}, but the RTO is {rto}")))
     }
 
+    fn coverage(&self) -> Option<Coverage> {
+        let takeovers = self.settings.rto.map_or(0, |_| self.epochs.takeovers().len() + 1);
+        Some(Coverage::new("primaries", takeovers as u64, 0))
+    }
+
     /// A primary whose backups were on schedule has served until its crash.
     fn on_crash(&mut self, at: Time, node: NodeId, _world: &dyn View<Backup>) -> Verdict {
         if self.primary.take_if(|primary| *primary == node).is_some()
@@ -167,7 +174,7 @@ impl Monitor<Backup> for RecoveryTime {
             let (down, about) = outage(&takeover);
             figures.push(Figure {
                 at_most: self.settings.rto.map(Duration::as_secs_f64),
-                ..Figure::time(RTO, down).about(about)
+                ..Figure::time(TAKEOVER_TIME, down).about(about)
             });
             if let Some(redo) = redo_time(&takeover).filter(|_| self.settings.redo) {
                 figures

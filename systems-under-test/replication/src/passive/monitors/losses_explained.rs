@@ -1,8 +1,11 @@
 //! A promotion loses operations at [`Level::Primary`] only if the old primary did not take part in it.
 //!
-//! A judge measures the number of lost writes in the client history.
+//! It also reports the lost writes, for the measures of a run.
 
+use stormglass_core::coverage::Coverage;
+use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, PartMonitor, StateMachine};
@@ -19,14 +22,24 @@ const NAME: &str = "losses-explained";
 pub(super) struct LossesExplained {
     kept: Vec<Promise>,
     latest: Option<(Epoch, ReplicaSet)>,
+    primary: Option<NodeId>,
+    /// The lost writes, by the epoch in which they were acknowledged.
+    lost: SortedMap<Epoch, Vec<Answer>>,
+    acknowledged: u64,
+    /// How many of these were not checked.
+    excused: u64,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct Promise {
     lsn: Lsn,
     digest: u64,
     by: NodeId,
     epoch: Epoch,
+    /// The answer, if the operation is a write.
+    write: Option<Answer>,
+    /// Whether it is checked.
+    is_known: bool,
 }
 
 fn unexplained(at: Time, promise: &Promise, promotion: Epoch) -> Verdict {
@@ -49,15 +62,25 @@ impl LossesExplained {
         // If the arbiter crashes right after an appointment, it reports no event for it. Operations from before such an epoch may have
         // been lost legally, so they are not checked.
         let missed_promotion = self.latest.is_none_or(|(latest, _)| latest.0 + 1 < epoch.0);
-        self.kept.retain(|promise| !missed_promotion || promise.epoch.0 + 1 >= epoch.0);
-        self.latest = Some((epoch, answered));
+        for promise in
+            self.kept.iter_mut().filter(|it| missed_promotion && it.is_known && it.epoch.0 + 1 < epoch.0)
+        {
+            (promise.is_known, self.excused) = (false, self.excused + 1);
+        }
+        (self.latest, self.primary) = (Some((epoch, answered)), Some(primary));
         let Some(log) = log_of(group, primary) else { return Verdict::Ok };
         let members = Members::new(primary, group.nodes());
         let took_part = |id| members.only(id).without(answered) == ReplicaSet::default();
         let lost = |promise: &Promise| log.digest(promise.lsn) != Some(promise.digest);
-        let wrong = self.kept.iter().find(|promise| lost(promise) && took_part(promise.by)).copied();
-        self.kept.retain(|promise| !lost(promise));
-        wrong.map_or(Verdict::Ok, |promise| unexplained(at, &promise, epoch))
+        let lost: Vec<Promise> = self.kept.extract_if(.., |promise| lost(promise)).collect();
+        let wrong = lost.iter().find(|promise| promise.is_known && took_part(promise.by));
+        let verdict = wrong.map_or(Verdict::Ok, |promise| unexplained(at, promise, epoch));
+        lost.iter().for_each(|promise| self.lose(promise));
+        verdict
+    }
+
+    fn lose(&mut self, promise: &Promise) {
+        self.lost.entry(promise.epoch).or_default().extend(promise.write.clone());
     }
 }
 
@@ -81,11 +104,19 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LossesExplained {
             Event::Appointed { epoch, primary, answered } => {
                 self.promoted(at, (epoch, primary, answered), group)
             }
-            Event::Acknowledged { epoch, lsn, digest, level: Level::Primary, .. } => {
-                let promise = Promise { lsn, digest, by: node, epoch };
+            Event::Acknowledged { epoch, lsn, digest, level: Level::Primary, op } => {
+                let is_read = M::default().read(op).is_some();
+                let write = (!is_read).then(|| Answer::of(&op, at));
+                let promise = Promise { lsn, digest, by: node, epoch, write, is_known: true };
+                self.acknowledged += 1;
                 match self.latest {
                     // A replaced primary still acknowledges operations. They are lost at once.
                     Some((latest, answered)) if latest > epoch => {
+                        if log_of(group, self.primary.unwrap_or(node))
+                            .is_none_or(|log| log.digest(lsn) != Some(digest))
+                        {
+                            self.lose(&promise);
+                        }
                         let own = Members::new(node, group.nodes()).only(node);
                         match own.without(answered) == ReplicaSet::default() {
                             true => unexplained(at, &promise, latest),
@@ -100,5 +131,15 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LossesExplained {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("operations", self.acknowledged - self.excused, self.excused))
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        let mut retractions = Retractions::default();
+        self.lost.values().for_each(|writes| retractions.add_loss(writes.clone()));
+        Some(retractions)
     }
 }

@@ -1,0 +1,83 @@
+//! What counts as an outage and as a pause. For a run, this follows the speed of the system and of its clients.
+
+use std::ops::Range;
+
+use stormglass_core::time::{Duration, Time};
+
+use super::sample::Sample;
+use super::settings::MeasurementSettings;
+
+/// A gap is a stall if it lasts this many usual response times, and this many requests become due in it.
+const STALL: u64 = 10;
+/// In a Poisson process, one interval in thirty million is longer than this many median intervals.
+const PAUSE: u64 = 25;
+/// With fewer requests, the usual interval is unknown.
+const ENOUGH: usize = 20;
+
+#[derive(Clone, Debug)]
+pub(super) struct Limits {
+    pub(super) settings: MeasurementSettings,
+    /// A wait of this length is an outage.
+    pub(super) long: Duration,
+    /// The median time from sending a request to its success. `None` if only the settings decide.
+    usual: Option<Duration>,
+    /// A time in which no requests are planned.
+    pause: Option<Range<Time>>,
+}
+
+impl Limits {
+    /// The limits for a history about which nothing else is known.
+    pub(super) const fn fixed(settings: MeasurementSettings) -> Limits {
+        Limits { settings, long: settings.shortest, usual: None, pause: None }
+    }
+
+    /// The limits for a run. At least one sample has succeeded.
+    pub(super) fn scaled(
+        settings: MeasurementSettings,
+        samples: &[Sample],
+        pause: Option<Range<Time>>,
+    ) -> Limits {
+        let mut times: Vec<Duration> =
+            samples.iter().filter_map(|sample| Some(sample.served()?.since(sample.sent?))).collect();
+        times.sort_unstable();
+        let mut limits = Limits { usual: Some(times[times.len() / 2]), pause, ..Limits::fixed(settings) };
+        if limits.follows_the_system() {
+            // Outages can slow down many requests, so this takes a fast one.
+            limits.long = limits.long.max(times[times.len() / 4] * 3);
+        }
+        limits
+    }
+
+    /// A scenario that changes `shortest` gets exactly that.
+    fn follows_the_system(&self) -> bool {
+        self.usual.is_some() && self.settings.shortest == MeasurementSettings::default().shortest
+    }
+
+    /// The longest time in which a request gets an ordinary answer. A later failure is a timeout.
+    pub(super) fn prompt(&self) -> Duration {
+        self.usual.unwrap_or_default() * 2
+    }
+
+    /// Whether a gap of this length is an outage. These samples became due in it, and it ended at `until`.
+    pub(super) fn is_outage(&self, length: Duration, due: &[&Sample], until: Time) -> bool {
+        let failed = |sample: &&Sample| !sample.ok && sample.completed.is_some_and(|at| at <= until);
+        let stalled = due.len() as u64 >= STALL && length >= self.usual.unwrap_or_default() * STALL;
+        length >= self.long || (self.follows_the_system() && (stalled || due.iter().any(failed)))
+    }
+
+    /// The longest time without a request that still counts, among requests that are due at these times.
+    pub(super) fn quiet(&self, requests: &[&Sample]) -> Duration {
+        if self.usual.is_none() || requests.len() < ENOUGH {
+            return self.settings.quiet;
+        }
+        let mut intervals: Vec<Duration> =
+            requests.windows(2).map(|pair| pair[1].due.since(pair[0].due)).collect();
+        let middle = intervals.len() / 2;
+        self.settings.quiet.max(*intervals.select_nth_unstable(middle).1 * PAUSE)
+    }
+
+    /// Whether the time between two requests includes the end of the planned pause.
+    pub(super) fn is_planned_pause(&self, from: Time, until: Time) -> bool {
+        self.pause.as_ref().is_some_and(|pause| from < pause.end && pause.end <= until)
+    }
+}

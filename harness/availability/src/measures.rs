@@ -1,0 +1,164 @@
+//! Every measure of a run. Bounds, figures and pages read them here, so they all show the same numbers.
+
+use stormglass_core::figure::Figure;
+use stormglass_core::time::{Duration, Time};
+
+use super::latency::Percentiles;
+use super::losses::Loss;
+use super::measure::Measured;
+use super::recovery::{Interruption, recoveries};
+use super::sample::Sample;
+use super::service::{Scope, Service};
+
+/// The measures of a run, from [`Requests::measure`](crate::Requests::measure).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Measures {
+    measured: Measured,
+    interruptions: Vec<Interruption>,
+    losses: Vec<Loss>,
+    percentiles: Option<Percentiles>,
+    /// When requests succeeded, in order.
+    successes: Vec<Time>,
+    unsent: u64,
+    left_out: u64,
+}
+
+impl Measures {
+    /// The figure for the share of time without an outage.
+    pub const AVAILABILITY: &str = "availability";
+    /// The figure for the share of requests that did not succeed.
+    pub const ERRORS: &str = "errors";
+    /// The figure for the recovery time of one client.
+    pub const RTO: &str = "RTO";
+    /// The figure for the longest period of lost writes.
+    pub const RPO: &str = "RPO";
+    /// The figure for the most writes that were lost at once.
+    pub const LOST_WRITES: &str = "lost writes";
+    /// The figure for the requests that their clients never sent.
+    pub const UNSENT: &str = "unsent requests";
+
+    pub(super) fn new(
+        measured: Measured,
+        samples: &[Sample],
+        unsent: u64,
+        interruptions: Vec<Interruption>,
+        losses: Vec<Loss>,
+    ) -> Measures {
+        let counted = || samples.iter().filter(|sample| sample.counts);
+        let percentiles = Percentiles::of(counted().filter_map(Sample::latency).collect());
+        let mut successes: Vec<Time> = samples.iter().filter_map(Sample::served).collect();
+        successes.sort_unstable();
+        let left_out = (samples.len() - counted().count()) as u64;
+        Measures { measured, interruptions, losses, percentiles, successes, unsent, left_out }
+    }
+
+    /// Adds the losses that a system reports only as the figures `lost writes` and `RPO`.
+    pub fn add_losses_in(&mut self, figures: &[Figure]) {
+        for figure in figures.iter().filter(|figure| figure.value > 0.0) {
+            match &figure.name[..] {
+                Measures::LOST_WRITES => {
+                    self.losses.push(Loss { count: figure.value as u64, ..Loss::default() })
+                }
+                Measures::RPO => {
+                    let period = Duration::from_nanos((figure.value * 1e9).round() as u64);
+                    self.losses.push(Loss { period, ..Loss::default() });
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Availability, success and latency by scope, and the failovers.
+    #[must_use]
+    pub const fn measured(&self) -> &Measured {
+        &self.measured
+    }
+
+    /// All times in which a client was not served, in order.
+    #[must_use]
+    pub fn interruptions(&self) -> &[Interruption] {
+        &self.interruptions
+    }
+
+    /// The recovery times: the longest interruption of each client by each fault.
+    #[must_use]
+    pub fn recoveries(&self) -> Vec<&Interruption> {
+        recoveries(&self.interruptions)
+    }
+
+    /// The losses of acknowledged writes.
+    #[must_use]
+    pub fn losses(&self) -> &[Loss] {
+        &self.losses
+    }
+
+    /// The first success at or after this time.
+    #[must_use]
+    pub fn next_success(&self, at: Time) -> Option<Time> {
+        self.successes.get(self.successes.partition_point(|&success| success < at)).copied()
+    }
+
+    /// The number of requests that do not count: those of the start-up and of dead clients, and those that had no time before the end.
+    #[must_use]
+    pub const fn left_out(&self) -> u64 {
+        self.left_out
+    }
+
+    /// The figures of all requests together: `availability`, `client availability`, `errors`, `p50`, `p99` and `unsent requests`.
+    #[must_use]
+    pub fn service_figures(&self) -> Vec<Figure> {
+        let whole = self.measured.whole();
+        let clients =
+            self.measured.services.iter().filter(|service| matches!(service.scope, Scope::Client(_)));
+        let (down, all) = clients.fold((0.0, 0.0), |(down, all), client| {
+            (down + client.down().as_secs_f64(), all + client.measured.as_secs_f64())
+        });
+        let mut figures = vec![
+            availability_figure(whole).about("the share of time in which some client was served"),
+            Figure::share("client availability", 1.0 - down / all)
+                .about("the same for each client, on average"),
+            errors_figure(whole),
+        ];
+        if let Some(Percentiles { p50, p99, .. }) = self.percentiles {
+            let about = "of successful requests, from when they were due";
+            figures.extend([Figure::time("p50", p50).about(about), Figure::time("p99", p99).about(about)]);
+        }
+        figures.push(
+            Figure::count(Measures::UNSENT, self.unsent as f64)
+                .about("their clients were busy until the phase ended"),
+        );
+        figures.retain(|figure| figure.value.is_finite());
+        figures
+    }
+
+    /// The figure `RTO` of one of the [recoveries](Measures::recoveries).
+    pub fn recovery_figure(&self, recovery: &Interruption) -> Figure {
+        Figure::time(Measures::RTO, recovery.length()).about(self.describe(recovery))
+    }
+
+    /// The figures `RPO` and `lost writes`, each of the worst loss.
+    pub fn loss_figures(&self) -> [Figure; 2] {
+        let longest = self.losses.iter().map(|loss| loss.period).max().unwrap_or_default();
+        let largest = self.losses.iter().max_by_key(|loss| loss.count);
+        let writes = Figure::count(Measures::LOST_WRITES, largest.map_or(0.0, |loss| loss.count as f64));
+        [Figure::time(Measures::RPO, longest), writes.about(largest.map(Loss::describe).unwrap_or_default())]
+    }
+
+    /// `c2 from 5.000s to 8.214s: region-outage on n1, n2 from 5.000s`.
+    pub(super) fn describe(&self, interruption: &Interruption) -> String {
+        let Interruption { client, cause, span, .. } = interruption;
+        let cause =
+            cause.map_or("no fault had begun".to_owned(), |cause| self.measured.events.describe(cause));
+        format!("{client} from {} to {}: {cause}", span.start, span.end)
+    }
+}
+
+pub(super) fn availability_figure(service: &Service) -> Figure {
+    Figure::share(Measures::AVAILABILITY, 1.0 - service.down().as_secs_f64() / service.measured.as_secs_f64())
+}
+
+pub(super) fn errors_figure(service: &Service) -> Figure {
+    let failed = service.invoked - service.served;
+    let figure = Figure::share(Measures::ERRORS, failed as f64 / service.invoked as f64);
+    figure.about(format!("{failed} of {} requests", service.invoked))
+}

@@ -1,0 +1,171 @@
+//! Recovery times: how long each client was without service, counted from the fault that took it away.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use stormglass_core::history::OperationId;
+use stormglass_core::id::ClientId;
+use stormglass_core::time::{Duration, Time};
+
+use super::cluster_events::{Cause, ClusterEvents};
+use super::demand::{Demand, Gap, GapEnd};
+use super::failover::{Failover, Rto};
+use super::limits::Limits;
+use super::measure::Measured;
+use super::sample::Sample;
+
+/// A time in which one client was not served, although no fault kept it from the service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Interruption {
+    /// The client.
+    pub client: ClientId,
+    /// The fault that began it, else the last one before it; `None` if there was none.
+    pub cause: Option<Cause>,
+    /// From the fault that began it, else from the first request without success. It ends with the next success, or with the last failure
+    /// if the client then paused.
+    pub span: Range<Time>,
+    /// Whether a later request of the client succeeded.
+    pub recovered: bool,
+    /// The first operation that the client sent in vain.
+    pub operation: Option<OperationId>,
+}
+
+impl Interruption {
+    /// Its length.
+    #[must_use]
+    pub const fn length(&self) -> Duration {
+        self.span.end.since(self.span.start)
+    }
+}
+
+/// The outages of each client, and its shorter waits for a new leader, in order of time.
+pub(super) fn interruptions(
+    samples: &[Sample],
+    demands: &BTreeMap<ClientId, Demand>,
+    measured: &Measured,
+    cut_off: &[(ClientId, Range<Time>)],
+    limits: &Limits,
+) -> Vec<Interruption> {
+    let mut sent: BTreeMap<ClientId, Vec<&Sample>> = BTreeMap::new();
+    for sample in samples.iter().filter(|sample| sample.sent.is_some()) {
+        sent.entry(sample.client).or_default().push(sample);
+    }
+    let mut all = Vec::new();
+    for (&client, demand) in demands {
+        let sent = sent.get(&client).map_or(&[][..], Vec::as_slice);
+        let away: Vec<&Range<Time>> =
+            cut_off.iter().filter(|(own, _)| *own == client).map(|(_, span)| span).collect();
+        let waits_for_leader = |gap: &Gap| {
+            let elected =
+                measured.failovers.iter().filter_map(|failover| failover.cause.and(failover.elected));
+            gap.length() > limits.prompt()
+                && elected.into_iter().any(|at| (gap.from..=gap.until).contains(&at))
+        };
+        for gap in demand.gaps.iter().filter(|gap| gap.is_outage || waits_for_leader(gap)) {
+            let (before, during) =
+                sent.split_at(sent.partition_point(|it| it.completed.is_some_and(|at| at <= gap.from)));
+            let last_served = before.iter().rev().find(|sample| sample.ok).and_then(|sample| sample.sent);
+            let onset = last_served.unwrap_or(Time::ZERO)..(gap.from + limits.prompt()).min(gap.until);
+            let (cause, span) = match trigger(measured, &onset, gap) {
+                Some(cause) => (Some(cause), measured.events.span(cause).0..gap.certain.max(onset.end)),
+                None => (latest_before(measured, gap.until), gap.from..gap.until),
+            };
+            let (recovered, operation) =
+                (gap.ended != GapEnd::Never, during.first().and_then(|sample| sample.id));
+            let whole = Interruption { client, cause, span, recovered, operation };
+            all.extend(reachable_parts(whole, &away, limits));
+        }
+    }
+    all.sort_by_key(|interruption| (interruption.span.start, interruption.client));
+    all
+}
+
+/// The cause that began between the last success of a client and its first failure. The loss of a leader comes first, then the largest crash.
+fn trigger(measured: &Measured, onset: &Range<Time>, gap: &Gap) -> Option<Cause> {
+    let events = &measured.events;
+    let ends_term = |cause: Cause| measured.failovers.iter().any(|failover| failover.cause == Some(cause));
+    let fits = |&cause: &Cause| {
+        let (begin, end) = events.span(cause);
+        (onset.start..=onset.end).contains(&begin) && (end >= gap.from || ends_term(cause))
+    };
+    events
+        .causes()
+        .filter(fits)
+        .max_by_key(|&cause| (ends_term(cause), weight(events, cause), events.span(cause).0))
+}
+
+/// How many nodes went down when a cause began, and whether it is a fault: its name tells more than that of the downtime.
+fn weight(events: &ClusterEvents, cause: Cause) -> (usize, bool) {
+    let begin = events.span(cause).0;
+    (events.downs.iter().filter(|down| down.from == begin).count(), matches!(cause, Cause::Fault(_)))
+}
+
+fn latest_before(measured: &Measured, at: Time) -> Option<Cause> {
+    let events = &measured.events;
+    let earlier = events.causes().filter(|&cause| events.span(cause).0 < at);
+    earlier.max_by_key(|&cause| (events.span(cause).0, matches!(cause, Cause::Fault(_))))
+}
+
+/// The parts of an interruption in which its client was not cut off. A part that is no longer than a retry is left out.
+fn reachable_parts(whole: Interruption, away: &[&Range<Time>], limits: &Limits) -> Vec<Interruption> {
+    let mut parts = vec![whole];
+    for away in away {
+        let split = |part: Interruption| {
+            if away.start >= part.span.end || away.end <= part.span.start {
+                return vec![part];
+            }
+            let before = Interruption { span: part.span.start..away.start, recovered: true, ..part.clone() };
+            let after = Interruption { span: away.end..part.span.end, ..part };
+            [before, after].into_iter().filter(|part| part.length() >= limits.long).collect()
+        };
+        parts = parts.into_iter().flat_map(split).collect();
+    }
+    parts
+}
+
+/// Sets the recovery time of each failover to that of the client that waited longest.
+pub(super) fn update_failovers(
+    failovers: &mut [Failover],
+    interruptions: &[Interruption],
+    samples: &[Sample],
+) {
+    for failover in failovers {
+        let is_hit = |it: &&Interruption| match failover.cause {
+            Some(_) => it.cause == failover.cause,
+            None => (it.span.start..=it.span.end).contains(&failover.lost),
+        };
+        let hit = interruptions.iter().filter(is_hit);
+        failover.rto = match hit.clone().map(Interruption::length).max() {
+            Some(longest) => {
+                Rto { at_least: longest, at_most: hit.clone().all(|it| it.recovered).then_some(longest) }
+            }
+            None => {
+                let later = samples.iter().filter(|sample| sample.sent.is_some_and(|at| at >= failover.lost));
+                Rto {
+                    at_least: Duration::ZERO,
+                    at_most: later.filter_map(Sample::served).min().map(|at| at.since(failover.lost)),
+                }
+            }
+        };
+    }
+}
+
+/// The longest interruption of each client by each cause. Without a cause, each one counts.
+pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
+    let mut longest: BTreeMap<(ClientId, u8, usize), &Interruption> = BTreeMap::new();
+    for (index, one) in interruptions.iter().enumerate() {
+        let key = match one.cause {
+            Some(Cause::Fault(fault)) => (one.client, 0, fault),
+            Some(Cause::Down(down)) => (one.client, 1, down),
+            None => (one.client, 2, index),
+        };
+        let known = longest.entry(key).or_insert(one);
+        if one.length() > known.length() {
+            *known = one;
+        }
+    }
+    let mut all: Vec<&Interruption> = longest.into_values().collect();
+    all.sort_by_key(|one| (one.span.start, one.client));
+    all
+}

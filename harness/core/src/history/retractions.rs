@@ -1,0 +1,151 @@
+//! Answers that a system has taken back: a failover lost the write, or the state that the operation had seen.
+//!
+//! Reads reveal a lost write only until its key is written again. A monitor sees every one.
+
+use std::fmt::Debug;
+
+use serde::{Deserialize, Serialize};
+
+use super::{History, Operation, OperationId};
+use crate::id::ClientId;
+use crate::time::Time;
+
+/// An answer of a node to a client. It identifies the operation that was open at that time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Answer {
+    at: Time,
+    client: Option<ClientId>,
+    op: Option<String>,
+}
+
+impl Answer {
+    /// The answer that a node sent to this client at this time.
+    #[must_use]
+    pub const fn to(client: ClientId, at: Time) -> Answer {
+        Answer { at, client: Some(client), op: None }
+    }
+
+    /// The answer that a node sent at this time for this operation. `Debug` must print it like the operation in the history.
+    #[must_use]
+    pub fn of(op: &dyn Debug, at: Time) -> Answer {
+        Answer { at, client: None, op: Some(format!("{op:?}")) }
+    }
+
+    /// The same answer, for an operation of this client only.
+    #[must_use]
+    pub fn by(self, client: ClientId) -> Answer {
+        Answer { client: Some(client), ..self }
+    }
+
+    /// The successful operation that it answered. There is none if the client gave up, or is not a client of the workload.
+    fn find<O: Debug, R>(&self, history: &History<O, R>) -> Option<OperationId> {
+        let operations = history.operations();
+        let begun = &operations[..operations.partition_point(|one| one.invoked.at <= self.at)];
+        let matches = |one: &Operation<O, R>| {
+            one.outcome.ok().and(one.completed).is_some_and(|completed| completed.at >= self.at)
+                && self.client.is_none_or(|client| client == one.client)
+                && self.op.as_ref().is_none_or(|op| *op == format!("{:?}", one.op))
+        };
+        begun.iter().rposition(matches).map(OperationId)
+    }
+}
+
+/// The answers that a monitor has seen taken back: see [`Monitor::retractions`](crate::monitor::Monitor::retractions).
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Retractions {
+    losses: Vec<Vec<Answer>>,
+    stale: Vec<Answer>,
+}
+
+impl Retractions {
+    /// Adds the acknowledged writes that one failover lost.
+    pub fn add_loss(&mut self, writes: Vec<Answer>) {
+        self.losses.push(writes);
+    }
+
+    /// Adds an answer that came from a state that was lost, or from a primary that had been replaced.
+    pub fn add_stale(&mut self, answer: Answer) {
+        self.stale.push(answer);
+    }
+
+    /// The answers of both.
+    #[must_use]
+    pub fn and(mut self, mut other: Retractions) -> Retractions {
+        self.losses.append(&mut other.losses);
+        self.stale.append(&mut other.stale);
+        self
+    }
+}
+
+/// The operations of a history whose answers were taken back.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub(super) struct Retracted {
+    losses: Vec<Vec<(Time, OperationId)>>,
+    /// In ascending order.
+    all: Vec<OperationId>,
+}
+
+impl<O, R> History<O, R> {
+    /// Marks the operations whose answers a monitor has seen taken back.
+    pub fn retract(&mut self, retractions: &Retractions)
+    where
+        O: Debug,
+    {
+        let mut retracted = self.retracted.take().unwrap_or_default();
+        retracted.add(retractions, &|answer| answer.find(self));
+        self.retracted = Some(retracted);
+    }
+
+    /// The acknowledged writes that each failover lost, in order of the time at which they were acknowledged. `None` if no monitor reports them.
+    #[must_use]
+    pub fn reported_losses(&self) -> Option<&[Vec<(Time, OperationId)>]> {
+        Some(&self.retracted.as_ref()?.losses)
+    }
+
+    /// Whether a monitor has seen the answer to this operation taken back.
+    #[must_use]
+    pub fn is_retracted(&self, id: OperationId) -> bool {
+        self.retracted.as_ref().is_some_and(|retracted| retracted.all.binary_search(&id).is_ok())
+    }
+}
+
+impl Retracted {
+    fn add(&mut self, retractions: &Retractions, find: &dyn Fn(&Answer) -> Option<OperationId>) {
+        for answers in &retractions.losses {
+            let mut writes: Vec<(Time, OperationId)> =
+                answers.iter().filter_map(|answer| Some((answer.at, find(answer)?))).collect();
+            writes.sort_unstable_by_key(|&(at, id)| (id, at));
+            writes.dedup_by_key(|&mut (_, id)| id);
+            writes.sort_unstable();
+            self.all.extend(writes.iter().map(|&(_, id)| id));
+            self.losses.extend((!writes.is_empty()).then_some(writes));
+        }
+        self.all.extend(retractions.stale.iter().filter_map(find));
+        self.all.sort_unstable();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::history::Outcome;
+    use crate::id::ProcessId;
+
+    #[test]
+    fn only_answers_that_a_client_accepted_are_lost_writes() {
+        let (mut history, at) = (History::<&str, ()>::new(), Time::from_nanos);
+        for (from, op, outcome) in [(0, "a", Outcome::Info("late".into())), (10, "b", Outcome::Ok(()))] {
+            let id = history.invoke(ProcessId(from), ClientId(0), op, at(from));
+            history.complete(id, outcome, None, at(from + 5));
+        }
+        assert_eq!(history.reported_losses(), None);
+        let mut retractions = Retractions::default();
+        let unseen =
+            [Answer::to(ClientId(0), at(3)), Answer::of(&"a", at(11)), Answer::to(ClientId(9), at(11))];
+        retractions.add_loss(unseen.to_vec());
+        retractions.add_loss(vec![Answer::of(&"b", at(13)), Answer::to(ClientId(0), at(12))]);
+        history.retract(&retractions);
+        assert_eq!(history.reported_losses(), Some(&[vec![(at(12), OperationId(1))]][..]));
+        assert_eq!([0, 1].map(|id| history.is_retracted(OperationId(id))), [false, true]);
+    }
+}

@@ -1,0 +1,47 @@
+//! A fault that a scenario writes must happen, or the report must say that it did not.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Scenario;
+
+use crate::report::TARGETS;
+
+/// Counts for each written fault the members that it hit, and as excused those that the budget spared.
+pub(crate) fn count_targets(plan: &Plan, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
+    let none = Coverage::new(TARGETS, 0, 0);
+    let mut targets: BTreeMap<u64, Coverage> =
+        plan.faults.iter().filter_map(|fault| Some((fault.timed()?, none))).collect();
+    for injected in injected {
+        let Some(counts) = plan.faults[injected.fault].timed().and_then(|index| targets.get_mut(&index))
+        else {
+            continue;
+        };
+        // A region may have only clients, and these are not listed.
+        counts.judged += (injected.on.len() as u64).max(injected.effect.dropped.min(1));
+        counts.excused += injected.effect.spared;
+    }
+    for (index, counts) in targets {
+        counts.add_to(&format!("fault[{index}]"), figures);
+    }
+}
+
+/// Returns an error if a written fault destroys data, although the budget of the system allows that for no node.
+pub(crate) fn reject_spared(scenario: &Scenario, may_lose_a_copy: impl Fn() -> bool) -> Result<(), Problem> {
+    let destroying = scenario.faults.iter().enumerate().find(|(_, fault)| fault.inject.kind().destroys());
+    match destroying.filter(|_| scenario.budget.is_declared() && !may_lose_a_copy()) {
+        None => Ok(()),
+        Some((index, fault)) => {
+            let (name, system) = (fault.inject.name(), &scenario.system);
+            let what = format!(
+                "this {name} would never happen: {system} survives no loss of data here, so the `budget` spares every node"
+            );
+            let help = "set `budget = \"unlimited\"` to inject it; what it destroys is then reported as an expected loss";
+            Err(Problem::new(format!("fault[{index}].inject"), what).help(help))
+        }
+    }
+}

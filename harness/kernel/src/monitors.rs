@@ -1,0 +1,141 @@
+//! The monitors of a run, and what they have found.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::history::Retractions;
+use stormglass_core::monitor::Monitor;
+use stormglass_core::system::System;
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::plan::Plan;
+
+#[derive(Clone)]
+pub(crate) struct Monitors<S: System> {
+    /// Those that are still called.
+    running: Vec<Box<dyn Monitor<S>>>,
+    /// Those that have reported a verdict.
+    stopped: Vec<Box<dyn Monitor<S>>>,
+    findings: Findings,
+}
+
+/// The part that does not depend on the system, so it is compiled only once.
+#[derive(Clone, Default)]
+struct Findings {
+    verdicts: Vec<Verdict>,
+    /// The monitors that run only to report lost writes, because their check is off or has reported a verdict.
+    muted: Vec<&'static str>,
+    /// How many events and crashes the monitors have seen.
+    events: u64,
+    /// How many cases each check had judged when faults exceeded the budget. Later violations are expected.
+    within_budget: Option<Vec<(&'static str, u64)>>,
+}
+
+impl<S: System> Monitors<S> {
+    pub(crate) fn new(system: &S, plan: &Plan) -> Monitors<S> {
+        let (mut running, mut findings) = (system.monitors(), Findings::default());
+        running.retain(|monitor| {
+            let counts = plan.counts(monitor.name());
+            findings.muted.extend((!counts).then(|| monitor.name()));
+            counts || monitor.retractions().is_some()
+        });
+        Monitors { running, stopped: Vec::new(), findings }
+    }
+
+    /// The verdicts so far, in order.
+    pub(crate) fn verdicts(&self) -> &[Verdict] {
+        &self.findings.verdicts
+    }
+
+    /// Adds a verdict that does not come from a monitor.
+    pub(crate) fn report(&mut self, verdict: Verdict) {
+        self.findings.verdicts.push(verdict);
+    }
+
+    /// Passes an event or a crash to all monitors.
+    pub(crate) fn observe(&mut self, call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
+        self.findings.events += 1;
+        self.check(call);
+    }
+
+    /// Calls all monitors. One that reports a verdict stops, unless it reports lost writes.
+    pub(crate) fn check(&mut self, mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
+        let mut index = 0;
+        while let Some(monitor) = self.running.get_mut(index) {
+            match call(&mut **monitor) {
+                Verdict::Ok => index += 1,
+                verdict => index += usize::from(self.continues_after(index, verdict)),
+            }
+        }
+    }
+
+    #[cold]
+    fn continues_after(&mut self, index: usize, verdict: Verdict) -> bool {
+        let name = self.running[index].name();
+        if self.running[index].retractions().is_none() {
+            self.findings.verdicts.push(verdict);
+            self.stopped.push(self.running.remove(index));
+            return false;
+        }
+        if !self.findings.muted.contains(&name) {
+            self.findings.verdicts.push(verdict);
+            self.findings.muted.push(name);
+        }
+        true
+    }
+
+    /// Faults have exceeded the budget, so all later cases are excused.
+    #[cold]
+    pub(crate) fn exceed_budget(&mut self) {
+        if self.findings.within_budget.is_none() {
+            let judged = self.coverage().into_iter().map(|(name, coverage)| (name, coverage.judged));
+            self.findings.within_budget = Some(judged.collect());
+        }
+    }
+
+    /// The cases of each check. Monitors with the same name are one check.
+    fn coverage(&self) -> Vec<(&'static str, Coverage)> {
+        let mut checks = Vec::new();
+        for monitor in self.stopped.iter().chain(&self.running) {
+            self.findings.add_cases(&mut checks, monitor.name(), monitor.coverage());
+        }
+        checks
+    }
+
+    /// The verdicts, the figures and the retractions. Monitors that still run have figures only if the run has ended.
+    pub(crate) fn finish(
+        self,
+        plan: &Plan,
+        has_ended: bool,
+    ) -> (Vec<Verdict>, Vec<Figure>, Vec<Retractions>) {
+        let (mut figures, mut retractions) = (Vec::new(), Vec::new());
+        for monitor in self.stopped.iter().chain(self.running.iter().filter(|_| has_ended)) {
+            figures.append(&mut monitor.figures());
+        }
+        for monitor in &self.running {
+            retractions.extend(monitor.retractions());
+        }
+        self.findings.add_figures(self.coverage(), plan, &mut figures);
+        (self.findings.verdicts, figures, retractions)
+    }
+}
+
+impl Findings {
+    fn add_cases(
+        &self,
+        checks: &mut Vec<(&'static str, Coverage)>,
+        name: &'static str,
+        own: Option<Coverage>,
+    ) {
+        match (checks.iter_mut().find(|(known, _)| *known == name), own) {
+            (Some((_, known)), Some(own)) => *known = known.plus(own),
+            (Some(_), None) => {}
+            (None, _) => checks.push((name, own.unwrap_or(Coverage::new(Coverage::EVENTS, self.events, 0)))),
+        }
+    }
+
+    fn add_figures(&self, checks: Vec<(&'static str, Coverage)>, plan: &Plan, figures: &mut Vec<Figure>) {
+        for (name, coverage) in checks.into_iter().filter(|(name, _)| plan.counts(name)) {
+            let limit = self.within_budget.iter().flatten().find(|(known, _)| *known == name);
+            coverage.judged_at_most(limit.map_or(u64::MAX, |&(_, judged)| judged)).add_to(name, figures);
+        }
+    }
+}

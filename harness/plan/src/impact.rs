@@ -1,0 +1,72 @@
+//! What each kind of fault does to a system, in the terms in which systems state their fault model.
+
+use stormglass_core::cost;
+use stormglass_core::random::Ratio;
+use stormglass_core::time::Duration;
+use stormglass_core::tolerance::Impact;
+
+use crate::fault::{Clock, Fault};
+use crate::plan::Plan;
+
+/// A slow node queues its inputs. An input is assumed to wait for this many others.
+const QUEUED_STEPS: u64 = 100;
+
+impl Plan {
+    /// What a fault does to the nodes that it affects, in the network of this plan.
+    #[must_use]
+    pub fn impact_of(&self, fault: &Fault) -> Impact {
+        let lossy = |rate| Impact::Degraded(rate, Duration::ZERO);
+        let slow = |delay| Impact::Degraded(Ratio::ZERO, delay);
+        let times = |span: Duration, factor: u32| span * u64::from(factor.saturating_sub(1));
+        match fault {
+            Fault::ClockFreeze(freeze) if freeze.clock != Clock::Wall => Impact::Other,
+            Fault::ClockFreeze(_)
+            | Fault::ClockJump(_)
+            | Fault::ClockOffset(_)
+            | Fault::ClockDrift(_)
+            | Fault::Duplicate(_)
+            | Fault::Reset(_)
+            | Fault::Surge(_)
+            | Fault::HotKey(_)
+            | Fault::ClientDeath(_)
+            | Fault::StaleClient(_) => Impact::Harmless,
+            Fault::Crash(_)
+            | Fault::CrashAtPoint(_)
+            | Fault::CrashInRecovery(_)
+            | Fault::RollingRestart(_)
+            | Fault::RegionOutage(_)
+            | Fault::ZoneOutage(_)
+            | Fault::Wipe(_) => Impact::Down,
+            Fault::Pause(_) | Fault::WanCut(_) | Fault::Isolate(_) | Fault::Flap(_) => Impact::Unreachable,
+            Fault::StallDisk(_)
+            | Fault::FailSync(_)
+            | Fault::FailSyncOnce(_)
+            | Fault::FullDisk(_)
+            | Fault::ReadError(_) => Impact::DiskFails,
+            Fault::Loss(loss) => lossy(loss.rate),
+            Fault::Hold(hold) => lossy(hold.rate),
+            Fault::Corrupt(corrupt) => lossy(corrupt.rate),
+            Fault::Delay(delay) => slow(delay.add.longest()),
+            Fault::SlowLink(link) => slow(times(self.longest_latency(), link.factor)),
+            Fault::WanBrownOut(wan) => Impact::Degraded(wan.loss, times(self.longest_latency(), wan.factor)),
+            Fault::Slow(node) => slow((node.step + times(cost::MESSAGE, node.factor)) * QUEUED_STEPS),
+            Fault::SlowDisk(disk) => slow(disk.sync.longest()),
+            Fault::ReorderSyncs(syncs) => slow(syncs.within),
+            Fault::Partition(_)
+            | Fault::Sever(_)
+            | Fault::Ring(_)
+            | Fault::Bandwidth(_)
+            | Fault::LyingSync(_)
+            | Fault::BitRot(_)
+            | Fault::MisdirectedWrite(_) => Impact::Other,
+        }
+    }
+
+    /// The longest time that a message takes without faults.
+    fn longest_latency(&self) -> Duration {
+        let Some(topology) = &self.topology else { return self.network.link.latency.longest() };
+        let count = topology.regions.len();
+        let between = (0..count * count).filter_map(|pair| topology.between(pair / count, pair % count));
+        between.fold(topology.between_zones, Duration::max)
+    }
+}

@@ -1,0 +1,125 @@
+//! The checks and figures of a system that need the whole run.
+
+use stormglass_availability::Measures;
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::history::History;
+use stormglass_core::system::System;
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::plan::Plan;
+
+use crate::judge::{CheckInfo, Losses};
+use crate::judgement::Judgement;
+use crate::recovery_objective::RecoveryObjective;
+use crate::simulation::FinishedRun;
+use crate::whole_run::WholeRun;
+
+pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
+
+/// A check of a whole run.
+pub(crate) enum RunCheck<S: System> {
+    Whole(fn(&WholeRun<'_, S>) -> Verdict),
+    Partial(fn(&WholeRun<'_, S>) -> Judgement),
+    Recovery(Objective<S>),
+}
+
+/// Everything that a system adds to a finished run.
+pub(crate) struct Evaluation<S: System> {
+    pub(crate) checks: Vec<(CheckInfo, RunCheck<S>)>,
+    pub(crate) figures: Option<fn(&WholeRun<'_, S>) -> Vec<Figure>>,
+    pub(crate) measured_figures: Option<fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>>,
+    pub(crate) losses: Option<Box<Losses<S::Op, S::Ret>>>,
+}
+
+impl<S: System> Evaluation<S> {
+    pub(crate) const fn new() -> Evaluation<S> {
+        Evaluation { checks: Vec::new(), figures: None, measured_figures: None, losses: None }
+    }
+
+    /// Whether a check may read the figures of monitors.
+    pub(crate) fn reads_figures(&self) -> bool {
+        self.checks.iter().any(|(_, check)| !matches!(check, RunCheck::Recovery(_)))
+    }
+
+    /// Adds the figures to a run, and the verdicts and the coverage of the checks that are `wanted`.
+    pub(crate) fn add_to(
+        &self,
+        system: &S,
+        plan: &Plan,
+        run: &mut FinishedRun,
+        wanted: &dyn Fn(&str) -> bool,
+    ) {
+        let history = typed::<S>(run);
+        let needs_measures = self.measured_figures.is_some()
+            || history.reported_losses().is_some()
+            || self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Recovery(_)));
+        let measures = needs_measures.then(|| {
+            let revealed = self.losses.as_ref().map(|losses| losses(history, plan.timeline.settle));
+            run.measures(plan, &run.history.outline(), revealed.unwrap_or_default()).ok()
+        });
+        let measures = measures.flatten();
+        let (mut figures, mut verdicts) = (std::mem::take(&mut run.figures), Vec::new());
+        if let Some(measures) = &measures {
+            correct_losses(&mut figures, measures);
+        }
+        let whole = WholeRun {
+            system,
+            plan,
+            cluster: &plan.placed_cluster(),
+            history: typed::<S>(run),
+            injected_faults: &run.injected_faults,
+            downs: &run.downs,
+            figures: &[],
+            ended: run.stats.ended,
+        };
+        if let Some(measure) = self.figures {
+            let mut more = measure(&WholeRun { figures: &figures, ..whole });
+            figures.append(&mut more);
+        }
+        if let Some((measure, measures)) = self.measured_figures.zip(measures.as_ref()) {
+            let mut more = measure(&WholeRun { figures: &figures, ..whole }, measures);
+            figures.append(&mut more);
+        }
+        let mut later = Vec::new();
+        for (info, check) in &self.checks {
+            let whole = WholeRun { figures: &figures, ..whole };
+            let judgement = match check {
+                RunCheck::Recovery(objective) => {
+                    let (judgement, mut more) =
+                        objective(&whole).judge(info.name, plan, run, measures.as_ref());
+                    later.append(&mut more);
+                    judgement
+                }
+                _ if !wanted(info.name) => continue,
+                RunCheck::Whole(judge) => Judgement::of_history(judge(&whole), whole.history),
+                RunCheck::Partial(judge) => judge(&whole),
+            };
+            if wanted(info.name) {
+                let most = if run.beyond_budget.is_some() { 0 } else { u64::MAX };
+                judgement.coverage.judged_at_most(most).add_to(info.name, &mut later);
+                verdicts.push(judgement.verdict);
+            }
+        }
+        figures.append(&mut later);
+        figures.retain(|figure| Coverage::in_figure(&figure.name).is_none_or(|(check, ..)| wanted(check)));
+        run.figures = figures;
+        run.verdicts.append(&mut verdicts);
+    }
+}
+
+/// Gives the figures of losses that monitors report their measured values. Monitors also see writes that no client saw acknowledged.
+fn correct_losses(figures: &mut [Figure], measures: &Measures) {
+    for measured in measures.loss_figures() {
+        let own = figures.iter_mut().filter(|figure| figure.name == measured.name);
+        if let Some(worst) = own.max_by(|one, other| one.value.total_cmp(&other.value))
+            && worst.value.total_cmp(&measured.value).is_ne()
+        {
+            (worst.value, worst.about) = (measured.value, measured.about);
+        }
+    }
+}
+
+/// The typed history of a run of this system.
+fn typed<S: System>(run: &FinishedRun) -> &History<S::Op, S::Ret> {
+    run.history.as_any().downcast_ref().expect("a system only judges histories of its own runs")
+}

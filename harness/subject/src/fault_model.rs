@@ -1,0 +1,127 @@
+//! The faults under which a system promises a recovery time, and when a run was within them.
+//!
+//! A system states which nodes it needs and which degradation it tolerates. It writes no excuses: they follow from this.
+
+use std::ops::Range;
+
+use stormglass_availability::Down;
+use stormglass_core::id::NodeId;
+use stormglass_core::system::System;
+use stormglass_core::time::Time;
+use stormglass_core::tolerance::{Impact, Tolerance};
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::plan::Plan;
+
+use crate::measuring::span_of;
+use crate::whole_run::WholeRun;
+
+/// Given the nodes that work, the regions that are lost; `None` if the rest is not enough to serve.
+type LostRegions<'a> = dyn Fn(&dyn Fn(NodeId) -> bool) -> Option<Vec<usize>> + 'a;
+
+/// What a system claims to survive.
+pub struct FaultModel<'a> {
+    lost_regions: Box<LostRegions<'a>>,
+    tolerance: Tolerance,
+    failing_disks: bool,
+}
+
+/// A time in which a run was within the fault model, and no further region was lost.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Window {
+    /// When it began and ended.
+    pub span: Range<Time>,
+}
+
+impl<'a> FaultModel<'a> {
+    /// The system survives while enough nodes work. A node does not work while it is down, paused or cut off.
+    ///
+    /// `lost_regions` is told which nodes work. It returns the regions that cannot serve with them, or `None` if the system as a whole cannot.
+    pub fn new(lost_regions: impl Fn(&dyn Fn(NodeId) -> bool) -> Option<Vec<usize>> + 'a) -> FaultModel<'a> {
+        FaultModel {
+            lost_regions: Box::new(lost_regions),
+            tolerance: Tolerance::default(),
+            failing_disks: false,
+        }
+    }
+
+    /// It also survives this degradation of the nodes that work.
+    #[must_use]
+    pub const fn tolerating(mut self, tolerance: Tolerance) -> FaultModel<'a> {
+        self.tolerance = tolerance;
+        self
+    }
+
+    /// Whether it survives a node whose disk fails as it survives a node that is down.
+    #[must_use]
+    pub const fn tolerating_failing_disks(mut self, tolerates: bool) -> FaultModel<'a> {
+        self.failing_disks = tolerates;
+        self
+    }
+
+    /// The times in which a run was within this model, in order. The loss of a further region begins a new one. No other fault does.
+    #[must_use]
+    pub fn windows<S: System>(&self, run: &WholeRun<'_, S>) -> Vec<Window> {
+        self.windows_of(run.plan, run.injected_faults, run.downs, run.ended)
+    }
+
+    pub(crate) fn windows_of(
+        &self,
+        plan: &Plan,
+        faults: &[InjectedFault],
+        downs: &[Down],
+        ended: Time,
+    ) -> Vec<Window> {
+        let mut times = vec![Time::ZERO, ended];
+        times.extend(faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten());
+        times.extend(downs.iter().flat_map(|down| [Some(down.from), down.until]).flatten());
+        times.sort_unstable();
+        times.dedup();
+        let (mut windows, mut before) = (Vec::<Window>::new(), None::<Vec<usize>>);
+        for pair in times.windows(2) {
+            let active = faults.iter().filter(|fault| span_of(fault, ended).contains(&pair[0]));
+            let down =
+                downs.iter().filter(|down| (down.from..down.until.unwrap_or(ended)).contains(&pair[0]));
+            let lost =
+                self.lost_under(plan, &active.collect::<Vec<_>>(), down.map(|down| down.node).collect());
+            match (&lost, &before, windows.last_mut()) {
+                (None, ..) => {}
+                (Some(lost), Some(before), Some(last))
+                    if lost.iter().all(|region| before.contains(region)) =>
+                {
+                    last.span.end = pair[1];
+                }
+                _ => windows.push(Window { span: pair[0]..pair[1] }),
+            }
+            before = lost;
+        }
+        windows
+    }
+
+    /// The lost regions while these faults are active and these nodes are down; `None` if that is outside the model.
+    fn lost_under(
+        &self,
+        plan: &Plan,
+        active: &[&InjectedFault],
+        mut away: Vec<NodeId>,
+    ) -> Option<Vec<usize>> {
+        let nodes = |fault: &InjectedFault| -> Vec<NodeId> {
+            fault.on.iter().filter_map(|&index| plan.cluster.nodes().get(index).copied()).collect()
+        };
+        let mut others = Vec::new();
+        for &fault in active {
+            match plan.impact_of(&plan.faults[fault.fault].inject) {
+                Impact::Harmless | Impact::Down => {}
+                Impact::Unreachable => away.extend(nodes(fault)),
+                Impact::DiskFails if self.failing_disks => away.extend(nodes(fault)),
+                impact => others.push((impact, nodes(fault))),
+            }
+        }
+        // A fault adds nothing if its nodes are away already.
+        others.retain(|(_, nodes)| nodes.iter().any(|node| !away.contains(node)));
+        let impacts: Vec<Impact> = others.into_iter().map(|(impact, _)| impact).collect();
+        let is_mild = impacts.iter().all(|impact| matches!(impact, Impact::Degraded(..)))
+            && self.tolerance.covers(&impacts);
+        (self.lost_regions)(&|node| !away.contains(&node)).filter(|_| is_mild)
+    }
+}

@@ -1,0 +1,81 @@
+//! The lost writes that the reads of a key-value history reveal.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::time::Time;
+
+/// The acknowledged writes that reads after `settled` show to be lost: such a read returns a value that was written before the write began, and no
+/// later read returns the write. A lost write stays unnoticed if its key is written again before it is read.
+#[must_use]
+pub fn lost_kv_writes(history: &History<KvOp, KvRet>, settled: Time) -> BTreeSet<OperationId> {
+    let operations = history.operations();
+    // `None` for a value that was written twice: a read of it says nothing.
+    let mut writers: BTreeMap<(u64, u64), Option<usize>> = BTreeMap::new();
+    let mut acknowledged: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
+    for (index, one) in operations.iter().enumerate() {
+        let (KvOp::Write { key, value } | KvOp::Cas { key, value, .. }) = one.op else { continue };
+        if matches!(one.outcome, Outcome::Fail(_) | Outcome::Ok(KvRet::Swapped(false))) {
+            continue;
+        }
+        writers.entry((key, value)).and_modify(|writer| *writer = None).or_insert(Some(index));
+        if one.outcome.ok().is_some() {
+            acknowledged.entry(key).or_default().push(index);
+        }
+    }
+    let mut lost = BTreeSet::new();
+    for read in operations.iter().filter(|one| one.invoked.at >= settled) {
+        let (KvOp::Read { key }, Outcome::Ok(KvRet::Value(value))) = (read.op, &read.outcome) else {
+            continue;
+        };
+        let writes = acknowledged.get(&key).map_or(&[][..], Vec::as_slice);
+        let newer = match value.map(|value| writers.get(&(key, value)).copied().flatten()) {
+            None => writes,
+            Some(None) => continue,
+            Some(Some(seen)) => {
+                lost.remove(&OperationId(seen));
+                &writes[writes.partition_point(|&write| !precedes(&operations[seen], &operations[write]))..]
+            }
+        };
+        let begun = newer.iter().take_while(|&&write| operations[write].invoked < read.invoked);
+        lost.extend(
+            begun.filter(|&&write| precedes(&operations[write], read)).map(|&write| OperationId(write)),
+        );
+    }
+    lost
+}
+
+/// Whether one operation succeeded before the other began.
+fn precedes(first: &Operation<KvOp, KvRet>, second: &Operation<KvOp, KvRet>) -> bool {
+    first.outcome.ok().and(first.completed).is_some_and(|completed| completed < second.invoked)
+}
+
+#[cfg(test)]
+mod tests {
+    use stormglass_core::id::{ClientId, ProcessId};
+
+    use super::*;
+
+    /// The lost writes among operations that follow each other. A positive step writes this value, and another one reads its negation.
+    fn lost(steps: &[i64]) -> Vec<usize> {
+        let mut history = History::new();
+        for (time, &step) in (0..).zip(steps) {
+            let (op, ret) = match step.unsigned_abs() {
+                value if step > 0 => (KvOp::Write { key: 1, value }, KvRet::Written),
+                value => (KvOp::Read { key: 1 }, KvRet::Value(Some(value).filter(|&value| value > 0))),
+            };
+            let id = history.invoke(ProcessId(0), ClientId(0), op, Time::from_nanos(time));
+            history.complete(id, Outcome::Ok(ret), None, Time::from_nanos(time));
+        }
+        lost_kv_writes(&history, Time::ZERO).into_iter().map(|id| id.0).collect()
+    }
+
+    #[test]
+    fn every_write_that_a_read_skips_is_lost_unless_it_returns() {
+        assert_eq!(lost(&[1, 2, 3, -3]), [0; 0]);
+        assert_eq!(lost(&[1, 2, 3, -1, 4, -4]), [1, 2]);
+        assert_eq!(lost(&[1, 2, 0]), [0, 1]);
+        assert_eq!(lost(&[1, 2, -1, -2]), [0; 0]);
+    }
+}

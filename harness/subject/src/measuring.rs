@@ -1,0 +1,146 @@
+//! Measures a finished run: its plan says when requests were due, and its history how they ended.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Range;
+
+use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, Requests};
+use stormglass_core::cluster::Cluster;
+use stormglass_core::history::{History, OperationId};
+use stormglass_core::id::{Address, ClientId};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Undecided;
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::fault::Fault;
+use stormglass_plan::plan::{Plan, PlannedOperation};
+
+use crate::simulation::FinishedRun;
+
+/// A history with the kinds of operations, and without results.
+type Outline = History<&'static str, ()>;
+
+/// The operations of a plan that were due before `ended`, each with its operation in the history if it was sent.
+///
+/// A client sends its operations in order. It skips those of the chaos phase that still wait when that phase ends.
+#[must_use]
+pub fn due_operations<'p>(
+    plan: &'p Plan,
+    outline: &Outline,
+    ended: Time,
+) -> Vec<(&'p PlannedOperation, Option<OperationId>)> {
+    let mut sent: BTreeMap<ClientId, VecDeque<(OperationId, Time)>> = BTreeMap::new();
+    for (index, operation) in outline.operations().iter().enumerate() {
+        sent.entry(operation.client).or_default().push_back((OperationId(index), operation.invoked.at));
+    }
+    let chaos = plan.timeline.chaos;
+    let due = plan.operations.iter().take_while(|planned| planned.at <= ended).map(|planned| {
+        let own = sent.get_mut(&planned.client);
+        let next = own.and_then(|own| own.pop_front_if(|&mut (_, at)| planned.at >= chaos || at < chaos));
+        (planned, next.map(|(id, _)| id))
+    });
+    due.collect()
+}
+
+impl FinishedRun {
+    /// When the run ended. It may have had no events for some time before.
+    #[must_use]
+    pub fn end(&self, plan: &Plan) -> Time {
+        let is_complete = plan.operations.last().is_none_or(|last| last.at <= self.stats.ended);
+        if is_complete { plan.timeline.end.max(self.stats.ended) } else { self.stats.ended }
+    }
+
+    /// All measures of the run. `revealed` are the lost writes that reads have revealed.
+    ///
+    /// # Errors
+    /// If there is nothing to measure: no request counts, or none succeeded.
+    pub fn measures(
+        &self,
+        plan: &Plan,
+        outline: &Outline,
+        revealed: BTreeSet<OperationId>,
+    ) -> Result<Measures, Undecided> {
+        let label =
+            |client, kind: &str| Label { region: plan.region_of(client).to_owned(), kind: kind.to_owned() };
+        let (timeline, end) = (plan.timeline, self.end(plan));
+        let mut requests = Requests::of(outline, |operation| label(operation.client, operation.op), end)?;
+        // When each client completed the operation that it sent last.
+        let mut free: BTreeMap<ClientId, Time> = BTreeMap::new();
+        for (planned, sent) in due_operations(plan, outline, end) {
+            let PlannedOperation { at, client, .. } = *planned;
+            if let Some(id) = sent {
+                requests.was_due(id, at);
+                free.insert(client, outline.operation(id).completed.map_or(end, |completed| completed.at));
+            } else {
+                let until = if at < timeline.chaos { timeline.chaos.min(end) } else { end };
+                let free = free.get(&client).map_or(until, |&free| free.max(until));
+                requests.was_not_sent(client, label(client, planned.op.kind()), at..until, free);
+            }
+        }
+        // A plan without a chaos phase has all its requests in the warm-up.
+        if timeline.warm_up < timeline.chaos {
+            requests.warm_up_until(timeline.warm_up);
+        }
+        requests.paused(timeline.chaos..timeline.settle);
+        let cluster = plan.placed_cluster();
+        for injected in &self.injected_faults {
+            let (fault, span) = (&plan.faults[injected.fault].inject, span_of(injected, end));
+            for client in cut_off(fault, injected, &cluster) {
+                match fault {
+                    Fault::ClientDeath(_) => requests.client_was_dead(client, span.clone()),
+                    _ => requests.client_was_cut_off(client, span.clone()),
+                }
+            }
+        }
+        let settings = plan.availability.as_ref().map(|bounds| bounds.measured).unwrap_or_default();
+        let mut measures =
+            requests.measure(&ClusterEvents { lost: revealed, ..self.cluster_events(plan) }, &settings)?;
+        if outline.reported_losses().is_none() {
+            measures.add_losses_in(&self.figures);
+        }
+        Ok(measures)
+    }
+
+    /// The faults, crashes and elections that the engine recorded.
+    fn cluster_events(&self, plan: &Plan) -> ClusterEvents {
+        let nodes = plan.cluster.nodes();
+        let faults = self.injected_faults.iter().filter(|injected| !injected.on.is_empty()).map(|injected| {
+            FaultSpan {
+                name: plan.faults[injected.fault].inject.name().to_owned(),
+                begin: injected.at,
+                end: injected.until.unwrap_or(self.stats.ended),
+                nodes: injected.on.iter().filter_map(|&index| nodes.get(index).copied()).collect(),
+            }
+        });
+        ClusterEvents {
+            faults: faults.collect(),
+            downs: self.downs.clone(),
+            leadership: self.leadership.clone(),
+            ..ClusterEvents::default()
+        }
+    }
+}
+
+/// The time in which a fault was active.
+pub(crate) fn span_of(injected: &InjectedFault, ended: Time) -> Range<Time> {
+    injected.at..injected.until.unwrap_or(ended)
+}
+
+/// The clients that a fault keeps from every service: it stops them, or cuts them off.
+fn cut_off(fault: &Fault, injected: &InjectedFault, cluster: &Cluster) -> Vec<ClientId> {
+    let hit = injected.on.iter().map(|&index| cluster.address_at(index));
+    let region_of = |address: Address| cluster.place_of(address).region;
+    let is_hit = |client: ClientId| hit.clone().any(|address| address == client.into());
+    let is_cut_off = |&client: &ClientId| match fault {
+        Fault::ClientDeath(_)
+        | Fault::StaleClient(_)
+        | Fault::Pause(_)
+        | Fault::Isolate(_)
+        | Fault::Flap(_) => is_hit(client),
+        Fault::WanCut(cut) => {
+            let region = region_of(client.into());
+            cut.region.as_deref() == Some(cluster.region_name(region))
+                || hit.clone().any(|address| region_of(address) == region)
+        }
+        _ => false,
+    };
+    cluster.clients().filter(is_cut_off).collect()
+}

@@ -1,0 +1,165 @@
+//! The recovery time that a system promises while faults last.
+//!
+//! A client's clock starts with the fault that interrupts it, and runs while the run is within the fault model. It starts again only when a
+//! further region is lost, or when the run returns into the model.
+
+use std::ops::Range;
+
+use stormglass_availability::{Interruption, Measures};
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::fault::Fault;
+use stormglass_plan::plan::Plan;
+
+use crate::fault_model::{FaultModel, Window};
+use crate::judgement::Judgement;
+use crate::measuring::span_of;
+use crate::simulation::FinishedRun;
+
+/// The figure for the longest time on a client's clock.
+const JUDGED_WAIT: &str = "wait within the fault model";
+
+/// The mean recovery time that a formula predicts for the client and the fault of an interruption.
+type Prediction<'a> = dyn Fn(&Interruption) -> Option<Duration> + 'a;
+
+/// The promise that every client that is not cut off is served again in time.
+pub struct RecoveryObjective<'a> {
+    rto: Duration,
+    model: FaultModel<'a>,
+    prediction: Box<Prediction<'a>>,
+}
+
+impl<'a> RecoveryObjective<'a> {
+    /// Clients wait at most `rto` while faults are within `model`.
+    #[must_use]
+    pub fn new(rto: Duration, model: FaultModel<'a>) -> RecoveryObjective<'a> {
+        RecoveryObjective { rto, model, prediction: Box::new(|_| None) }
+    }
+
+    /// Sets the formula that predicts the figure `RTO`.
+    #[must_use]
+    pub fn predicted(
+        self,
+        prediction: impl Fn(&Interruption) -> Option<Duration> + 'a,
+    ) -> RecoveryObjective<'a> {
+        RecoveryObjective { prediction: Box::new(prediction), ..self }
+    }
+
+    /// The verdict of the check with this name, and the figures of recovery.
+    pub(crate) fn judge(
+        &self,
+        check: &str,
+        plan: &Plan,
+        run: &FinishedRun,
+        measures: Option<&Measures>,
+    ) -> (Judgement, Vec<Figure>) {
+        let windows = self.model.windows_of(plan, &run.injected_faults, &run.downs, run.end(plan));
+        let mut coverage = Coverage::new("region losses", 0, 0);
+        for injected in run.injected_faults.iter().filter(|injected| !injected.on.is_empty()) {
+            if let Fault::RegionOutage(_) | Fault::WanCut(_) = plan.faults[injected.fault].inject {
+                let loss = span_of(injected, run.stats.ended);
+                coverage.count(measures.is_some_and(|measures| {
+                    windows.iter().any(|window| self.decides(window, &loss, measures))
+                }));
+            }
+        }
+        if coverage.judged + coverage.excused == 0 {
+            coverage = Coverage::new("runs without a region loss", 0, 0);
+            coverage.count(measures.is_some_and(|measures| {
+                windows.iter().any(|window| self.decides(window, &window.span, measures))
+            }));
+        }
+        let Some(measures) = measures else { return (Judgement::new(Verdict::Ok, coverage), Vec::new()) };
+        let waits = measures
+            .interruptions()
+            .iter()
+            .flat_map(|it| windows.iter().map(move |window| (it, overlap(&it.span, &window.span))));
+        let waits: Vec<(&Interruption, Range<Time>)> = waits.filter(|(_, wait)| !wait.is_empty()).collect();
+        let verdict = match waits.iter().find(|(_, wait)| length(wait) > self.rto) {
+            Some((interruption, wait)) => self.violation(check, plan, run, interruption, wait).into(),
+            None => Verdict::Ok,
+        };
+        (Judgement::new(verdict, coverage), self.figures(plan, measures, &waits))
+    }
+
+    /// Whether the clocks ran to a result in this window while a region was lost: a client was served, and each one that was interrupted was
+    /// served again or missed the objective.
+    fn decides(&self, window: &Window, loss: &Range<Time>, measures: &Measures) -> bool {
+        let during = overlap(&window.span, loss);
+        let hit = || measures.interruptions().iter().filter(|it| !overlap(&it.span, &during).is_empty());
+        let missed = hit().any(|it| length(&overlap(&it.span, &window.span)) > self.rto);
+        let served = measures.next_success(during.start).is_some_and(|at| at < window.span.end);
+        !during.is_empty()
+            && (missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end))
+    }
+
+    /// A sample of `RTO` for each recovery. It has the objective as its bound in a drill in which nothing is excused. Otherwise the bound is shown
+    /// with the longest wait that was judged.
+    fn figures(
+        &self,
+        plan: &Plan,
+        measures: &Measures,
+        waits: &[(&Interruption, Range<Time>)],
+    ) -> Vec<Figure> {
+        let is_drill = plan.faults.iter().all(|fault| fault.timed().is_some());
+        let judged_whole = waits.iter().filter(|(it, wait)| it.span == *wait).count();
+        let is_bounded = is_drill && judged_whole == measures.interruptions().len();
+        let figure = |recovery: &Interruption| Figure {
+            at_most: is_bounded.then(|| self.rto.as_secs_f64()),
+            predicted: (self.prediction)(recovery).map(Duration::as_secs_f64),
+            ..measures.recovery_figure(recovery)
+        };
+        let mut figures: Vec<Figure> = measures.recoveries().into_iter().map(figure).collect();
+        if let Some((it, wait)) = waits.iter().max_by_key(|(_, wait)| length(wait)).filter(|_| !is_bounded) {
+            let about = format!("{} from {} to {}", it.client, wait.start, wait.end);
+            figures.push(Figure::time(JUDGED_WAIT, length(wait)).at_most(self.rto).about(about));
+        }
+        figures
+    }
+
+    fn violation(
+        &self,
+        check: &str,
+        plan: &Plan,
+        run: &FinishedRun,
+        it: &Interruption,
+        wait: &Range<Time>,
+    ) -> Violation {
+        let active = run.injected_faults.iter().filter(|injected| {
+            !injected.on.is_empty()
+                && injected.at < wait.end
+                && span_of(injected, run.stats.ended).end >= wait.start
+        });
+        let faults: Vec<String> = active
+            .map(|injected| format!("the {} at {}", plan.faults[injected.fault].inject.name(), injected.at))
+            .collect();
+        let when = match &faults[..] {
+            [] => "without a fault".to_owned(),
+            [only] => format!("during {only}"),
+            _ => "during faults that the system claims to tolerate".to_owned(),
+        };
+        let (client, region, waited) = (it.client, plan.region_of(it.client), length(wait).rounded());
+        let summary =
+            format!("{client} in {region} was not served for {waited} {when}, but the RTO is {}", self.rto);
+        Violation {
+            at: Some(wait.start + self.rto),
+            operations: it.operation.into_iter().collect(),
+            evidence: (faults.len() > 1)
+                .then(|| format!("active from {} on: {}", wait.start, faults.join(", ")))
+                .into_iter()
+                .collect(),
+            ..Violation::new(check, summary)
+        }
+    }
+}
+
+/// The time that two spans have in common. It may be empty.
+fn overlap(one: &Range<Time>, other: &Range<Time>) -> Range<Time> {
+    one.start.max(other.start)..one.end.min(other.end)
+}
+
+const fn length(span: &Range<Time>) -> Duration {
+    span.end.since(span.start)
+}
