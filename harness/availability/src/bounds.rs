@@ -138,12 +138,15 @@ impl Bounds {
     fn judge_service(&self, service: &Service, measured: &Measured, findings: &mut Findings) {
         let scope = &service.scope;
         let gaps = || service.unavailable.iter().map(|gap| describe_gap(gap, measured)).collect::<Vec<_>>();
+        // Timelines lead to this time.
+        let in_longest = service.longest.as_ref().map(|gap| gap.from + gap.length() / 2);
         if let Some(least) = self.availability {
             match service.availability() {
                 None => findings.unknowns.push(format!("{scope}: no time was measured")),
                 Some(share) if share.reaches(least) => {}
                 Some(share) => findings.violations.push(Violation {
                     subject: Some(scope.to_string()),
+                    at: in_longest,
                     evidence: gaps(),
                     ..Violation::new(
                         CHECK,
@@ -159,6 +162,7 @@ impl Bounds {
             let (served, invoked) = (service.served, service.invoked);
             findings.violations.push(Violation {
                 subject: Some(scope.to_string()),
+                at: in_longest,
                 evidence: gaps(),
                 ..Violation::new(
                     CHECK,

@@ -10,10 +10,14 @@
 //! This is the user-uptime of Hauer, Hoffmann, Lunney, Ardelean and Diwan, *Meaningful Availability* (NSDI 2020):
 //! time counts while clients send requests, and the state lasts from one response to the next.
 
+use std::collections::BTreeMap;
+
+use stormglass_core::id::ClientId;
 use stormglass_core::time::{Duration, Time};
 
 use super::limits::Limits;
 use super::sample::Sample;
+use super::service::Unavailable;
 
 /// How a gap ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,7 +71,13 @@ pub(super) struct Demand {
 
 impl Demand {
     /// The demand of `samples`, which are in order of their due times, in a history that ended at `end`.
-    pub(super) fn of(samples: &[&Sample], limits: &Limits, end: Time) -> Demand {
+    /// `clients` has the demand of each client, if the samples are those of several.
+    pub(super) fn of(
+        samples: &[&Sample],
+        clients: &BTreeMap<ClientId, Demand>,
+        limits: &Limits,
+        end: Time,
+    ) -> Demand {
         let mut served: Vec<Time> = samples.iter().filter_map(|sample| sample.served()).collect();
         served.sort_unstable();
         let counted: Vec<&Sample> = samples.iter().copied().filter(|sample| sample.counts).collect();
@@ -84,6 +94,7 @@ impl Demand {
                 _ => demand_spans.push(*request),
             }
         }
+        let (counted, requests) = without_local_outages(samples, counted.into_iter().zip(requests), clients);
         // For each request, the latest end of it and all earlier requests.
         let latest_ends: Vec<Time> = requests
             .iter()
@@ -110,6 +121,16 @@ impl Demand {
         Demand { demand_spans, served, gaps }
     }
 
+    /// A part of the requests may be too few to show that a short gap was an outage. It is one if they waited in an outage of all requests.
+    pub(super) fn share_outages(&mut self, of_all: &[Unavailable], limits: &Limits) {
+        for gap in self.gaps.iter_mut().filter(|_| limits.follows_the_system()) {
+            let later = &of_all[of_all.partition_point(|outage| outage.until <= gap.from)..];
+            let mut overlapping = later.iter().take_while(|outage| outage.from < gap.until);
+            gap.is_outage |= overlapping
+                .any(|outage| outage.until.min(gap.until).since(outage.from.max(gap.from)) > limits.prompt());
+        }
+    }
+
     /// The total length of all demand spans.
     pub(super) fn measured(&self) -> Duration {
         self.demand_spans.iter().fold(Duration::ZERO, |sum, span| sum + span.until.since(span.from))
@@ -124,6 +145,33 @@ fn request(sample: &Sample, served: &[Time], end: Time) -> DemandSpan {
         served.get(next).copied().unwrap_or(end)
     });
     DemandSpan { from: sample.due, until }
+}
+
+/// The requests, as far as they show that nobody was served. A client's outage shows that only until a request succeeds that was sent after it
+/// began. Otherwise one client that is cut off would turn every pause of the others into an outage of all.
+fn without_local_outages<'s>(
+    samples: &[&Sample],
+    requests: impl Iterator<Item = (&'s Sample, DemandSpan)>,
+    clients: &BTreeMap<ClientId, Demand>,
+) -> (Vec<&'s Sample>, Vec<DemandSpan>) {
+    // For each time at which a successful request was sent, the first success of it and of all later ones.
+    let mut successes: Vec<(Time, Time)> =
+        samples.iter().filter_map(|sample| sample.sent.zip(sample.served())).collect();
+    successes.sort_unstable();
+    for index in (1..successes.len()).rev() {
+        successes[index - 1].1 = successes[index - 1].1.min(successes[index].1);
+    }
+    let others_served = |sample: &Sample| {
+        let gaps = &clients.get(&sample.client)?.gaps;
+        let outage = gaps[..gaps.partition_point(|gap| gap.from <= sample.due)].last()?;
+        let &(_, at) = successes.get(successes.partition_point(|&(sent, _)| sent <= outage.from))?;
+        (outage.is_outage && sample.due < outage.until && at < outage.until).then_some(at)
+    };
+    let clip = |(sample, span): (&'s Sample, DemandSpan)| match others_served(sample) {
+        None => Some((sample, span)),
+        Some(at) => (span.from < at).then(|| (sample, DemandSpan { until: span.until.min(at), ..span })),
+    };
+    requests.filter_map(clip).unzip()
 }
 
 fn gaps(
@@ -164,7 +212,6 @@ fn next_request(at: Time, requests: &[DemandSpan], latest_ends: &[Time]) -> Opti
 #[cfg(test)]
 mod tests {
     use stormglass_core::history::OperationId;
-    use stormglass_core::id::ClientId;
 
     use super::*;
     use crate::{Label, MeasurementSettings};
@@ -189,8 +236,12 @@ mod tests {
         let samples: Vec<Sample> = operations.iter().enumerate().map(sample).collect();
         let settings =
             MeasurementSettings { quiet: Duration::from_millis(100), ..MeasurementSettings::default() };
-        let mut demand =
-            Demand::of(&samples.iter().collect::<Vec<_>>(), &Limits::fixed(settings), ms(10_000));
+        let mut demand = Demand::of(
+            &samples.iter().collect::<Vec<_>>(),
+            &BTreeMap::new(),
+            &Limits::fixed(settings),
+            ms(10_000),
+        );
         demand.gaps.iter_mut().for_each(|gap| *gap = Gap::new(gap.from, gap.until, gap.ended));
         demand
     }

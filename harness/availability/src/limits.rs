@@ -48,8 +48,13 @@ impl Limits {
         limits
     }
 
+    /// Whether they are the limits for a run.
+    pub(super) const fn is_of_a_run(&self) -> bool {
+        self.usual.is_some()
+    }
+
     /// A scenario that changes `shortest` gets exactly that.
-    fn follows_the_system(&self) -> bool {
+    pub(super) fn follows_the_system(&self) -> bool {
         self.usual.is_some() && self.settings.shortest == MeasurementSettings::default().shortest
     }
 
@@ -74,6 +79,11 @@ impl Limits {
             requests.windows(2).map(|pair| pair[1].due.since(pair[0].due)).collect();
         let middle = intervals.len() / 2;
         self.settings.quiet.max(*intervals.select_nth_unstable(middle).1 * PAUSE)
+    }
+
+    /// The end of the planned pause if it is not later than `at`, else the beginning of the run.
+    pub(super) fn resumed_before(&self, at: Time) -> Time {
+        self.pause.as_ref().map(|pause| pause.end).filter(|&end| end <= at).unwrap_or(Time::ZERO)
     }
 
     /// Whether the time between two requests includes the end of the planned pause.

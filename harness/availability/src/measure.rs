@@ -80,9 +80,21 @@ pub(super) fn measure_samples(
         percentiles: BTreeMap::new(),
         events: events.clone(),
     };
-    let (faults, mut demands) = (Faults::of(events), BTreeMap::new());
-    for (scope, mut own) in scopes(samples) {
-        let demand = Demand::of(&own, limits, end);
+    let (faults, scopes, none) = (Faults::of(events), scopes(samples), BTreeMap::new());
+    let mut demands = BTreeMap::new();
+    for (scope, own) in &scopes {
+        if let Scope::Client(client) = scope {
+            demands.insert(*client, Demand::of(own, &none, limits, end));
+        }
+    }
+    for (scope, mut own) in scopes {
+        let mut demand = match scope {
+            Scope::Client(client) => demands.remove(&client).unwrap_or_default(),
+            _ => Demand::of(&own, if limits.is_of_a_run() { &demands } else { &none }, limits, end),
+        };
+        if let Some(whole) = measured.services.first() {
+            demand.share_outages(&whole.unavailable, limits);
+        }
         own.retain(|sample| sample.counts);
         if own.is_empty() {
             continue;

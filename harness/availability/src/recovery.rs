@@ -29,6 +29,8 @@ pub struct Interruption {
     pub recovered: bool,
     /// The first operation that the client sent in vain.
     pub operation: Option<OperationId>,
+    /// Whether it is the rest of a wait in which the client was cut off.
+    is_rest: bool,
 }
 
 impl Interruption {
@@ -66,14 +68,15 @@ pub(super) fn interruptions(
             let (before, during) =
                 sent.split_at(sent.partition_point(|it| it.completed.is_some_and(|at| at <= gap.from)));
             let last_served = before.iter().rev().find(|sample| sample.ok).and_then(|sample| sample.sent);
-            let onset = last_served.unwrap_or(Time::ZERO)..(gap.from + limits.prompt()).min(gap.until);
+            let onset = last_served.unwrap_or(Time::ZERO).max(limits.resumed_before(gap.from))
+                ..(gap.from + limits.prompt()).min(gap.until);
             let (cause, span) = match trigger(measured, &onset, gap) {
                 Some(cause) => (Some(cause), measured.events.span(cause).0..gap.certain.max(onset.end)),
                 None => (latest_before(measured, gap.until), gap.from..gap.until),
             };
             let (recovered, operation) =
                 (gap.ended != GapEnd::Never, during.first().and_then(|sample| sample.id));
-            let whole = Interruption { client, cause, span, recovered, operation };
+            let whole = Interruption { client, cause, span, recovered, operation, is_rest: false };
             all.extend(reachable_parts(whole, &away, limits));
         }
     }
@@ -87,7 +90,10 @@ fn trigger(measured: &Measured, onset: &Range<Time>, gap: &Gap) -> Option<Cause>
     let ends_term = |cause: Cause| measured.failovers.iter().any(|failover| failover.cause == Some(cause));
     let fits = |&cause: &Cause| {
         let (begin, end) = events.span(cause);
-        (onset.start..=onset.end).contains(&begin) && (end >= gap.from || ends_term(cause))
+        let mut failovers = measured.failovers.iter().filter(|failover| failover.cause == Some(cause));
+        let lasts =
+            end >= gap.from || failovers.any(|failover| failover.elected.is_none_or(|at| at >= gap.from));
+        (onset.start..=onset.end).contains(&begin) && lasts
     };
     events
         .causes()
@@ -116,7 +122,7 @@ fn reachable_parts(whole: Interruption, away: &[&Range<Time>], limits: &Limits) 
                 return vec![part];
             }
             let before = Interruption { span: part.span.start..away.start, recovered: true, ..part.clone() };
-            let after = Interruption { span: away.end..part.span.end, ..part };
+            let after = Interruption { span: away.end..part.span.end, is_rest: true, ..part };
             [before, after].into_iter().filter(|part| part.length() >= limits.long).collect()
         };
         parts = parts.into_iter().flat_map(split).collect();
@@ -151,10 +157,14 @@ pub(super) fn update_failovers(
     }
 }
 
-/// The longest interruption of each client by each cause. Without a cause, each one counts.
+/// The longest interruption of each client by each cause. Without a cause, each one counts. A client that was cut off did not wait
+/// for a recovery, so the rest of its wait counts only if it is the longest of all.
 pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
     let mut longest: BTreeMap<(ClientId, u8, usize), &Interruption> = BTreeMap::new();
-    for (index, one) in interruptions.iter().enumerate() {
+    let most = interruptions.iter().map(Interruption::length).max();
+    for (index, one) in
+        interruptions.iter().enumerate().filter(|(_, one)| !one.is_rest || Some(one.length()) == most)
+    {
         let key = match one.cause {
             Some(Cause::Fault(fault)) => (one.client, 0, fault),
             Some(Cause::Down(down)) => (one.client, 1, down),

@@ -56,22 +56,12 @@ impl<'a> RecoveryObjective<'a> {
         measures: Option<&Measures>,
     ) -> (Judgement, Vec<Figure>) {
         let windows = self.model.windows_of(plan, &run.injected_faults, &run.downs, run.end(plan));
-        let mut coverage = Coverage::new("region losses", 0, 0);
-        for injected in run.injected_faults.iter().filter(|injected| !injected.on.is_empty()) {
-            if let Fault::RegionOutage(_) | Fault::WanCut(_) = plan.faults[injected.fault].inject {
-                let loss = span_of(injected, run.stats.ended);
-                coverage.count(measures.is_some_and(|measures| {
-                    windows.iter().any(|window| self.decides(window, &loss, measures))
-                }));
-            }
+        let [coverage, from_start] = self.coverage(plan, run, &windows, measures);
+        let mut figures = Vec::new();
+        if from_start.judged + from_start.excused > 0 {
+            from_start.add_to(check, &mut figures);
         }
-        if coverage.judged + coverage.excused == 0 {
-            coverage = Coverage::new("runs without a region loss", 0, 0);
-            coverage.count(measures.is_some_and(|measures| {
-                windows.iter().any(|window| self.decides(window, &window.span, measures))
-            }));
-        }
-        let Some(measures) = measures else { return (Judgement::new(Verdict::Ok, coverage), Vec::new()) };
+        let Some(measures) = measures else { return (Judgement::new(Verdict::Ok, coverage), figures) };
         let waits = measures
             .interruptions()
             .iter()
@@ -81,18 +71,53 @@ impl<'a> RecoveryObjective<'a> {
             Some((interruption, wait)) => self.violation(check, plan, run, interruption, wait).into(),
             None => Verdict::Ok,
         };
-        (Judgement::new(verdict, coverage), self.figures(plan, measures, &waits))
+        figures.append(&mut self.figures(plan, measures, &waits));
+        (Judgement::new(verdict, coverage), figures)
     }
 
-    /// Whether the clocks ran to a result in this window while a region was lost: a client was served, and each one that was interrupted was
-    /// served again or missed the objective.
-    fn decides(&self, window: &Window, loss: &Range<Time>, measures: &Measures) -> bool {
-        let during = overlap(&window.span, loss);
-        let hit = || measures.interruptions().iter().filter(|it| !overlap(&it.span, &during).is_empty());
+    /// The region losses whose recovery was judged, and those of them that were within the fault model from their start. The clocks of the
+    /// others start when enough has returned.
+    fn coverage(
+        &self,
+        plan: &Plan,
+        run: &FinishedRun,
+        windows: &[Window],
+        measures: Option<&Measures>,
+    ) -> [Coverage; 2] {
+        let decides = |window: &Window, from: Time| {
+            measures.is_some_and(|measures| self.decides(window, from, measures))
+        };
+        let [mut all, mut from_start] =
+            ["region losses", "region losses from their start"].map(|of| Coverage::new(of, 0, 0));
+        for injected in run.injected_faults.iter().filter(|injected| !injected.on.is_empty()) {
+            if let Fault::RegionOutage(_) | Fault::WanCut(_) = plan.faults[injected.fault].inject {
+                let loss = span_of(injected, run.stats.ended);
+                let during = || {
+                    windows
+                        .iter()
+                        .filter(|window| window.span.start <= loss.end && window.span.end > loss.start)
+                };
+                all.count(during().any(|window| decides(window, window.span.start.max(loss.start))));
+                from_start.count(
+                    during().any(|window| window.span.start <= loss.start && decides(window, loss.start)),
+                );
+            }
+        }
+        if all.judged + all.excused == 0 {
+            all = Coverage::new("runs without a region loss", 0, 0);
+            all.count(windows.iter().any(|window| decides(window, window.span.start)));
+        }
+        [all, from_start]
+    }
+
+    /// Whether the clocks that ran in a window at `from` came to a result in it: a client missed the objective, or a client was served and
+    /// none was left waiting.
+    fn decides(&self, window: &Window, from: Time, measures: &Measures) -> bool {
+        let judged = from..window.span.end.min(from + self.rto);
+        let hit = || measures.interruptions().iter().filter(|it| !overlap(&it.span, &judged).is_empty());
         let missed = hit().any(|it| length(&overlap(&it.span, &window.span)) > self.rto);
-        let served = measures.next_success(during.start).is_some_and(|at| at < window.span.end);
-        !during.is_empty()
-            && (missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end))
+        let served = measures.next_success(from).is_some_and(|at| at < window.span.end);
+        missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end)
     }
 
     /// A sample of `RTO` for each recovery. It has the objective as its bound in a drill in which nothing is excused. Otherwise the bound is shown

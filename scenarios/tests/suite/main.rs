@@ -24,6 +24,7 @@ mod pasted_files;
 mod process;
 mod raft;
 mod reference;
+mod relations;
 mod released_files;
 mod schema;
 mod shrinking;

@@ -225,7 +225,7 @@ impl<'g> ViolationContext<'g> {
     }
 }
 
-/// The last few faults that were active during a conflicting operation or shortly before the violation.
+/// The last few faults that were active during a conflicting operation or shortly before the violation; else the last one.
 fn relevant_faults<'r>(
     violation: &Violation,
     run: &TracedRun<'r>,
@@ -240,7 +240,12 @@ fn relevant_faults<'r>(
     let overlaps = |injected: &&InjectedFault| {
         spans.iter().any(|&(from, to)| injected.at <= to && injected.until.is_none_or(|until| until >= from))
     };
-    let mut injected_faults: Vec<&InjectedFault> = run.injected_faults.iter().filter(overlaps).collect();
+    let earlier = || {
+        run.injected_faults.iter().filter(|injected| injected.at <= violated_at && !injected.on.is_empty())
+    };
+    let mut injected_faults: Vec<&InjectedFault> = earlier().filter(overlaps).collect();
+    // The consequences of a fault can come long after it.
+    injected_faults.extend(earlier().next_back().filter(|_| injected_faults.is_empty()));
     injected_faults.drain(..injected_faults.len().saturating_sub(FAULTS));
     injected_faults
 }

@@ -1,0 +1,61 @@
+//! A system that stops answering fails `recovers`, with and without a promise. One that only fails now and then passes.
+
+use stormglass_plan::scenario::{Scenario, TimedFault};
+use stormglass_plan::workload::{Kv, Mix};
+
+use super::*;
+
+const fn secs(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// The checks that some seeds of the default phases violate: 21 s of requests, 7 s without, and 2 s at the end.
+fn violated(toy: &Toy, faults: &[TimedFault]) -> Vec<String> {
+    let workload = Kv { rate: 20, mix: Mix { read: 1, write: 1, cas: 0 }, ..Kv::default() };
+    let scenario = Scenario::named("toy/dies").about("It answers.").system("toy").nodes(1).workload(workload);
+    let scenario = Scenario { params: to_table(toy), faults: faults.to_vec(), ..scenario };
+    let case =
+        Registry::new().with(SystemUnderTest::<Toy>::unjudged()).get("toy").unwrap().case(&scenario).unwrap();
+    let mut checks: Vec<String> =
+        (0..20).map(|seed| audited(&*case, Seed(seed)).unwrap().verdict.check().to_owned()).collect();
+    checks.dedup();
+    checks
+}
+
+fn pause() -> TimedFault {
+    TimedFault::at(secs(2)).lasts(secs(1)).inject(Fault::Pause(Pause { target: Target::All }))
+}
+
+#[test]
+fn a_system_that_stops_for_ever_fails() {
+    for promise in [None, Some(secs(1)), Some(secs(10))] {
+        for deadline in [None, Some(Duration::from_millis(300))] {
+            for faults in [&[][..], &[pause()]] {
+                for from in [secs(2), secs(25), Duration::from_millis(28_300)] {
+                    let (span, toy) = (vec![(from, secs(99))], Toy { promise, deadline, ..Toy::default() });
+                    // Before the promised time, only a silence that long is a violation.
+                    if promise == Some(secs(10)) && !faults.is_empty() && from > secs(2) {
+                        continue;
+                    }
+                    for toy in [Toy { ignores: span.clone(), ..toy.clone() }, Toy { refuses: span, ..toy }] {
+                        assert_eq!(violated(&toy, faults), ["recovers"], "{toy:?} {faults:?}");
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_system_without_a_promise_may_fail_often_or_for_long() {
+    assert_eq!(violated(&Toy { errors: 50, ..Toy::default() }, &[pause()]), [""]);
+    assert_eq!(violated(&Toy { refuses: vec![(secs(2), secs(20))], ..Toy::default() }, &[pause()]), [""]);
+}
+
+/// The promised time counts from the end of the fault, not from the end of the phase.
+#[test]
+fn a_fault_excuses_no_outage_beyond_the_promised_time() {
+    let toy = |until| Toy { refuses: vec![(secs(2), secs(until))], promise: Some(secs(3)), ..Toy::default() };
+    assert_eq!(violated(&toy(6), &[pause()]), [""]);
+    assert_eq!(violated(&toy(8), &[pause()]), ["recovers"]);
+}
