@@ -97,7 +97,7 @@ fn remove_expected_losses(beyond: &BudgetExceeded, verdicts: &mut Vec<Verdict>) 
 
 #[cfg(test)]
 mod tests {
-    use stormglass_core::time::Duration;
+    use stormglass_core::time::{Duration, Time};
     use stormglass_core::verdict::Violation;
 
     use super::*;
