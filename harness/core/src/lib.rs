@@ -129,6 +129,7 @@ pub mod time;
 pub mod random;
 pub mod retry;
 pub mod settings;
+mod settling;
 pub mod sorted;
 pub mod numbered;
 pub mod journal;

@@ -51,7 +51,8 @@ impl<P: Monitored> PartMonitor<P> for ReplicasCatchUp {
             {
                 let summary =
                     format!("entry {due} was committed at {since}, but {node} ends at entry {applied}");
-                return violated(NAME, at, node.to_string(), summary, Vec::new());
+                let verdict = violated(NAME, at, node.to_string(), summary, Vec::new());
+                return verdict.after_settling(at, self.lag, &group.faults());
             }
         }
         Verdict::Ok

@@ -48,7 +48,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Balancing>>> {
         Box::new(retries::RetryElsewhere::default()),
         Box::new(answers::ServedAsTold::default()),
         Box::new(reports::InOrder::default()),
-        Box::new(reports::LatestKnown),
+        Box::new(reports::LatestKnown::new(settings)),
         Box::new(in_flight::InFlightCounters::new(settings)),
         Box::new(expired::NoExpiredWork::new(settings)),
         Box::new(converged::AllChosenAgain::new(settings)),

@@ -161,7 +161,8 @@ impl<S: Commitment> Monitor<S> for AtomicCommitment<S::TxnId> {
                 let Some(transaction) = self.transactions.get(&txn) else { continue };
                 if transaction.voted.is_some_and(|voted| at.since(voted) > self.recovery) {
                     let summary = format!("AC5: all faults are over, but {node} never decided");
-                    verdict = verdict.and(violated(at, txn, summary, transaction));
+                    let blocked = violated(at, txn, summary, transaction);
+                    verdict = verdict.and(blocked.after_settling(at, self.recovery, &world.faults()));
                 }
             }
         }

@@ -121,7 +121,11 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
             Some(spare) if self.since + self.lag <= at => {
                 let summary =
                     format!("{spare} is not in the chain, which has not changed since {}", self.since);
-                violated(CHAIN_RESTORED, at, spare.to_string(), summary, Vec::new())
+                violated(CHAIN_RESTORED, at, spare.to_string(), summary, Vec::new()).after_settling(
+                    at,
+                    self.lag,
+                    &group.faults(),
+                )
             }
             _ => Verdict::Ok,
         }

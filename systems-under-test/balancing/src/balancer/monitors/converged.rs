@@ -105,7 +105,11 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has ignored health for {}, although all faults are over",
                         lasted.rounded()
                     );
-                    return violated(self.name(), at, node, summary, Vec::new());
+                    return violated(self.name(), at, node, summary, Vec::new()).after_settling(
+                        at,
+                        self.bound,
+                        &world.faults(),
+                    );
                 }
             }
             for &server in &accepting {
@@ -115,7 +119,11 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has left out {server} for {}, although all faults are over",
                         absent.rounded()
                     );
-                    return violated(self.name(), at, server, summary, Vec::new());
+                    return violated(self.name(), at, server, summary, Vec::new()).after_settling(
+                        at,
+                        self.bound,
+                        &world.faults(),
+                    );
                 }
             }
         }

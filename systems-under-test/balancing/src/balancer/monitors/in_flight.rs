@@ -55,7 +55,11 @@ impl Monitor<Balancing> for InFlightCounters {
             if counted > 0 && quiet {
                 let summary =
                     format!("{node} still counts {counted} requests in flight, although there are none");
-                return violated(self.name(), at, node, summary, Vec::new());
+                return violated(self.name(), at, node, summary, Vec::new()).after_settling(
+                    at,
+                    self.quiet,
+                    &world.faults(),
+                );
             }
         }
         Verdict::Ok

@@ -3,10 +3,11 @@
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
 use super::{balancer, balancers, servers, violated};
+use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
 /// How many of a server's latest reports may still be in flight.
@@ -55,7 +56,16 @@ impl Monitor<Balancing> for InOrder {
 
 /// Compares the reports that balancers know at the end with those that servers sent.
 #[derive(Clone)]
-pub(super) struct LatestKnown;
+pub(super) struct LatestKnown {
+    /// The time in which a server sends [`MAX_IN_FLIGHT`] reports.
+    in_flight: Duration,
+}
+
+impl LatestKnown {
+    pub(super) fn new(settings: &Settings) -> LatestKnown {
+        LatestKnown { in_flight: settings.heartbeat_interval * MAX_IN_FLIGHT }
+    }
+}
 
 impl Monitor<Balancing> for LatestKnown {
     fn name(&self) -> &'static str {
@@ -80,7 +90,11 @@ impl Monitor<Balancing> for LatestKnown {
                     let summary = format!(
                         "{node} knows load report {known} of the current incarnation of {id}, which has sent {sent}"
                     );
-                    return violated(self.name(), at, id, summary, Vec::new());
+                    return violated(self.name(), at, id, summary, Vec::new()).after_settling(
+                        at,
+                        self.in_flight,
+                        &world.faults(),
+                    );
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! A server that has missed commands learns them when it is connected again.
 
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
@@ -11,17 +12,26 @@ use crate::multi_paxos::{Event, MultiPaxos};
 
 const NAME: &str = "servers-catch-up";
 
-/// When commands were chosen.
+/// When commands were chosen, and when servers were added.
 #[derive(Clone, Debug)]
 pub(super) struct ServersCatchUp {
-    /// Servers may still lack commands that were chosen so shortly before the end of the run.
+    /// Servers may still lack commands if these were chosen, or the servers were added, so shortly before the end of the run.
     within: Duration,
     chosen: Vec<(Time, Index)>,
+    /// The last command that any server has executed.
+    executed: Index,
+    /// The servers that have not always been members, and since when they are. `None` for a spare one.
+    added: SortedMap<NodeId, Option<Time>>,
 }
 
 impl ServersCatchUp {
     pub(super) fn new(settings: &Settings) -> ServersCatchUp {
-        ServersCatchUp { within: settings.election_timeout_max * 20, chosen: Vec::new() }
+        ServersCatchUp {
+            within: settings.election_timeout_max * 20,
+            chosen: Vec::new(),
+            executed: Index::ZERO,
+            added: SortedMap::new(),
+        }
     }
 }
 
@@ -37,12 +47,26 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
     fn on_event(
         &mut self,
         at: Time,
-        _node: NodeId,
+        node: NodeId,
         event: &Event<M::Command>,
-        _group: &dyn GroupView<MultiPaxos<M>>,
+        group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
         if let Event::Chosen { index, .. } = *event {
             self.chosen.push((at, index));
+        }
+        if M::ADMINISTERED
+            && let Event::Applied { .. } = event
+            && let Some(replica) = group.part(node).and_then(MultiPaxos::replica)
+            && replica.learner.applied > self.executed
+        {
+            self.executed = replica.learner.applied;
+            for &server in group.nodes() {
+                if !replica.is_member(server) {
+                    self.added.insert(server, None);
+                } else if let Some(added) = self.added.get_mut(&server) {
+                    added.get_or_insert(at);
+                }
+            }
         }
         Verdict::Ok
     }
@@ -58,12 +82,16 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
             if let Some(replica) = group.part(server).and_then(MultiPaxos::replica)
                 && replica.learner.applied < due
                 && latest.is_some_and(|latest| latest.is_member(server))
+                && self
+                    .added
+                    .get(&server)
+                    .is_none_or(|added| added.is_some_and(|added| added + self.within <= at))
             {
                 let summary = format!(
                     "{server} has executed the commands up to index {}, but index {due} was chosen more than {} before the end",
                     replica.learner.applied, self.within
                 );
-                return violated(NAME, at, due, summary);
+                return violated(NAME, at, due, summary).after_settling(at, self.within, &group.faults());
             }
         }
         Verdict::Ok

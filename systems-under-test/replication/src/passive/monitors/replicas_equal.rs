@@ -17,12 +17,14 @@ pub(super) struct ReplicasEqual {
     /// Entries that are younger than this at the end may still be in flight.
     in_flight: Duration,
     primary: Option<NodeId>,
+    /// When it became primary. Until its first messages arrive, the others may have entries of its predecessor.
+    promoted: Time,
     written: Vec<(Time, Lsn)>,
 }
 
 impl ReplicasEqual {
     pub(super) fn new(in_flight: Duration) -> ReplicasEqual {
-        ReplicasEqual { in_flight, primary: None, written: Vec::new() }
+        ReplicasEqual { in_flight, primary: None, promoted: Time::ZERO, written: Vec::new() }
     }
 
     /// The position that every log must have reached at the end.
@@ -50,7 +52,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
     ) -> Verdict {
         match *event {
             Event::BecamePrimary { .. } => {
-                self.primary = Some(node);
+                (self.primary, self.promoted) = (Some(node), at);
                 self.written.clear();
             }
             Event::Appended { last, .. } if self.primary == Some(node) => self.written.push((at, last.lsn)),
@@ -77,7 +79,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
             }
         };
         let evidence: Vec<String> = group.nodes().iter().filter_map(differs).collect();
-        if evidence.is_empty() {
+        if evidence.is_empty() || at < self.promoted + self.in_flight {
             return Verdict::Ok;
         }
         let summary = format!(
@@ -85,6 +87,10 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
             self.in_flight,
             evidence.len()
         );
-        violated(NAME, at, "logs".to_owned(), summary, evidence)
+        violated(NAME, at, "logs".to_owned(), summary, evidence).after_settling(
+            at,
+            self.in_flight,
+            &group.faults(),
+        )
     }
 }
