@@ -19,6 +19,8 @@ pub struct LocalClock {
     wall_offset: Skew,
     /// What the wall clock shows while it is frozen.
     frozen: Option<Time>,
+    /// Whether periodic timers start in step, as in plans of format 1.
+    pub(crate) format_1: bool,
 }
 
 /// The pace of a clock since the last change.
@@ -56,7 +58,13 @@ impl LocalClock {
     /// Clocks without any error.
     #[must_use]
     pub const fn new() -> LocalClock {
-        LocalClock { monotonic: Pace::TRUE, wall: Pace::TRUE, wall_offset: Skew::ZERO, frozen: None }
+        LocalClock {
+            monotonic: Pace::TRUE,
+            wall: Pace::TRUE,
+            wall_offset: Skew::ZERO,
+            frozen: None,
+            format_1: false,
+        }
     }
 
     /// What the wall clock shows at true time `now`.

@@ -1,4 +1,4 @@
-//! The former names of renamed items. They keep older programs compiling.
+//! The former names of renamed items, and the hosts of older plans. They keep older programs compiling and older plans running.
 
 #![allow(missing_docs, deprecated, reason = "each deprecation names the item that has the documentation")]
 
@@ -39,7 +39,27 @@ pub mod words {
     pub type Words = crate::durable_counters::DurableCounters;
 }
 
+impl crate::clock::LocalClock {
+    /// The clocks of a host in a plan of format 1, whose periodic timers start in step.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn of_format_1() -> Self {
+        let mut clock = Self::new();
+        clock.format_1 = true;
+        clock
+    }
+}
+
 impl crate::disk::Disk {
+    /// An empty disk in a plan of format 1. A failed sync loses all its writes, bit rot also hits deleted files, and holes have space.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_format_1() -> Self {
+        let mut disk = Self::new();
+        disk.format_1 = true;
+        disk
+    }
+
     #[deprecated(note = "use `add_fault`")]
     pub fn afflict(&mut self, disk_fault: DiskFault) {
         self.add_fault(disk_fault);

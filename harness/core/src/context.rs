@@ -101,6 +101,17 @@ impl<'a, S: System> Context<'a, S> {
         &mut self.draws
     }
 
+    /// The time until a periodic timer first fires: a random part of `period` that is not zero.
+    ///
+    /// All nodes start together. A timer that begins with a whole period fires at the same times in every seed, so the time to notice
+    /// a fault depends on when the scenario injects it. In plans of format 1, the result is the whole period.
+    pub fn first_period(&mut self, period: Duration) -> Duration {
+        if self.clock.format_1 || period.is_zero() {
+            return period;
+        }
+        Duration::from_nanos(self.draws.between(1, period.as_nanos()))
+    }
+
     /// Sends a message. The network can lose, duplicate, delay and reorder it.
     #[inline]
     pub fn send(&mut self, to: impl Into<Address>, message: S::Message) {

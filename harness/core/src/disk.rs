@@ -10,6 +10,8 @@
 //!   (`disk/power_loss.rs`). File names change in order, as in a journaling file system: a prefix of the unsynced creations,
 //!   renames and removals survives.
 //!
+//! A failed sync may have written any part of its changes: see `disk/failed_sync.rs`.
+//!
 //! A host can have several drives instead of one disk: see `disk/drives.rs`.
 //!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
@@ -23,14 +25,20 @@ use crash::Undo;
 use drives::Drives;
 use file::File;
 
+mod bit_rot;
+mod content;
 mod disk_fault;
 mod crash;
 mod describe;
 mod drives;
+mod failed_sync;
 mod file;
 mod power_loss;
+mod syncs;
 
 pub use crate::compat::disk::*;
+#[cfg(test)]
+mod model_tests;
 #[cfg(test)]
 mod tests;
 
@@ -88,8 +96,8 @@ impl std::error::Error for DiskError {}
 pub enum SyncFate {
     /// The sync succeeds. Its changes are durable.
     Durable,
-    /// The sync returns an error and drops its changes from the list of unsynced changes. A later successful sync does not write
-    /// them. Linux behaves like this (Rebello et al., ATC 2020).
+    /// The sync returns an error and drops its changes from the list of unsynced changes. A later successful sync writes them
+    /// only if their page was written again. Linux behaves like this (Rebello et al., ATC 2020).
     Failed,
     /// The sync returns success, but its changes are still in the cache of the device. They become durable with the next
     /// successful sync, and are lost if the host loses power before it.
@@ -111,6 +119,8 @@ pub struct Disk {
     /// What the changes of the current step replaced, newest last. `None` if no crash can happen within the step.
     undo: Option<Vec<Undo>>,
     drives: Option<Box<Drives>>,
+    /// Whether faults behave as in plans of format 1.
+    pub(crate) format_1: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -138,6 +148,7 @@ impl Disk {
             && self.names.is_empty()
             && self.disk_faults.is_empty()
             && self.undo.is_none()
+            && !self.format_1
     }
 
     /// An empty disk.
@@ -216,10 +227,13 @@ impl Disk {
         if self.disk_faults.is_empty() {
             return Ok(offset);
         }
-        if (offset + len) as u64 > self.len(file) && self.is_full() {
+        let cached = &self.files[file.0 as usize].cached;
+        let fills_hole = !self.format_1 && cached.has_hole(&(offset..offset + len));
+        if (offset + len > cached.len() || fills_hole) && self.is_full() {
             return Err(DiskError::Full);
         }
-        if !self.is_exposed(file) {
+        let has_data = self.format_1 || (len > 0 && self.is_live(file));
+        if !has_data || !self.is_exposed(file) {
             return Ok(offset);
         }
         let misdirected = |kind: &DiskFaultKind| match kind {
@@ -268,51 +282,9 @@ impl Disk {
         Ok(self.change_names(NameChange::Remove(name.to_owned())))
     }
 
-    /// Starts a sync of all changes made so far in `target`. [`Disk::finish_sync`] completes it.
-    pub fn begin_sync(&mut self, target: SyncTarget) -> SyncId {
-        self.syncs_begun += 1;
-        let id = SyncId(self.syncs_begun);
-        self.syncs.push(Sync { id, target, before: WriteMark(self.changes) });
-        id
-    }
-
-    /// Whether this sync is in progress. A crash aborts it.
-    #[must_use]
-    pub fn is_syncing(&self, id: SyncId) -> bool {
-        self.syncs.iter().any(|sync| sync.id == id)
-    }
-
-    /// Whether no sync is in progress.
-    #[must_use]
-    pub fn is_idle(&self) -> bool {
-        self.syncs.is_empty()
-    }
-
-    /// Completes a sync with the result `fate`. Returns `None` if the sync is not in progress.
-    pub fn finish_sync(&mut self, id: SyncId, fate: SyncFate) -> Option<Result<(), DiskError>> {
-        let index = self.syncs.iter().position(|sync| sync.id == id)?;
-        let Sync { target, before, .. } = self.syncs.remove(index);
-        match target {
-            SyncTarget::File(file) => match fate {
-                SyncFate::Lied if self.is_exposed(file) => {
-                    self.damage_drive();
-                }
-                SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
-                SyncFate::Failed => self.files[file.0 as usize].drop_writes(before),
-            },
-            SyncTarget::Directory => {
-                let covered = self.pending_names.partition_point(|(mark, _)| *mark < before);
-                if fate == SyncFate::Durable {
-                    for (_, change) in self.pending_names.drain(..covered) {
-                        apply_name(&mut self.durable_names, &change);
-                    }
-                }
-            }
-        }
-        Some(match fate {
-            SyncFate::Durable | SyncFate::Lied => Ok(()),
-            SyncFate::Failed => Err(DiskError::Io),
-        })
+    /// Whether a file has a name. A node cannot find the others after a restart.
+    fn is_live(&self, file: FileId) -> bool {
+        self.names.values().any(|&named| named == file)
     }
 
     fn next_mark(&mut self) -> WriteMark {

@@ -161,7 +161,7 @@ impl Source {
     pub fn plan_head(&self, systems: &[&str]) -> Result<PlanHead, Diagnostics> {
         let head: PossibleHead = self.parse()?;
         let missing = match (head.format, head.scenario, head.system) {
-            (Some(format), ..) if format != i64::from(FORMAT) => {
+            (Some(format), ..) if !(1..=i64::from(FORMAT)).contains(&format) => {
                 return Err(self.diagnose(&Problem::other_format(format)).into());
             }
             (Some(_), Some(scenario), Some(system)) => {

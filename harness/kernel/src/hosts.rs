@@ -4,12 +4,12 @@
 //! read only a gate and a node, and with ten thousand hosts memory accesses decide the speed.
 
 use stormglass_core::clock::LocalClock;
-use stormglass_core::cluster::Cluster;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
+use stormglass_plan::plan::Plan;
 
 use crate::compiled_once::CompiledOnce;
 use crate::queue::Key;
@@ -18,7 +18,7 @@ use crate::timers::{Popped, Timers};
 
 pub(crate) use client::ClientState;
 pub(crate) use clock::HostClock;
-pub(crate) use disk_faults::DiskFaults;
+pub(crate) use disk_faults::{DiskFaults, empty_disk};
 pub(crate) use inbox::{Inbox, Input, NextInput};
 pub(crate) use pending_crash::{CrashTrigger, PendingCrash};
 pub(crate) use repeated_crash::{RecoveryPosition, RepeatedCrash};
@@ -83,11 +83,13 @@ struct Machine<S: System> {
 }
 
 impl<S: System> Hosts<S> {
-    pub(crate) fn new(system: &S, cluster: &Cluster) -> Hosts<S> {
+    pub(crate) fn new(system: &S, plan: &Plan) -> Hosts<S> {
+        let cluster = &plan.cluster;
+        let clock = if plan.format == 1 { LocalClock::of_format_1() } else { LocalClock::new() };
         let hosts = cluster.len();
         let machine = || Machine {
-            clock: CompiledOnce(HostClock::new()),
-            disk: CompiledOnce(Disk::new()),
+            clock: CompiledOnce(HostClock::new(clock)),
+            disk: CompiledOnce(empty_disk(plan)),
             disk_faults: CompiledOnce(DiskFaults::new()),
             inbox: Inbox::new(),
             kept_down_by: Vec::new(),

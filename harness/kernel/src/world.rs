@@ -90,7 +90,7 @@ impl<S: System> World<S> {
         let cluster = &plan.cluster;
         let mut world = World {
             schedule: first_events(&plan),
-            hosts: Hosts::new(&system, cluster),
+            hosts: Hosts::new(&system, &plan),
             network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),

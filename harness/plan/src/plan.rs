@@ -25,8 +25,11 @@ use crate::topology::Topology;
 
 pub use crate::compat::plan::*;
 
-/// The format of saved plans. It increases when older plans could not be read or would have another meaning.
-pub const FORMAT: u32 = 1;
+/// The format of new plans. It increases when older plans could not be read or would have another meaning.
+///
+/// Plans of all earlier formats open, and run as they did. Format 1 has a simpler model of disk faults, and its periodic timers start in
+/// step.
+pub const FORMAT: u32 = 2;
 
 /// Exactly what happens in one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -90,7 +90,7 @@ impl Problem {
         };
         Problem::new("format", format!("the plan has format {format}, which this version cannot read"))
             .found(format.to_string())
-            .expected(format!("format {FORMAT}"))
+            .expected(format!("a format from 1 to {FORMAT}"))
             .help(help)
     }
 }

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::file::{File, Replaced};
+use super::content::Replaced;
+use super::file::File;
 use super::power_loss::Written;
 use super::{Disk, FileId, WriteMark, apply_name};
 use crate::random::{Draws, Ratio};
@@ -32,7 +33,7 @@ impl CrashLoss {
     }
 }
 
-/// How much data a crash destroyed.
+/// How much data a crash destroyed. Deleted files do not count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CrashDamage {
     /// Bytes of unsynced writes that were lost.
@@ -62,7 +63,7 @@ impl Disk {
     #[inline]
     pub(super) fn remember(&mut self, mark: WriteMark, file: FileId, from: usize, to: usize) {
         if let Some(undo) = &mut self.undo {
-            let replaced = self.files[file.0 as usize].replaced(from, to);
+            let replaced = self.files[file.0 as usize].cached.replaced(from, to);
             undo.push(Undo { mark, file, replaced });
         }
     }
@@ -88,26 +89,26 @@ impl Disk {
     pub fn crash(&mut self, loss: CrashLoss, atomic: usize, draws: &mut Draws) -> CrashDamage {
         self.syncs.clear();
         self.undo = None;
-        let mut damage = CrashDamage::default();
+        let (mut damage, mut to_deleted_files) = (CrashDamage::default(), CrashDamage::default());
+        if !loss.is_power_loss() {
+            return damage;
+        }
+        for index in 0..self.files.len() {
+            let counts = !self.files[index].pending.is_empty() && self.is_live(FileId(index as u32));
+            let (file, damage) =
+                (&mut self.files[index], if counts { &mut damage } else { &mut to_deleted_files });
+            match loss {
+                CrashLoss::Nothing | CrashLoss::Everything => damage.bytes_lost += file.pending_len(),
+                CrashLoss::Sectors(share) => {
+                    _ = file.write_back(Written::Share(share), atomic, draws, damage)
+                }
+                CrashLoss::Any => _ = file.write_back(file.draw_written(draws), atomic, draws, damage),
+            }
+            file.lose_cache();
+        }
         let kept = match loss {
-            CrashLoss::Nothing => return damage,
-            CrashLoss::Everything => {
-                for file in &mut self.files {
-                    damage.bytes_lost += file.pending_len();
-                    file.lose_cache();
-                }
-                0
-            }
-            CrashLoss::Sectors(_) | CrashLoss::Any => {
-                for file in &mut self.files {
-                    let written = match loss {
-                        CrashLoss::Sectors(share) => Written::Share(share),
-                        _ => file.draw_written(draws),
-                    };
-                    file.lose_power(written, atomic, draws, &mut damage);
-                }
-                draws.between(0, self.pending_names.len() as u64) as usize
-            }
+            CrashLoss::Everything => 0,
+            _ => draws.between(0, self.pending_names.len() as u64) as usize,
         };
         for (_, change) in self.pending_names.drain(..).take(kept) {
             apply_name(&mut self.durable_names, &change);
@@ -119,9 +120,9 @@ impl Disk {
     /// Deletes all files permanently, or the content of one drive. The host must be down. Returns the number of durable bytes that were deleted.
     pub fn wipe(&mut self) -> u64 {
         if let Some(drive) = self.damage_drive() {
-            return std::mem::take(drive).durable.len() as u64;
+            return std::mem::take(&mut self.files[drive.0 as usize]).durable.len() as u64;
         }
-        let bytes = self.files.iter().map(|file| file.durable.len() as u64).sum();
+        let bytes = self.names.values().map(|file| self.files[file.0 as usize].durable.len() as u64).sum();
         self.names.clear();
         self.durable_names.clear();
         self.pending_names.clear();

@@ -1,6 +1,6 @@
-//! Disk faults: read errors, a full disk, misdirected writes and bit rot.
+//! Disk faults: read errors, a full disk and misdirected writes.
 //!
-//! Misdirected writes and bit rot change only the durable content. Reads see them after a power loss, when the cache is empty.
+//! A misdirected write changes only the durable content. Reads see it after a power loss, when the cache is empty.
 
 use super::Disk;
 use crate::random::{CausalId, Draws, Purpose, Ratio};
@@ -30,7 +30,7 @@ impl DiskFault {
 pub enum DiskFaultKind {
     /// This share of reads fails with an input/output error.
     Unreadable(Ratio),
-    /// Changes that make a file larger fail.
+    /// Changes that need space fail: new files, changes that make a file larger, and writes into a hole.
     Full,
     /// This share of writes reaches a wrong sector of the file on disk. The cached content is correct.
     Misdirected(Ratio),
@@ -54,33 +54,6 @@ impl Disk {
         affected
     }
 
-    /// Flips random bits of the durable content. Reads see them after the next power loss, when the cache is empty. Returns the
-    /// number of flipped bits: 0 if nothing is durable.
-    pub fn flip_bits(&mut self, bits: u32, draws: &mut Draws) -> u64 {
-        let files = match self.damage_drive() {
-            Some(drive) => std::slice::from_mut(drive),
-            None => &mut self.files[..],
-        };
-        let sizes: Vec<u64> = files.iter().map(|file| file.durable.len() as u64).collect();
-        let whole: u64 = sizes.iter().sum();
-        if whole == 0 {
-            return 0;
-        }
-        for _ in 0..bits {
-            let mut bit = draws.below(whole * 8);
-            for (file, size) in files.iter_mut().zip(&sizes) {
-                match bit.checked_sub(size * 8) {
-                    Some(beyond) => bit = beyond,
-                    None => {
-                        file.flip(bit);
-                        break;
-                    }
-                }
-            }
-        }
-        u64::from(bits)
-    }
-
     /// Whether a fault affects this access. `rate` returns the probability for faults of the kind in question. Returns further
     /// draws of the fault.
     pub(super) fn triggers(&mut self, rate: impl Fn(&DiskFaultKind) -> Option<Ratio>) -> Option<Draws> {
@@ -96,7 +69,7 @@ impl Disk {
         None
     }
 
-    /// Whether a change that makes a file larger fails.
+    /// Whether a change that needs space fails.
     pub(super) fn is_full(&mut self) -> bool {
         !self.disk_faults.is_empty()
             && self.triggers(|kind| (*kind == DiskFaultKind::Full).then_some(Ratio::ONE)).is_some()

@@ -55,10 +55,10 @@ impl Disk {
     }
 
     /// Records that a fault destroys data. Returns the drive that it hits, if the host has drives.
-    pub(super) fn damage_drive(&mut self) -> Option<&mut File> {
+    pub(super) fn damage_drive(&mut self) -> Option<FileId> {
         let drives = self.drives.as_mut()?;
         drives.damaged = true;
-        Some(&mut self.files[drives.files[drives.exposed].0 as usize])
+        Some(drives.files[drives.exposed])
     }
 }
 

@@ -1,15 +1,21 @@
 //! One file: its cached content, its durable content, and the unsynced changes in order.
 
+use std::ops::Range;
+
 use super::WriteMark;
+use super::content::{Content, Replaced};
+use super::failed_sync::FailedPages;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct File {
-    pub(super) cached: Vec<u8>,
-    pub(super) durable: Vec<u8>,
+    pub(super) cached: Content,
+    pub(super) durable: Content,
     /// The unsynced changes, in order.
     pub(super) pending: Vec<Change>,
     /// The bytes of all pending writes. One buffer avoids an allocation for each write.
     pub(super) pending_bytes: Vec<u8>,
+    /// `None` if no sync has failed since the cache was last empty.
+    pub(super) failed: Option<Box<FailedPages>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -24,32 +30,36 @@ pub(super) enum ChangeKind {
     SetLen { len: usize },
 }
 
-/// What one change replaced in the cache.
-#[derive(Clone, Debug)]
-pub(super) struct Replaced {
-    len: usize,
-    offset: usize,
-    bytes: Vec<u8>,
+impl Change {
+    /// The range of the file that this change writes.
+    pub(super) const fn range(&self) -> Range<usize> {
+        match self.kind {
+            ChangeKind::Write { offset, len, .. } => offset..offset + len,
+            ChangeKind::SetLen { .. } => 0..0,
+        }
+    }
 }
 
 impl File {
     /// Writes to the cached content at `offset`. A sync will write the same bytes to the disk at `disk_offset`.
     pub(super) fn write(&mut self, mark: WriteMark, offset: usize, disk_offset: usize, bytes: &[u8]) {
+        self.cached.put(offset, bytes);
+        let (disk_offset, bytes) = match &self.failed {
+            Some(failed) if disk_offset == offset => {
+                let dirty = failed.dirtied_by(offset..offset + bytes.len(), self.cached.len());
+                (dirty.start, &self.cached[dirty])
+            }
+            _ => (disk_offset, bytes),
+        };
         let start = self.pending_bytes.len();
         self.pending_bytes.extend_from_slice(bytes);
         let kind = ChangeKind::Write { offset: disk_offset, start, len: bytes.len() };
         self.pending.push(Change { mark, kind });
-        put(&mut self.cached, offset, bytes);
-    }
-
-    /// Flips one bit of the durable content.
-    pub(super) fn flip(&mut self, bit: u64) {
-        self.durable[(bit / 8) as usize] ^= 1 << (bit % 8);
     }
 
     pub(super) fn set_len(&mut self, mark: WriteMark, len: usize) {
         self.pending.push(Change { mark, kind: ChangeKind::SetLen { len } });
-        self.cached.resize(len, 0);
+        self.cached.resize(len);
     }
 
     /// Applies the pending changes before `before` to the durable content.
@@ -58,35 +68,28 @@ impl File {
         for change in &self.pending[..count] {
             match change.kind {
                 ChangeKind::Write { offset, start, len } => {
-                    put(&mut self.durable, offset, &self.pending_bytes[start..start + len]);
+                    self.durable.put(offset, &self.pending_bytes[start..start + len]);
+                    if let Some(failed) = &mut self.failed {
+                        failed.repair(&change.range());
+                    }
                 }
-                ChangeKind::SetLen { len } => self.durable.resize(len, 0),
+                ChangeKind::SetLen { len } => self.durable.resize(len),
             }
         }
         self.pending.drain(..count);
         self.drop_old_bytes();
     }
 
-    /// Drops the pending writes before `before`, so that they never become durable. Changes of the length stay pending: they are in
-    /// the journal of the file system, not in the pages that failed.
+    /// A failed sync in a plan of format 1: the pending writes before `before` never become durable.
     pub(super) fn drop_writes(&mut self, before: WriteMark) {
         self.pending
             .retain(|change| change.mark >= before || matches!(change.kind, ChangeKind::SetLen { .. }));
         self.drop_old_bytes();
     }
 
-    /// The cached bytes between two offsets, and the length of the file: enough to undo a change of this range or of the length.
-    pub(super) fn replaced(&self, from: usize, to: usize) -> Replaced {
-        let len = self.cached.len();
-        let offset = from.min(len);
-        Replaced { len, offset, bytes: self.cached[offset..to.clamp(offset, len)].to_vec() }
-    }
-
     /// Undoes the latest change, whose position is `mark`.
     pub(super) fn undo(&mut self, mark: WriteMark, replaced: &Replaced) {
-        let Replaced { len, offset, bytes } = replaced;
-        self.cached.resize(*len, 0);
-        self.cached[*offset..*offset + bytes.len()].copy_from_slice(bytes);
+        self.cached.restore(replaced);
         self.pending.truncate(self.pending.partition_point(|change| change.mark < mark));
     }
 
@@ -94,21 +97,18 @@ impl File {
     pub(super) fn lose_cache(&mut self) {
         self.pending.clear();
         self.pending_bytes.clear();
-        self.cached.clone_from(&self.durable);
+        self.failed = None;
+        self.cached.copy_from(&self.durable);
     }
 
     /// The number of bytes in pending writes.
     pub(super) fn pending_len(&self) -> u64 {
-        let len = |change: &Change| match change.kind {
-            ChangeKind::Write { len, .. } => len as u64,
-            ChangeKind::SetLen { .. } => 0,
-        };
-        self.pending.iter().map(len).sum()
+        self.pending.iter().map(|change| change.range().len() as u64).sum()
     }
 
     /// Removes bytes that no pending write needs, when they are at least half of the buffer. Without this, the buffer of a file that
     /// always has a pending write would grow forever.
-    fn drop_old_bytes(&mut self) {
+    pub(super) fn drop_old_bytes(&mut self) {
         let start = |change: &Change| match change.kind {
             ChangeKind::Write { start, .. } => Some(start),
             ChangeKind::SetLen { .. } => None,
@@ -125,17 +125,12 @@ impl File {
     }
 }
 
-/// Writes `bytes` at `offset`. Fills a gap before them with zeros.
-pub(super) fn put(content: &mut Vec<u8>, offset: usize, bytes: &[u8]) {
-    let end = offset + bytes.len();
-    if offset == content.len() {
-        content.extend_from_slice(bytes);
-        return;
-    }
-    if content.len() < end {
-        content.resize(end, 0);
-    }
-    content[offset..end].copy_from_slice(bytes);
+/// How many of the first `len` bytes of a file none of these changes cuts off.
+pub(super) fn untruncated(len: usize, changes: &[Change]) -> usize {
+    changes.iter().fold(len, |shortest, change| match change.kind {
+        ChangeKind::SetLen { len } => shortest.min(len),
+        ChangeKind::Write { .. } => shortest,
+    })
 }
 
 #[cfg(test)]

@@ -14,15 +14,17 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::CrashDamage;
-use super::file::{ChangeKind, File, put};
+use super::file::{ChangeKind, File};
 use crate::random::{Draws, Ratio};
 
 /// The size of a sector in bytes. Most disks write a sector atomically.
 pub const SECTOR: usize = 512;
 
-/// Which sectors had been written back when the power failed.
+/// Which sectors had been written back when the power or a sync failed.
 #[derive(Clone, Copy)]
 pub(super) enum Written {
+    /// All, with their newest content.
+    All,
     /// Each with this probability.
     Share(Ratio),
     /// Only the sector at this offset. It is torn if the disk can tear sectors.
@@ -51,7 +53,7 @@ impl File {
     pub(super) fn draw_written(&self, draws: &mut Draws) -> Written {
         // Every write is equally likely: a short one is often a header or a commit record.
         let writes: Vec<_> = (0..self.pending.len())
-            .map(|index| self.range_of(index))
+            .map(|index| self.pending[index].range())
             .filter(|range| !range.is_empty())
             .collect();
         let offset = draws.pick(&writes).map(|range| range.start + draws.below(range.len() as u64) as usize);
@@ -62,29 +64,30 @@ impl File {
         }
     }
 
-    /// The host loses power while the page cache is written back.
-    pub(super) fn lose_power(
+    /// Makes a part of the pending changes durable, and leaves all of them pending. Returns how many changes of the length were written.
+    pub(super) fn write_back(
         &mut self,
         written: Written,
         atomic: usize,
         draws: &mut Draws,
         damage: &mut CrashDamage,
-    ) {
+    ) -> usize {
         let kept = self.kept_writes(written, atomic, draws);
-        let mut lengths = self.kept_lengths(&kept, written, draws);
+        let kept_lengths = self.kept_lengths(&kept, written, draws);
+        let mut lengths = kept_lengths;
         let mut kept = kept.into_iter().peekable();
         for (index, change) in self.pending.iter().enumerate() {
             match change.kind {
                 ChangeKind::SetLen { len } if lengths > 0 => {
                     lengths -= 1;
-                    self.durable.resize(len, 0);
+                    self.durable.resize(len);
                 }
                 ChangeKind::SetLen { .. } => {}
                 ChangeKind::Write { offset, start, len } => {
                     let mut held = 0;
                     while let Some((_, range)) = kept.next_if(|(write, _)| *write == index) {
                         let from = start + range.start - offset;
-                        put(&mut self.durable, range.start, &self.pending_bytes[from..from + range.len()]);
+                        self.durable.put(range.start, &self.pending_bytes[from..from + range.len()]);
                         held += range.len();
                     }
                     damage.bytes_lost += (len - held) as u64;
@@ -92,7 +95,7 @@ impl File {
                 }
             }
         }
-        self.lose_cache();
+        kept_lengths
     }
 
     /// The parts of pending writes that reached the disk, in order.
@@ -100,7 +103,7 @@ impl File {
         let size = atomic.max(SECTOR);
         let mut sectors: BTreeMap<usize, Sector> = BTreeMap::new();
         for index in 0..self.pending.len() {
-            let range = self.range_of(index);
+            let range = self.pending[index].range();
             if !range.is_empty() {
                 for number in range.start / size..=(range.end - 1) / size {
                     sectors.entry(number).or_default().writes.push(index);
@@ -109,14 +112,16 @@ impl File {
         }
         let mut kept = Vec::new();
         for (number, mut sector) in sectors {
-            let within =
-                |index: usize| intersection(&self.range_of(index), &(number * size..(number + 1) * size));
+            let within = |index: usize| {
+                intersection(&self.pending[index].range(), &(number * size..(number + 1) * size))
+            };
             let all = sector.writes.len();
             let chosen = matches!(written, Written::Only(at) | Written::AllBut(at) if at / size == number);
             sector.held = match written {
                 Written::Share(share) if draws.chance(share) => draws.between(1, all as u64) as usize,
                 Written::Only(_) if chosen && atomic >= SECTOR => all,
                 Written::AllBut(_) if !chosen => all,
+                Written::All => all,
                 _ => 0,
             };
             let lost = sector.writes[sector.held..].iter().map(|&index| within(index));
@@ -158,14 +163,6 @@ impl File {
         let certain = changes.iter().rposition(required).map_or(0, |last| last + 1);
         let share = if let Written::Share(share) = written { share } else { Ratio::from_percent(50) };
         certain + changes[certain..].iter().take_while(|_| draws.chance(share)).count()
-    }
-
-    /// The range of the file that the pending change at this index writes.
-    fn range_of(&self, index: usize) -> Range<usize> {
-        match self.pending[index].kind {
-            ChangeKind::Write { offset, len, .. } => offset..offset + len,
-            ChangeKind::SetLen { .. } => 0..0,
-        }
     }
 }
 

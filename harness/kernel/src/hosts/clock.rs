@@ -14,8 +14,8 @@ pub(crate) struct HostClock {
 }
 
 impl HostClock {
-    pub(super) const fn new() -> HostClock {
-        HostClock { local: LocalClock::new(), drifts: Vec::new(), frozen_by: Vec::new() }
+    pub(super) const fn new(local: LocalClock) -> HostClock {
+        HostClock { local, drifts: Vec::new(), frozen_by: Vec::new() }
     }
 
     #[inline(always)]

@@ -1,13 +1,19 @@
 //! The active faults of a disk that change its syncs.
 
-use stormglass_core::disk::{Disk, SyncFate, SyncId};
+use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{FailSync, FailSyncOnce, Fault, LyingSync, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::PlannedFault;
+use stormglass_plan::plan::{Disks, Plan, PlannedFault};
 
 use crate::injected_faults::InjectedFaults;
+use crate::queue::FOLLOW_UP;
+
+/// A new disk with the model of faults that the format of the plan has.
+pub(crate) fn empty_disk(plan: &Plan) -> Disk {
+    if plan.format == 1 { Disk::of_format_1() } else { Disk::new() }
+}
 
 #[derive(Clone, Debug)]
 pub(crate) struct DiskFaults {
@@ -93,8 +99,25 @@ impl DiskFaults {
         delay
     }
 
-    /// The result of a sync that is due. `None` if a fault stalls it, or if a crash has aborted it.
-    pub(crate) fn sync_fate(
+    /// Ends a sync that is due. `None` if a fault stalls it, or if a crash has aborted it.
+    pub(crate) fn end_sync(
+        &mut self,
+        disk: &mut Disk,
+        sync: SyncId,
+        id: CausalId,
+        disks: &Disks,
+        faults: &mut InjectedFaults,
+    ) -> Option<Result<(), DiskError>> {
+        match self.sync_fate(disk, sync, id, faults)? {
+            SyncFate::Failed => {
+                let mut draws = Draws::new(id.child(FOLLOW_UP), Purpose::Disk);
+                disk.fail_sync(sync, disks.atomic_write as usize, &mut draws)
+            }
+            fate => disk.finish_sync(sync, fate),
+        }
+    }
+
+    fn sync_fate(
         &mut self,
         disk: &Disk,
         sync: SyncId,
@@ -130,7 +153,9 @@ impl DiskFaults {
                 break;
             }
         }
-        if let (_, Some(fault)) = fate {
+        if let (_, Some(fault)) = fate
+            && (fate.0 == SyncFate::Failed || disk.can_lie(sync))
+        {
             faults.effect(fault).syncs += 1;
         }
         Some(fate.0)

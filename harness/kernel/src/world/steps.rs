@@ -186,8 +186,9 @@ impl<S: System> World<S> {
     /// A sync is due.
     pub(super) fn end_sync(&mut self, host: u32, sync: SyncId, id: CausalId) {
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
-        let Some(fate) = disk_faults.sync_fate(disk, sync, id, &mut self.faults) else { return };
-        let Some(result) = disk.finish_sync(sync, fate) else { return };
+        let Some(result) = disk_faults.end_sync(disk, sync, id, &self.plan.disk, &mut self.faults) else {
+            return;
+        };
         if !self.hosts.is_node(host) {
             return;
         }

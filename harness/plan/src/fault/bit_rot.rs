@@ -1,6 +1,6 @@
 use super::prelude::*;
 
-/// Bits of durable data flip, once.
+/// Bits of durable data flip, once. Deleted files are not hit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(inline)]

@@ -1,6 +1,6 @@
 use super::prelude::*;
 
-/// Syncs fail with an input/output error, and what they covered is lost at the next crash.
+/// Syncs fail with an input/output error, after they have written any part of their changes. A power loss destroys the rest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(inline)]
@@ -14,7 +14,7 @@ pub struct FailSync {
 impl Definition for FailSync {
     const NAME: &str = "fail-sync";
     const FAMILY: Family = Family::Disk;
-    const ABOUT: &str = "syncs fail, and what they covered is not durable";
+    const ABOUT: &str = "syncs fail, and any part of what they covered is not durable";
     const EXAMPLE: &str = r#"{ fail-sync = { target = "one", rate = 0.1 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
 

@@ -1,6 +1,6 @@
 use super::prelude::*;
 
-/// There is no space left: writes that would grow a file fail.
+/// There is no space left: writes that would grow a file or fill a hole in it fail.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[schemars(inline)]

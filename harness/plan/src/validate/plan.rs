@@ -27,7 +27,7 @@ impl Plan {
             // The other checks iterate over all members.
             return problems;
         }
-        if self.format != FORMAT {
+        if !(1..=FORMAT).contains(&self.format) {
             problems.push(Problem::other_format(i64::from(self.format)));
         }
         if nodes == 0 {

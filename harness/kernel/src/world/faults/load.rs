@@ -1,6 +1,5 @@
 //! Faults of the load, and of clients.
 
-use stormglass_core::disk::Disk;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Draws};
@@ -8,7 +7,7 @@ use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{ClientDeath, Fault, Target};
 
-use crate::hosts::Input;
+use crate::hosts::{Input, empty_disk};
 use crate::queue::FOLLOW_UP;
 use crate::schedule::ControlEvent;
 use crate::world::World;
@@ -53,7 +52,7 @@ impl<S: System> World<S> {
         }
         self.hosts.stop(host, index);
         // The next client runs on a new machine.
-        *self.hosts.disk_mut(host) = Disk::new();
+        *self.hosts.disk_mut(host) = empty_disk(&self.plan);
         let now = self.now();
         self.ledger.add_event(host, id, now);
         let open = self.hosts.client_mut(host as usize).and_then(|client| {

@@ -1,0 +1,96 @@
+//! The beginning and the end of a sync.
+
+use super::{Disk, DiskError, SECTOR, Sync, SyncFate, SyncId, SyncTarget, WriteMark, apply_name};
+use crate::random::Draws;
+
+impl Disk {
+    /// Starts a sync of all changes made so far in `target`. [`Disk::finish_sync`] completes it.
+    pub fn begin_sync(&mut self, target: SyncTarget) -> SyncId {
+        self.syncs_begun += 1;
+        let id = SyncId(self.syncs_begun);
+        self.syncs.push(Sync { id, target, before: WriteMark(self.changes) });
+        id
+    }
+
+    /// Whether this sync is in progress. A crash aborts it.
+    #[must_use]
+    pub fn is_syncing(&self, id: SyncId) -> bool {
+        self.syncs.iter().any(|sync| sync.id == id)
+    }
+
+    /// Whether no sync is in progress.
+    #[must_use]
+    pub fn is_idle(&self) -> bool {
+        self.syncs.is_empty()
+    }
+
+    /// Whether [`SyncFate::Lied`] would leave data unsynced that this sync must make durable.
+    #[must_use]
+    pub fn can_lie(&self, id: SyncId) -> bool {
+        let Some(sync) = self.syncs.iter().find(|sync| sync.id == id) else { return false };
+        let oldest = match sync.target {
+            SyncTarget::File(file) if self.is_exposed(file) && self.is_live(file) => {
+                self.files[file.0 as usize].pending.first().map(|change| change.mark)
+            }
+            SyncTarget::File(_) => None,
+            SyncTarget::Directory => self.pending_names.first().map(|(mark, _)| *mark),
+        };
+        oldest.is_some_and(|mark| mark < sync.before)
+    }
+
+    /// Completes a sync with the result `fate`. Returns `None` if the sync is not in progress.
+    ///
+    /// A sync that fails here has written nothing. With [`Disk::fail_sync`] it may have written any part.
+    pub fn finish_sync(&mut self, id: SyncId, fate: SyncFate) -> Option<Result<(), DiskError>> {
+        self.end_sync(id, fate, SECTOR, None)
+    }
+
+    /// Lets a sync fail after it has written a random part of its changes. The disk writes units of `atomic` bytes atomically. Returns
+    /// `None` if the sync is not in progress.
+    pub fn fail_sync(
+        &mut self,
+        id: SyncId,
+        atomic: usize,
+        draws: &mut Draws,
+    ) -> Option<Result<(), DiskError>> {
+        self.end_sync(id, SyncFate::Failed, atomic, Some(draws))
+    }
+
+    fn end_sync(
+        &mut self,
+        id: SyncId,
+        fate: SyncFate,
+        atomic: usize,
+        draws: Option<&mut Draws>,
+    ) -> Option<Result<(), DiskError>> {
+        let index = self.syncs.iter().position(|sync| sync.id == id)?;
+        let Sync { target, before, .. } = self.syncs.remove(index);
+        match target {
+            SyncTarget::File(file) => match fate {
+                SyncFate::Lied if self.is_exposed(file) => {
+                    self.damage_drive();
+                }
+                SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
+                SyncFate::Failed if self.format_1 => self.files[file.0 as usize].drop_writes(before),
+                SyncFate::Failed => self.files[file.0 as usize].fail_sync(before, atomic, draws),
+            },
+            SyncTarget::Directory => {
+                let covered = self.pending_names.partition_point(|(mark, _)| *mark < before);
+                let written = match (fate, draws) {
+                    (SyncFate::Durable, _) => covered,
+                    (SyncFate::Failed, Some(draws)) if !self.format_1 => {
+                        draws.between(0, covered as u64) as usize
+                    }
+                    _ => 0,
+                };
+                for (_, change) in self.pending_names.drain(..written) {
+                    apply_name(&mut self.durable_names, &change);
+                }
+            }
+        }
+        Some(match fate {
+            SyncFate::Durable | SyncFate::Lied => Ok(()),
+            SyncFate::Failed => Err(DiskError::Io),
+        })
+    }
+}
