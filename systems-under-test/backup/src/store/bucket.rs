@@ -2,8 +2,9 @@
 
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_kit::Setup;
+use stormglass_kit::{Setup, crc32c};
 
+use super::request::CONFLICT;
 use super::{Body, Condition, Object, Request, Response, StoreBug, StoreSettings, Tag};
 
 /// With more unfinished uploads, the oldest is aborted.
@@ -13,8 +14,18 @@ const UPLOADS_MAX: usize = 32;
 pub(super) struct Bucket {
     setup: Setup<StoreSettings, StoreBug>,
     objects: SortedMap<String, Versions>,
-    /// The parts of unfinished uploads, the oldest upload first.
-    uploads: Vec<(u64, SortedMap<u32, Body>)>,
+    /// The unfinished uploads, the oldest first.
+    uploads: Vec<Upload>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Upload {
+    id: u64,
+    parts: SortedMap<u32, Body>,
+    /// The hashes of the keys of the objects that were deleted since it began.
+    deleted: Vec<u32>,
+    /// Whether a conflict has ended it. It keeps its place in the list, because the journal does not record conflicts.
+    aborted: bool,
 }
 
 #[derive(Clone, Default)]
@@ -45,7 +56,7 @@ impl Bucket {
         match condition {
             Condition::Always => true,
             Condition::Absent => latest.is_none() || self.setup.has(StoreBug::IfAbsentIgnored),
-            Condition::Matches(tag) => latest.is_some_and(|object| object.tag == tag),
+            Condition::Matches(tag) => latest.is_some_and(|object| object.tag.checksum == tag.checksum),
         }
     }
 
@@ -60,16 +71,22 @@ impl Bucket {
             {
                 Response::BadChecksum
             }
-            Request::Put { key, condition, .. } if !self.satisfies(key, *condition) => {
-                Response::PreconditionFailed
-            }
+            Request::Put { key, condition, .. } if !self.satisfies(key, *condition) => self.refusal(key),
             Request::Put { key, body, .. } => self.put(key, body.clone(), listed_at),
             Request::PutPart { upload, part, body, .. } => self.put_part(*upload, *part, body),
             Request::Complete { key, condition, .. }
                 if !self.satisfies(key, *condition)
                     && !self.setup.has(StoreBug::MultipartIgnoresCondition) =>
             {
-                Response::PreconditionFailed
+                self.refusal(key)
+            }
+            Request::Complete {
+                key, upload, condition: Condition::Absent | Condition::Matches(_), ..
+            } if self
+                .upload(*upload)
+                .is_some_and(|upload| upload.deleted.contains(&crc32c(key.as_bytes()))) =>
+            {
+                self.conflict(request)
             }
             Request::Complete { key, upload, parts, .. } => match self.join(*upload, parts) {
                 Some(body) => self.put(key, body, listed_at),
@@ -78,6 +95,25 @@ impl Bucket {
             Request::Delete(keys) => self.delete(keys, now, listed_at),
             Request::List { prefix, from } => self.list(prefix, from, now),
         }
+    }
+
+    /// Refuses a conditional write that conflicts with a concurrent change, and ends its upload.
+    pub(super) fn conflict(&mut self, request: &Request) -> Response {
+        if let Request::Complete { upload: id, .. } = request
+            && let Some(upload) = self.uploads.iter_mut().find(|upload| upload.id == *id)
+        {
+            upload.aborted = true;
+        }
+        CONFLICT
+    }
+
+    /// The response to a write whose condition is false.
+    fn refusal(&self, key: &str) -> Response {
+        if self.versions(key).is_empty() { Response::NotFound } else { Response::PreconditionFailed }
+    }
+
+    fn upload(&self, id: u64) -> Option<&Upload> {
+        self.uploads.iter().find(|upload| upload.id == id && !upload.aborted)
     }
 
     fn get(&self, key: &str, version: Option<u32>) -> Option<&Object> {
@@ -98,14 +134,14 @@ impl Bucket {
     }
 
     fn put_part(&mut self, upload: u64, part: u32, body: &Body) -> Response {
-        let position = self.uploads.iter().position(|(id, _)| *id == upload).unwrap_or_else(|| {
+        let position = self.uploads.iter().position(|open| open.id == upload).unwrap_or_else(|| {
             if self.uploads.len() == UPLOADS_MAX {
                 self.uploads.remove(0);
             }
-            self.uploads.push((upload, SortedMap::new()));
+            self.uploads.push(Upload { id: upload, ..Upload::default() });
             self.uploads.len() - 1
         });
-        let stored = self.uploads[position].1.entry(part).or_default();
+        let stored = self.uploads[position].parts.entry(part).or_default();
         if !self.setup.has(StoreBug::RepeatedPartAppended) {
             stored.0.clear();
         }
@@ -115,12 +151,11 @@ impl Bucket {
 
     /// Ends an upload and returns its content. Changes nothing if a part is missing.
     fn join(&mut self, upload: u64, parts: &[u32]) -> Option<Body> {
-        let position = self.uploads.iter().position(|(id, _)| *id == upload)?;
-        let mut body = Body::default();
+        let (stored, mut body) = (&self.upload(upload)?.parts, Body::default());
         for part in parts {
-            body.0.extend_from_slice(&self.uploads[position].1.get(part)?.0);
+            body.0.extend_from_slice(&stored.get(part)?.0);
         }
-        self.uploads.remove(position);
+        self.uploads.retain(|open| open.id != upload);
         Some(body)
     }
 
@@ -128,6 +163,7 @@ impl Bucket {
         self.objects.retain(|key, versions| {
             if !versions.all.is_empty() && keys.contains(key) {
                 *versions = Versions { all: Vec::new(), listed_at };
+                self.uploads.iter_mut().for_each(|upload| upload.deleted.push(crc32c(key.as_bytes())));
             }
             !versions.all.is_empty() || now < versions.listed_at
         });
@@ -179,6 +215,45 @@ mod tests {
         bucket.put_part(7, 0, &Body(vec![1]));
         assert_eq!(bucket.join(7, &[0, 1]), Some(Body(vec![1, 2])));
         assert_eq!(bucket.join(7, &[0, 1]), None);
+    }
+
+    fn write(bucket: &mut Bucket, byte: u8, condition: Condition) -> Response {
+        let (key, body) = ("a".to_owned(), Body(vec![byte]));
+        execute(bucket, &Request::Put { key, checksum: body.checksum(), body, condition })
+    }
+
+    fn execute(bucket: &mut Bucket, request: &Request) -> Response {
+        bucket.execute(request, Time::ZERO, Time::ZERO)
+    }
+
+    #[test]
+    fn a_tag_matches_whenever_the_object_has_its_content() {
+        let mut bucket = bucket();
+        let Response::Stored(tag) = write(&mut bucket, 1, Condition::Absent) else { panic!() };
+        write(&mut bucket, 2, Condition::Always);
+        assert_eq!(write(&mut bucket, 3, Condition::Matches(tag)), Response::PreconditionFailed);
+        write(&mut bucket, 1, Condition::Always);
+        assert!(matches!(write(&mut bucket, 3, Condition::Matches(tag)), Response::Stored(_)));
+        execute(&mut bucket, &Request::Delete(vec!["a".to_owned()]));
+        assert_eq!(write(&mut bucket, 4, Condition::Matches(tag)), Response::NotFound);
+    }
+
+    #[test]
+    fn a_deletion_during_a_conditional_upload_ends_it_with_a_conflict() {
+        let mut bucket = bucket();
+        let complete = |upload| Request::Complete {
+            key: "a".to_owned(),
+            upload,
+            parts: vec![0],
+            condition: Condition::Absent,
+        };
+        write(&mut bucket, 1, Condition::Always);
+        bucket.put_part(7, 0, &Body(vec![2]));
+        execute(&mut bucket, &Request::Delete(vec!["a".to_owned()]));
+        assert_eq!(execute(&mut bucket, &complete(7)), CONFLICT);
+        assert_eq!(execute(&mut bucket, &complete(7)), Response::NotFound);
+        bucket.put_part(8, 0, &Body(vec![2]));
+        assert!(matches!(execute(&mut bucket, &complete(8)), Response::Stored(_)));
     }
 
     #[test]

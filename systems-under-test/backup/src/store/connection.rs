@@ -64,10 +64,13 @@ impl StoreConnection {
 
     /// Reads a version of an object, or the latest. The response is `Found` or `NotFound`.
     pub fn get(&mut self, key: &str, version: Option<u32>, cx: &mut dyn Host) {
+        self.upload = None;
         self.request(Request::Get { key: key.to_owned(), version }, cx);
     }
 
     /// Writes an object, in parts if it has more than `part_size` bytes. The response is `Stored` or `PreconditionFailed`.
+    ///
+    /// After a conflict with a concurrent change, the connection writes again, with a new upload if there are parts.
     pub fn put(
         &mut self,
         key: String,
@@ -127,8 +130,19 @@ impl StoreConnection {
                 self.upload.as_mut()?.stored.push(part);
                 self.upload_from(part + 1, cx);
             }
+            // Either the upload is missing, or the object that must match.
+            (Request::Complete { key, condition: Condition::Matches(_), .. }, Response::NotFound) => {
+                self.request(Request::Get { key, version: None }, cx);
+            }
+            (request @ (Request::Put { .. } | Request::Get { .. }), Response::NotFound)
+                if request.condition().is_some() || self.upload.is_some() =>
+            {
+                return Some(self.finish(&Response::PreconditionFailed, cx));
+            }
             // The store has aborted the upload, or an earlier attempt has completed it.
-            (Request::Complete { .. }, Response::NotFound) => {
+            (Request::Complete { .. }, Response::NotFound) | (Request::Get { .. }, Response::Found(_))
+                if self.upload.is_some() =>
+            {
                 let upload = self.upload.as_mut()?;
                 (upload.id, upload.stored) = (cx.rng().next(), Vec::new());
                 self.upload_from(0, cx);

@@ -11,11 +11,11 @@
 //! ```
 //!
 //! **Promises.** Reads and writes of an object are linearizable, and a response shows only what is durable. A write checks its condition
-//! atomically. A multipart upload appears whole or not at all. All versions of an object stay readable until it is deleted. Listings are
+//! atomically, and compares only the content. A multipart upload appears whole or not at all. All versions of an object stay readable until it is deleted. Listings are
 //! sorted, come in pages, and are at most `listing-lag` old.
 //!
 //! **Not promised.** A request can be slow, throttled, truncated or executed twice, and an error does not mean that it had no effect.
-//! [`StoreSettings`] sets how often. While its region is down, a store does not respond.
+//! [`StoreSettings`] sets how often. A conditional write can conflict with a concurrent change even if its condition holds. While its region is down, a store does not respond.
 //!
 //! **Assumptions.** The disk keeps what it has synced: it stands for the replication inside a real store. Its journal is never compacted.
 //!

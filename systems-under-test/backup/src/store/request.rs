@@ -60,6 +60,30 @@ pub enum Request {
     },
 }
 
+/// 409 `ConditionalRequestConflict`. It shares its variant with 503, because clients send both requests again.
+pub(super) const CONFLICT: Response = Response::SlowDown;
+
+impl Request {
+    /// Whether this request changes the object with this key, if it succeeds.
+    pub(super) fn changes(&self, object: &str) -> bool {
+        match self {
+            Request::Put { key, .. } | Request::Complete { key, .. } => key == object,
+            Request::Delete(keys) => keys.iter().any(|key| key == object),
+            Request::Get { .. } | Request::PutPart { .. } | Request::List { .. } => false,
+        }
+    }
+
+    /// The key and the condition, if this is a conditional write.
+    pub(super) fn condition(&self) -> Option<(&str, Condition)> {
+        match self {
+            Request::Put { key, condition, .. } | Request::Complete { key, condition, .. } => {
+                (*condition != Condition::Always).then_some((key, *condition))
+            }
+            _ => None,
+        }
+    }
+}
+
 /// The condition of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Condition {
@@ -67,7 +91,7 @@ pub enum Condition {
     Always,
     /// The object does not exist: `If-None-Match: *`.
     Absent,
-    /// The latest version has this tag: `If-Match`.
+    /// The latest version has the checksum of this tag: `If-Match`. Its number does not count, so it may be a later version with the same content.
     Matches(Tag),
 }
 
@@ -76,7 +100,7 @@ pub enum Condition {
 pub enum Response {
     /// The requested version.
     Found(Object),
-    /// The object, version or part does not exist (404).
+    /// The object, version or part does not exist (404). This is also the response to [`Condition::Matches`] without an object.
     NotFound,
     /// The new version has this tag.
     Stored(Tag),
@@ -95,7 +119,8 @@ pub enum Response {
     BadChecksum,
     /// The request may or may not have had an effect (500).
     InternalError,
-    /// There are too many requests (503).
+    /// The request had no effect, and may be sent again: there are too many requests (503), or a conditional write conflicts with
+    /// a concurrent change of its object (409). After a conflict, a multipart upload no longer exists and must begin again.
     SlowDown,
 }
 
@@ -108,12 +133,12 @@ pub struct Object {
     pub body: Body,
 }
 
-/// Identifies a version of an object, like an entity tag in HTTP.
+/// Identifies a version of an object and its content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tag {
-    /// The versions of each object count from 1.
+    /// The version id. The versions of each object count from 1.
     pub version: u32,
-    /// The checksum of the content.
+    /// The checksum of the content. It is the entity tag (`ETag`), which conditions compare.
     pub checksum: u32,
 }
 

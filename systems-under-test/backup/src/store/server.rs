@@ -26,11 +26,29 @@ pub struct ObjectStore {
     bucket: Bucket,
     journal: Boot<Journal<WORDS>>,
     /// Slow requests, by the number of their timer.
-    slow: SortedMap<u32, (Address, u64, Request)>,
+    slow: SortedMap<u32, Admitted>,
+    /// The changes that are not durable yet, with their ends in the journal.
+    unsynced: VecDeque<(Position, Request)>,
     /// Responses that wait until the journal is durable up to a position.
     responses: VecDeque<(Position, Address, Message)>,
     /// Admitted requests have used the allowed rate up to this time.
     rate_used: Time,
+}
+
+/// A request that the store will execute.
+#[derive(Clone, Debug)]
+struct Admitted {
+    from: Address,
+    id: u64,
+    request: Request,
+    /// Whether this is a conditional write, and another change of its object was in progress at the same time.
+    contended: bool,
+}
+
+impl Admitted {
+    fn overlap_with(&mut self, change: &Request) {
+        self.contended |= self.request.condition().is_some_and(|(key, _)| change.changes(key));
+    }
 }
 
 impl Part for ObjectStore {
@@ -51,6 +69,7 @@ impl ObjectStore {
             bucket: Bucket::new(setup),
             journal: Boot::Unread,
             slow: SortedMap::new(),
+            unsynced: VecDeque::new(),
             responses: VecDeque::new(),
             rate_used: Time::ZERO,
         }
@@ -87,8 +106,8 @@ impl ObjectStore {
             Timer::Disk if matches!(self.journal, Boot::Unread) => self.on_start(cx),
             Timer::Disk => self.flush(cx),
             Timer::Slow(number) => {
-                if let Some((from, id, request)) = self.slow.remove(&number) {
-                    self.execute(from, id, request, cx);
+                if let Some(admitted) = self.slow.remove(&number) {
+                    self.execute(admitted, cx);
                     self.flush(cx);
                 }
             }
@@ -160,21 +179,31 @@ impl ObjectStore {
         {
             *condition = Condition::Always;
         }
+        let mut admitted = Admitted { from, id, request, contended: false };
+        self.unsynced.iter().for_each(|(_, change)| admitted.overlap_with(change));
         if cx.rng().chance(settings.slow) {
             let number = self.slow.last_key_value().map_or(0, |(last, _)| last + 1);
-            self.slow.insert(number, (from, id, request));
+            self.slow.insert(number, admitted);
             let delay = up_to(settings.slow_for, cx.rng());
             cx.set_timer(Timer::Slow(number), delay);
         } else {
-            self.execute(from, id, request, cx);
+            self.execute(admitted, cx);
         }
         Ok(())
     }
 
-    fn execute(&mut self, from: Address, id: u64, request: Request, cx: &mut dyn Host) {
+    fn execute(&mut self, admitted: Admitted, cx: &mut dyn Host) {
+        let Admitted { from, id, request, contended } = admitted;
         let Boot::Running(journal) = &mut self.journal else { return };
         let (settings, now) = (self.setup.settings, cx.elapsed());
-        let response = self.bucket.execute(&request, now, now + up_to(settings.listing_lag, cx.rng()));
+        // If the other change has made the condition false, the store may report either.
+        let conflicts = |(key, condition)| self.bucket.satisfies(key, condition) || cx.rng().below(2) == 0;
+        let response = if contended && request.condition().is_some_and(conflicts) {
+            cx.point("conflict");
+            self.bucket.conflict(&request)
+        } else {
+            self.bucket.execute(&request, now, now + up_to(settings.listing_lag, cx.rng()))
+        };
         let changed = matches!(response, Response::Stored(_) | Response::Done);
         let in_memory =
             self.setup.has(StoreBug::PartsNotDurable) && matches!(request, Request::PutPart { .. });
@@ -184,11 +213,15 @@ impl ObjectStore {
             records[0][0] |= FIRST;
             records[last][0] |= LAST;
             records.iter().for_each(|record| _ = journal.append(record));
-            match request {
-                Request::Put { key, .. } | Request::Complete { key, .. } => cx.emit(Event::Stored(key)),
-                Request::Delete(keys) => cx.emit(Event::Deleted(keys)),
+            match &request {
+                Request::Put { key, .. } | Request::Complete { key, .. } => {
+                    cx.emit(Event::Stored(key.clone()))
+                }
+                Request::Delete(keys) => cx.emit(Event::Deleted(keys.clone())),
                 _ => {}
             }
+            self.slow.values_mut().for_each(|waiting| waiting.overlap_with(&request));
+            self.unsynced.push_back((journal.end(), request));
         }
         let response = if cx.rng().chance(settings.ambiguous) { Response::InternalError } else { response };
         let response = Message::Response(id, response);
@@ -203,6 +236,7 @@ impl ObjectStore {
         if journal.flush(cx).is_err() {
             cx.set_timer(S::timer(Timer::Disk), DISK_RETRY);
         }
+        while self.unsynced.pop_front_if(|(end, _)| *end <= journal.durable()).is_some() {}
         while let Some((_, to, response)) = self.responses.pop_front_if(|(end, ..)| *end <= journal.durable())
         {
             cx.point("before-reply");
