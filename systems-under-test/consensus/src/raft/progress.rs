@@ -21,6 +21,8 @@ pub(super) struct Peer {
     pub(super) match_index: Index,
     /// The index before the entries in flight. Their number is limited by `max-entries-in-flight`.
     pub(super) window_start: Index,
+    /// A smaller limit of the entries in flight, after the follower has refused some. It grows with each acknowledged entry.
+    pub(super) window: u64,
     /// The snapshot that the follower receives, if it needs one.
     pub(super) transfer: Transfer,
     /// The latest round that the follower has responded to.
@@ -38,6 +40,7 @@ impl Peer {
             next_index: last.next(),
             match_index: Index::ZERO,
             window_start: last,
+            window: u64::MAX,
             transfer: Transfer::default(),
             round: 0,
             active: true,

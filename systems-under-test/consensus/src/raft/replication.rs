@@ -21,6 +21,10 @@ use super::read::PendingRead;
 use super::replica::{Replica, RoleState};
 use super::types::{Command, Entry, Index, Position, Sequence, Term};
 
+/// How many messages may be in flight to a follower that has refused one. A follower refuses each message that overtakes an earlier one.
+/// If the leader answered with its whole window again, the messages would multiply.
+const MESSAGES_AFTER_REFUSAL: u64 = 4;
+
 /// "Volatile state on leaders (reinitialized after election)" (Figure 2).
 #[derive(Clone, Debug)]
 pub(super) struct Leader<M: StateMachine> {
@@ -191,7 +195,7 @@ impl<M: StateMachine> Replica<M> {
         }
         let settings = &self.setup.settings;
         let in_flight = peer.next_index.0.saturating_sub(peer.window_start.next().0);
-        let room = u64::from(settings.max_entries_in_flight).saturating_sub(in_flight);
+        let room = peer.window.min(settings.max_entries_in_flight.into()).saturating_sub(in_flight);
         missing.min(room).min(u64::from(settings.max_entries_per_append))
     }
 
@@ -242,6 +246,7 @@ impl<M: StateMachine> Replica<M> {
         peer.active = true;
         // Responses can arrive out of order, but matchIndex never decreases.
         let news = matched > peer.match_index.max(self.commit_index);
+        peer.window = peer.window.saturating_add(matched.0.saturating_sub(peer.window_start.0));
         peer.match_index = peer.match_index.max(matched);
         peer.window_start = peer.window_start.max(matched);
         peer.next_index = peer.next_index.max(matched.next());
@@ -279,6 +284,7 @@ impl<M: StateMachine> Replica<M> {
         if news {
             peer.next_index = retry.min(previous).max(peer.match_index.next());
             peer.window_start = peer.next_index.previous();
+            peer.window = MESSAGES_AFTER_REFUSAL * u64::from(self.setup.settings.max_entries_per_append);
         }
         self.on_round_answered(peer_index, round, cx);
         if news {
