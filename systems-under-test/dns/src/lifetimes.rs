@@ -12,7 +12,7 @@ pub struct Lifetimes {
     pub ttl: Duration,
     /// How long the absence of a name may be cached.
     pub negative_ttl: Duration,
-    /// How long a resolver sends no queries after all name servers have failed.
+    /// How long a resolver sends no queries after all name servers have failed. It is also the TTL of stale records.
     pub failure_ttl: Duration,
     /// How long after their expiry a resolver still serves records, if all name servers have failed.
     pub serve_stale: Duration,
@@ -42,5 +42,19 @@ impl Lifetimes {
     /// If the timeout is zero.
     pub fn check(&self) -> Result<(), SettingsError> {
         nonzero_spans(&[("query-timeout", self.query_timeout)])
+    }
+
+    /// The time between two queries of a client with a resolver of its own. It asks when it opens its first connection after the TTL.
+    #[must_use]
+    pub fn refresh_cycle(&self) -> Duration {
+        match self.connection_age.as_nanos() {
+            0 => self.ttl,
+            age => self.connection_age * self.ttl.as_nanos().div_ceil(age).max(1),
+        }
+    }
+
+    /// The longest TTL of stale records. It is never zero (RFC 8767, section 4).
+    pub(crate) fn stale_ttl(&self) -> Duration {
+        self.failure_ttl.max(self.query_timeout)
     }
 }

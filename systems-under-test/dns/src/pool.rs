@@ -5,7 +5,7 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_core::random::Draws;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 
 use crate::{Answer, DnsBug, Endpoint, Endpoints, Lifetimes, Name, Query, Records, Reply};
 
@@ -32,6 +32,10 @@ pub struct Pool {
     cached: Option<Reply>,
     /// The endpoint of the connection, and when it was opened.
     connection: Option<(Endpoint, Time)>,
+    /// How old the first connection is when it is opened.
+    first_age: Duration,
+    /// When the first connection expires. So do those that replace it before this time.
+    first_expiry: Option<Time>,
     /// The endpoints that have failed since the last answer.
     failed: Endpoints,
     bug: Option<DnsBug>,
@@ -52,6 +56,8 @@ impl Pool {
             asked: None,
             cached: None,
             connection: None,
+            first_age: Duration::ZERO,
+            first_expiry: None,
             failed: Endpoints::NONE,
             bug: None,
         }
@@ -63,11 +69,19 @@ impl Pool {
         Pool { bug, ..self }
     }
 
+    /// Lets connections expire as if the client had opened one `age` before its first, and had renewed it regularly since.
+    ///
+    /// Draw the age at the start. Otherwise, connections expire at the same times in every seed.
+    pub fn set_age(&mut self, age: Duration) {
+        let rest = age.as_nanos().checked_rem(self.lifetimes.connection_age.as_nanos());
+        self.first_age = Duration::from_nanos(rest.unwrap_or(0));
+    }
+
     /// Finds the endpoint for one attempt. `now` is the time of the monotonic clock.
     pub fn route(&mut self, now: Time, draws: &mut Draws) -> Route {
         let Lifetimes { connection_age, query_timeout, .. } = self.lifetimes;
         if let Some((endpoint, opened)) = self.connection
-            && (now.since(opened) < connection_age || self.bug == Some(DnsBug::ConnectionNeverExpires))
+            && (now < self.expiry(opened) || self.bug == Some(DnsBug::ConnectionNeverExpires))
         {
             return Route::Use(endpoint);
         }
@@ -78,6 +92,7 @@ impl Pool {
         {
             let Some(endpoint) = self.choose(reply.answer.records(), draws) else { return Route::Unresolved };
             self.connection = Some((endpoint, now));
+            self.first_expiry.get_or_insert(now + (connection_age - self.first_age));
             return Route::Use(endpoint);
         }
         match self.asked {
@@ -117,6 +132,11 @@ impl Pool {
     #[must_use]
     pub fn connected_at(&self) -> Option<Time> {
         self.connection.map(|(_, opened)| opened)
+    }
+
+    /// When a connection expires that was opened at this time.
+    fn expiry(&self, opened: Time) -> Time {
+        self.first_expiry.filter(|&first| opened < first).unwrap_or(opened + self.lifetimes.connection_age)
     }
 
     fn choose(&self, records: Records, draws: &mut Draws) -> Option<Endpoint> {

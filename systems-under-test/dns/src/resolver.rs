@@ -25,6 +25,8 @@ pub struct Resolver {
 struct Config {
     lifetimes: Lifetimes,
     name_servers: Vec<NodeId>,
+    /// How old the first records of each name are when they arrive.
+    first_age: Duration,
     bug: Option<DnsBug>,
 }
 
@@ -33,14 +35,16 @@ struct Config {
 struct Entry {
     /// The reply to the latest query that was answered.
     cached: Option<Reply>,
+    /// Whether records have ever been cached.
+    had_records: bool,
     /// When the open query was sent.
     asked: Option<Time>,
     /// The index of the name server to ask.
     upstream: usize,
     /// How many name servers have failed in a row.
     failures: usize,
-    /// When the failure of all name servers is no longer cached.
-    failed_until: Time,
+    /// When the failure of all name servers is no longer cached. `None` if one has answered since.
+    failed_until: Option<Time>,
     waiting: SortedMap<Address, Query>,
 }
 
@@ -52,7 +56,10 @@ impl Resolver {
     #[must_use]
     pub fn new(lifetimes: Lifetimes, name_servers: Vec<NodeId>) -> Resolver {
         assert!(!name_servers.is_empty(), "a resolver needs a name server");
-        Resolver { config: Config { lifetimes, name_servers, bug: None }, names: SortedMap::new() }
+        Resolver {
+            config: Config { lifetimes, name_servers, first_age: Duration::ZERO, bug: None },
+            names: SortedMap::new(),
+        }
     }
 
     /// Plants a bug.
@@ -60,6 +67,18 @@ impl Resolver {
     pub const fn with_bug(mut self, bug: Option<DnsBug>) -> Resolver {
         self.config.bug = bug;
         self
+    }
+
+    /// Lets the first records of each name expire as if they had already been in the cache for `age`.
+    ///
+    /// Draw the age at the start. Otherwise, records expire at the same times in every seed.
+    pub const fn set_age(&mut self, age: Duration) {
+        self.config.first_age = age;
+    }
+
+    /// Whether all name servers have failed since the last answer for this name.
+    pub(crate) fn has_failed(&self, name: Name) -> bool {
+        self.names.get(&name).is_some_and(|entry| entry.failed_until.is_some())
     }
 
     /// Handles the query of a client.
@@ -71,7 +90,7 @@ impl Resolver {
             return entry.reply(answer, ttl);
         }
         match entry.asked {
-            None if now < entry.failed_until => entry.reply_after_failure(config, now),
+            None if Some(now) < entry.failed_until => entry.reply_after_failure(config, now),
             None => entry.ask(config, query.name, now),
             Some(asked) if now.since(asked) < config.lifetimes.query_timeout => Vec::new(),
             Some(_) => entry.on_failure(config, query.name, now),
@@ -89,11 +108,20 @@ impl Resolver {
             Answer::NoSuchName if config.has(DnsBug::NegativeTtlIgnored) => reply.ttl = HOUR,
             Answer::NoSuchName | Answer::Records(..) => {}
         }
-        let too_late = now.since(sent) >= reply.ttl.max(config.lifetimes.query_timeout);
-        if too_late || entry.cached.is_some_and(|cached| cached.query.sent >= sent) {
+        if entry.cached.is_some_and(|cached| cached.query.sent >= sent) {
             return Vec::new();
         }
-        (entry.cached, entry.asked, entry.failures) = (Some(reply), None, 0);
+        // An answer that has expired on its way still replaces the older one, which must not be served as stale (RFC 8767, section 4).
+        if now.since(sent) >= reply.ttl.max(config.lifetimes.query_timeout) {
+            entry.cached = Some(reply);
+            return Vec::new();
+        }
+        if reply.answer != Answer::NoSuchName && !mem::replace(&mut entry.had_records, true) {
+            // Only a name server can forbid caching, with a TTL of zero.
+            reply.ttl =
+                reply.ttl.saturating_sub(config.first_age).max(Duration::from_nanos(1)).min(reply.ttl);
+        }
+        (entry.cached, entry.asked, entry.failures, entry.failed_until) = (Some(reply), None, 0, None);
         entry.reply(reply.answer, (sent + reply.ttl).since(now))
     }
 }
@@ -134,17 +162,20 @@ impl Entry {
             return self.ask(config, name, now);
         }
         let ttl = if config.has(DnsBug::FailureCachedLong) { HOUR } else { config.lifetimes.failure_ttl };
-        (self.asked, self.failures, self.failed_until) = (None, 0, now + ttl);
+        (self.asked, self.failures, self.failed_until) = (None, 0, Some(now + ttl));
         self.reply_after_failure(config, now)
     }
 
-    /// Expired records are better than none, for a limited time (RFC 8767).
+    /// Expired records are better than none, for a limited time. Records with a TTL of zero were never cached (RFC 8767, section 7).
     fn reply_after_failure(&mut self, config: &Config, now: Time) -> Vec<(Address, Packet)> {
-        let stale = self.cached.filter(|cached| {
-            let recent = now < cached.query.sent + cached.ttl + config.lifetimes.serve_stale;
-            cached.answer != Answer::NoSuchName && (recent || config.has(DnsBug::StaleWithoutLimit))
-        });
-        self.reply(stale.map_or(Answer::ServerFailure, |stale| stale.answer), Duration::ZERO)
+        let stale = self.cached.filter(|cached| cached.answer != Answer::NoSuchName && !cached.ttl.is_zero());
+        let limit = if config.has(DnsBug::StaleWithoutLimit) { HOUR } else { config.lifetimes.serve_stale };
+        match stale.map(|stale| (stale.answer, (stale.query.sent + stale.ttl + limit).since(now))) {
+            Some((answer, rest)) if !rest.is_zero() => {
+                self.reply(answer, rest.min(config.lifetimes.stale_ttl()))
+            }
+            _ => self.reply(Answer::ServerFailure, Duration::ZERO),
+        }
     }
 
     fn reply(&mut self, answer: Answer, ttl: Duration) -> Vec<(Address, Packet)> {

@@ -38,7 +38,9 @@ impl Authority {
     pub(super) fn on_start(&mut self, cx: &mut Context<'_, Dns>) {
         self.tally.boot = cx.elapsed().as_nanos();
         self.zone.on_start(cx);
-        self.check_and_report(cx);
+        self.check(cx.first_period(self.settings.check_interval), cx);
+        let first = cx.first_period(self.settings.report_interval());
+        cx.set_timer(Timer::Report, first);
     }
 
     pub(super) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Dns>) {
@@ -59,12 +61,21 @@ impl Authority {
         }
     }
 
-    /// Checks the endpoints. The leader also tells the enactors which plans there are.
-    pub(super) fn check_and_report(&self, cx: &mut Context<'_, Dns>) {
-        cx.set_timer(Timer::HealthCheck, self.settings.check_interval);
+    pub(super) fn on_check_timer(&self, cx: &mut Context<'_, Dns>) {
+        self.check(self.settings.check_interval, cx);
+    }
+
+    /// Checks the endpoints now, and again after the time `next`.
+    fn check(&self, next: Duration, cx: &mut Context<'_, Dns>) {
+        cx.set_timer(Timer::HealthCheck, next);
         for &endpoint in &self.jobs.endpoints {
             cx.send(endpoint, Message::HealthCheck(cx.elapsed()));
         }
+    }
+
+    /// The leader tells the enactors which plans there are.
+    pub(super) fn report(&self, cx: &mut Context<'_, Dns>) {
+        cx.set_timer(Timer::Report, self.settings.report_interval());
         let (Some(_), Some(zone)) = (self.zone.leads(), self.zone.machine()) else { return };
         for &enactor in &self.jobs.enactors {
             cx.send(

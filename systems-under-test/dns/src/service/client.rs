@@ -86,6 +86,8 @@ impl DnsClient {
 impl Client<Dns> for DnsClient {
     fn on_start(&mut self, cx: &mut Context<'_, Dns>) {
         self.zone.start(cx.elapsed());
+        let longest = self.settings.lifetimes.connection_age;
+        self.pool.set_age(longest - cx.first_period(longest));
     }
 
     fn on_invoke(&mut self, op: RequestOp, cx: &mut Context<'_, Dns>) {
@@ -133,7 +135,7 @@ impl Client<Dns> for DnsClient {
                 let reason = if unresolved { "name not resolved" } else { "timeout" };
                 self.complete(Outcome::Info(reason.into()), cx);
             }
-            Timer::HealthCheck | Timer::Done(..) => {}
+            Timer::HealthCheck | Timer::Report | Timer::Done(..) => {}
         }
     }
 }

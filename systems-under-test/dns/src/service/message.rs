@@ -41,6 +41,8 @@ pub(crate) enum Message {
 pub(crate) enum Timer {
     Zone(raft::Timer),
     HealthCheck,
+    /// The leader reports to the enactors.
+    Report,
     /// An endpoint has finished a request.
     Done(Address, Time),
     Attempt,
@@ -63,10 +65,11 @@ pub(crate) enum Event {
         reply: Reply,
         healthy: Endpoints,
     },
-    /// A resolver replies to a client.
+    /// A resolver replies to a client. `stale` says that all name servers have failed since their last answer.
     Resolved {
         to: Address,
         reply: Reply,
+        stale: bool,
     },
     /// An endpoint has received a request.
     Requested {
@@ -84,7 +87,7 @@ impl fmt::Debug for Event {
             Event::Zone(event) => event.fmt(f),
             Event::Preparing(version) => write!(f, "prepares plan {version}"),
             Event::Executed { command, .. } => write!(f, "executes: {command}"),
-            Event::Answered { to, reply, .. } | Event::Resolved { to, reply } => {
+            Event::Answered { to, reply, .. } | Event::Resolved { to, reply, .. } => {
                 write!(f, "answers {to}: {reply:?}")
             }
             Event::Requested { client, endpoint, .. } => write!(f, "serves {client} as {endpoint:?}"),

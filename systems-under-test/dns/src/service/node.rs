@@ -19,6 +19,7 @@ pub(super) const ENACTOR: Role = Role("enactor");
 pub(crate) struct DnsNode {
     id: NodeId,
     bug: Option<DnsBug>,
+    ttl: Duration,
     pub(super) authority: Option<Box<Authority>>,
     endpoint: Option<Endpoint>,
     resolver: Option<Resolver>,
@@ -35,6 +36,7 @@ impl DnsNode {
         DnsNode {
             id,
             bug,
+            ttl: settings.lifetimes.ttl,
             authority: place(&jobs.name_servers).map(|_| Box::new(Authority::new(system, id, jobs.clone()))),
             endpoint: place(&jobs.endpoints).map(|place| Endpoint(place as u8)),
             resolver: place(&jobs.resolvers).map(resolver),
@@ -51,7 +53,7 @@ impl DnsNode {
         };
         for (to, packet) in packets {
             if let Packet::Reply(reply) = packet {
-                cx.emit(Event::Resolved { to, reply });
+                cx.emit(Event::Resolved { to, reply, stale: resolver.has_failed(reply.query.name) });
             }
             cx.send(to, Message::Dns(packet));
         }
@@ -62,6 +64,9 @@ impl Node<Dns> for DnsNode {
     fn on_start(&mut self, cx: &mut Context<'_, Dns>) {
         if let Some(authority) = &mut self.authority {
             authority.on_start(cx);
+        }
+        if let Some(resolver) = &mut self.resolver {
+            resolver.set_age(self.ttl - cx.first_period(self.ttl));
         }
     }
 
@@ -93,7 +98,8 @@ impl Node<Dns> for DnsNode {
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Dns>) {
         match (timer, &mut self.authority) {
             (Timer::Zone(timer), Some(authority)) => authority.zone.on_timer(timer, cx),
-            (Timer::HealthCheck, Some(authority)) => authority.check_and_report(cx),
+            (Timer::HealthCheck, Some(authority)) => authority.on_check_timer(cx),
+            (Timer::Report, Some(authority)) => authority.report(cx),
             (Timer::Done(client, id), _) => {
                 cx.send(client, Message::Response(id, RequestRet::Served(self.id)));
             }

@@ -15,7 +15,7 @@ pub(crate) struct Settings {
     pub endpoints: u32,
     pub resolvers: u32,
     pub enactors: u32,
-    /// How often a name server checks each endpoint, and the leader reports to the enactors.
+    /// How often a name server checks each endpoint.
     pub check_interval: Duration,
     /// How long an endpoint counts as healthy after a check that it has answered.
     pub check_timeout: Duration,
@@ -100,9 +100,14 @@ impl Settings {
         }
     }
 
+    /// How often the leader reports to the enactors. A plan needs three reports, so they do not wait for rare health checks.
+    pub(super) fn report_interval(&self) -> Duration {
+        self.check_interval.min(self.raft.election_timeout_max)
+    }
+
     /// The longest time that an enactor needs for one plan without faults.
     pub(super) fn enactor_cycle(&self) -> Duration {
-        self.publish_after + self.clean_up_after + self.check_interval * 3
+        self.publish_after + self.clean_up_after + self.report_interval() * 3
     }
 }
 

@@ -37,7 +37,9 @@ impl Monitor<Dns> for DeadEndpointsLeave {
         let servers = self.settings.jobs(world.cluster()).endpoints;
         for (endpoint, _) in reply.answer.records().iter() {
             let server = servers[usize::from(endpoint.0)];
-            let (None, Some(&crashed)) = (world.node(server), self.crashed.get(&server)) else { continue };
+            // A node that answers was up in this step, even if it has crashed later in it.
+            let is_down = server != node && world.node(server).is_none();
+            let Some(&crashed) = self.crashed.get(&server).filter(|_| is_down) else { continue };
             if *healthy != Endpoints::NONE && at.since(crashed) > with_drift(self.settings.check_timeout) {
                 let summary = format!(
                     "{node} answered with {endpoint:?}, which is {server} and has been down since {crashed}"
@@ -74,21 +76,25 @@ impl Monitor<Dns> for TtlRespected {
     }
 
     fn about(&self) -> &'static str {
-        "a resolver never extends the life of an answer, except for records with a TTL of zero during `serve-stale`"
+        "a resolver never extends the life of an answer, except for stale records during `serve-stale`, whose TTL is not zero"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Dns>) -> Verdict {
         if let Event::Answered { to, reply, .. } = *event {
             self.sent.insert((reply.answer, to), (at, reply.ttl));
         }
-        let Event::Resolved { to, reply } = *event else { return Verdict::Ok };
-        let stale = match reply.answer {
+        let Event::Resolved { to, reply, stale } = *event else { return Verdict::Ok };
+        let extension = match reply.answer {
             Answer::ServerFailure => return Verdict::Ok,
-            Answer::Records(..) if reply.ttl.is_zero() => self.lifetimes.serve_stale,
+            Answer::Records(..)
+                if stale && !reply.ttl.is_zero() && reply.ttl <= self.lifetimes.stale_ttl() =>
+            {
+                self.lifetimes.serve_stale
+            }
             Answer::Records(..) | Answer::NoSuchName => Duration::ZERO,
         };
         // The clients that wait for a reply get it even if its TTL is shorter than its journey.
-        let life = |ttl: Duration| with_drift((ttl + stale).max(self.lifetimes.query_timeout));
+        let life = |ttl: Duration| with_drift((ttl + extension).max(self.lifetimes.query_timeout));
         let source = match self.sent.get(&(reply.answer, node.into())) {
             Some(&(sent, ttl)) if at + reply.ttl <= sent + life(ttl) => return Verdict::Ok,
             Some(&(sent, ttl)) => {

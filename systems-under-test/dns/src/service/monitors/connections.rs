@@ -34,7 +34,7 @@ impl Monitor<Dns> for ConnectionsExpire {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Dns>) -> Verdict {
-        if let Event::Resolved { to, reply } = *event {
+        if let Event::Resolved { to, reply, .. } = *event {
             for (endpoint, _) in reply.answer.records().iter() {
                 let expires = self.expires.entry((to, endpoint)).or_default();
                 *expires = (reply.query.sent + reply.ttl.max(self.lifetimes.query_timeout)).max(*expires);
@@ -84,7 +84,7 @@ impl Monitor<Dns> for ConnectionsByWeight {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
-        if let Event::Resolved { to, reply } = *event {
+        if let Event::Resolved { to, reply, .. } = *event {
             self.answers.insert(to, (reply.answer.records(), at));
         }
         let Event::Requested { client, endpoint, connects: true, .. } = *event else { return Verdict::Ok };
