@@ -156,6 +156,10 @@ pub trait Host {
     fn wall_clock(&self) -> Time;
     /// See [`Context::rng`].
     fn rng(&mut self) -> &mut Draws;
+    /// See [`Context::first_period`]. By default, it is the whole period.
+    fn first_period(&mut self, period: Duration) -> Duration {
+        period
+    }
 }
 
 impl<S: Embeds<ObjectStore>> Host for Context<'_, S> {
@@ -185,6 +189,10 @@ impl<S: Embeds<ObjectStore>> Host for Context<'_, S> {
 
     fn wall_clock(&self) -> Time {
         Context::wall_clock(self)
+    }
+
+    fn first_period(&mut self, period: Duration) -> Duration {
+        Context::first_period(self, period)
     }
 
     fn rng(&mut self) -> &mut Draws {

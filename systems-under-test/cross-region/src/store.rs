@@ -166,7 +166,8 @@ impl Store {
         if term != self.term {
             (self.term, self.gateway) = (term, None);
             if let Some(term) = term {
-                cx.set_timer(<S as Embeds<Store>>::timer(StoreTimer::Ship), self.setup.settings.heartbeat);
+                let first = cx.first_period(self.setup.settings.heartbeat);
+                cx.set_timer(<S as Embeds<Store>>::timer(StoreTimer::Ship), first);
                 self.raft.propose_all(&[RegionCommand::Lead { term }], cx);
             }
         }

@@ -5,6 +5,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
 use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_core::time::Duration;
 use stormglass_cross_region::{Store, StoreMessage};
 use stormglass_kit::Protocol;
 
@@ -52,9 +53,9 @@ impl DeploymentNode {
         }
     }
 
-    fn send_alive(&self, cx: &mut Cx<'_>) {
+    fn send_alive(&self, next: Duration, cx: &mut Cx<'_>) {
         self.layout.controllers.iter().for_each(|&controller| cx.send(controller, Message::Alive));
-        cx.set_timer(Timer::Alive, self.layout.settings().alive_interval());
+        cx.set_timer(Timer::Alive, next);
     }
 
     fn on_store_message(&mut self, from: NodeId, message: StoreMessage, cx: &mut Cx<'_>) {
@@ -78,7 +79,7 @@ impl Node<Deployment> for DeploymentNode {
         self.store.iter_mut().for_each(|store| store.on_start(cx));
         self.controller = Controller::start(&self.layout, self.id, cx);
         self.backups.start(self.id, &self.layout, cx);
-        self.send_alive(cx);
+        self.send_alive(cx.first_period(self.layout.settings().alive_interval()), cx);
     }
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
@@ -115,7 +116,7 @@ impl Node<Deployment> for DeploymentNode {
             self.backups.follow(store, self.id, layout, cx);
         }
         match (timer, &mut self.server, &mut self.controller, &mut self.store) {
-            (Timer::Alive, ..) => self.send_alive(cx),
+            (Timer::Alive, ..) => self.send_alive(layout.settings().alive_interval(), cx),
             (Timer::Balancing(timer), server, ..) => {
                 self.frontend.iter_mut().for_each(|frontend| frontend.on_timer(timer, cx));
                 server.iter_mut().for_each(|server| server.on_timer(timer, cx));

@@ -58,7 +58,8 @@ impl Controller {
     ) -> Controller {
         let mut directory = Raft::new(system.directory_setup(), me, &members.controllers);
         directory.on_start(cx);
-        cx.set_timer(Timer::Round, system.settings().heartbeat);
+        let first = cx.first_period(system.settings().heartbeat);
+        cx.set_timer(Timer::Round, first);
         Controller {
             system,
             me,

@@ -87,7 +87,8 @@ struct Batch {
 
 impl Replica {
     pub(crate) fn begin(system: Failover, members: Members, cx: &mut Context<'_, Failover>) -> Replica {
-        cx.set_timer(Timer::Round, system.settings().heartbeat);
+        let first = cx.first_period(system.settings().heartbeat);
+        cx.set_timer(Timer::Round, first);
         let boot = Boot(cx.elapsed().as_nanos());
         Replica {
             system,

@@ -11,7 +11,7 @@ use stormglass_core::history::Outcome;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::system::Client;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_kit::{Answered, Connection, Protocol, Response};
 use stormglass_state_machines::{LockAnswer, LockCommand, LockTable, Session, Token};
 
@@ -106,14 +106,14 @@ impl LockClient {
     }
 
     /// Asks for the client's place in the queue that it waits in. This also keeps the session alive.
-    fn beat(&mut self, cx: &mut Context<'_, Lock>) {
+    fn beat(&mut self, next: Duration, cx: &mut Context<'_, Lock>) {
         let Some(session) = self.session else { return };
         let lock = match self.operation {
             Some(Operation::Acquire { lock, .. }) => lock,
             _ => self.held.map_or(0, |held| held.lock),
         };
         self.table.read(LockCommand::Ask { session, lock }, cx);
-        cx.set_timer(Timer::Beat, self.system.settings().keep_alive);
+        cx.set_timer(Timer::Beat, next);
     }
 
     fn complete(&mut self, outcome: Outcome<LockRet>, cx: &mut Context<'_, Lock>) {
@@ -136,7 +136,7 @@ impl LockClient {
         self.until = self.until.max(sent + (settings.session_ttl - settings.margin));
         match (command, answer) {
             (_, LockAnswer::Opened(_)) => {
-                self.beat(cx);
+                self.beat(cx.first_period(self.system.settings().keep_alive), cx);
                 self.acquire(cx);
             }
             (LockCommand::Acquire { .. }, LockAnswer::Granted(lock, token)) => self.granted(lock, token, cx),
@@ -290,7 +290,7 @@ impl Client<Lock> for LockClient {
                 if cx.elapsed() >= self.until {
                     self.release_held(cx);
                 }
-                self.beat(cx);
+                self.beat(self.system.settings().keep_alive, cx);
             }
             Timer::Use => self.use_resource(cx),
             Timer::Deadline => self.on_deadline(cx),

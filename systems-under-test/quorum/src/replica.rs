@@ -34,11 +34,14 @@ impl Replica {
         let settings = system.settings;
         let first_round = Duration::from_nanos(cx.rng().below(settings.anti_entropy.as_nanos()));
         cx.set_timer(Timer::AntiEntropy, first_round);
+        let first_seal = cx.first_period(settings.tombstone_grace);
         if settings.mode != Mode::Abd {
-            cx.set_timer(Timer::Seal, settings.tombstone_grace);
+            cx.set_timer(Timer::Seal, first_seal);
         }
         let (ring, horizon) = (Ring::new(&settings, cluster), Horizon::new(cluster.peers(me)));
-        let next_seal = storage.table.marks.clock;
+        // A version is sealed only after a whole period of grace.
+        let Marks { clock, sealed, .. } = storage.table.marks;
+        let next_seal = if first_seal < settings.tombstone_grace { sealed } else { clock };
         Replica { system, me, ring, storage, horizon, next_seal, handed_off: SortedMap::new() }
     }
 

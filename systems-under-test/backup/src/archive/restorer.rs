@@ -110,7 +110,8 @@ impl Restorer {
 
     /// Starts regular drills. They alternate between the latest state and the state at a random time.
     pub fn drills(setup: BackupSetup, store: NodeId, cx: &mut dyn Host) -> Restorer {
-        cx.set_timer(Timer::Drill(store), setup.settings.drill_interval);
+        let first = cx.first_period(setup.settings.drill_interval);
+        cx.set_timer(Timer::Drill(store), first);
         Restorer::new(setup, store, Job::Drill)
     }
 

@@ -15,6 +15,10 @@ pub trait Host {
     fn elapsed(&self) -> Time;
     /// See [`Context::rng`].
     fn rng(&mut self) -> &mut Draws;
+    /// See [`Context::first_period`]. By default, it is the whole period.
+    fn first_period(&mut self, period: Duration) -> Duration {
+        period
+    }
     /// See [`Context::send`].
     fn send(&mut self, to: Address, message: Message);
     /// See [`Context::set_timer`].
@@ -28,6 +32,10 @@ pub trait Host {
 impl<S: System<Message: From<Message>, Timer: From<Timer>, Event: From<Event>>> Host for Context<'_, S> {
     fn elapsed(&self) -> Time {
         Context::elapsed(self)
+    }
+
+    fn first_period(&mut self, period: Duration) -> Duration {
+        Context::first_period(self, period)
     }
 
     fn rng(&mut self) -> &mut Draws {

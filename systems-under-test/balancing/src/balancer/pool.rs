@@ -4,7 +4,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::op::request::Tally;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 
 use super::breaker::Breakers;
 use super::bugs::BalancingBug;
@@ -67,7 +67,8 @@ impl Pool {
     pub(super) fn start(&mut self, cx: &mut dyn Host) {
         self.boot = cx.elapsed();
         cx.emit(Event::Started);
-        self.probe(cx);
+        let next = cx.first_period(self.system.settings().probe_interval);
+        self.probe(next, cx);
         self.update_candidates(cx);
     }
 
@@ -92,7 +93,7 @@ impl Pool {
 
     pub(super) fn on_timer(&mut self, timer: Timer, cx: &mut dyn Host) {
         match timer {
-            Timer::Probe => self.probe(cx),
+            Timer::Probe => self.probe(self.system.settings().probe_interval, cx),
             Timer::ProbeTimeout => {
                 self.health.time_out(cx);
                 self.invalidate();
@@ -165,10 +166,10 @@ impl Pool {
         })
     }
 
-    fn probe(&mut self, cx: &mut dyn Host) {
+    fn probe(&mut self, next: Duration, cx: &mut dyn Host) {
         self.health.probe(self.boot.as_nanos(), cx);
         cx.set_timer(Timer::ProbeTimeout, self.system.settings().probe_timeout);
-        cx.set_timer(Timer::Probe, self.system.settings().probe_interval);
+        cx.set_timer(Timer::Probe, next);
     }
 
     fn invalidate(&mut self) {

@@ -42,7 +42,7 @@ impl Reporter {
     pub fn start(&mut self, cx: &mut dyn Host) {
         self.boot = cx.elapsed();
         cx.emit(Event::Started);
-        self.report(0, cx);
+        self.report(0, cx.first_period(self.interval), cx);
     }
 
     /// Handles probes and orders. Ignores other messages.
@@ -67,7 +67,7 @@ impl Reporter {
     /// Reports that `waiting` requests are in service or queued, if this is the timer of reports.
     pub fn on_timer(&mut self, timer: Timer, waiting: usize, cx: &mut dyn Host) {
         if timer == Timer::Heartbeat {
-            self.report(waiting as u64, cx);
+            self.report(waiting as u64, self.interval, cx);
         }
     }
 
@@ -76,12 +76,12 @@ impl Reporter {
         (self.boot.as_nanos(), self.reports)
     }
 
-    fn report(&mut self, waiting: u64, cx: &mut dyn Host) {
+    fn report(&mut self, waiting: u64, next: Duration, cx: &mut dyn Host) {
         self.reports += 1;
         let (boot, sequence) = self.reported();
         for &balancer in &self.balancers {
             cx.send(balancer.into(), Message::Load { boot, sequence, waiting });
         }
-        cx.set_timer(Timer::Heartbeat, self.interval);
+        cx.set_timer(Timer::Heartbeat, next);
     }
 }

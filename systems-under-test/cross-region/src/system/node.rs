@@ -22,8 +22,8 @@ impl RegionNode {
         RegionNode { settings, store, controller: None }
     }
 
-    fn report_and_decide(&mut self, cx: &mut Context<'_, CrossRegion>) {
-        cx.set_timer(Timer::Report, self.settings.report_interval());
+    fn report_and_decide(&mut self, next: Duration, cx: &mut Context<'_, CrossRegion>) {
+        cx.set_timer(Timer::Report, next);
         let (Some(status), Some(me)) = (self.store.status(), self.store.leader()) else {
             self.controller = None;
             return;
@@ -44,7 +44,7 @@ impl Node<CrossRegion> for RegionNode {
     fn on_start(&mut self, cx: &mut Context<'_, CrossRegion>) {
         self.store.on_start(cx);
         if self.settings.store.mode != Mode::ActiveActive && self.store.regions.count() > 1 {
-            self.report_and_decide(cx);
+            self.report_and_decide(cx.first_period(self.settings.report_interval()), cx);
         }
     }
 
@@ -69,7 +69,7 @@ impl Node<CrossRegion> for RegionNode {
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, CrossRegion>) {
         match timer {
             Timer::Store(timer) => self.store.on_timer(timer, cx),
-            Timer::Report => self.report_and_decide(cx),
+            Timer::Report => self.report_and_decide(self.settings.report_interval(), cx),
             Timer::Attempt | Timer::Deadline => {}
         }
     }

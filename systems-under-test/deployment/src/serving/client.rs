@@ -92,6 +92,11 @@ impl Client<Deployment> for DeploymentClient {
     /// A client that replaces a dead one must not repeat its numbers.
     fn on_start(&mut self, cx: &mut Cx<'_>) {
         self.sequence = Sequence(cx.elapsed().as_nanos() / 1_000);
+        // The cache and the connection have one age, because a client opens a connection with each new answer.
+        let cycle = self.layout.settings().dns().refresh_cycle();
+        let age = cycle - cx.first_period(cycle);
+        self.resolver.set_age(age);
+        self.pool.set_age(age);
     }
 
     fn on_invoke(&mut self, op: KvOp, cx: &mut Cx<'_>) {

@@ -66,7 +66,8 @@ impl<M: StateMachine> Replica<M> {
         } else if setup.has(ActiveBug::SequencerResumes) && replica.sequencer() == me {
             replica.start_view(cx);
         }
-        replica.on_timer(Timer::Heartbeat, cx);
+        replica.on_heartbeat(cx.first_period(replica.setup.settings.heartbeat_interval), cx);
+        replica.persist_and_respond(cx);
         Ok(replica)
     }
 
@@ -119,13 +120,17 @@ impl<M: StateMachine> Replica<M> {
 
     pub(super) fn on_timer<S: Embeds<Active<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         if timer == Timer::Heartbeat {
-            cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
-            match self.status {
-                Status::Sequencing(_) => self.send_heartbeats(cx),
-                _ => self.watch_sequencer(cx),
-            }
+            self.on_heartbeat(self.setup.settings.heartbeat_interval, cx);
         }
         self.persist_and_respond(cx);
+    }
+
+    fn on_heartbeat<S: Embeds<Active<M>>>(&mut self, next: Duration, cx: &mut Context<'_, S>) {
+        cx.set_timer(S::timer(Timer::Heartbeat), next);
+        match self.status {
+            Status::Sequencing(_) => self.send_heartbeats(cx),
+            _ => self.watch_sequencer(cx),
+        }
     }
 
     pub(super) fn on_synced<S: Embeds<Active<M>>>(

@@ -64,7 +64,8 @@ impl Master {
             master.chain.clone_from(&master.members.replicas);
             master.start_epoch();
         }
-        master.on_timer(Timer::Heartbeat, cx);
+        master.on_heartbeat(cx.first_period(master.setup.settings.heartbeat_interval), cx);
+        master.persist_and_announce(cx);
         Ok(master)
     }
 
@@ -94,10 +95,18 @@ impl Master {
         cx: &mut Context<'_, S>,
     ) {
         if timer == Timer::Heartbeat {
-            cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
-            self.remove_expired(cx.elapsed());
+            self.on_heartbeat(self.setup.settings.heartbeat_interval, cx);
         }
         self.persist_and_announce(cx);
+    }
+
+    fn on_heartbeat<M: StateMachine, S: Embeds<Chain<M>>>(
+        &mut self,
+        next: Duration,
+        cx: &mut Context<'_, S>,
+    ) {
+        cx.set_timer(S::timer(Timer::Heartbeat), next);
+        self.remove_expired(cx.elapsed());
     }
 
     pub(super) fn on_synced<M: StateMachine, S: Embeds<Chain<M>>>(

@@ -66,7 +66,8 @@ impl<M: StateMachine> Replica<M> {
             waiting: SortedMap::new(),
             disk_progress: Progress::default(),
         };
-        replica.on_timer(Timer::Heartbeat, cx);
+        replica.on_heartbeat(cx.first_period(replica.setup.settings.heartbeat_interval), cx);
+        replica.persist_and_respond(cx);
         Ok(replica)
     }
 
@@ -126,11 +127,15 @@ impl<M: StateMachine> Replica<M> {
 
     pub(super) fn on_timer<S: Embeds<Chain<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         if timer == Timer::Heartbeat {
-            cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
-            self.report(cx);
-            self.forward(|_, _| true, cx);
+            self.on_heartbeat(self.setup.settings.heartbeat_interval, cx);
         }
         self.persist_and_respond(cx);
+    }
+
+    fn on_heartbeat<S: Embeds<Chain<M>>>(&mut self, next: Duration, cx: &mut Context<'_, S>) {
+        cx.set_timer(S::timer(Timer::Heartbeat), next);
+        self.report(cx);
+        self.forward(|_, _| true, cx);
     }
 
     pub(super) fn on_synced<S: Embeds<Chain<M>>>(

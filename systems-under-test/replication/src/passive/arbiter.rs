@@ -82,7 +82,8 @@ impl Arbiter {
         if arbiter.stored.current().primary.is_none() {
             arbiter.seal(arbiter.stored.current().epoch, cx);
         }
-        cx.set_timer(S::timer(Timer::Heartbeat), arbiter.setup.settings.heartbeat_interval);
+        let first = cx.first_period(arbiter.setup.settings.heartbeat_interval);
+        cx.set_timer(S::timer(Timer::Heartbeat), first);
         arbiter.persist_and_respond(cx);
         Ok(arbiter)
     }

@@ -4,7 +4,7 @@ use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Role};
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_kit::{DISK_RETRY, Embeds, ExactlyOnce, RecoveryError, StateMachine};
 
 use super::Passive;
@@ -67,7 +67,7 @@ impl<M: StateMachine> Replica<M> {
             role: RoleState::Backup(Backup { since: cx.elapsed(), ..Backup::default() }),
             started_in,
         };
-        replica.report(cx);
+        replica.report(cx.first_period(replica.setup.settings.heartbeat_interval), cx);
         replica.persist_and_respond(cx);
         Ok(replica)
     }
@@ -107,7 +107,7 @@ impl<M: StateMachine> Replica<M> {
     pub(super) fn on_timer<S: Embeds<Passive<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match timer {
             Timer::Heartbeat => {
-                self.report(cx);
+                self.report(self.setup.settings.heartbeat_interval, cx);
                 self.send_heartbeats(cx);
             }
             // `persist_and_respond` tries again.
@@ -231,13 +231,13 @@ impl<M: StateMachine> Replica<M> {
     }
 
     /// Sends a report to the arbiter, and sets the timer for the next one.
-    fn report<S: Embeds<Passive<M>>>(&self, cx: &mut Context<'_, S>) {
+    fn report<S: Embeds<Passive<M>>>(&self, next: Duration, cx: &mut Context<'_, S>) {
         let role = match self.role {
             RoleState::Backup(_) => ReplicaRole::Backup,
             RoleState::Primary(_) => ReplicaRole::Primary,
         };
         cx.send(self.members.arbiter, S::message(Message::Report { epoch: self.epoch(), role }));
-        cx.set_timer(S::timer(Timer::Heartbeat), self.setup.settings.heartbeat_interval);
+        cx.set_timer(S::timer(Timer::Heartbeat), next);
     }
 
     /// Appends an entry to the log, and applies it.

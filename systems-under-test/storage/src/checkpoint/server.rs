@@ -176,7 +176,8 @@ impl<M: StateMachine> Server<M> {
         self.contacts = Contacts::new(cx.elapsed());
         cx.emit(Event::Serving);
         if M::PROPOSES {
-            cx.set_timer(Timer::Propose, PROPOSE_INTERVAL);
+            let first = cx.first_period(PROPOSE_INTERVAL);
+            cx.set_timer(Timer::Propose, first);
         }
     }
 

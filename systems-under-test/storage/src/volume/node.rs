@@ -79,7 +79,8 @@ impl<S: System> VolumeNode<S> {
 impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
     fn on_start(&mut self, cx: &mut Cx<'_, S>) {
         self.booted = cx.elapsed();
-        cx.set_timer(Timer::Scrub, self.scrub_interval);
+        let first = cx.first_period(self.scrub_interval);
+        cx.set_timer(Timer::Scrub, first);
         self.advance(cx);
     }
 
