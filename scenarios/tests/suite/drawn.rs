@@ -16,7 +16,7 @@ use stormglass::subject::AnySystem;
 use stormglass_scenarios::{library, registry, systems};
 
 /// Every shipped system, with its storm.
-fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
+pub(crate) fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
     let (library, registry) = (library(), registry());
     let storms = library.names().unwrap().into_iter().filter(|name| name.ends_with("/storm"));
     let storms: Vec<Scenario> = storms.map(|name| library.load(&name, &registry).unwrap().scenario).collect();
