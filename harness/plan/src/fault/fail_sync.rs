@@ -14,7 +14,7 @@ pub struct FailSync {
 impl Definition for FailSync {
     const NAME: &str = "fail-sync";
     const FAMILY: Family = Family::Disk;
-    const ABOUT: &str = "syncs fail, and any part of what they covered is not durable";
+    const ABOUT: &str = "syncs fail, and what they covered may not be durable";
     const EXAMPLE: &str = r#"{ fail-sync = { target = "one", rate = 0.1 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
 
