@@ -146,7 +146,8 @@ impl fmt::Display for Confidence {
 impl FromStr for Confidence {
     type Err = InvalidInput;
     fn from_str(text: &str) -> Result<Confidence, InvalidInput> {
-        let number = text.trim().parse().map_err(|_| {
+        let percent = text.trim().strip_suffix('%').map(|percent| format!("{}e-2", percent.trim()));
+        let number = percent.as_deref().unwrap_or(text.trim()).parse().map_err(|_| {
             InvalidInput::new(format!(
                 "`{text}` is not a confidence level: write a number between 0 and 1, such as 0.99"
             ))

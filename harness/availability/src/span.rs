@@ -140,7 +140,7 @@ impl fmt::Debug for Span {
     }
 }
 
-/// A decimal number and a unit: `720h`, `1.5d`, `1000y`; units are ns, us, ms, s, min, h, d, y.
+/// The syntax of a [`Duration`]: `720h`, `1.5d`, `1h30m`, `1000y`.
 impl FromStr for Span {
     type Err = InvalidInput;
 
@@ -150,33 +150,7 @@ impl FromStr for Span {
                 "`{text}` is not a time span: {why}; write a number and a unit of s, min, h, d, y, such as 720h"
             ))
         };
-        let text = text.trim();
-        let split = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-        let (number, unit) = (&text[..split], text[split..].trim());
-        if !number.contains(|c: char| c.is_ascii_digit()) {
-            return Err(fail("it does not begin with a number"));
-        }
-        if unit.is_empty() {
-            return Err(fail("it has no unit"));
-        }
-        let Some(&(_, nanos)) = UNITS.iter().find(|(name, _)| *name == unit) else {
-            return Err(fail(&format!("there is no unit `{unit}`")));
-        };
-        let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
-        if decimals.contains('.') {
-            return Err(fail("it has two decimal points"));
-        }
-        let whole: u128 = match whole {
-            "" => 0,
-            digits => digits.parse().map_err(|_| fail("the number is too large"))?,
-        };
-        let mut total = whole.checked_mul(nanos).ok_or_else(|| fail("the number is too large"))?;
-        let mut place = nanos;
-        for digit in decimals.bytes() {
-            place /= 10;
-            total = total.saturating_add(u128::from(digit - b'0') * place);
-        }
-        Ok(Span(total))
+        stormglass_core::time::parse_nanos(text).map(Span).map_err(|why| fail(&why))
     }
 }
 

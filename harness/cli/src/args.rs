@@ -1,10 +1,13 @@
 //! Arguments that several commands share.
 
-use std::num::{IntErrorKind, NonZero};
+use std::ffi::OsStr;
+use std::num::{IntErrorKind, NonZero, ParseIntError};
 use std::ops::Range;
+use std::str::FromStr;
 use std::thread;
 
-use clap::Args;
+use clap::builder::TypedValueParser;
+use clap::{Arg, Args, Command};
 use stormglass_files::Override;
 
 /// The run that a command is about: one seed of a scenario, or a saved plan.
@@ -13,7 +16,7 @@ pub(crate) struct RunId {
     /// The name of a scenario, or the path of a scenario file or saved plan
     pub(crate) scenario: String,
     /// The seed. Required for a scenario; a saved plan contains its seed
-    #[arg(long, value_name = "SEED", allow_negative_numbers = true)]
+    #[arg(long, value_name = "SEED", allow_negative_numbers = true, value_parser = number::<u64>())]
     pub(crate) seed: Option<u64>,
     /// Change a value of the scenario, as `compare --vary` does: cluster.nodes=5
     #[arg(long, value_name = "KEY=VALUE")]
@@ -24,7 +27,7 @@ pub(crate) struct RunId {
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub(crate) struct Jobs {
     /// How many seeds run in parallel [default: the number of cores]
-    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1024))]
+    #[arg(long, short, value_name = "N", value_parser = Grouped(clap::value_parser!(u16).range(1..=1024)))]
     jobs: Option<u16>,
 }
 
@@ -32,6 +35,36 @@ impl Jobs {
     pub(crate) fn get(self) -> usize {
         self.jobs.map_or_else(cores, usize::from)
     }
+}
+
+/// A parser of numbers that also accepts underscores between digits: `1_000`.
+#[derive(Clone)]
+pub(crate) struct Grouped<P>(pub(crate) P);
+
+impl<P: TypedValueParser> TypedValueParser for Grouped<P> {
+    type Value = P::Value;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<P::Value, clap::Error> {
+        let is_number = |text: &&str| {
+            let digits = |group: &str| !group.is_empty() && group.bytes().all(|byte| byte.is_ascii_digit());
+            text.trim_start_matches('-').split('_').all(digits)
+        };
+        let digits = value.to_str().filter(is_number).map(|text| text.replace('_', ""));
+        self.0.parse_ref(command, arg, digits.as_deref().map_or(value, OsStr::new))
+    }
+}
+
+/// Parses any whole number of a type, such as `1_000`.
+pub(crate) fn number<N>() -> impl TypedValueParser<Value = N>
+where
+    N: FromStr<Err = ParseIntError> + Clone + Send + Sync + 'static,
+{
+    Grouped(str::parse::<N>)
 }
 
 /// The number of cores.

@@ -219,7 +219,7 @@ impl fmt::Debug for Ratio {
     }
 }
 
-/// Serialized as a number between 0 and 1.
+/// Serialized as a number between 0 and 1. A percentage such as `"5%"` is read too.
 impl Serialize for Ratio {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_f64(f64::from(self.0) / 1e6)
@@ -232,7 +232,22 @@ impl<'de> Deserialize<'de> for Ratio {
         impl serde::de::Visitor<'_> for Share {
             type Value = Ratio;
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a number between 0 and 1, such as 0.05")
+                f.write_str("a number between 0 and 1, such as 0.05, or a percentage such as \"5%\"")
+            }
+            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<Ratio, E> {
+                let is_decimal =
+                    |number: &&str| number.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.'));
+                let number = text.trim().strip_suffix('%').map(str::trim_end).filter(is_decimal);
+                match number.and_then(|number| number.parse::<f64>().ok()) {
+                    None => Err(E::invalid_value(serde::de::Unexpected::Str(text), &self)),
+                    Some(percent) if percent > 100.0 => {
+                        Err(E::custom(format!("{text} is not between 0% and 100%")))
+                    }
+                    Some(percent) if percent > 0.0 && percent < 0.0001 => Err(E::custom(format!(
+                        "{text} is too small; write at least 0.0001%, the smallest share"
+                    ))),
+                    Some(percent) => self.visit_f64(percent / 100.0),
+                }
             }
             fn visit_f64<E: serde::de::Error>(self, share: f64) -> Result<Ratio, E> {
                 if (0.0..=1.0).contains(&share) {

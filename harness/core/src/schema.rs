@@ -25,31 +25,35 @@ macro_rules! written_as {
     )+};
 }
 
+/// A number and a unit of time.
+const TERM: &str = r"([0-9][0-9_]*(\.[0-9_]*)?|\.[0-9][0-9_]*)\s*(ns|[uµμ]s|ms|s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?|y|years?)\s*";
+
 written_as! {
     Duration, "Duration", {
         "type": "string",
-        "description": "A span of time: a number and a unit of ns, us, ms, s, min, h, d.",
-        "pattern": r"^\s*([0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(ns|us|ms|s|min|h|d)\s*$",
-        "examples": ["150ms", "1.5s", "2min"],
+        "description": "A span of time: numbers with the units ns, us, ms, s, m or min, h, d, w, y.",
+        "pattern": format!(r"^\s*({TERM})+$"),
+        "examples": ["150ms", "1.5s", "1h30m"],
     };
     Time, "Time", {
         "type": "string",
         "description": "A moment: the span from the beginning of the run, with its unit.",
-        "pattern": r"^\s*([0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(ns|us|ms|s|min|h|d)\s*$",
+        "pattern": format!(r"^\s*({TERM})+$"),
         "examples": ["3s", "2.5s"],
     };
     Skew, "Skew", {
         "type": "string",
         "description": "How far a clock is off: a span with its sign, + for ahead and - for behind.",
-        "pattern": r"^\s*[-−+]?\s*([0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(ns|us|ms|s|min|h|d)\s*$",
+        "pattern": format!(r"^\s*[-−+]?\s*({TERM})+$"),
         "examples": ["-150ms", "+2s"],
     };
     Ratio, "Ratio", {
-        "type": "number",
-        "description": "A share or a probability: a number from 0 to 1.",
+        "type": ["number", "string"],
+        "description": "A share or a probability: a number from 0 to 1, or a percentage in quotes.",
+        "pattern": r"^\s*0*(100(\.0*)?|[0-9]{1,2}(\.[0-9]*)?|\.[0-9]+)\s*%\s*$",
         "minimum": 0,
         "maximum": 1,
-        "examples": [0.05, 0.5],
+        "examples": [0.05, "10%"],
     };
     NodeId, "NodeId", {
         "type": "string",

@@ -4,8 +4,10 @@
 
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
 
+pub use terms::parse_nanos;
 pub use text::ParseDurationError;
 
+mod terms;
 mod text;
 
 /// A point in time: nanoseconds since the beginning of the run (true time), or since a local clock showed zero (local time).

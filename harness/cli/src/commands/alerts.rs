@@ -38,7 +38,7 @@ pub(crate) struct Alerts {
     #[arg(long, value_name = "N|A..B", value_parser = seeds, allow_negative_numbers = true)]
     seeds: Option<Range<u64>>,
     /// Test one seed of one scenario, and show when each alert fires and resolves
-    #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "jobs"], allow_negative_numbers = true)]
+    #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "jobs"], allow_negative_numbers = true, value_parser = crate::args::number::<u64>())]
     seed: Option<u64>,
     /// Do not run the test of this seed, but write it to a file for `promtool test rules`
     #[arg(long, value_name = "FILE", requires = "seed")]

@@ -22,13 +22,13 @@ pub(crate) struct Blame {
     #[command(flatten)]
     run: RunId,
     /// How many times to repeat the run from each moment with other random choices. Fewer than 64 prove nothing
-    #[arg(long, value_name = "N", default_value_t = 64, value_parser = clap::value_parser!(u64).range(64..))]
+    #[arg(long, value_name = "N", default_value_t = 64, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(64..)))]
     forks: u64,
     /// How much work to spend: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT")]
     effort: Option<Effort>,
     /// The former limit in seconds, of which 60 are the default effort
-    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort")]
+    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort", value_parser = crate::args::number::<u64>())]
     patience: Option<u64>,
 }
 

@@ -37,10 +37,10 @@ pub(crate) struct Bugs {
     #[arg(value_name = "SYSTEM[/BUG]")]
     names: Vec<String>,
     /// The largest number of seeds in a search
-    #[arg(long, value_name = "N", default_value_t = 2000, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(long, value_name = "N", default_value_t = 2000, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)))]
     limit: u64,
     /// How many searches there are for each bug, each from another first seed
-    #[arg(long, alias = "bases", value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    #[arg(long, alias = "bases", value_name = "N", default_value_t = 10, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)))]
     searches: u64,
     /// Search for each bug once, minimize the failure, and print how small it becomes
     #[arg(long, conflicts_with = "searches")]

@@ -43,7 +43,7 @@ impl Fleet {
 
 /// Parses the value of `--workers`.
 fn workers(text: &str) -> Result<Workers, Box<dyn std::error::Error + Send + Sync>> {
-    Ok(Workers::new(text.parse()?)?)
+    Ok(Workers::new(text.replace('_', "").parse()?)?)
 }
 
 impl From<FleetError> for UsageError {

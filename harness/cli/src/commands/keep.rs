@@ -37,7 +37,7 @@ pub(crate) struct Keep {
     #[arg(long, value_name = "EFFORT")]
     effort: Option<Effort>,
     /// The former limit in seconds, of which 10 are the default effort
-    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort")]
+    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort", value_parser = crate::args::number::<u64>())]
     patience: Option<u64>,
 }
 

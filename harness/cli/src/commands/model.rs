@@ -33,7 +33,7 @@ enum Property {
 #[derive(Debug, Args)]
 struct Availability {
     /// The number of regions. All are alike
-    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = crate::args::Grouped(clap::value_parser!(u16).range(1..=1000)))]
     regions: u16,
     /// The mean operating time of a region between two failures (MTBF)
     #[arg(long, value_name = "TIME", default_value = "720h")]
@@ -45,16 +45,16 @@ struct Availability {
     #[arg(long, value_name = "STRUCTURE", default_value = "parallel")]
     structure: String,
     /// Also predict whether one region with this many cold spares, and without repair, survives the --mission
-    #[arg(long, value_name = "N", requires = "mission", value_parser = clap::value_parser!(u32).range(..=1000))]
+    #[arg(long, value_name = "N", requires = "mission", value_parser = crate::args::Grouped(clap::value_parser!(u32).range(..=1000)))]
     spares: Option<u32>,
     /// The time that the region with --spares must survive
     #[arg(long, value_name = "TIME", requires = "spares")]
     mission: Option<Span>,
     /// Also simulate this many years, and exit with 1 if the measurement contradicts the prediction
-    #[arg(long, value_name = "YEARS", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    #[arg(long, value_name = "YEARS", value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000_000)))]
     simulate: Option<u64>,
     /// The seed of the simulation
-    #[arg(long, value_name = "S", default_value_t = 0, requires = "simulate")]
+    #[arg(long, value_name = "S", default_value_t = 0, requires = "simulate", value_parser = crate::args::number::<u64>())]
     seed: u64,
     /// The confidence level of all intervals together
     #[arg(long, value_name = "SHARE", default_value = "0.99")]

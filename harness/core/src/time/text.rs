@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use super::{Duration, Skew, Time};
+use super::{Duration, Skew, Time, parse_nanos};
 
 /// Seconds with three decimals, rounded down, as in timelines: `1.902s`.
 impl fmt::Display for Time {
@@ -22,16 +22,8 @@ impl fmt::Debug for Time {
     }
 }
 
-/// The units of durations, largest first, in nanoseconds.
-const UNITS: [(&str, u64); 7] = [
-    ("d", 86_400_000_000_000),
-    ("h", 3_600_000_000_000),
-    ("min", 60_000_000_000),
-    ("s", 1_000_000_000),
-    ("ms", 1_000_000),
-    ("us", 1_000),
-    ("ns", 1),
-];
+/// The units in which durations are printed, largest first, in nanoseconds.
+const UNITS: [(&str, u64); 4] = [("s", 1_000_000_000), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
 
 /// The exact duration, in the largest unit (up to seconds) that needs at most three decimals: `150ms`, `1.5s`, `90s`.
 impl fmt::Display for Duration {
@@ -41,7 +33,6 @@ impl fmt::Display for Duration {
         }
         let (unit, nanos) = UNITS
             .into_iter()
-            .skip(3)
             .find(|&(_, nanos)| {
                 self.0 >= nanos && (self.0 * u64::from(nanos > 1)).is_multiple_of((nanos / 1000).max(1))
             })
@@ -73,7 +64,7 @@ impl fmt::Display for ParseDurationError {
 
 impl std::error::Error for ParseDurationError {}
 
-/// Parses a decimal number and a unit: `150ms`, `1.5s`, `2min`. Units are ns, us, ms, s, min, h, d.
+/// Parses decimal numbers with their units: `150ms`, `1.5s`, `5m`, `1h30m`. Units are ns, us, ms, s, m or min, h, d, w, y.
 impl FromStr for Duration {
     type Err = ParseDurationError;
 
@@ -83,31 +74,7 @@ impl FromStr for Duration {
                 "`{text}` is not a duration: {why}; write a number and a unit of ns, us, ms, s, min, h, d, such as \"150ms\""
             ))
         };
-        let text = text.trim();
-        let split = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-        let (number, unit) = (&text[..split], text[split..].trim());
-        if number.is_empty() {
-            return Err(fail("it does not begin with a number"));
-        }
-        let unit_nanos = match UNITS.iter().find(|(name, _)| *name == unit) {
-            Some(&(_, nanos)) => nanos,
-            None if unit.is_empty() => return Err(fail("it has no unit")),
-            None => return Err(fail(&format!("there is no unit `{unit}`"))),
-        };
-        let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
-        if decimals.contains('.') {
-            return Err(fail("it has two decimal points"));
-        }
-        let mut nanos = match whole {
-            "" => 0,
-            digits => digits.parse::<u128>().map_err(|_| fail("the number is too large"))?,
-        };
-        nanos = nanos.saturating_mul(u128::from(unit_nanos));
-        let mut place = u128::from(unit_nanos);
-        for digit in decimals.bytes() {
-            place /= 10;
-            nanos = nanos.saturating_add(u128::from(digit - b'0') * place);
-        }
+        let nanos = parse_nanos(text).map_err(|why| fail(&why))?;
         u64::try_from(nanos).map(Duration).map_err(|_| {
             ParseDurationError(format!(
                 "`{text}` is longer than any run; write less than 584 years, such as \"30d\""

@@ -60,7 +60,7 @@ impl FromStr for Effort {
         if text == "more" {
             return Ok(Effort::DEFAULT.more());
         }
-        let factor = text.parse().ok().and_then(Effort::times);
+        let factor = text.replace('_', "").parse().ok().and_then(Effort::times);
         factor.ok_or_else(|| {
             format!(
                 "`{text}` is not an effort; write `more`, or how many times the usual effort: 1, 2, 10, …"

@@ -50,7 +50,7 @@ impl<'p> Checker<'p> {
 
     pub(super) fn rate(&mut self, rate: Ratio) {
         if rate.is_zero() {
-            self.no_effect("rate", "a rate of 0 has no effect", "more than 0");
+            self.no_effect("rate", "a rate of 0 has no effect", SMALLEST_SHARE);
         }
     }
 
@@ -83,3 +83,6 @@ impl<'p> Checker<'p> {
         check_latency(&format!("{}.{field}", self.path), latency, self.problems);
     }
 }
+
+/// What is expected instead of a share of 0.
+pub(super) const SMALLEST_SHARE: &str = "at least 0.000001 (0.0001%), because less is rounded to 0";

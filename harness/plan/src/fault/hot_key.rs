@@ -22,7 +22,7 @@ impl Definition for HotKey {
 
     fn check(&self, check: &mut Checker<'_>) {
         if self.share.is_zero() {
-            check.no_effect("share", "a share of 0 has no effect", "more than 0");
+            check.no_effect("share", "a share of 0 has no effect", super::check::SMALLEST_SHARE);
         }
     }
 

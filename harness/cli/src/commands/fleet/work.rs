@@ -23,6 +23,7 @@ pub(crate) struct Work {
     #[arg(value_name = "DIR")]
     sweep: PathBuf,
     /// The number of the task, or of the worker
+    #[arg(value_parser = crate::args::number::<u64>())]
     task: u64,
     /// Run every Nth task, as one of N workers
     #[arg(long, value_name = "N", value_parser = super::workers, conflicts_with = "seeds")]
