@@ -38,7 +38,7 @@
 //! - What is read and written: [`scenario_file`], [`overrides`], [`plan_file`].
 //! - What files may contain: [`schema`], [`parameters`], [`draft`].
 //!
-//! Only [`Source::open`](source::Source::open) accesses files. No system depends on this crate, so it is compiled without optimisation.
+//! Only [`Source::open`](source::Source::open) and [`memory`] access files. No system depends on this crate, so it is compiled without optimisation.
 
 pub mod source;
 pub mod diagnostic;
@@ -49,6 +49,8 @@ pub mod plan_file;
 pub mod schema;
 pub mod parameters;
 pub mod draft;
+pub mod memory;
+mod size;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use overrides::Override;

@@ -14,6 +14,7 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
+use crate::memory;
 use crate::source::Source;
 
 /// The first lines of a saved plan.
@@ -197,6 +198,7 @@ impl Source {
             planned.op = op.map_err(|problem| self.diagnose(&problem))?;
         }
         self.check(&plan.problems())?;
+        self.check(memory::available().and_then(|memory| plan.exceeds_memory(memory)).as_slice())?;
         Ok(plan)
     }
 }

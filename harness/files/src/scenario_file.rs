@@ -7,6 +7,7 @@ use stormglass_plan::scenario::{Members, Scenario};
 use stormglass_plan::validate::other_than_regions;
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
+use crate::memory;
 use crate::source::Source;
 
 impl Source {
@@ -20,6 +21,7 @@ impl Source {
         let mut problems = scenario.problems();
         problems.extend(self.redundant_members(&scenario)?);
         self.check(&problems)?;
+        self.check(memory::available().and_then(|memory| scenario.exceeds_memory(memory)).as_slice())?;
         Ok(scenario)
     }
 

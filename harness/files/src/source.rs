@@ -24,18 +24,15 @@ impl Source {
         Source { file: file.into(), text: text.into() }
     }
 
-    /// Reads the file at `path`. No other function of this crate accesses files.
+    /// Reads the file at `path`.
     ///
     /// # Errors
-    /// If the file cannot be read or is not UTF-8.
+    /// If the file cannot be read, is too large or is not UTF-8.
     pub fn open(path: &Path) -> Result<Source, Diagnostics> {
         let file = path.display().to_string();
-        match std::fs::read(path) {
+        match crate::size::read(path) {
             Ok(bytes) => Source::from_bytes(file, bytes),
-            Err(error) => {
-                let problem = Problem::new("", format!("the file cannot be read: {error}"));
-                Err(Source::new(file, "").at(0..0, &problem).into())
-            }
+            Err(reason) => Err(Source::new(file, "").at(0..0, &Problem::new("", reason)).into()),
         }
     }
 

@@ -153,7 +153,11 @@ impl Folder {
         Ok(self.unfinished_tasks()?.collect())
     }
 
-    pub(crate) fn unfinished_tasks(&self) -> Result<impl Iterator<Item = Task>, FleetError> {
+    /// As [`Folder::unfinished`], one task at a time: a sweep may have millions.
+    ///
+    /// # Errors
+    /// If the results cannot be listed.
+    pub fn unfinished_tasks(&self) -> Result<impl Iterator<Item = Task>, FleetError> {
         let sweeps = 0..self.manifest.sweeps.len();
         let finished = sweeps.map(|sweep| self.finished(sweep)).collect::<Result<Vec<_>, _>>()?;
         let tasks = self.manifest.tasks();

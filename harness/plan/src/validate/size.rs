@@ -5,6 +5,7 @@ use std::fmt;
 use stormglass_core::time::{Duration, Time};
 
 use crate::fault::{Fault, Surge};
+use crate::plan::Plan;
 use crate::problem::Problem;
 use crate::scenario::Scenario;
 use crate::workload::Workload;
@@ -19,7 +20,28 @@ const OPERATIONS_MAX: u64 = 10_000_000;
 /// The ids of repeated faults have room for ten times as many.
 const TIMED_FAULTS_MAX: u64 = 100_000;
 
+/// The bytes that a run needs for each pair of nodes and for each operation, as measured with the shipped Raft.
+const LINK_BYTES: u128 = 80;
+const OPERATION_BYTES: u128 = 350;
+
 impl Scenario {
+    /// The problem if one run of this valid scenario needs more than `memory` bytes. The need is an estimate, from the numbers of
+    /// nodes and operations.
+    #[must_use]
+    pub fn exceeds_memory(&self, memory: u64) -> Option<Problem> {
+        let nodes = self.members().nodes.max;
+        let (name, operations) = self.rate().map_or(("", 0), |(name, rate)| (name, self.operations_at(rate)));
+        let (for_links, for_operations) =
+            (u128::from(nodes).pow(2) * LINK_BYTES, operations * OPERATION_BYTES);
+        let (path, cause) = match (for_links > for_operations, &self.topology) {
+            (true, None) => ("cluster.nodes".to_owned(), format!("{nodes} nodes")),
+            (true, Some(_)) => ("topology.regions".to_owned(), format!("{nodes} nodes")),
+            (false, _) => (format!("workload.{name}.rate"), format!("{operations} operations")),
+        };
+        let needed = for_links + for_operations;
+        too_little_memory(&path, &cause, needed, memory)
+    }
+
     pub(super) fn check_size(&self, problems: &mut Vec<Problem>) {
         let members = self.members();
         let regions = self.topology.is_some();
@@ -57,19 +79,27 @@ impl Scenario {
         }
     }
 
+    /// The name of the workload and its operations per second, if they are known.
+    fn rate(&self) -> Option<(&'static str, u32)> {
+        match self.workload.as_ref()? {
+            Workload::Kv(kv) => Some(("kv", kv.rate)),
+            Workload::Bank(bank) => Some(("bank", bank.rate)),
+            Workload::Lock(lock) => Some(("lock", lock.rate)),
+            Workload::Requests(requests) => Some(("requests", requests.rate)),
+            Workload::Custom(_) => None,
+        }
+    }
+
+    fn operations_at(&self, rate: u32) -> u128 {
+        operation_count(self.phases.warm_up + self.phases.chaos + self.phases.finish / 2, rate)
+    }
+
     /// Counts the operations of workloads with a known rate, and those that surges add.
     fn check_number_of_operations(&self, problems: &mut Vec<Problem>) {
-        let (name, rate) = match &self.workload {
-            Some(Workload::Kv(kv)) => ("kv", kv.rate),
-            Some(Workload::Bank(bank)) => ("bank", bank.rate),
-            Some(Workload::Lock(lock)) => ("lock", lock.rate),
-            Some(Workload::Requests(requests)) => ("requests", requests.rate),
-            Some(Workload::Custom(_)) | None => return,
-        };
-        let phases = &self.phases;
-        let operations = operation_count(phases.warm_up + phases.chaos + phases.finish / 2, rate);
+        let Some((name, rate)) = self.rate() else { return };
+        let operations = self.operations_at(rate);
         problems.extend(too_many_operations(&format!("workload.{name}.rate"), operations));
-        let heal = phases.timeline().heal;
+        let heal = self.phases.timeline().heal;
         for (index, fault) in self.faults.iter().enumerate() {
             let Fault::Surge(Surge { factor }) = fault.inject else { continue };
             let lasts = fault.lasts.unwrap_or_else(|| Time::max(heal, fault.at).since(fault.at));
@@ -80,6 +110,23 @@ impl Scenario {
             problems.extend(too_many_operations(&path, operations + more));
         }
     }
+}
+
+impl Plan {
+    /// As [`Scenario::exceeds_memory`].
+    #[must_use]
+    pub fn exceeds_memory(&self, memory: u64) -> Option<Problem> {
+        let (nodes, operations) = (self.cluster.nodes().len() as u128, self.operations.len() as u128);
+        let cause = format!("{nodes} nodes and {operations} operations");
+        too_little_memory("cluster", &cause, nodes.pow(2) * LINK_BYTES + operations * OPERATION_BYTES, memory)
+    }
+}
+
+fn too_little_memory(path: &str, cause: &str, needed: u128, memory: u64) -> Option<Problem> {
+    (needed > memory.into()).then(|| {
+        Problem::new(path, format!("a run with {cause} needs about {} MiB of memory", needed >> 20))
+            .expected(format!("a run that fits into the {} MiB that this process may use", memory >> 20))
+    })
 }
 
 pub(crate) fn check_duration(path: &str, duration: Duration, problems: &mut Vec<Problem>) {

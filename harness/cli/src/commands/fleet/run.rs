@@ -9,7 +9,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, ValueEnum};
 use stormglass_alerts::needs_promtool;
 use stormglass_fleet::schedulers::{self, kubernetes, slurm};
-use stormglass_fleet::{Folder, Status, SweepRequest, Task, Workers, planning, supervisor};
+use stormglass_fleet::{Folder, Status, SweepRequest, Workers, planning, supervisor};
 
 use crate::app::App;
 use crate::args::seeds;
@@ -33,7 +33,7 @@ pub(crate) struct Run {
     #[arg(long, value_enum, default_value_t)]
     on: Scheduler,
     /// The number of seeds in a task [default: as many as this machine runs in ten minutes]
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "N", value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..)))]
     task_seeds: Option<u64>,
     /// The number of jobs that share the tasks [default: up to 100; for command, one for each task]
     #[arg(long, value_name = "N", value_parser = super::workers)]
@@ -45,7 +45,7 @@ pub(crate) struct Run {
     #[arg(long, value_name = "CLAIM", value_parser = NonEmptyStringValueParser::new(), required_if_eq("on", "kubernetes"))]
     claim: Option<String>,
     /// For kubernetes: the cores that a pod reserves and uses [default: it reserves one, and uses all that are idle]
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", value_parser = crate::args::number::<NonZero<u32>>())]
     cpus: Option<NonZero<u32>>,
 }
 
@@ -70,7 +70,7 @@ impl Run {
         let folder = planning::begin(&self.out, &app.registry, requests, self.task_seeds)?;
         warn_without_canary(&folder);
         match self.on {
-            Scheduler::Local => return run_here(&folder, &folder.unfinished()?, out),
+            Scheduler::Local => return run_here(&folder, out),
             Scheduler::Slurm => {
                 let slurm::Submitted { new, queued } = slurm::submit_workers(&folder, self.workers)?;
                 print(out, &format!("{new} tasks submitted; {queued} were waiting or running already"))?;
@@ -151,7 +151,7 @@ fn print_commands(folder: &Folder, workers: Option<Workers>, out: &mut dyn Write
             print(out, &schedulers::worker_command(folder, &worker.to_string(), workers)?)?;
         }
     } else {
-        for task in folder.unfinished()? {
+        for task in folder.unfinished_tasks()? {
             print(out, &schedulers::command(folder, &task.index.to_string())?)?;
         }
     }
@@ -159,13 +159,14 @@ fn print_commands(folder: &Folder, workers: Option<Workers>, out: &mut dyn Write
 }
 
 /// Runs all tasks on this machine, and prints the status.
-fn run_here(folder: &Folder, tasks: &[Task], out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+fn run_here(folder: &Folder, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
     let stoppable = stop::stoppable();
-    for (index, task) in tasks.iter().enumerate() {
+    let all = folder.unfinished_tasks()?.count();
+    for (index, task) in folder.unfinished_tasks()?.enumerate() {
         let scenario = &folder.manifest().sweeps[task.sweep].request.scenario.name;
-        let (number, all, seeds) = (index + 1, tasks.len(), &task.seeds);
+        let (number, seeds) = (index + 1, &task.seeds);
         notice(&format!("task {number} of {all}: {scenario}, seeds {}..{}", seeds.start, seeds.end));
-        if !supervisor::run(folder, task, stoppable.flag())? {
+        if !supervisor::run(folder, &task, stoppable.flag())? {
             notice("stopped; the same command continues");
             return Ok(ExitStatus::Undecided);
         }
