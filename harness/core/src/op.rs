@@ -6,6 +6,7 @@ pub mod counter;
 pub mod kv;
 pub mod txn;
 pub mod lock;
+pub mod log;
 pub mod number;
 pub mod queue;
 pub mod request;
