@@ -7,7 +7,7 @@ use stormglass_report::columns;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum HistoryModel {
     /// Registers with read, write and cas, with or without keys: linearizable
-    #[value(alias = "register", alias = "cas-register")]
+    #[value(alias = "register", alias = "cas-register", alias = "lin-kv")]
     Kv,
     /// Registers: sequentially consistent. For small histories
     Sequential,
@@ -24,14 +24,17 @@ pub(crate) enum HistoryModel {
     /// Strings by key with get, put and append: linearizable
     AppendKv,
     /// Transactions of [:append key value] and [:r key nil]: isolated as --level requires
+    #[value(alias = "txn-list-append")]
     ListAppend,
     /// Transactions of [:w key value] and [:r key nil], unique values: isolated as --level requires
+    #[value(alias = "txn-rw-register")]
     RwRegister,
     /// Transactions of [:w key value] and [:r key nil], one write per key: all reads agree on the order of writes
     LongFork,
     /// A set with add and read: the last read returns every element
     Set,
     /// A set with add and read: no element is lost or duplicated in any read
+    #[value(alias = "broadcast", alias = "g-set")]
     SetFull,
     /// A set with add and read: linearizable
     LinearizableSet,
@@ -45,6 +48,9 @@ pub(crate) enum HistoryModel {
     Counter,
     /// A counter with add and read: linearizable
     LinearizableCounter,
+    /// A counter with add and read: the final read of each process returns the sum
+    #[value(alias = "g-counter", alias = "pn-counter")]
+    EventualCounter,
     /// A bank with transfer and read: the sum of all accounts never changes
     Bank,
     /// Locks with acquire and release: one holder at a time
@@ -55,6 +61,10 @@ pub(crate) enum HistoryModel {
     UniqueIds,
     /// A generator of numbers: later numbers are greater
     Monotonic,
+    /// Logs with send and poll: each message has one offset, and polls skip or lose none
+    Kafka,
+    /// A server with echo: it returns what it was sent
+    Echo,
 }
 
 /// Checks that need more than the history of the clients. Scenarios and Rust code can use them.

@@ -3,59 +3,59 @@
 //! Such files are common, and usually one interpretation is right. The reader of the verdict must know which one was
 //! used.
 
-use std::time::Duration;
-
-use crate::node::{Data, Node};
+use crate::parse_error::Position;
 
 /// The maximum number of unknown fields that are named.
-const MAX_NAMED: usize = 8;
+const MAX_NAMED: usize = 32;
 
 /// The assumptions so far.
 #[derive(Default)]
 pub(crate) struct Assumptions {
+    /// Assumptions about the whole file.
+    sentences: Vec<String>,
+    /// Assumptions about single events: how often each was made, and where first.
+    counted: Vec<(&'static str, u64, Position)>,
     /// The names of ignored fields.
     ignored: Vec<String>,
     /// Whether there are more of them.
     more: bool,
-    /// The number of events that are earlier than a previous event, and the maximum difference in nanoseconds.
-    backwards: (u64, u64),
 }
 
 impl Assumptions {
-    /// Records an unknown field of an event.
-    pub(crate) fn ignored(&mut self, name: &Node) {
-        let is_same = |known: &String| match &name.data {
-            Data::Keyword(word) | Data::Text(word) | Data::Other(word) => word == known,
-            other => other.to_string() == *known,
-        };
-        if self.ignored.iter().any(is_same) {
+    /// Records an assumption about the whole file.
+    pub(crate) fn add(&mut self, sentence: impl Into<String>) {
+        self.sentences.push(sentence.into());
+    }
+
+    /// Records an assumption about the event at `position`.
+    pub(crate) fn count(&mut self, sentence: &'static str, position: Position) {
+        match self.counted.iter_mut().find(|(known, ..)| *known == sentence) {
+            Some((_, count, _)) => *count += 1,
+            None => self.counted.push((sentence, 1, position)),
+        }
+    }
+
+    /// Records an unused field of an event.
+    pub(crate) fn ignored(&mut self, name: &str) {
+        if self.ignored.iter().any(|known| known == name) {
             return;
         }
         if self.ignored.len() < MAX_NAMED {
-            self.ignored.push(name.word().map_or_else(|| name.data.to_string(), str::to_owned));
+            self.ignored.push(name.to_owned());
         } else {
             self.more = true;
         }
     }
 
-    /// Records an event that is `nanos` nanoseconds earlier than a previous one.
-    pub(crate) fn backwards(&mut self, nanos: u64) {
-        self.backwards = (self.backwards.0 + 1, self.backwards.1.max(nanos));
-    }
-
     /// One sentence for each kind of assumption.
-    pub(crate) fn sentences(&self) -> Vec<String> {
-        let mut sentences = Vec::new();
-        if let (times @ 1.., most) = self.backwards {
-            let most = Duration::from_nanos(most);
-            sentences.push(format!(
-                "event times out of order: {times}, by up to {most:?}; the order of the file counts"
-            ));
+    pub(crate) fn sentences(mut self) -> Vec<String> {
+        for (sentence, count, first) in self.counted {
+            self.sentences.push(format!("{sentence}: {count}, first in line {}", first.line));
         }
         if !self.ignored.is_empty() {
             let more = if self.more { " and others" } else { "" };
-            sentences.push(format!("ignored fields of events: {}{more}", self.ignored.join(", ")));
+            self.sentences.push(format!("ignored fields of events: {}{more}", self.ignored.join(", ")));
         }
-        sentences
+        self.sentences
     }
 }

@@ -1,6 +1,6 @@
 //! Reads text in chunks. All parsers read from it.
 //!
-//! A line may have any length, because some histories are a single line. [`MAX_EVENT`] and [`MAX_LINE`] limit what a
+//! A line may have any length, because some histories are a single line. [`MAX_EVENT`] limits what a
 //! parser keeps in memory.
 
 use std::io::{BufRead, ErrorKind, Read};
@@ -12,9 +12,6 @@ const CHUNK: u64 = 1 << 16;
 
 /// The maximum size of an event in bytes. Other kinds of files must not fill the memory.
 pub(crate) const MAX_EVENT: usize = 1 << 24;
-
-/// The maximum size of a line in bytes, in formats with one event per line.
-const MAX_LINE: usize = 1 << 20;
 
 /// The text of an input.
 pub(crate) struct Chunks<R> {
@@ -75,8 +72,8 @@ impl<R: BufRead> Chunks<R> {
             if line.ends_with('\n') {
                 break;
             }
-            if line.len() > MAX_LINE {
-                let found = "a line of more than 1 MiB".to_owned();
+            if line.len() > MAX_EVENT {
+                let found = "a line of more than 16 MiB".to_owned();
                 return Err(
                     ParseError { position, found, expected: "one event in each line".to_owned() }.into()
                 );

@@ -3,13 +3,14 @@
 //!
 //! No maintained crate streams values with their positions. The parser supports all of EDN, and the Clojure
 //! extensions that its printer writes: tagged values (`#jepsen.history.Op{…}` is read as its map), namespaced maps
-//! and metadata. Floats, ratios and symbols stay text.
+//! and metadata. Fractions, ratios and symbols stay text.
 
 mod words;
 
 use std::io::BufRead;
 
 use crate::chunks::{Chunks, MAX_EVENT, event_too_large};
+use crate::equality;
 use crate::node::{Data, Node};
 use crate::parse_error::{ParseError, Position, ReadError};
 
@@ -81,6 +82,11 @@ impl<R: BufRead> Reader<R> {
                 (Token::Close(close, position), _) => Err(stray(position, close)),
             };
         }
+    }
+
+    /// The position after the last value.
+    pub(crate) const fn position(&self) -> Position {
+        self.position
     }
 
     /// The next value of a line of fields.
@@ -190,7 +196,9 @@ impl<R: BufRead> Reader<R> {
         self.bump();
         match self.peek()? {
             Some('{') => {
-                let elements = self.elements(depth)?;
+                let mut elements = self.elements(depth)?;
+                // The order in which a set is printed means nothing.
+                elements.sort_by(|one, other| equality::order(&one.data, &other.data));
                 Ok(Token::Value(Node { position, data: Data::Sequence(elements) }))
             }
             Some('_') => {

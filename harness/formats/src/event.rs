@@ -1,8 +1,7 @@
 //! Events: the invocation or completion of an operation, with its process, value and time.
 //!
-//! EDN and JSON use the same field names, so both are parsed here. Vocabularies give the operations their meaning.
+//! All formats have the same fields. Vocabularies give the operations their meaning.
 
-use crate::assumptions::Assumptions;
 use crate::node::{Data, Node};
 use crate::parse_error::{ParseError, Position};
 
@@ -53,24 +52,24 @@ pub enum Kind {
     Info,
 }
 
+impl Kind {
+    /// The type that a word names, in any case.
+    pub(crate) fn named(node: &Node) -> Option<Kind> {
+        Some(match node.word()?.trim_start_matches(':').to_ascii_lowercase().as_str() {
+            "invoke" | "call" => Kind::Invoke,
+            "ok" | "success" => Kind::Ok,
+            "fail" | "failed" => Kind::Fail,
+            "info" | "unknown" | "timeout" => Kind::Info,
+            _ => return None,
+        })
+    }
+}
+
 impl Event {
-    /// The event in a map; `None` for events of the nemesis.
-    pub(crate) fn from_map(map: Node, assumed: &mut Assumptions) -> Result<Option<Event>, ParseError> {
-        let Data::Map(entries) = map.data else {
-            return Err(map.expected("an event: a map such as {:process 0, :type :invoke, :f :read}"));
-        };
-        let mut parts = Parts::default();
-        for (key, value) in entries {
-            let Some(part) = key.word().and_then(|word| parts.named(word)) else {
-                assumed.ignored(&key);
-                continue;
-            };
-            if part.is_some() {
-                return Err(key.expected("each field of an event once"));
-            }
-            *part = Some(value);
-        }
-        parts.event(map.position)
+    /// Whether the operation has one of the usual names of those that take no argument.
+    pub(crate) fn takes_no_argument(&self) -> bool {
+        let names = ["read", "get", "r", "dequeue", "drain", "acquire", "generate", "next"];
+        self.f.as_deref().is_some_and(|f| names.iter().any(|name| f.eq_ignore_ascii_case(name)))
     }
 }
 
@@ -82,29 +81,13 @@ pub(crate) struct Parts {
     pub(crate) f: Option<Node>,
     pub(crate) key: Option<Node>,
     pub(crate) value: Option<Node>,
-    pub(crate) time: Option<Node>,
     pub(crate) index: Option<Node>,
     pub(crate) error: Option<Node>,
     pub(crate) token: Option<Node>,
 }
 
 impl Parts {
-    fn named(&mut self, word: &str) -> Option<&mut Option<Node>> {
-        Some(match word {
-            "process" => &mut self.process,
-            "type" => &mut self.kind,
-            "f" => &mut self.f,
-            "key" => &mut self.key,
-            "value" => &mut self.value,
-            "time" => &mut self.time,
-            "index" => &mut self.index,
-            "error" => &mut self.error,
-            "token" => &mut self.token,
-            _ => return None,
-        })
-    }
-
-    /// The event at `position`; `None` for events of the nemesis.
+    /// The event at `position`; `None` for events of the nemesis. It has no time yet.
     pub(crate) fn event(self, position: Position) -> Result<Option<Event>, ParseError> {
         let some = |node: Option<Node>| node.filter(|node| !node.is_nil());
         // Histories with a single process need not name it.
@@ -120,18 +103,11 @@ impl Parts {
             let expected = format!("its type: {kinds}");
             return Err(ParseError { position, found: "an event without a type".to_owned(), expected });
         };
-        let kind = match kind.word() {
-            Some("invoke") => Kind::Invoke,
-            Some("ok") => Kind::Ok,
-            Some("fail") => Kind::Fail,
-            Some("info") => Kind::Info,
-            _ => return Err(kind.expected(kinds)),
-        };
+        let kind = Kind::named(&kind).ok_or_else(|| kind.expected(kinds))?;
         let f = some(self.f).map(|f| match f.word() {
-            Some(word) => Ok(word.to_owned()),
+            Some(word) => Ok(word.strip_prefix(':').unwrap_or(word).to_owned()),
             None => Err(f.expected("the name of an operation")),
         });
-        let time = some(self.time).map(|time| time.integer("nanoseconds since the run began"));
         let index = some(self.index).map(|index| index.integer("the number of the event"));
         Ok(Some(Event {
             position,
@@ -140,9 +116,9 @@ impl Parts {
             f: f.transpose()?,
             key: some(self.key),
             value: self.value.unwrap_or(Node { position, data: Data::Nil }),
-            time: time.transpose()?,
+            time: None,
             index: index.transpose()?,
-            error: some(self.error).map(|error| said(&error)),
+            error: self.error.filter(is_error).map(|error| said(&error)),
             token: some(self.token),
         }))
     }
@@ -154,12 +130,19 @@ fn process(node: &Node) -> Result<Process, ParseError> {
             let number = u64::try_from(*number);
             number.map(Process::Number).map_err(|_| node.expected("the number or name of a process"))
         }
-        Data::Keyword(name) | Data::Text(name) => Ok(Process::Name(name.clone())),
+        Data::Keyword(name) | Data::Text(name) | Data::Other(name) => {
+            Ok(Process::Name(name.strip_prefix(':').unwrap_or(name).to_owned()))
+        }
         _ => Err(node.expected("the number or name of a process")),
     }
 }
 
+/// Whether a field `error` reports one. Some languages write an empty text or `false` for none.
+pub(crate) fn is_error(node: &Node) -> bool {
+    !matches!(node.data, Data::Nil | Data::Bool(false)) && node.word() != Some("")
+}
+
 /// The reason as text.
-pub(crate) fn said(node: &Node) -> String {
+fn said(node: &Node) -> String {
     node.word().map_or_else(|| node.data.to_string(), str::to_owned)
 }

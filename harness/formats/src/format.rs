@@ -1,4 +1,4 @@
-//! Detects the format of a file and reads it.
+//! The formats of files, and the simplest way to read one.
 
 use std::fmt;
 use std::io::BufRead;
@@ -6,16 +6,12 @@ use std::str::FromStr;
 
 use stormglass_core::history::History;
 
-use crate::assemble::Assembler;
-use crate::assumptions::Assumptions;
-use crate::chunks::Chunks;
-use crate::edn;
-use crate::etcd;
-use crate::event::Event;
-use crate::json;
+use crate::input;
 use crate::names::Names;
+use crate::order::Doubt;
 use crate::parse_error::{ParseError, Position, ReadError};
-use crate::vocabulary::Vocabulary;
+use crate::read::ReadOptions;
+use crate::vocabulary::{Keys, Vocabulary};
 
 /// A file format for histories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -27,7 +23,7 @@ pub enum Format {
     Edn,
     /// JSON: one object per event, each on its own or all in an array.
     Json,
-    /// Lines of Jepsen's log: `INFO  jepsen.util - 3 :invoke :cas [1 2]`.
+    /// Lines of Jepsen's `history.txt`, or of its log in any layout: `3 :invoke :cas [1 2]`.
     EtcdLog,
 }
 
@@ -51,87 +47,49 @@ impl Format {
     /// The names of all formats, as [`FromStr`] parses them.
     pub const NAMES: [&'static str; 4] = ["auto", "edn", "json", "etcd-log"];
 
-    /// Returns this format, or for `Auto` the detected one. Does not consume any input.
+    /// Returns this format, or for `Auto` the detected one. Does not consume any input, so it sees only what the buffer has,
+    /// and not through gzip. [`Format::read`] has neither limit.
     ///
     /// # Errors
     /// If the input cannot be read.
     pub fn resolve(self, input: &mut impl BufRead) -> Result<Format, ReadError> {
         match self {
-            Format::Auto => guess(input),
+            Format::Auto => Ok(input::guess(input.fill_buf().map_err(ReadError::Input)?)),
             known => Ok(known),
         }
     }
 
-    /// Reads a whole history.
+    /// Reads the whole history of one object, or of several whose operations contain their keys. [`ReadOptions`] reads more
+    /// kinds of files.
     ///
     /// # Errors
-    /// At the first error in the text, or if the input cannot be read. A text without events is an error too.
+    /// At the first error in the text, or if the input cannot be read. A text without events is an error too, and so are
+    /// several keys for a vocabulary that has none.
     pub fn read<V: Vocabulary>(
         self,
-        mut input: impl BufRead,
-        vocabulary: V,
+        input: impl BufRead,
+        mut vocabulary: V,
     ) -> Result<Loaded<V::Op, V::Ret>, ReadError> {
-        let format = self.resolve(&mut input)?;
-        let mut events = match format {
-            Format::Json => Events::Json(json::Reader::new(input)),
-            Format::EtcdLog => Events::Etcd(Chunks::new(input), String::new()),
-            Format::Edn | Format::Auto => Events::Edn(edn::Reader::new(input)),
+        let options = ReadOptions {
+            format: self,
+            keys: Some(Keys::InEvent),
+            needs_invocations: true,
+            ..ReadOptions::default()
         };
-        let mut assembler = Assembler::new(vocabulary);
-        let mut assumed = Assumptions::default();
-        let (mut read, mut skipped) = (0, 0);
-        while let Some(event) = events.next(&mut assumed)? {
-            match event {
-                Some(event) => {
-                    assembler.add(&event, &mut assumed)?;
-                    read += 1;
-                }
-                None => skipped += 1,
-            }
+        let recording = options.read_with(input, &mut vocabulary)?;
+        let mut loaded = recording.loaded;
+        if let Some(keys) = recording.keys {
+            let other = keys.iter().find(|&&key| key != keys[0]).expect("there are several keys");
+            let found = loaded.names.translate(&format!("several keys, such as {} and {other}", keys[0]));
+            let expected = "one object; `ReadOptions::read` returns a history for each key".to_owned();
+            return Err(ParseError { position: Position { line: 1, column: 1 }, found, expected }.into());
         }
-        if read == 0 {
-            let position = Position { line: 1, column: 1 };
-            let found = match skipped {
-                0 => "no events".to_owned(),
-                _ => "only events of the nemesis".to_owned(),
-            };
-            return Err(ParseError { position, found, expected: "events of clients".to_owned() }.into());
+        if let Some((Doubt::EqualTimes, _)) = recording.other_order {
+            loaded.assumed.push("events with equal times are in one of several possible orders".to_owned());
         }
-        let (history, names) = assembler.finish();
-        Ok(Loaded { history, names, events: read, skipped, assumed: assumed.sentences() })
+        vocabulary.finish(&mut loaded);
+        Ok(loaded)
     }
-}
-
-/// The events of an input, one after another; an inner `None` is a skipped event.
-enum Events<R> {
-    Edn(edn::Reader<R>),
-    Json(json::Reader<R>),
-    Etcd(Chunks<R>, String),
-}
-
-impl<R: BufRead> Events<R> {
-    fn next(&mut self, assumed: &mut Assumptions) -> Result<Option<Option<Event>>, ReadError> {
-        let map = match self {
-            Events::Edn(reader) => reader.next_value()?,
-            Events::Json(reader) => reader.next_value()?,
-            Events::Etcd(chunks, line) => return etcd::next_event(chunks, line),
-        };
-        Ok(map.map(|map| Event::from_map(map, assumed)).transpose()?)
-    }
-}
-
-/// Detects the format from the buffered input without consuming it.
-fn guess(input: &mut impl BufRead) -> Result<Format, ReadError> {
-    let ready = input.fill_buf().map_err(ReadError::Input)?;
-    let ready = ready.strip_prefix(b"\xef\xbb\xbf").unwrap_or(ready);
-    let mut marks = ready.iter().filter(|byte| !byte.is_ascii_whitespace());
-    let begins = [(); 3].map(|()| marks.next().copied().unwrap_or_default());
-    Ok(match (begins[0], begins[1]) {
-        (b'{', b'"' | b'}') => Format::Json,
-        (b'[', b'{') if begins[2] == b'"' => Format::Json,
-        (b'I', b'N') => Format::EtcdLog,
-        _ => Format::Edn,
-    })
 }
 
 impl fmt::Display for Format {
@@ -153,7 +111,7 @@ impl FromStr for Format {
             "auto" => Ok(Format::Auto),
             "edn" => Ok(Format::Edn),
             "json" => Ok(Format::Json),
-            "etcd-log" => Ok(Format::EtcdLog),
+            "etcd-log" | "log" => Ok(Format::EtcdLog),
             _ => Err(format!("`{text}` is not a format; formats are {}", Format::NAMES.join(", "))),
         }
     }

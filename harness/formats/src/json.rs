@@ -10,6 +10,7 @@ use serde_json::value::RawValue;
 
 use crate::chunks::{Chunks, MAX_EVENT, event_too_large};
 use crate::edn::MAX_DEPTH;
+use crate::equality;
 use crate::node::{Data, Node};
 use crate::parse_error::{ParseError, Position, ReadError};
 
@@ -213,7 +214,7 @@ fn node(raw: &RawValue, cursor: &mut Cursor<'_>, depth: usize) -> Result<Node, R
         b'n' => Data::Nil,
         b't' => Data::Bool(true),
         b'f' => Data::Bool(false),
-        _ => text.parse().map_or_else(|_| Data::Other(text.to_owned()), Data::Integer),
+        _ => equality::number(text).unwrap_or_else(|| Data::Other(text.to_owned())),
     };
     Ok(Node { position, data })
 }

@@ -1,4 +1,4 @@
-//! Reads histories from files: Jepsen's EDN, JSON, and the logs in which other checkers' test data is published.
+//! Reads histories from files: EDN, JSON, and Jepsen's tables and logs.
 //!
 //! ```
 //! use stormglass_formats::Format;
@@ -26,40 +26,59 @@
 //! | `f` | the operation; its [vocabulary] lists the names |
 //! | `key` | the object, such as a register or a lock; optional if there is only one |
 //! | `value` | the argument, and in the completion the result; see the vocabulary |
-//! | `time` | nanoseconds. If it is earlier than the time of a previous event, the order of the file counts |
-//! | `index` | the number of the event; it must increase |
+//! | `time` | nanoseconds, a number with its unit in the name of the field (`time_ms`), or a date |
+//! | `index` | the number of the event; it must increase within a process |
 //! | `error` | why the operation failed or its outcome is unknown, as free text |
 //! | `token` | the fencing token of a lock operation, if it is not in `value` |
 //!
 //! An operation without a completion has an unknown outcome. After `info`, later events of the same process belong to
-//! a new process. Other fields are ignored, and [`Loaded::assumed`] names them.
+//! a new process. Other fields are ignored, and [`Loaded::assumed`] names them. A map with the times `call` and `return`
+//! is a whole operation, and has its result in `output`.
 //!
 //! | [`Format`] | example |
 //! |---|---|
 //! | `edn` | `{:process 0, :type :invoke, :f :read, :value nil}`, one after another or in one vector or list, with `;` comments |
 //! | `json` | the example above, or the same objects in one array |
-//! | `etcd-log` | `INFO  jepsen.util - 0⇥:invoke⇥:read⇥nil` |
+//! | `etcd-log` | `0⇥:invoke⇥:read⇥nil`, as in Jepsen's `history.txt`, or after the name of the logger in its log |
 //!
-//! Input is read in chunks. Lines may have any length, events up to 16 MiB. Errors in the text are a [`ParseError`]
+//! [`Format::read`] returns one history. [`ReadOptions::read`] also detects keys in values, splits a history by key, and says
+//! what the file leaves open.
+//!
+//! Input may be compressed with gzip, and is read in chunks. Events may have up to 16 MiB. Errors in the text are a [`ParseError`]
 //! with line, column, what was found and what was expected. This crate does not open files or check histories.
 
 pub mod parse_error;
 pub mod node;
+mod equality;
 pub mod event;
+mod stamp;
 pub mod names;
+mod input;
 mod chunks;
 mod assumptions;
 mod edn;
 mod json;
-mod etcd;
+mod fields;
+mod log;
+mod events;
+mod independent;
 pub mod vocabulary;
 mod assemble;
+mod order;
+mod steps;
+mod recording;
+mod read;
 mod format;
+pub mod initial;
 mod printable;
 mod compat;
 
 pub use compat::{mistake, root::*};
 pub use format::{Format, Loaded};
+pub use order::{Doubt, Order};
 pub use parse_error::{ParseError, Position, ReadError};
 pub use printable::printable;
+pub use read::ReadOptions;
+pub use recording::{Object, Recording};
+pub use stamp::Times;
 pub use vocabulary::Vocabulary;

@@ -1,56 +1,196 @@
-//! Lines of Jepsen's log: `INFO  jepsen.util - 3⇥:invoke⇥:cas⇥[1 2]`, one event each.
+//! Jepsen's lines of text, one event each: `3⇥:invoke⇥:cas⇥[1 2]`, perhaps followed by an error.
 //!
-//! Published logs of register tests have this format. Lines of other loggers and of the nemesis are not events. An
-//! event begins after ` - `.
+//! `history.txt` is a table of such lines. In a log they follow the name of the logger, between lines about other things:
+//!
+//! ```text
+//! INFO  jepsen.util - 3⇥:invoke⇥:cas⇥[1 2]
+//! INFO [2026-03-02 09:15:04,120] jepsen worker 3 - jepsen.util 3⇥:invoke⇥:cas⇥[1 2]
+//! 2026-03-02 09:15:04,120{GMT}⇥INFO⇥[jepsen worker 3] jepsen.print: 3⇥:invoke⇥:cas⇥[1 2]
+//! ```
 
+use std::borrow::Cow;
 use std::io::BufRead;
 
-use crate::chunks::Chunks;
-use crate::edn::Reader;
-use crate::event::{Event, Parts};
-use crate::node::Node;
+use crate::chunks::{Chunks, MAX_EVENT};
+use crate::edn;
+use crate::event::{Kind, Parts};
+use crate::events::{Item, Timed};
+use crate::node::{Data, Node};
 use crate::parse_error::{ParseError, Position, ReadError};
+use crate::stamp::Stamp;
 
-const EXPECTED: &str = "an event: a process, a type, an operation and a value after `INFO  jepsen.util - `";
+/// What a file in no known format lacks.
+const FORMATS: &str = "events: maps in EDN, objects in JSON, or lines of Jepsen's history.txt or jepsen.log";
 
-/// The event of the next line; `Some(None)` for a line without an event.
-pub(crate) fn next_event<R: BufRead>(
-    chunks: &mut Chunks<R>,
-    line: &mut String,
-) -> Result<Option<Option<Event>>, ReadError> {
-    let Some(number) = chunks.next_line(line)? else {
-        return Ok(None);
-    };
-    let line = line.trim_end();
-    let Some((logger, said)) = line.split_once(" - ") else {
-        if line.trim().is_empty() {
-            return Ok(Some(None));
-        }
-        let position = Position { line: number, column: 1 };
-        return Err(ParseError {
-            position,
-            found: format!("`{}`", shown(line)),
-            expected: EXPECTED.to_owned(),
-        }
-        .into());
-    };
-    let position = Position { line: number, column: logger.chars().count() + 4 };
-    // Lines of other loggers and of the nemesis contain free text.
-    if !logger.trim_end().ends_with("jepsen.util") || said.trim_start().starts_with(":nemesis") {
-        return Ok(Some(None));
+/// Reads the lines of a table or a log.
+pub(crate) struct Reader<R> {
+    chunks: Chunks<R>,
+    /// The layout of the first event. A log repeats events as a table in its analysis, so only one layout counts.
+    layout: Option<Layout>,
+    /// The first line that is not blank, and the number of bytes before the first event.
+    first_line: Option<(usize, String)>,
+    preamble: usize,
+    /// The line at which a second test begins.
+    second_test: Option<usize>,
+    is_etcd_log: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Layout {
+    Table,
+    Log,
+}
+
+impl<R: BufRead> Reader<R> {
+    pub(crate) fn new(input: R) -> Reader<R> {
+        let chunks = Chunks::new(input);
+        Reader { chunks, layout: None, first_line: None, preamble: 0, second_test: None, is_etcd_log: true }
     }
-    let mut reader = Reader::beginning_at(said.as_bytes(), position);
-    let mut field = || -> Result<Node, ReadError> {
-        reader.field()?.ok_or_else(|| {
-            let position = Position { line: number, column: line.chars().count() + 1 };
-            ParseError { position, found: "the end of the line".to_owned(), expected: EXPECTED.to_owned() }
-                .into()
-        })
+
+    /// Whether the lines so far look like the published logs of etcd: they have the oldest layout, and apart from reads only a
+    /// compare-and-set without an error ever fails.
+    pub(crate) const fn is_etcd_log(&self) -> bool {
+        self.is_etcd_log
+    }
+
+    /// The next line that is not blank.
+    pub(crate) fn next(&mut self) -> Result<Option<Item>, ReadError> {
+        let mut line = String::new();
+        while let Some(number) = self.chunks.next_line(&mut line)? {
+            let item = match plain(&line).trim_end() {
+                "" => None,
+                line => Some(self.item(number, line)?),
+            };
+            if self.layout.is_none() {
+                self.preamble += line.len();
+            }
+            if self.preamble > MAX_EVENT {
+                return Err(self.no_events().into());
+            }
+            if item.is_some() {
+                return Ok(item);
+            }
+        }
+        match (self.layout, &self.first_line) {
+            (None, Some(_)) => Err(self.no_events().into()),
+            _ => Ok(None),
+        }
+    }
+
+    fn no_events(&self) -> ParseError {
+        let (line, text) = self.first_line.clone().unwrap_or((1, String::new()));
+        let found = format!("`{text}`, and no event after it");
+        ParseError { position: Position { line, column: 1 }, found, expected: FORMATS.to_owned() }
+    }
+
+    fn item(&mut self, number: usize, line: &str) -> Result<Item, ReadError> {
+        self.first_line.get_or_insert_with(|| (number, shown(line)));
+        let position = Position { line: number, column: 1 };
+        let is_row = match self.layout {
+            None => has_type(line),
+            Some(layout) => layout == Layout::Table && is_event(line),
+        };
+        let logged = || after_logger(line).filter(|message| is_event(message));
+        let Some(message) = is_row.then(|| line.trim_start()).or_else(logged) else {
+            if self.layout.is_some() && line.ends_with("Relative time begins now") {
+                self.second_test.get_or_insert(number);
+            }
+            return Ok(Item::OtherLine);
+        };
+        let layout = if is_row { Layout::Table } else { Layout::Log };
+        if *self.layout.get_or_insert(layout) != layout {
+            let (found, expected) = ("a line of a log after a table".to_owned(), "one history".to_owned());
+            return Err(ParseError { position, found, expected }.into());
+        }
+        if let Some(line) = self.second_test {
+            let (found, expected) =
+                ("the beginning of a second test".to_owned(), "the log of one test".to_owned());
+            return Err(ParseError { position: Position { line, column: 1 }, found, expected }.into());
+        }
+        // Events of the nemesis contain free text.
+        if message.starts_with(":nemesis") {
+            return Ok(Item::Nemesis);
+        }
+        let prefix = &line[..line.len() - message.len()];
+        let (parts, has_error) = parts(message, position.after(prefix))?;
+        let Some(event) = parts.event(position.after(prefix))? else { return Ok(Item::Nemesis) };
+        let is_error = event.kind == Kind::Fail
+            && match event.f.as_deref() {
+                Some("read") => false,
+                Some("cas") => has_error,
+                _ => true,
+            };
+        self.is_etcd_log &= !is_error && prefix.split_whitespace().eq(["INFO", "jepsen.util", "-"]);
+        Ok(Item::Event(Timed::new(event, Stamp::in_line(prefix))))
+    }
+}
+
+/// The fields of an event, and whether an error follows its value.
+fn parts(message: &str, position: Position) -> Result<(Parts, bool), ReadError> {
+    let mut reader = edn::Reader::beginning_at(message.as_bytes(), position);
+    let mut field = || -> Result<Option<Node>, ReadError> {
+        let missing = || ParseError {
+            position: position.after(message),
+            found: "the end of the line".to_owned(),
+            expected: "an event: a process, a type, an operation and a value".to_owned(),
+        };
+        Ok(Some(reader.field()?.ok_or_else(missing)?))
     };
-    let (process, kind, f, value) = (Some(field()?), Some(field()?), Some(field()?), Some(field()?));
-    let error = value.clone().filter(|value| value.word().is_some());
-    let parts = Parts { process, kind, f, value, error, ..Parts::default() };
-    Ok(Some(parts.event(position)?))
+    let (process, kind, f, value) = (field()?, field()?, field()?, field()?);
+    // Jepsen prints an error as it is, so it need not be EDN. Early versions had it in place of the value.
+    let rest: String = message.chars().skip(reader.position().column - position.column).collect();
+    let rest = rest.trim();
+    let has_value = kind.as_ref().and_then(Node::word).is_some_and(|kind| kind == "invoke" || kind == "ok");
+    let error = match rest {
+        "" => value.clone().filter(|value| !has_value && value.word().is_some()),
+        _ => Some(Node { position, data: Data::Text(rest.strip_prefix(':').unwrap_or(rest).to_owned()) }),
+    };
+    Ok((Parts { process, kind, f, value, error, ..Parts::default() }, !rest.is_empty()))
+}
+
+/// The line without a byte order mark and colours. A line in JSON, as `--logging-json` writes it, gets the usual layout.
+fn plain(line: &str) -> Cow<'_, str> {
+    let line = line.trim_start_matches('\u{feff}');
+    if line.starts_with("{\"")
+        && let Ok(object) = serde_json::from_str::<serde_json::Value>(line)
+        && let [time, Some(logger), Some(message)] =
+            ["@timestamp", "logger_name", "message"].map(|field| object[field].as_str())
+    {
+        let message = message.lines().next().unwrap_or_default();
+        return format!("{} {logger}: {message}", time.unwrap_or_default()).into();
+    }
+    let Some((first, rest)) = line.split_once("\u{1b}[") else { return line.into() };
+    let texts =
+        rest.split("\u{1b}[").map(|part| part.split_once(char::is_alphabetic).map_or("", |(_, text)| text));
+    [first].into_iter().chain(texts).collect::<String>().into()
+}
+
+/// The message of a line of one of the loggers that write events.
+fn after_logger(line: &str) -> Option<&str> {
+    let loggers = ["jepsen.util", "jepsen.print"].into_iter();
+    let rest = loggers.filter_map(|logger| Some(line.split_once(logger)?.1)).max_by_key(|rest| rest.len())?;
+    let rest = rest.strip_prefix([':', ' ', '\t'])?.trim_start();
+    Some(rest.strip_prefix("- ").unwrap_or(rest).trim_start())
+}
+
+/// Whether the text begins with a process and the type of an event.
+fn has_type(text: &str) -> bool {
+    let mut words = text.split_whitespace();
+    let (Some(process), Some(kind)) = (words.next(), words.next()) else { return false };
+    let kind = kind.strip_prefix(':').or_else(|| is_number(process).then_some(kind));
+    // A map that is printed over several lines begins with a bracket.
+    !process.starts_with(['{', '[', '(']) && matches!(kind, Some("invoke" | "ok" | "fail" | "info"))
+}
+
+/// Whether the text is meant as an event, perhaps with a wrong type.
+fn is_event(text: &str) -> bool {
+    let mut words = text.split_whitespace();
+    has_type(text)
+        || (words.next().is_some_and(is_number) && words.next().is_none_or(|kind| kind.starts_with(':')))
+}
+
+fn is_number(word: &str) -> bool {
+    word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn shown(line: &str) -> String {

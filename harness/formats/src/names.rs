@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use crate::equality;
 use crate::node::{Data, Node};
+use crate::parse_error::Position;
 
 /// The first number for values that are not numbers themselves.
 const FIRST: u64 = 1 << 62;
@@ -15,7 +17,7 @@ pub struct Names {
 }
 
 impl Names {
-    /// The number of a value. Equal values have equal numbers.
+    /// The number of a value. Equal values have equal numbers: the order of the entries of a map means nothing.
     pub fn number(&mut self, node: &Node) -> u64 {
         if let Data::Integer(number) = node.data
             && let Ok(number) = u64::try_from(number)
@@ -23,17 +25,22 @@ impl Names {
         {
             return number;
         }
-        let text = node.data.to_string();
+        let text = equality::canonical(&node.data);
         if let Some(&number) = self.numbers.get(&text) {
             return number;
         }
         let number = FIRST + self.texts.len() as u64;
-        self.texts.push(text.clone());
+        self.texts.push(node.data.to_string());
         self.numbers.insert(text, number);
         number
     }
 
-    /// The value of `number`, as it is written in the file.
+    /// The number of nil.
+    pub fn nil(&mut self) -> u64 {
+        self.number(&Node { position: Position { line: 1, column: 1 }, data: Data::Nil })
+    }
+
+    /// The value of `number`, as it is first written in the file.
     #[must_use]
     pub fn text(&self, number: u64) -> Option<&str> {
         let index = usize::try_from(number.checked_sub(FIRST)?).ok()?;
@@ -59,7 +66,6 @@ impl Names {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parse_error::Position;
 
     /// Small numbers do not change. Other values get different numbers and are translated back.
     #[test]

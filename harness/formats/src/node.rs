@@ -1,8 +1,10 @@
 //! A value with its position in the file, for EDN and JSON.
 
 use std::fmt;
+use std::str::FromStr;
 
-use crate::parse_error::{ParseError, Position};
+use crate::parse_error::{ParseError, Position, ReadError};
+use crate::{edn, equality, json};
 
 /// A value and its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,9 +28,9 @@ pub enum Data {
     Text(String),
     /// EDN's `:word`, here without the colon.
     Keyword(String),
-    /// Any other word or number, as it is written in the file.
+    /// Any other word, or a number with decimals.
     Other(String),
-    /// A vector, a list, a set or an array.
+    /// A vector, a list, an array, or the sorted elements of a set.
     Sequence(Vec<Node>),
     /// A map or an object.
     Map(Vec<(Node, Node)>),
@@ -82,6 +84,31 @@ impl Node {
     #[must_use]
     pub fn is_nil(&self) -> bool {
         self.data == Data::Nil
+    }
+}
+
+/// Parses one value as a person types it: in JSON or EDN. `1_000` is a number, and any other bare word is a text.
+impl FromStr for Node {
+    type Err = ReadError;
+
+    fn from_str(text: &str) -> Result<Node, ReadError> {
+        if serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
+            && let Some(node) = json::Reader::new(format!("[{text}]").as_bytes()).next_value()?
+        {
+            return Ok(node);
+        }
+        let position = Position { line: 1, column: 1 };
+        let mut reader = edn::Reader::new(text.as_bytes());
+        let (Some(node), None) = (reader.field()?, reader.field()?) else {
+            return Err(ParseError {
+                position,
+                found: format!("`{text}`"),
+                expected: "one value".to_owned(),
+            }
+            .into());
+        };
+        let Data::Other(word) = node.data else { return Ok(node) };
+        Ok(Node { position, data: equality::number(&word.replace('_', "")).unwrap_or(Data::Text(word)) })
     }
 }
 

@@ -120,8 +120,7 @@ fn errors_in_json_and_logs_have_positions() {
     let log = |text: &str, why: &str| assert_eq!(parse_error(Format::EtcdLog, text), why, "{text}");
     log(
         "INFO  jepsen.util - 0 :invoke :read",
-        "line 1, column 36: found the end of the line; expected an event: a process, a type, an operation and a value \
-         after `INFO  jepsen.util - `",
+        "line 1, column 36: found the end of the line; expected an event: a process, a type, an operation and a value",
     );
     log(
         "INFO  jepsen.util - 0 :begin :read nil",
@@ -129,8 +128,8 @@ fn errors_in_json_and_logs_have_positions() {
     );
     log(
         "hello",
-        "line 1, column 1: found `hello`; expected an event: a process, a type, an operation and a value after \
-         `INFO  jepsen.util - `",
+        "line 1, column 1: found `hello`, and no event after it; expected events: maps in EDN, objects in JSON, or lines of \
+         Jepsen's history.txt or jepsen.log",
     );
 }
 

@@ -1,7 +1,11 @@
 //! Tests of `check` with small histories in every format.
 
+mod layouts;
+mod maelstrom;
 mod models;
 mod options;
+mod oracle;
+mod values;
 
 use std::path::PathBuf;
 
@@ -203,3 +207,22 @@ fn edn(operations: &[(&str, &str, &str)]) -> String {
     };
     operations.iter().enumerate().map(event).collect()
 }
+
+/// Asserts the exit status of `check` with these arguments, and a part of its output. `None` stands for an error.
+#[track_caller]
+fn assert_result(history: &str, arguments: &str, expected: Option<ExitStatus>, words: &str) {
+    let name =
+        format!("{}.history", std::thread::current().name().expect("a test has a name").replace(':', "-"));
+    let (status, output) = match check(&name, history, &arguments.split(' ').collect::<Vec<_>>()) {
+        Ok((status, page)) => (Some(status), page),
+        Err(error) => (None, error),
+    };
+    assert!(
+        status == expected && output.contains(words),
+        "{arguments}: expected {expected:?} and `{words}`\n{history}\n{output}"
+    );
+}
+
+const OK: Option<ExitStatus> = Some(ExitStatus::Ok);
+const VIOLATED: Option<ExitStatus> = Some(ExitStatus::Violated);
+const UNKNOWN: Option<ExitStatus> = Some(ExitStatus::Undecided);

@@ -3,6 +3,7 @@
 use std::io::BufRead;
 
 use super::Reader;
+use crate::equality;
 use crate::node::Data;
 use crate::parse_error::{ParseError, Position, ReadError};
 
@@ -108,10 +109,9 @@ impl<R: BufRead> Reader<R> {
             "nil" => Data::Nil,
             "true" => Data::Bool(true),
             "false" => Data::Bool(false),
-            _ => match word.strip_suffix('N').unwrap_or(&word).parse() {
-                Ok(number) => Data::Integer(number),
-                Err(_) => Data::Other(word),
-            },
+            _ => {
+                equality::number(word.strip_suffix(['N', 'M']).unwrap_or(&word)).unwrap_or(Data::Other(word))
+            }
         })
     }
 }

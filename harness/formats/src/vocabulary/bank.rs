@@ -2,7 +2,7 @@
 
 use stormglass_core::op::bank::{BankOp, BankRet};
 
-use super::{Vocabulary, f, unknown};
+use super::{Vocabulary, f, map_key, unknown};
 use crate::event::Event;
 use crate::names::Names;
 use crate::node::{Data, Node};
@@ -21,18 +21,12 @@ fn entries<'a>(node: &'a Node, expected: &str) -> Result<&'a [(Node, Node)], Par
     }
 }
 
-/// The account of a key. JSON keys are always strings, so digits are read as a number.
-fn account(names: &mut Names, key: &Node) -> u64 {
-    let number = key.word().and_then(|word| word.parse().ok()).map(Data::Integer);
-    names.number(&Node { position: key.position, data: number.unwrap_or_else(|| key.data.clone()) })
-}
-
 impl Vocabulary for Bank {
     type Op = BankOp;
     type Ret = BankRet;
 
     fn op(&mut self, names: &mut Names, event: &Event) -> Result<BankOp, ParseError> {
-        match f(event) {
+        match f(event).as_str() {
             "read" => Ok(BankOp::Read),
             "transfer" => {
                 let entries = entries(&event.value, TRANSFER)?;
@@ -40,7 +34,7 @@ impl Vocabulary for Bank {
                     let found = entries.iter().find(|(key, _)| key.word() == Some(name));
                     found.map(|(_, part)| part).ok_or_else(|| event.value.expected(TRANSFER))
                 };
-                let (from, to) = (account(names, part("from")?), account(names, part("to")?));
+                let (from, to) = (map_key(names, part("from")?), map_key(names, part("to")?));
                 Ok(BankOp::Transfer { from, to, amount: part("amount")?.integer("a whole amount")? })
             }
             _ => Err(unknown(event, "transfer, read")),
@@ -51,14 +45,30 @@ impl Vocabulary for Bank {
         if matches!(op, BankOp::Transfer { .. }) {
             return Ok(BankRet::Transferred);
         }
+        let accounts: Vec<(u64, &Node)> = match &event.value.data {
+            // Early versions of Jepsen list the balances of the accounts 0, 1, …
+            Data::Sequence(balances) => (0..).zip(balances).collect(),
+            _ => {
+                let entries = entries(&event.value, "the balances: {account balance, …}")?;
+                entries.iter().map(|(key, balance)| (map_key(names, key), balance)).collect()
+            }
+        };
         let mut balances = Vec::new();
-        for (key, balance) in entries(&event.value, "the balances: {account balance, …}")? {
+        for (account, balance) in accounts {
             let balance = match balance.is_nil() {
                 true => None,
                 false => Some(balance.integer("a whole balance, or nil")?),
             };
-            balances.push((account(names, key), balance));
+            balances.push((account, balance));
         }
         Ok(BankRet::Balances(balances))
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
+    }
+
+    fn ignores_result(&self, op: &BankOp, _event: &Event) -> bool {
+        matches!(op, BankOp::Transfer { .. })
     }
 }

@@ -6,6 +6,7 @@ use stormglass_core::op::lock::{LockOp, LockRet};
 use super::{Vocabulary, f, unknown};
 use crate::event::Event;
 use crate::names::Names;
+use crate::node::Data;
 use crate::parse_error::ParseError;
 
 /// Locks with or without fencing tokens, and the resource that they protect. Events without a key are about lock 0.
@@ -17,7 +18,7 @@ const TOKEN: &str = "a fencing token: a whole number from 0, or nil";
 /// The fencing token of an event: its `token`, or its value.
 fn token(event: &Event) -> Result<Option<u64>, ParseError> {
     let node = event.token.as_ref().unwrap_or(&event.value);
-    if node.is_nil() { Ok(None) } else { node.integer(TOKEN).map(Some) }
+    if matches!(node.data, Data::Nil | Data::Bool(true)) { Ok(None) } else { node.integer(TOKEN).map(Some) }
 }
 
 impl Vocabulary for Lock {
@@ -26,9 +27,9 @@ impl Vocabulary for Lock {
 
     fn op(&mut self, names: &mut Names, event: &Event) -> Result<LockOp, ParseError> {
         let lock = event.key.as_ref().map_or(0, |key| names.number(key));
-        match f(event) {
-            "acquire" => Ok(LockOp::Acquire { lock }),
-            "release" => Ok(LockOp::Release { lock }),
+        match f(event).as_str() {
+            "acquire" | "lock" => Ok(LockOp::Acquire { lock }),
+            "release" | "unlock" => Ok(LockOp::Release { lock }),
             "use" => Ok(LockOp::Use { lock, token: token(event)? }),
             _ => Err(unknown(event, "acquire, release, use")),
         }
@@ -40,5 +41,13 @@ impl Vocabulary for Lock {
             LockOp::Release { .. } => Ok(LockRet::Released),
             LockOp::Use { .. } => Ok(LockRet::Used),
         }
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&["key", "token"])
+    }
+
+    fn ignores_result(&self, op: &LockOp, _event: &Event) -> bool {
+        !matches!(op, LockOp::Acquire { .. })
     }
 }

@@ -16,7 +16,7 @@ impl Vocabulary for Numbers {
     type Ret = NumberRet;
 
     fn op(&mut self, _names: &mut Names, event: &Event) -> Result<NumberOp, ParseError> {
-        match f(event) {
+        match f(event).as_str() {
             "generate" | "next" | "read" => Ok(NumberOp::Next),
             _ => Err(unknown(event, "generate, next, read")),
         }
@@ -27,5 +27,9 @@ impl Vocabulary for Numbers {
             true => Err(event.value.expected("the generated value")),
             false => Ok(NumberRet::Number(names.number(&event.value))),
         }
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
     }
 }

@@ -2,7 +2,7 @@
 
 use stormglass_core::op::queue::{QueueOp, QueueRet};
 
-use super::{Vocabulary, f, unknown};
+use super::{Vocabulary, elements, f, unknown};
 use crate::event::Event;
 use crate::names::Names;
 use crate::node::Data;
@@ -18,7 +18,7 @@ impl Vocabulary for Queue {
     type Ret = QueueRet;
 
     fn op(&mut self, names: &mut Names, event: &Event) -> Result<QueueOp, ParseError> {
-        match f(event) {
+        match f(event).as_str() {
             "enqueue" if event.value.is_nil() => Err(event.value.expected("the value to enqueue")),
             "enqueue" => Ok(QueueOp::Enqueue { value: names.number(&event.value) }),
             "dequeue" => Ok(QueueOp::Dequeue),
@@ -34,7 +34,7 @@ impl Vocabulary for Queue {
                 QueueRet::Dequeued((event.value.data != Data::Nil).then(|| names.number(&event.value)))
             }
             QueueOp::Drain => {
-                let values = event.value.sequence("the drained values: [1 2 3]")?;
+                let values = elements(&event.value, "the drained values: [1 2 3]")?;
                 QueueRet::Drained(values.iter().map(|value| names.number(value)).collect())
             }
         })
@@ -49,5 +49,13 @@ impl Vocabulary for Queue {
         let words = [event.error.as_deref(), event.value.word()];
         let empty = words.iter().any(|word| matches!(word, Some("empty" | "exhausted")));
         Ok((empty && *op == QueueOp::Dequeue).then_some(QueueRet::Dequeued(None)))
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
+    }
+
+    fn ignores_result(&self, op: &QueueOp, _event: &Event) -> bool {
+        matches!(op, QueueOp::Enqueue { .. })
     }
 }

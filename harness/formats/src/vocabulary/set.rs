@@ -1,8 +1,9 @@
-//! Sets: `add` element, `remove` element, `contains` element → true or false, `read` → elements.
+//! Sets: `add` element, `remove` element, `contains` element → true or false, `read` → elements. Maelstrom's
+//! `broadcast` is an `add`.
 
 use stormglass_core::op::set::{SetOp, SetRet};
 
-use super::{Vocabulary, f, unknown};
+use super::{Vocabulary, elements, f, unknown};
 use crate::event::Event;
 use crate::names::Names;
 use crate::node::Data;
@@ -21,8 +22,8 @@ impl Vocabulary for Set {
             true => Err(event.value.expected("an element")),
             false => Ok(names.number(&event.value)),
         };
-        match f(event) {
-            "add" => Ok(SetOp::Add { element: element()? }),
+        match f(event).as_str() {
+            "add" | "broadcast" => Ok(SetOp::Add { element: element()? }),
             "remove" => Ok(SetOp::Remove { element: element()? }),
             "contains" => Ok(SetOp::Contains { element: element()? }),
             "read" => Ok(SetOp::Read),
@@ -42,9 +43,17 @@ impl Vocabulary for Set {
             (SetOp::Add { .. } | SetOp::Remove { .. }, None) => Ok(SetRet::Done),
             (SetOp::Contains { .. }, None) => Err(event.value.expected("true or false")),
             (SetOp::Read, _) => {
-                let elements = event.value.sequence("the elements: [1 2 3] or #{1 2 3}")?;
+                let elements = elements(&event.value, "the elements: [1 2 3] or #{1 2 3}")?;
                 Ok(SetRet::Elements(elements.iter().map(|element| names.number(element)).collect()))
             }
         }
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
+    }
+
+    fn ignores_result(&self, op: &SetOp, event: &Event) -> bool {
+        matches!(op, SetOp::Add { .. } | SetOp::Remove { .. }) && !matches!(event.value.data, Data::Bool(_))
     }
 }

@@ -1,15 +1,16 @@
 //! Transactions. The value contains their steps: `[[:r key nil] [:append key value]]` or `[[:r key nil] [:w key
 //! value]]`. An `ok` completion repeats them with the results of the reads. Knossos writes `:read` and `:write`.
+//! The invocation of a read may be `[:r key]`.
 
 use stormglass_core::op::txn::{
     ListOp, ListReads, ListTxn, Reads, RegisterOp, RegisterReads, RegisterTxn, Txn,
 };
 
 use super::Vocabulary;
-use crate::event::Event;
+use crate::event::{Event, Kind};
 use crate::names::Names;
-use crate::node::Node;
-use crate::parse_error::ParseError;
+use crate::node::{Data, Node};
+use crate::parse_error::{ParseError, Position};
 
 /// Transactions over lists that are appended to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,8 +25,11 @@ struct Step<'a> {
     node: &'a Node,
     f: &'a str,
     key: &'a Node,
+    /// Nil if a read has only two words.
     value: &'a Node,
 }
+
+static NIL: Node = Node { position: Position { line: 1, column: 1 }, data: Data::Nil };
 
 const STEPS: &str = "the steps of a transaction: [[:r key nil] …]";
 
@@ -33,10 +37,20 @@ const STEPS: &str = "the steps of a transaction: [[:r key nil] …]";
 fn steps<'a>(event: &'a Event, write: &'static str) -> Result<Vec<Step<'a>>, ParseError> {
     let step = |node: &'a Node| {
         let expected = || format!("a step of a transaction: [:r key nil] or [:{write} key value]");
-        let Ok([f, key, value]) = node.sequence("") else {
-            return Err(node.expected(expected()));
+        let word = |f: &'a Node| f.word().map(|word| word.trim_start_matches(':'));
+        let (f, key, value) = match &node.data {
+            Data::Sequence(words) if words.len() == 3 => (&words[0], &words[1], &words[2]),
+            // A completion must say what was read.
+            Data::Sequence(words)
+                if words.len() == 2
+                    && event.kind != Kind::Ok
+                    && matches!(word(&words[0]), Some("r" | "read")) =>
+            {
+                (&words[0], &words[1], &NIL)
+            }
+            _ => return Err(node.expected(expected())),
         };
-        let f = match f.word() {
+        let f = match word(f) {
             Some("r" | "read") => "r",
             Some(word) if word == write || word == "write" && write == "w" => write,
             _ => return Err(f.expected(format!("one of r, {write}"))),
@@ -94,6 +108,10 @@ impl Vocabulary for ListTxns {
         };
         reads.iter().map(&mut list).collect::<Result<_, _>>().map(Reads)
     }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
+    }
 }
 
 impl Vocabulary for RegisterTxns {
@@ -103,7 +121,9 @@ impl Vocabulary for RegisterTxns {
     fn op(&mut self, names: &mut Names, event: &Event) -> Result<RegisterTxn, ParseError> {
         let step = |step: &Step<'_>| match step.f {
             "r" => Ok(RegisterOp::Read { key: names.number(step.key) }),
-            _ if step.value.is_nil() => Err(step.value.expected("the value to write")),
+            _ if step.value.is_nil() => Err(step
+                .value
+                .expected("another value, because a read of nil must mean that the key was never written")),
             _ => Ok(RegisterOp::Write { key: names.number(step.key), value: names.number(step.value) }),
         };
         steps(event, "w")?.iter().map(step).collect::<Result<_, _>>().map(Txn)
@@ -124,5 +144,9 @@ impl Vocabulary for RegisterTxns {
         })?;
         let value = |step: &&Step<'_>| (!step.value.is_nil()).then(|| names.number(step.value));
         Ok(Reads(reads.iter().map(value).collect()))
+    }
+
+    fn fields(&self) -> Option<&'static [&'static str]> {
+        Some(&[])
     }
 }

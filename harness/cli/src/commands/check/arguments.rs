@@ -4,16 +4,18 @@ use clap::{Args, ValueEnum};
 use stormglass_check::isolation::{self, Level, Unwritten};
 use stormglass_check::linearizability::{Limits, Options};
 use stormglass_core::time::Duration;
-use stormglass_formats::Format;
-use stormglass_formats::vocabulary::{FailedCas, Keys, Kv};
+use stormglass_formats::node::Node;
+use stormglass_formats::vocabulary::Keys;
+use stormglass_formats::{Format, Order, ReadOptions};
 
+use crate::args::number;
 use crate::exit::UsageError;
 use crate::history_models::HistoryModel;
 
 /// Check a history from a file, of Stormglass or any other tool
 #[derive(Debug, Args)]
 pub(crate) struct Check {
-    /// The file with the history, or `-` for standard input
+    /// The file with the history, or `-` for standard input. It may be compressed with gzip
     #[arg(value_name = "HISTORY")]
     pub(super) history: String,
     /// What the history is checked against
@@ -21,25 +23,31 @@ pub(crate) struct Check {
     pub(super) model: HistoryModel,
     /// The format of the file
     #[arg(long, value_enum, default_value_t)]
-    pub(super) format: FileFormat,
-    /// Values have the form `[key value]`, as in Jepsen's independent registers
+    format: FileFormat,
+    /// Values have the form `[key value]`, as in Jepsen's independent tests [default: if reads are invoked with `[key nil]`]
     #[arg(long)]
     independent: bool,
+    /// The unit of times that are plain numbers: ns, us, ms or s [default: ns]
+    #[arg(long, value_name = "UNIT", value_parser = time_unit)]
+    time_unit: Option<Duration>,
+    /// What orders the events if the file and the times disagree [default: detected]
+    #[arg(long, value_enum)]
+    order: Option<EventOrder>,
     /// What the result `fail` of a compare-and-set means [default: compared in logs of etcd, did-not-happen in other formats]
     #[arg(long, value_enum, value_name = "MEANING")]
-    failed_cas: Option<FailedCasMeaning>,
+    pub(super) failed_cas: Option<FailedCasMeaning>,
     /// Accept negative balances
     #[arg(long)]
     pub(super) allow_negative: bool,
     /// The sum of all accounts of a bank [default: that of the first read]
-    #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true)]
+    #[arg(long, value_name = "AMOUNT", allow_hyphen_values = true, value_parser = number::<i64>())]
     pub(super) total: Option<i64>,
-    /// The initial value of a counter [default: 0]
-    #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
-    pub(super) initial: Option<i64>,
+    /// The initial value of each register, counter, set or queue, in EDN or JSON [default: nil, 0 or empty]
+    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
+    pub(super) initial: Option<Node>,
     /// The isolation level of the transactions [default: strict-serializable]
     #[arg(long, value_name = "LEVEL")]
-    pub(super) level: Option<Level>,
+    level: Option<Level>,
     /// How to treat a read of a value that no transaction in the history wrote [default: is-anomaly]
     #[arg(long, value_enum, value_name = "MEANING")]
     unwritten: Option<UnwrittenRead>,
@@ -47,16 +55,16 @@ pub(crate) struct Check {
     #[arg(long, value_name = "TIME")]
     pub(super) within: Option<Duration>,
     /// How many versions a read may be behind
-    #[arg(long, value_name = "COUNT", conflicts_with = "within")]
+    #[arg(long, value_name = "COUNT", conflicts_with = "within", value_parser = number::<usize>())]
     pub(super) versions: Option<usize>,
     /// Only reads after this time of the history count, such as 30s [default for convergence: after the last write]
     #[arg(long, value_name = "TIME")]
     pub(super) after: Option<Duration>,
     /// The largest number of steps of a search, about a million per second. If it is reached, the result is unknown
-    #[arg(long, value_name = "COUNT")]
+    #[arg(long, value_name = "COUNT", value_parser = number::<u64>())]
     pub(super) steps: Option<u64>,
     /// The largest memory of a search, in MiB. If it is reached, the result is unknown
-    #[arg(long, value_name = "MIB")]
+    #[arg(long, value_name = "MIB", value_parser = number::<usize>())]
     memory: Option<usize>,
     /// Print one JSON object instead of text
     #[arg(long)]
@@ -75,7 +83,7 @@ enum UnwrittenRead {
 
 /// A format of history files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub(super) enum FileFormat {
+enum FileFormat {
     /// Detected from the beginning of the file
     #[default]
     Auto,
@@ -83,13 +91,29 @@ pub(super) enum FileFormat {
     Edn,
     /// JSON objects, one after another or in an array: {"process": 0, "type": "invoke", "f": "read"}
     Json,
-    /// Lines of Jepsen's log: INFO  jepsen.util - 0 :invoke :read nil
+    /// Lines of Jepsen's history.txt or jepsen.log: 0 :invoke :read nil
+    #[value(alias = "log")]
     EtcdLog,
+}
+
+/// What orders the events of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum EventOrder {
+    /// One writer recorded all events as they happened
+    File,
+    /// All times come from one clock
+    Times,
+}
+
+/// Parses the value of `--time-unit`.
+fn time_unit(text: &str) -> Result<Duration, &'static str> {
+    let unit = text.starts_with(char::is_alphabetic).then(|| format!("1{text}").parse().ok());
+    unit.flatten().ok_or("expected one of ns, us, ms, s")
 }
 
 /// What the result `fail` of a compare-and-set means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum FailedCasMeaning {
+pub(super) enum FailedCasMeaning {
     /// The operation did not happen
     DidNotHappen,
     /// The register did not have the expected value
@@ -108,14 +132,22 @@ impl From<FileFormat> for Format {
 }
 
 impl Check {
-    /// How registers are written in this format.
-    pub(super) fn register_vocabulary(&self, format: Format) -> Kv {
-        let failed_cas = match self.failed_cas {
-            Some(FailedCasMeaning::Compared) => FailedCas::Compared,
-            None if format == Format::EtcdLog => FailedCas::Compared,
-            Some(FailedCasMeaning::DidNotHappen) | None => FailedCas::DidNotHappen,
-        };
-        Kv { keys: if self.independent { Keys::InValue } else { Keys::InEvent }, failed_cas }
+    /// What the options say about the file.
+    pub(super) fn read_options(&self) -> ReadOptions {
+        let mut options = ReadOptions::default();
+        options.format = self.format.into();
+        options.keys = self.independent.then_some(Keys::InValue);
+        options.time_unit = self.time_unit;
+        options.order = self.order.map(|order| match order {
+            EventOrder::File => Order::File,
+            EventOrder::Times => Order::Times,
+        });
+        options
+    }
+
+    /// The isolation level of the transactions.
+    pub(super) fn level(&self) -> Level {
+        self.level.unwrap_or(Level::StrictSerializable)
     }
 
     /// The options of checks for linearizability.
@@ -140,11 +172,10 @@ impl Check {
     /// Rejects options that the model would ignore, and a model without an option that it needs.
     pub(super) fn check_options(&self) -> Result<(), UsageError> {
         let given = [
-            ("--independent", self.independent, REGISTERS),
             ("--failed-cas", self.failed_cas.is_some(), REGISTERS),
             ("--allow-negative", self.allow_negative, &[HistoryModel::Bank]),
             ("--total", self.total.is_some(), &[HistoryModel::Bank]),
-            ("--initial", self.initial.is_some(), &[HistoryModel::Counter]),
+            ("--initial", self.initial.is_some(), WITH_INITIAL_VALUE),
             ("--level", self.level.is_some(), TRANSACTIONS),
             ("--unwritten", self.unwritten.is_some(), TRANSACTIONS),
             ("--within", self.within.is_some(), &[HistoryModel::Staleness]),
@@ -185,6 +216,26 @@ const REGISTERS: &[HistoryModel] = &[
     HistoryModel::Durability,
     HistoryModel::Convergence,
 ];
+const WITH_INITIAL_VALUE: &[HistoryModel] = &[
+    HistoryModel::Kv,
+    HistoryModel::Sequential,
+    HistoryModel::Causal,
+    HistoryModel::Sessions,
+    HistoryModel::Staleness,
+    HistoryModel::Durability,
+    HistoryModel::AppendKv,
+    HistoryModel::RwRegister,
+    HistoryModel::LongFork,
+    HistoryModel::Set,
+    HistoryModel::SetFull,
+    HistoryModel::LinearizableSet,
+    HistoryModel::Queue,
+    HistoryModel::Bag,
+    HistoryModel::TotalQueue,
+    HistoryModel::Counter,
+    HistoryModel::LinearizableCounter,
+    HistoryModel::EventualCounter,
+];
 const TRANSACTIONS: &[HistoryModel] = &[HistoryModel::ListAppend, HistoryModel::RwRegister];
 const LIMITED_BY_MEMORY: &[HistoryModel] = &[
     HistoryModel::Kv,
@@ -204,6 +255,7 @@ const LIMITED_BY_STEPS: &[HistoryModel] = &[
     HistoryModel::RwRegister,
 ];
 
-fn name(model: HistoryModel) -> String {
+/// The name of a model, as `--model` has it.
+pub(super) fn name(model: HistoryModel) -> String {
     model.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
 }

@@ -11,7 +11,7 @@ use super::result::CheckResult;
 /// The result as text, without a newline at the end.
 pub(super) fn text(result: &CheckResult) -> String {
     let mut page = String::new();
-    match &result.verdict {
+    match &result.judged.verdict {
         Verdict::Ok => page.push_str("ok        the history is valid\n"),
         Verdict::Unknown(undecided) => {
             line(&mut page, &format!("UNKNOWN   {}", undecided.check));
@@ -30,17 +30,20 @@ pub(super) fn text(result: &CheckResult) -> String {
             page.push('\n');
         }
     }
-    for (name, value) in &result.facts {
+    for (name, value) in &result.judged.facts {
         line(&mut page, &format!("{name:<9} {value}"));
     }
-    for assumed in &result.assumed {
+    for assumed in &result.judged.assumed {
         line(&mut page, &format!("assumed   {assumed}"));
     }
-    let CheckResult { ok, fail, info, skipped, .. } = result;
+    let CheckResult { ok, fail, info, of_nemesis, other_lines, .. } = result;
     let all = ok + fail + info;
     write!(page, "{all} operations: {ok} ok, {fail} failed, {info} of unknown outcome").expect(INFALLIBLE);
-    if *skipped > 0 {
-        write!(page, "; {skipped} events of the nemesis ignored").expect(INFALLIBLE);
+    if *of_nemesis > 0 {
+        write!(page, "; {of_nemesis} events of the nemesis ignored").expect(INFALLIBLE);
+    }
+    if *other_lines > 0 {
+        write!(page, "; {other_lines} lines without an event ignored").expect(INFALLIBLE);
     }
     page
 }
@@ -56,7 +59,7 @@ fn line(page: &mut String, text: &str) {
 /// `verdict` is `ok`, `unknown` or `violated`. Depending on the verdict there are `check`, `reason`, `summary`, `subject`, `at`,
 /// `evidence` and `operations`. Times are nanoseconds. `assumed` lists how unclear parts of the file were read.
 pub(super) fn json(result: &CheckResult) -> String {
-    let mut object = match &result.verdict {
+    let mut object = match &result.judged.verdict {
         Verdict::Ok => json!({ "verdict": "ok" }),
         Verdict::Unknown(undecided) => {
             json!({ "verdict": "unknown", "check": undecided.check, "reason": undecided.reason })
@@ -68,7 +71,7 @@ pub(super) fn json(result: &CheckResult) -> String {
             "subject": violation.subject,
             "at": violation.at.map(stormglass_core::time::Time::as_nanos),
             "evidence": violation.evidence,
-            "operations": result.operations.iter().map(|one| json!({
+            "operations": result.judged.operations.iter().map(|one| json!({
                 "process": one.process,
                 "operation": one.words,
                 "invoked": one.invoked,
@@ -76,14 +79,14 @@ pub(super) fn json(result: &CheckResult) -> String {
             })).collect::<Vec<_>>(),
         }),
     };
-    let facts = result.facts.iter().map(|(name, value)| (name.clone(), Value::from(value.as_str())));
+    let facts = result.judged.facts.iter().map(|(name, value)| (name.clone(), Value::from(value.as_str())));
     object["facts"] = facts.collect::<serde_json::Map<_, _>>().into();
-    object["assumed"] = result.assumed.clone().into();
+    object["assumed"] = result.judged.assumed.clone().into();
     object["counts"] = json!({
         "ok": result.ok,
         "fail": result.fail,
         "info": result.info,
-        "skipped": result.skipped,
+        "skipped": result.of_nemesis + result.other_lines,
     });
     object.to_string()
 }

@@ -1,0 +1,56 @@
+//! The same history in other encodings, and in any portions.
+
+use std::io::{BufReader, Write};
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use stormglass_formats::Format;
+use stormglass_formats::vocabulary::{Counter, Kv};
+
+const TEXTS: [&str; 3] = [
+    "\n\n[ {\"type\": \"invoke\", \"f\": \"write\", \"value\": \"é🌩\"},\n{\"type\": \"ok\"}]",
+    "\n{:type :invoke :f :write :value \"é🌩\"}\n{:type :ok}",
+    "\n0\t:invoke\t:write\t\"é🌩\"\n0\t:ok\t:write\t\"é🌩\"\n",
+];
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("a vector takes any bytes")
+}
+
+#[test]
+fn encodings_and_portions_make_no_difference() {
+    for text in TEXTS {
+        let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        let little: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let big: Vec<u8> = windows.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        for bytes in
+            [text.as_bytes(), windows.as_bytes(), &little, &big, &gzip(text.as_bytes()), &gzip(&little)]
+        {
+            let loaded = Format::Auto.read(BufReader::with_capacity(1, bytes), Kv::default()).expect(text);
+            assert_eq!(
+                loaded.names.translate(&loaded.history.operations()[0].to_string()),
+                "c0 ok write 0 ← \"é🌩\""
+            );
+        }
+    }
+}
+
+#[test]
+fn other_compression_is_named() {
+    let error = Format::Auto.read(&b"\x28\xb5\x2f\xfd\x04"[..], Kv::default()).unwrap_err();
+    assert!(error.to_string().contains("compressed with zstd"), "{error}");
+}
+
+/// `Format::read` returns one history, which must mean what the file does.
+#[test]
+fn one_history_keeps_keys_and_nil() {
+    let counters = "{:type :invoke :f :add :value 1 :key :a} {:type :ok} {:type :invoke :f :read :key :b}";
+    let error = Format::Auto.read(counters.as_bytes(), Counter).unwrap_err();
+    assert!(error.to_string().contains("several keys, such as :a and :b"), "{error}");
+    let register = "{:type :invoke :f :read} {:type :ok} {:type :invoke :f :cas :value [nil 7]} {:type :ok}";
+    let loaded = Format::Auto.read(register.as_bytes(), Kv::default()).unwrap();
+    let words: Vec<String> =
+        loaded.history.operations().iter().map(|one| loaded.names.translate(&one.to_string())).collect();
+    assert_eq!(words, ["c1 ok write 0 ← nil", "c0 ok read 0 → nil", "c0 ok cas 0 nil ⇒ 7 → swapped"]);
+}
