@@ -125,7 +125,7 @@ impl<'a, V: Vocabulary> Assembler<'a, V> {
             });
         };
         if let (Some(asked), Some(ended)) = (&open.f, &event.f)
-            && asked != ended
+            && !asked.eq_ignore_ascii_case(ended)
         {
             return Err(ParseError {
                 position: event.position,

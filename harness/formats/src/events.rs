@@ -6,7 +6,7 @@ use crate::assumptions::Assumptions;
 use crate::event::{Event, Process};
 use crate::fields::Fields;
 use crate::format::Format;
-use crate::parse_error::ReadError;
+use crate::parse_error::{ParseError, ReadError};
 use crate::stamp::Stamp;
 use crate::{edn, json, log};
 
@@ -103,6 +103,11 @@ impl<R: BufRead> Events<R> {
         let Some(fields) = map.map(Fields::of).transpose()? else { return Ok(None) };
         if fields.is_of_nemesis() {
             return Ok(Some(Item::Nemesis));
+        }
+        if self.are_records == Some(true) && !self.has_processes && fields.has_process() {
+            let found = "an operation with a process, after others without one".to_owned();
+            let expected = "a process in all operations, or in none".to_owned();
+            return Err(ParseError { position: fields.position, found, expected }.into());
         }
         self.has_processes |= fields.has_process();
         if !*self.are_records.get_or_insert_with(|| fields.is_record()) {

@@ -33,7 +33,7 @@ const UNITS: [(&str, u64); 9] = [
 
 /// The entries of a map that have not been used yet: the plain name, the key and the value of each.
 pub(crate) struct Fields {
-    position: Position,
+    pub(crate) position: Position,
     entries: Vec<(String, Node, Node)>,
 }
 

@@ -9,6 +9,7 @@
 //! ```
 
 use std::borrow::Cow;
+use std::collections::VecDeque;
 use std::io::BufRead;
 
 use crate::chunks::{Chunks, MAX_EVENT};
@@ -25,11 +26,16 @@ const FORMATS: &str = "events: maps in EDN, objects in JSON, or lines of Jepsen'
 /// Reads the lines of a table or a log.
 pub(crate) struct Reader<R> {
     chunks: Chunks<R>,
+    /// The lines that were read and not yet used, and the number of those that were used.
+    waiting: VecDeque<String>,
+    lines: usize,
     /// The layout of the first event. A log repeats events as a table in its analysis, so only one layout counts.
     layout: Option<Layout>,
     /// The first line that is not blank, and the number of bytes before the first event.
     first_line: Option<(usize, String)>,
     preamble: usize,
+    /// The first line before any event that is a whole map.
+    first_map: Option<usize>,
     /// The line at which a second test begins.
     second_test: Option<usize>,
     is_etcd_log: bool,
@@ -44,7 +50,17 @@ enum Layout {
 impl<R: BufRead> Reader<R> {
     pub(crate) fn new(input: R) -> Reader<R> {
         let chunks = Chunks::new(input);
-        Reader { chunks, layout: None, first_line: None, preamble: 0, second_test: None, is_etcd_log: true }
+        Reader {
+            chunks,
+            waiting: VecDeque::new(),
+            lines: 0,
+            layout: None,
+            first_line: None,
+            preamble: 0,
+            first_map: None,
+            second_test: None,
+            is_etcd_log: true,
+        }
     }
 
     /// Whether the lines so far look like the published logs of etcd: they have the oldest layout, and apart from reads only a
@@ -56,13 +72,13 @@ impl<R: BufRead> Reader<R> {
     /// The next line that is not blank.
     pub(crate) fn next(&mut self) -> Result<Option<Item>, ReadError> {
         let mut line = String::new();
-        while let Some(number) = self.chunks.next_line(&mut line)? {
+        while let Some(number) = self.next_line(&mut line)? {
             let item = match plain(&line).trim_end() {
                 "" => None,
                 line => Some(self.item(number, line)?),
             };
             if self.layout.is_none() {
-                self.preamble += line.len();
+                self.preamble += line.len() + 1;
             }
             if self.preamble > MAX_EVENT {
                 return Err(self.no_events().into());
@@ -77,9 +93,23 @@ impl<R: BufRead> Reader<R> {
         }
     }
 
+    /// Reads the next line, and returns its number. A carriage return alone also ends a line.
+    fn next_line(&mut self, line: &mut String) -> Result<Option<usize>, ReadError> {
+        if self.waiting.is_empty() && self.chunks.next_line(line)?.is_some() {
+            self.waiting.extend(line.trim_end_matches(['\r', '\n']).split('\r').map(str::to_owned));
+        }
+        Ok(self.waiting.pop_front().map(|next| {
+            (*line, self.lines) = (next, self.lines + 1);
+            self.lines
+        }))
+    }
+
     fn no_events(&self) -> ParseError {
         let (line, text) = self.first_line.clone().unwrap_or((1, String::new()));
-        let found = format!("`{text}`, and no event after it");
+        let found = match self.first_map {
+            Some(map) => format!("`{text}`, which must not precede the map in line {map}"),
+            None => format!("`{text}`, and no event after it"),
+        };
         ParseError { position: Position { line, column: 1 }, found, expected: FORMATS.to_owned() }
     }
 
@@ -94,6 +124,9 @@ impl<R: BufRead> Reader<R> {
         let Some(message) = is_row.then(|| line.trim_start()).or_else(logged) else {
             if self.layout.is_some() && line.ends_with("Relative time begins now") {
                 self.second_test.get_or_insert(number);
+            }
+            if line.starts_with('{') && line.ends_with('}') {
+                self.first_map.get_or_insert(number);
             }
             return Ok(Item::OtherLine);
         };
@@ -112,12 +145,12 @@ impl<R: BufRead> Reader<R> {
             return Ok(Item::Nemesis);
         }
         let prefix = &line[..line.len() - message.len()];
-        let (parts, has_error) = parts(message, position.after(prefix))?;
+        let parts = parts(message, position.after(prefix))?;
         let Some(event) = parts.event(position.after(prefix))? else { return Ok(Item::Nemesis) };
         let is_error = event.kind == Kind::Fail
             && match event.f.as_deref() {
                 Some("read") => false,
-                Some("cas") => has_error,
+                Some("cas") => event.error.is_some(),
                 _ => true,
             };
         self.is_etcd_log &= !is_error && prefix.split_whitespace().eq(["INFO", "jepsen.util", "-"]);
@@ -125,8 +158,8 @@ impl<R: BufRead> Reader<R> {
     }
 }
 
-/// The fields of an event, and whether an error follows its value.
-fn parts(message: &str, position: Position) -> Result<(Parts, bool), ReadError> {
+/// The fields of an event.
+fn parts(message: &str, position: Position) -> Result<Parts, ReadError> {
     let mut reader = edn::Reader::beginning_at(message.as_bytes(), position);
     let mut field = || -> Result<Option<Node>, ReadError> {
         let missing = || ParseError {
@@ -145,7 +178,7 @@ fn parts(message: &str, position: Position) -> Result<(Parts, bool), ReadError> 
         "" => value.clone().filter(|value| !has_value && value.word().is_some()),
         _ => Some(Node { position, data: Data::Text(rest.strip_prefix(':').unwrap_or(rest).to_owned()) }),
     };
-    Ok((Parts { process, kind, f, value, error, ..Parts::default() }, !rest.is_empty()))
+    Ok(Parts { process, kind, f, value, error, ..Parts::default() })
 }
 
 /// The line without a byte order mark and colours. A line in JSON, as `--logging-json` writes it, gets the usual layout.

@@ -34,6 +34,7 @@ fn every_layout_of_jepsen_gives_the_same_verdict() {
             "5 operations: 3 ok, 1 failed, 1 of unknown outcome; 1 events of the nemesis ignored; 1 lines";
         assert_result(&table(prefix, 2), "-m kv", OK, counts);
         assert_result(&table(prefix, 1), "-m kv", VIOLATED, counts);
+        assert_result(&table(prefix, 1).replace('\n', "\r"), "-m kv", VIOLATED, counts);
         assert_result(&format!("\u{feff}{}", table(prefix, 2).replace('\n', "\r\n")), "-m kv", OK, counts);
     }
     let json =
@@ -53,6 +54,7 @@ fn a_log_has_one_history() {
     let twice = format!("{log}INFO  jepsen.util - Relative time begins now\n{log}");
     assert_result(&twice, "-m kv", None, "line 13, column 1: found the beginning of a second test");
     assert_result(&table("", 2).replace("1\t:ok", "1\t:okay"), "-m kv", None, "found `:okay`");
+    assert_result(&format!("// exported{STALE}"), "-m kv", None, "must not precede the map in line 2");
 }
 
 #[test]
@@ -99,6 +101,7 @@ fn unclear_records_are_named() {
     assert_result(&with(r#", "return": 1"#), "-m kv", None, "ends before it begins");
     assert_result(&with(r#", "return": 9"#).replace("s\": 1", "s\": 0"), "-m kv", None, "overlap");
     assert_result(&read.replace("\"process\": 1, ", ""), "-m sequential", None, "have no `process`");
+    assert_result(&with("").replace("\"process\": 0, ", ""), "-m kv", None, "a process in all operations");
 }
 
 fn event(process: u8, kind: &str, f: &str, value: &str, time: u64) -> String {

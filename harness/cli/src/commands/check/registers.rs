@@ -47,25 +47,24 @@ pub(super) fn judge(check: &Check) -> Result<CheckResult, UsageError> {
     let nil = recording.loaded.names.nil();
     let initial = check.initial.as_ref().map_or(nil, |value| recording.loaded.names.number(value));
     let registers = Registers { check, initial, nil, times: recording.times };
-    let is_compared = check.failed_cas.is_none() && recording.is_etcd_log;
-    Ok(file.judge(
-        |history| if is_compared { registers.judge_etcd_log(history) } else { registers.judge(history) },
-    ))
-}
-
-impl Registers<'_> {
-    /// In these logs a compare-and-set fails only if its comparison does.
-    fn judge_etcd_log(&self, history: &KvHistory) -> Judged {
-        let is_failed_cas = |one: &Operation<KvOp, KvRet>| matches!((one.op, &one.outcome), (KvOp::Cas { .. }, Outcome::Fail(why)) if why.to_string() == "failed");
+    let is_etcd_log = check.failed_cas.is_none() && recording.is_etcd_log;
+    if is_etcd_log && recording.loaded.history.operations().iter().any(is_failed_cas) {
         let outcome = |one: &Operation<KvOp, KvRet>| match is_failed_cas(one) {
             true => Outcome::Ok(KvRet::Swapped(false)),
             false => one.outcome.clone(),
         };
+        recording.loaded.history = recording.loaded.history.map(|one| one.op, outcome);
         let sentence = "a failed cas found another value, as in the logs of etcd; if not, add --failed-cas did-not-happen";
-        let is_assumed = history.operations().iter().any(is_failed_cas);
-        self.judge(&history.map(|one| one.op, outcome)).assuming(is_assumed.then(|| sentence.to_owned()))
+        recording.loaded.assumed.push(sentence.to_owned());
     }
+    Ok(file.judge(|history| registers.judge(history)))
+}
 
+fn is_failed_cas(one: &Operation<KvOp, KvRet>) -> bool {
+    matches!((one.op, &one.outcome), (KvOp::Cas { .. }, Outcome::Fail(_)))
+}
+
+impl Registers<'_> {
     fn judge(&self, history: &KvHistory) -> Judged {
         let mut judged = match self.check.model {
             HistoryModel::Kv => self.linearizable(history),
