@@ -15,6 +15,7 @@ mod drawn;
 mod fleet;
 mod former_names;
 mod formulas;
+mod inputs;
 mod installed;
 mod looking;
 mod migrations;
