@@ -16,6 +16,7 @@ mod false_alarms;
 mod fleet;
 mod former_names;
 mod formulas;
+mod inputs;
 mod installed;
 mod looking;
 mod migrations;
