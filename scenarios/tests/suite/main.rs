@@ -35,4 +35,5 @@ mod shrinking;
 mod side_failures;
 mod timelines;
 mod upgrading;
+mod verdicts;
 mod support;

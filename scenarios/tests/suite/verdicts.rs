@@ -1,0 +1,148 @@
+//! Scenarios with real magnitudes that once got a wrong verdict or a wrong number. The files are in `snapshots/inputs`.
+
+use serde_json::Value;
+use stormglass::cli::exit::ExitStatus;
+
+use crate::support::stormglass;
+
+const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs");
+
+/// The output of a command line whose second word is the name of a file, or of a shipped scenario.
+#[track_caller]
+fn output(line: &str, expected: ExitStatus) -> String {
+    let mut words: Vec<String> = line.split(' ').map(str::to_owned).collect();
+    if !words[1].contains('/') {
+        words[1] = format!("{INPUTS}/{}.toml", words[1]);
+    }
+    let (text, status) = stormglass(&words.iter().map(String::as_str).collect::<Vec<_>>()).unwrap();
+    assert_eq!(status, expected, "{line}\n{text}");
+    text
+}
+
+#[track_caller]
+fn json(arguments: &str, expected: ExitStatus) -> Value {
+    serde_json::from_str(&output(&format!("run {arguments} --no-shrink --format json"), expected)).unwrap()
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(words.contains(part), "no `{part}` in\n{text}");
+    }
+}
+
+#[test]
+fn a_bound_on_losses_judges_the_number_that_every_report_shows() {
+    let result = json("loss-bound-passes --seeds 1", ExitStatus::Violated);
+    let lost = result["figures"]["lost writes"]["max"].as_f64().unwrap();
+    assert!(lost > 20.0 && result["failures"][0]["check"] == "availability", "{result}");
+    let bounded = |most: f64| {
+        format!(
+            "loss-bound-passes --seeds 1 --set availability.rpo=1min --set availability.lost-writes={most}"
+        )
+    };
+    json(&bounded(lost - 1.0), ExitStatus::Violated);
+    let sweep = output(&format!("run {} --availability", bounded(lost)), ExitStatus::Ok);
+    assert_has(&sweep, &[&format!("at most {lost} acknowledged writes lost at once")]);
+    let page = output("replay loss-bound-passes --seed 0 --availability", ExitStatus::Violated);
+    assert_has(&page, &[&format!("{lost} writes lost"), &format!("lost writes {lost} ≤ 0"), "fault wan-cut"]);
+}
+
+#[test]
+fn an_outage_of_a_third_of_the_run_fails_a_third_of_the_requests() {
+    let result = json("errors-hidden --seeds 1", ExitStatus::Violated);
+    let figure = |name: &str| result["figures"][name]["max"].as_f64().unwrap();
+    assert!(
+        (0.31..0.37).contains(&figure("errors")) && (0.63..0.66).contains(&figure("availability")),
+        "{result}"
+    );
+}
+
+#[test]
+fn a_wipe_is_an_error_or_happens() {
+    let error = stormglass(&["run", &format!("{INPUTS}/wipe-spared.toml")]).unwrap_err();
+    assert_has(&error, &["this wipe would never happen", "budget"]);
+    let scratch = tempfile::tempdir().unwrap();
+    let file = scratch.path().join("wipe.toml");
+    let text = std::fs::read_to_string(format!("{INPUTS}/wipe-spared.toml")).unwrap();
+    std::fs::write(&file, format!("budget = \"unlimited\"\n{text}")).unwrap();
+    let file = file.display();
+    for result in [
+        json(&format!("{file} --seeds 1"), ExitStatus::Ok),
+        json("wipe-spared --seeds 1 --set budget=unlimited", ExitStatus::Ok),
+    ] {
+        // 20 operations a second for 10 s, of which more than half write.
+        assert!(result["figures"]["lost writes"]["max"].as_f64().unwrap() > 60.0, "{result}");
+        assert!(result["figures"]["RPO"]["max"].as_f64().unwrap() > 8.0, "{result}");
+    }
+    assert_has(&output(&format!("replay {file} --seed 0"), ExitStatus::Ok), &["expected loss: "]);
+}
+
+#[test]
+fn each_client_has_one_recovery_time_which_is_as_long_as_the_outage() {
+    let rto = &json("rto-too-low --seeds 1", ExitStatus::Ok)["figures"]["RTO"];
+    let longest = json("rto-too-low --seeds 1 --set availability.unavailable-at-most=5min", ExitStatus::Ok);
+    let outage = longest["figures"]["longest outage"]["max"].as_f64().unwrap();
+    assert!(
+        rto["samples"] == 6 && rto["min"].as_f64().unwrap() > outage - 1.0 && outage > 40.0,
+        "{rto} {outage}"
+    );
+}
+
+#[test]
+fn correct_deployments_pass() {
+    output("run short-outage", ExitStatus::Ok);
+    let availability = &json("calm-four-nines", ExitStatus::Ok)["figures"]["availability"];
+    assert_eq!(availability["min"], 1.0);
+}
+
+#[test]
+fn a_check_that_judged_nothing_is_not_shown_as_passed() {
+    let calm = "calm-four-nines --seeds 1 --set phases.chaos=10s";
+    assert_has(
+        &output(&format!("run {calm}"), ExitStatus::Ok),
+        &["failover-justified failovers 0 0 judged nothing"],
+    );
+    assert!(
+        json(calm, ExitStatus::Ok)["judged-nothing"]
+            .as_array()
+            .unwrap()
+            .contains(&"failover-justified".into())
+    );
+    let page = output("replay calm-four-nines --seed 0 --set phases.chaos=10s", ExitStatus::Ok);
+    assert!(!page.contains("every check") && page.contains("nothing was judged by"), "{page}");
+    let only = output(
+        r#"run deployment/active-active --seeds 1 --set checks=["linearizable"]"#,
+        ExitStatus::Undecided,
+    );
+    assert_has(&only, &["UNKNOWN: linearizable judged nothing"]);
+}
+
+#[test]
+fn a_written_fault_that_never_happens_is_reported() {
+    let fault = |target| format!(r#"--seeds 1 --set fault=[{{at="2s",lasts="1s",inject={{{target}}}}}]"#);
+    let spared =
+        output(&format!("run backup/region-loss {}", fault(r#"wipe={target="n4"}"#)), ExitStatus::Undecided);
+    assert_has(&spared, &["fault[0] never happened, because the `budget` spared all its nodes"]);
+    let missed = output(
+        &format!("run backup/region-loss {}", fault(r#"crash={target={role="stopped"}}"#)),
+        ExitStatus::Ok,
+    );
+    assert_has(&missed, &["NOT INJECTED: fault[0]", "NOT fully checked"]);
+    assert!(!missed.contains("everything as expected"), "{missed}");
+}
+
+/// The seeds of each storm are enough to notice a failover that takes three times as long as promised.
+#[test]
+fn every_storm_of_the_deployment_catches_a_slow_detection() {
+    for storm in
+        ["storm", "storm-asynchronous", "storm-synchronous", "storm-two-regions", "storm-active-active"]
+    {
+        let result = json(&format!("deployment/{storm} --set params.detection=20s"), ExitStatus::Violated);
+        assert!(
+            result["kinds"].as_array().unwrap().iter().any(|kind| kind["check"] == "served-within-rto"),
+            "{result}"
+        );
+    }
+}
