@@ -63,6 +63,7 @@ nav:
       - reference/faults.md
       - faults.md
       - checks.md
+      - measures.md
       - histories.md
       - engines.md
       - performance.md
