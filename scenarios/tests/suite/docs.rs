@@ -150,6 +150,7 @@ fn the_guides_to_faults_checks_and_systems_work() {
     follow("faults.md");
     follow("routing.md");
     follow("checks.md");
+    follow("histories.md");
     follow("systems.md");
     follow("storage.md");
 }
