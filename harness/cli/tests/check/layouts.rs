@@ -202,3 +202,16 @@ fn completions_alone_show_anomalies_but_no_real_time() {
     assert_result(&skew, "-m list-append --level serializable", VIOLATED, "G2-item");
     assert_result(&skew, "-m list-append --level strong-read-committed", None, "needs real time");
 }
+
+/// Both processes begin their second transaction when the first one ends, and one of them misses its own append.
+#[test]
+fn equal_times_do_not_affect_checks_without_real_time() {
+    let txn = |process: u8, step: &str, call: u8| {
+        format!("{{:process {process} :value [{step}] :call {call} :return {}}}\n", call + 1)
+    };
+    let history = txn(0, "[:append :x 1]", 0)
+        + &txn(0, "[:r :x nil]", 1)
+        + &txn(1, "[:r :y nil]", 0)
+        + &txn(1, "[:r :y nil]", 1);
+    assert_result(&history, "-m list-append --level strong-session-serializable", VIOLATED, "");
+}

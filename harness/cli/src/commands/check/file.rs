@@ -18,6 +18,7 @@ use crate::exit::UsageError;
 /// A history that was read and has not been judged yet.
 pub(super) struct HistoryFile<Op, Ret> {
     pub(super) recording: Recording<Op, Ret>,
+    needs_real_time: bool,
     start: Instant,
 }
 
@@ -45,6 +46,7 @@ impl Check {
         let recording = recording.and_then(|recording| needs::check(self, &recording).map(|()| recording));
         Ok(HistoryFile {
             recording: recording.map_err(|error| UsageError::new(format!("{name}: {error}")))?,
+            needs_real_time: needs::real_time(self),
             start,
         })
     }
@@ -53,14 +55,15 @@ impl Check {
 impl<Op: Clone, Ret: Clone> HistoryFile<Op, Ret> {
     /// Judges the history. Prints to standard error how long reading and judging took.
     pub(super) fn judge(self, judge: impl Fn(&History<Op, Ret>) -> Judged) -> CheckResult {
-        let HistoryFile { recording, start } = self;
+        let HistoryFile { recording, needs_real_time, start } = self;
         let read = start.elapsed();
         let mut judged = judge_objects(&recording.objects(), &judge);
         // A history without successful operations tests nothing.
         if judged.verdict.is_ok() {
             judged.verdict = stormglass_check::vacuity(&recording.loaded.history, |_| "operation");
         }
-        if let Some(doubt) = recording.doubt() {
+        if let Some(doubt) = recording.doubt().filter(|&doubt| needs_real_time || doubt != Doubt::EqualTimes)
+        {
             judged = settle(doubt, judged, || judge_objects(&recording.objects_in_other_order(), &judge));
         }
         if recording.has_pairs && judged.verdict.violation().is_some() {

@@ -11,36 +11,11 @@ use crate::history_models::HistoryModel;
 /// # Errors
 /// What the model needs and the file lacks.
 pub(super) fn check<Op, Ret>(check: &Check, recording: &Recording<Op, Ret>) -> Result<(), String> {
-    use HistoryModel as M;
-    let level = check.level();
-    let (asked, real_time, processes) = match check.model {
-        M::ListAppend | M::RwRegister => {
-            let real_time = needs_real_time(level);
-            (
-                format!("--level {level}"),
-                real_time,
-                !real_time && level.implies(Level::StrongSessionReadUncommitted),
-            )
-        }
-        model => (
-            format!("--model {}", name(model)),
-            !matches!(
-                model,
-                M::Sequential | M::Causal | M::Sessions | M::LongFork | M::Bank | M::UniqueIds | M::Echo
-            ),
-            matches!(
-                model,
-                M::Sequential
-                    | M::Causal
-                    | M::Sessions
-                    | M::Lock
-                    | M::FencedLock
-                    | M::EventualCounter
-                    | M::Kafka
-            ),
-        ),
+    let asked = match check.model {
+        HistoryModel::ListAppend | HistoryModel::RwRegister => format!("--level {}", check.level()),
+        model => format!("--model {}", name(model)),
     };
-    if real_time && !recording.has_invocations {
+    if real_time(check) && !recording.has_invocations {
         let other =
             if asked.starts_with("--level") { "--level serializable" } else { "a model such as sequential" };
         return Err(format!(
@@ -48,7 +23,7 @@ pub(super) fn check<Op, Ret>(check: &Check, recording: &Recording<Op, Ret>) -> R
              or call times, or use {other}"
         ));
     }
-    if processes && !recording.has_processes {
+    if processes(check) && !recording.has_processes {
         return Err(format!(
             "the operations have no `process`, but {asked} needs to know which belong to one client"
         ));
@@ -67,6 +42,30 @@ pub(super) fn check<Op, Ret>(check: &Check, recording: &Recording<Op, Ret>) -> R
             Err(format!("the times have decimals but no unit, which {option} needs; add --time-unit"))
         }
         _ => Ok(()),
+    }
+}
+
+/// Whether the verdict depends on the order of events of different processes.
+pub(super) fn real_time(check: &Check) -> bool {
+    use HistoryModel as M;
+    match check.model {
+        M::ListAppend | M::RwRegister => needs_real_time(check.level()),
+        M::Sequential | M::Causal | M::Sessions | M::LongFork | M::Bank | M::UniqueIds | M::Echo => false,
+        _ => true,
+    }
+}
+
+/// Whether the check tests less, or something else, if each operation has a process of its own.
+fn processes(check: &Check) -> bool {
+    use HistoryModel as M;
+    match check.model {
+        M::ListAppend | M::RwRegister => {
+            !real_time(check) && check.level().implies(Level::StrongSessionReadUncommitted)
+        }
+        M::Sequential | M::Causal | M::Sessions | M::Lock | M::FencedLock | M::EventualCounter | M::Kafka => {
+            true
+        }
+        _ => false,
     }
 }
 

@@ -205,7 +205,7 @@ fn likely_initial_value(history: &KvHistory) -> Option<u64> {
     for one in history.operations() {
         match (one.op, &one.outcome) {
             (KvOp::Read { key }, Outcome::Ok(KvRet::Value(Some(value)))) if !changed.contains(&key) => {
-                reads.push((key, *value, one.completed))
+                reads.push((key, *value, one.completed));
             }
             (KvOp::Write { key, value } | KvOp::Cas { key, value, .. }, outcome)
                 if !matches!(outcome, Outcome::Fail(_)) =>
