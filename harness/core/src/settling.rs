@@ -8,7 +8,6 @@ impl Verdict {
     /// This verdict of a check at the time `at`, for a system that may take the time `needed` to recover from `faults`.
     ///
     /// If a fault has ended more recently, the system may still be recovering. A violation then becomes `unknown`, which does not pass.
-    #[must_use]
     pub fn after_settling(self, at: Time, needed: Duration, faults: &[KnownFault]) -> Verdict {
         let calm = faults.iter().map(|fault| at.since(fault.until.unwrap_or(at))).min();
         match (self, calm) {

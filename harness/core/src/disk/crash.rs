@@ -100,7 +100,7 @@ impl Disk {
             match loss {
                 CrashLoss::Nothing | CrashLoss::Everything => damage.bytes_lost += file.pending_len(),
                 CrashLoss::Sectors(share) => {
-                    _ = file.write_back(Written::Share(share), atomic, draws, damage)
+                    _ = file.write_back(Written::Share(share), atomic, draws, damage);
                 }
                 CrashLoss::Any => _ = file.write_back(file.draw_written(draws), atomic, draws, damage),
             }

@@ -215,7 +215,7 @@ impl ObjectStore {
             records.iter().for_each(|record| _ = journal.append(record));
             match &request {
                 Request::Put { key, .. } | Request::Complete { key, .. } => {
-                    cx.emit(Event::Stored(key.clone()))
+                    cx.emit(Event::Stored(key.clone()));
                 }
                 Request::Delete(keys) => cx.emit(Event::Deleted(keys.clone())),
                 _ => {}
