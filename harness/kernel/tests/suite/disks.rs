@@ -67,9 +67,23 @@ fn a_slow_disk_completes_syncs_late() {
     assert_eq!(synced(2, 505, 1_005), 50);
 }
 
-/// A failed sync is reported. Its writes are lost in the next crash, even if later syncs succeed.
+/// A page holds 64 records, and the syncs of the records 50 to 99 fail. Record 100 makes the second page dirty again. The first page
+/// stays as the last failed sync that wrote it has left it.
 #[test]
-fn a_failed_sync_is_reported_and_its_writes_are_lost() {
+fn a_failed_sync_may_keep_its_page_and_a_later_write_repairs_it() {
+    let kept = |seed| {
+        let fail = Fault::FailSync(FailSync { target: nodes(&[1]), rate: Ratio::ONE });
+        let faults = [(505, 1_005, fail), (1_505, 1_600, crash(CrashLoss::Everything))];
+        kept_by_the_crash(&run(&durable(), Plan { disk: syncing_in(2), seed: Seed(seed), ..plan(2, faults) }))
+    };
+    let kept: Vec<u64> = (0..20).map(kept).collect();
+    assert!(kept.iter().all(|kept| (136..=150).contains(kept)), "{kept:?}");
+    assert!(kept.contains(&150) && kept.contains(&149), "{kept:?}");
+}
+
+/// A failed sync is reported. In a plan of format 1, its writes are lost in the next crash, even if later syncs succeed.
+#[test]
+fn a_failed_sync_is_reported_and_in_format_1_its_writes_are_lost() {
     let fail = || Fault::FailSync(FailSync { target: nodes(&[1]), rate: Ratio::ONE });
     // There are fifty records before, during and after the fault. Each is synced within 2 ms.
     for (crash_at, failing, kept) in
@@ -77,7 +91,7 @@ fn a_failed_sync_is_reported_and_its_writes_are_lost() {
     {
         let crash = (crash_at, 1_600, crash(CrashLoss::Everything));
         let faults = if failing { vec![(505, 1_005, fail()), crash] } else { vec![crash] };
-        let seen = run(&durable(), Plan { disk: syncing_in(2), ..plan(2, faults) });
+        let seen = run(&durable(), Plan { format: 1, disk: syncing_in(2), ..plan(2, faults) });
         assert_eq!(kept_by_the_crash(&seen), kept, "failing: {failing}, a crash at {crash_at}");
         assert_eq!(seen.run.stats.bytes_lost, 0, "the failed sync has already dropped its writes");
         let failures = |node, from, until| {
