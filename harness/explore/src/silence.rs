@@ -111,14 +111,13 @@ impl<'r> Silences<'r> {
         Verdict::Ok
     }
 
-    /// A violation if an operation never completed, and kept its client from sending a request that was due after the promised time.
+    /// A violation if an operation from before the promised time never completed, and kept its client from sending a request that was due after it.
     pub(crate) fn blocked_client(&self, promised: Time, longest_wait: Duration) -> Verdict {
+        let is_stuck = |it: &Operation<_, _>| it.completed.is_none() && it.invoked.at < promised;
         let mut open: BTreeMap<ClientId, OperationId> = BTreeMap::new();
         for &(planned, sent) in &self.requests {
             match (sent, open.get(&planned.client)) {
-                (Some(id), _) if self.outline.operation(id).completed.is_none() => {
-                    _ = open.insert(planned.client, id)
-                }
+                (Some(id), _) if is_stuck(self.outline.operation(id)) => _ = open.insert(planned.client, id),
                 (None, Some(&id)) if planned.at >= promised && self.end.since(planned.at) >= longest_wait => {
                     let (client, invoked) = (planned.client, self.outline.operation(id).invoked.at);
                     let summary = format!(

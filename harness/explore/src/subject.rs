@@ -149,6 +149,7 @@ impl Subject for SystemSubject {
         if scenario.alerts.is_some() {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }
+        expand_exceptions(&checks, &mut scenario.checks)?;
         known_checks(&checks, &migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
         if !self.0.finds_losses() {
             let bounds = scenario.availability.as_ref();
@@ -250,6 +251,34 @@ impl SystemSubject {
         };
         Ok((case, plan))
     }
+}
+
+/// Replaces a list such as `["-recovers"]` with all other checks.
+fn expand_exceptions(checks: &[CheckInfo], counted: &mut Option<Vec<String>>) -> Result<(), Problem> {
+    let Some(names) = counted.as_mut().filter(|names| names.iter().any(|name| name.starts_with('-'))) else {
+        return Ok(());
+    };
+    let all: Vec<&str> = checks.iter().map(|check| check.name).collect();
+    for (index, name) in names.iter().enumerate() {
+        let path = format!("checks[{index}]");
+        match name.strip_prefix('-') {
+            Some(check) if all.contains(&check) => {}
+            Some(check) => return Err(Problem::unknown(path, "check", check, &all)),
+            None => {
+                let problem = Problem::new(
+                    path,
+                    format!("`{name}` is turned on, and other checks are turned off with `-`"),
+                );
+                return Err(problem.help("name either the checks that count, or those that do not"));
+            }
+        }
+    }
+    *names = all
+        .into_iter()
+        .filter(|check| names.iter().all(|name| name[1..] != **check))
+        .map(str::to_owned)
+        .collect();
+    Ok(())
 }
 
 /// Returns an error if a file names a check that is not in `checks` and was not removed.

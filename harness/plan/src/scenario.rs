@@ -47,7 +47,7 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(!skip_serializing_if)]
     pub first_seed: u64,
-    /// The checks that count. Default: all checks of the system.
+    /// The checks that count, or with `-` before each name those that do not: `["-recovers"]`. Default: all checks of the system.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<String>>,
     /// The settings of the system.

@@ -31,6 +31,9 @@ pub struct FaultModel<'a> {
 pub struct Window {
     /// When it began and ended.
     pub span: Range<Time>,
+    /// Whether enough nodes have worked since the previous window, and no further region was lost. Only the network or the speed of nodes was
+    /// beyond the model in between.
+    pub(crate) resumes: bool,
 }
 
 impl<'a> FaultModel<'a> {
@@ -77,34 +80,37 @@ impl<'a> FaultModel<'a> {
         times.extend(downs.iter().flat_map(|down| [Some(down.from), down.until]).flatten());
         times.sort_unstable();
         times.dedup();
-        let (mut windows, mut before) = (Vec::<Window>::new(), None::<Vec<usize>>);
+        let (mut windows, mut before, mut resumes) = (Vec::<Window>::new(), None::<Vec<usize>>, false);
         for pair in times.windows(2) {
             let active = faults.iter().filter(|fault| span_of(fault, ended).contains(&pair[0]));
             let down =
                 downs.iter().filter(|down| (down.from..down.until.unwrap_or(ended)).contains(&pair[0]));
-            let lost =
+            let (lost, is_mild) =
                 self.lost_under(plan, &active.collect::<Vec<_>>(), down.map(|down| down.node).collect());
-            match (&lost, &before, windows.last_mut()) {
-                (None, ..) => {}
-                (Some(lost), Some(before), Some(last))
-                    if lost.iter().all(|region| before.contains(region)) =>
-                {
-                    last.span.end = pair[1];
+            resumes &= lost
+                .as_ref()
+                .zip(before.as_ref())
+                .is_some_and(|(lost, before)| lost.iter().all(|region| before.contains(region)));
+            if lost.is_some() && is_mild {
+                match windows.last_mut().filter(|last| resumes && last.span.end == pair[0]) {
+                    Some(last) => last.span.end = pair[1],
+                    None => windows.push(Window { span: pair[0]..pair[1], resumes }),
                 }
-                _ => windows.push(Window { span: pair[0]..pair[1] }),
+                resumes = true;
             }
             before = lost;
         }
         windows
     }
 
-    /// The lost regions while these faults are active and these nodes are down; `None` if that is outside the model.
+    /// The lost regions while these faults are active and these nodes are down; `None` if too few nodes work. And whether the other
+    /// faults are tolerated.
     fn lost_under(
         &self,
         plan: &Plan,
         active: &[&InjectedFault],
         mut away: Vec<NodeId>,
-    ) -> Option<Vec<usize>> {
+    ) -> (Option<Vec<usize>>, bool) {
         let nodes = |fault: &InjectedFault| -> Vec<NodeId> {
             fault.on.iter().filter_map(|&index| plan.cluster.nodes().get(index).copied()).collect()
         };
@@ -117,11 +123,17 @@ impl<'a> FaultModel<'a> {
                 impact => others.push((impact, nodes(fault))),
             }
         }
-        // A fault adds nothing if its nodes are away already.
-        others.retain(|(_, nodes)| nodes.iter().any(|node| !away.contains(node)));
-        let impacts: Vec<Impact> = others.into_iter().map(|(impact, _)| impact).collect();
-        let is_mild = impacts.iter().all(|impact| matches!(impact, Impact::Degraded(..)))
-            && self.tolerance.covers(&impacts);
-        (self.lost_regions)(&|node| !away.contains(&node)).filter(|_| is_mild)
+        let lost = (self.lost_regions)(&|node| !away.contains(&node));
+        // The system can do without the nodes of a harsh fault, if that costs no further region.
+        let is_mild =
+            |impact: Impact| matches!(impact, Impact::Degraded(..)) && self.tolerance.covers(&[impact]);
+        let (mut mild, harsh): (Vec<_>, Vec<_>) =
+            others.into_iter().partition(|&(impact, _)| is_mild(impact));
+        away.extend(harsh.into_iter().flat_map(|(_, nodes)| nodes));
+        mild.retain(|(_, nodes)| nodes.iter().any(|node| !away.contains(node)));
+        let impacts: Vec<Impact> = mild.into_iter().map(|(impact, _)| impact).collect();
+        let is_tolerated =
+            self.tolerance.covers(&impacts) && (self.lost_regions)(&|node| !away.contains(&node)) == lost;
+        (lost, is_tolerated)
     }
 }

@@ -1,7 +1,7 @@
 //! The recovery time that a system promises while faults last.
 //!
 //! A client's clock starts with the fault that interrupts it, and runs while the run is within the fault model. It starts again only when a
-//! further region is lost, or when the run returns into the model.
+//! further region is lost, or when too few nodes have worked. While a degradation is beyond the model, it runs backwards.
 
 use std::ops::Range;
 
@@ -62,11 +62,11 @@ impl<'a> RecoveryObjective<'a> {
             from_start.add_to(check, &mut figures);
         }
         let Some(measures) = measures else { return (Judgement::new(Verdict::Ok, coverage), figures) };
-        let waits = measures
+        let waits: Vec<(&Interruption, Range<Time>)> = measures
             .interruptions()
             .iter()
-            .flat_map(|it| windows.iter().map(move |window| (it, overlap(&it.span, &window.span))));
-        let waits: Vec<(&Interruption, Range<Time>)> = waits.filter(|(_, wait)| !wait.is_empty()).collect();
+            .flat_map(|it| waits(it, &windows).into_iter().map(move |wait| (it, wait)))
+            .collect();
         let verdict = match waits.iter().find(|(_, wait)| length(wait) > self.rto) {
             Some((interruption, wait)) => self.violation(check, plan, run, interruption, wait).into(),
             None => Verdict::Ok,
@@ -178,6 +178,23 @@ impl<'a> RecoveryObjective<'a> {
             ..Violation::new(check, summary)
         }
     }
+}
+
+/// The readings of a client's clock at the end of each window in which it waited, as spans that end there.
+fn waits(interruption: &Interruption, windows: &[Window]) -> Vec<Range<Time>> {
+    let mut waits: Vec<Range<Time>> = Vec::new();
+    for window in windows {
+        let wait = overlap(&interruption.span, &window.span);
+        if wait.is_empty() {
+            continue;
+        }
+        // A degradation beyond the model can undo as much progress as it lasted.
+        let before = waits.last().filter(|_| window.resumes);
+        let kept = before
+            .map_or(Duration::ZERO, |before| length(before).saturating_sub(wait.start.since(before.end)));
+        waits.push(Time::ZERO + wait.start.since(Time::ZERO).saturating_sub(kept)..wait.end);
+    }
+    waits
 }
 
 /// The time that two spans have in common. It may be empty.

@@ -62,7 +62,11 @@ fn scenario(name: &str) -> Scenario {
 
 /// The storm of each system.
 fn storms() -> Vec<Scenario> {
-    systems().iter().map(|system| scenario(&format!("{}/storm", system.name()))).collect()
+    let names = library().names().unwrap();
+    let storms: Vec<Scenario> =
+        names.iter().filter(|name| name.ends_with("/storm")).map(|name| scenario(name)).collect();
+    assert!(systems().iter().all(|system| storms.iter().any(|storm| storm.system == system.name())));
+    storms
 }
 
 fn run(registry: &Registry, scenario: &Scenario, seed: u64) -> Report {
@@ -161,7 +165,7 @@ fn a_tolerated_fault_hides_no_missed_promise() {
 fn turning_off_a_check_changes_no_other() {
     let (registry, names) = (registry(), library().names().unwrap());
     for storm in storms() {
-        let prefix = format!("{}/bug-", storm.system);
+        let prefix = storm.name.replace("/storm", "/bug-");
         let planted =
             names.iter().filter(|name| name.starts_with(&prefix)).take(2).map(|name| scenario(name));
         for scenario in planted.chain([storm]) {

@@ -133,7 +133,7 @@ impl Settings {
 
     /// The degradation of the nodes that work under which the deployment keeps its promises about time.
     pub(crate) const fn tolerance(&self) -> Tolerance {
-        Tolerance::new(Ratio::from_percent(1), self.heartbeat)
+        Tolerance::new(Ratio::from_percent(5), self.heartbeat)
     }
 
     /// How long after a poll the reports that answer it count.

@@ -12,6 +12,7 @@ use stormglass_core::random::{Draws, Ratio};
 
 use super::{Numbers, OperationSlot, Operations, Schedule, Workload};
 use crate::count::Count;
+use crate::plan::Timeline;
 use crate::problem::Problem;
 
 /// The number of clients that read each key at the end.
@@ -113,17 +114,16 @@ impl Kv {
 fn missing_writes(schedule: &Schedule<'_, KvOp>, used: &mut UsedKeys) -> Vec<(ClientId, KvOp)> {
     let mut missing = Vec::new();
     for kind in ["write", "cas"] {
-        let last = schedule.operations().iter().rfind(|planned| planned.op.kind() == kind);
-        let Some(last) = last.filter(|last| last.at < schedule.timeline.settle) else { continue };
-        if schedule.timeline.settle == schedule.timeline.end {
-            break;
-        }
-        let (key, value) = (last.op.get::<KvOp>().key(), schedule.next_id + missing.len() as u64);
+        let Timeline { settle, end, .. } = *schedule.timeline;
+        let of_kind = || schedule.operations().iter().filter(|planned| planned.op.kind() == kind);
+        let is_missing = settle < end && of_kind().all(|planned| planned.at < settle);
+        let Some(first) = of_kind().next().filter(|_| is_missing) else { continue };
+        let (key, value) = (first.op.get::<KvOp>().key(), schedule.next_id + missing.len() as u64);
         let written = used.entry(key).or_default();
         let expect = written[0];
         *written = [value, expect];
         let op = if kind == "cas" { KvOp::Cas { key, expect, value } } else { KvOp::Write { key, value } };
-        missing.push((last.client, op));
+        missing.push((first.client, op));
     }
     missing
 }
