@@ -44,13 +44,26 @@ impl<S: System> AsyncProcess<S> {
     fn poll(&mut self, cx: &mut Context<'_, S>) {
         let State::Running(code) = &mut self.state else { return self.context.clear() };
         self.context.begin(cx);
+        let _step = EndOfStep { context: &self.context, cx };
         // No waker is needed, because every input polls the function.
         let polled = code.as_mut().poll(&mut task::Context::from_waker(Waker::noop()));
         if polled.is_ready() {
             self.state = State::Returned;
             self.context.clear();
         }
-        self.context.end(cx);
+    }
+}
+
+/// Ends a step when it is dropped. After a panic, the engine then still gets the effects so far, and the disk.
+struct EndOfStep<'s, 'c, S: System> {
+    context: &'s AsyncContext<S>,
+    cx: &'s mut Context<'c, S>,
+}
+
+impl<S: System> Drop for EndOfStep<'_, '_, S> {
+    #[inline]
+    fn drop(&mut self) {
+        self.context.end(self.cx);
     }
 }
 

@@ -2,11 +2,13 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use stormglass_async::{AsyncContext, AsyncProcess};
 use stormglass_core::clock::LocalClock;
+use stormglass_core::context::Effect;
 use stormglass_core::disk::Disk;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -173,4 +175,17 @@ fn nested_use_of_a_context_panics_with_an_explanation() {
     let (clock, mut disk, mut effects) = (LocalClock::new(), Disk::new(), Vec::new());
     let draws = Draws::new(CausalId::root(Seed(0), Purpose::Node), Purpose::Node);
     Node::on_start(&mut node, &mut Context::new(Time::ZERO, &clock, draws, &mut disk, &mut effects));
+}
+
+#[test]
+fn the_engine_gets_the_effects_before_a_panic() {
+    let mut node = AsyncProcess::<Register>::new((), |cx| async move {
+        cx.point("before");
+        panic!("the node fails");
+    });
+    let (clock, mut disk, mut effects) = (LocalClock::new(), Disk::new(), Vec::new());
+    let draws = Draws::new(CausalId::root(Seed(0), Purpose::Node), Purpose::Node);
+    let mut cx = Context::new(Time::ZERO, &clock, draws, &mut disk, &mut effects);
+    assert!(catch_unwind(AssertUnwindSafe(|| Node::on_start(&mut node, &mut cx))).is_err());
+    assert!(matches!(effects[..], [Effect::Point("before")]));
 }

@@ -70,7 +70,7 @@ impl PreparedCase {
             Some(_) => Expect::ViolatedBy(vec![check.to_owned()]),
             None => Expect::Ok,
         };
-        // Some systems have a check with this name, such as the monitor of a balancer's panic mode.
+        // A system of a user may have a check with this name.
         let named = self.subject.checks().iter().any(|info| info.name == check);
         let counted = if check == PANIC && !named { Some(Vec::new()) } else { checks };
         let engine = self.engine.as_ref().map(|engine| engine.name.to_owned());

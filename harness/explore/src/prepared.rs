@@ -326,7 +326,7 @@ impl Case for PreparedCase {
         self.needs_kernel("stepped through")?;
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
-        Ok(Box::new(Walker::new(case.system.clone(), plan)))
+        Ok(Box::new(Walker::new(case.system.clone(), plan)?))
     }
 
     fn record(&self, seed: Seed) -> Result<Recording, Problem> {

@@ -147,15 +147,17 @@ impl PreparedCase {
         let case = PreparedCase { measures: true, source: PlanSource::Plan(plan.clone()), ..self.clone() };
         let report = run_catching_panics(&case, plan.seed, Tracing::On)?;
         let mut recorder = Recorder::new(plan, &report);
-        let start = || self.system.start(plan, Tracing::On);
+        // The report already contains the panic of a constructor.
+        let start = || catch_panic(|| self.system.start(plan, Tracing::On)).ok();
         let simulation = match self.logs.as_ref().map(Listener::new) {
             Some(listener) => listener.capture(|| {
-                let mut simulation = start();
+                let mut simulation = start()?;
                 simulation.record_logs(listener.logs());
-                recorder.record_run(simulation, plan)
+                Some(recorder.record_run(simulation, plan))
             }),
-            None => recorder.record_run(start(), plan),
+            None => start().map(|simulation| recorder.record_run(simulation, plan)),
         };
+        let simulation = simulation.as_deref();
         let violation = report.verdict.violation();
         let conflicting: BTreeSet<OperationId> =
             violation.map(|violation| violation.operations.iter().copied().collect()).unwrap_or_default();
@@ -163,8 +165,8 @@ impl PreparedCase {
             report: Report { trace: None, ..report },
             members: members(plan),
             phases: plan.timeline,
-            faults: recorded_faults(plan, &*simulation),
-            operations: recorded_operations(&*simulation, &conflicting),
+            faults: simulation.map(|run| recorded_faults(plan, run)).unwrap_or_default(),
+            operations: simulation.map(|run| recorded_operations(run, &conflicting)).unwrap_or_default(),
             trace: Trace { records: recorder.records },
             role_changes: recorder.role_changes,
             clocks: recorder.clocks,

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use stormglass_async::Progress;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::engine::Tracing;
+use stormglass_kernel::Kernel;
+use stormglass_plan::engine::{Engine as _, Tracing};
 use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
@@ -13,6 +14,7 @@ use crate::minimized::PANIC;
 use crate::panics::{Panic, catch_panic};
 use crate::prepared::{JudgedRun, PreparedCase};
 use crate::shrink::effort::RUN_COST;
+use crate::watchdog;
 
 /// The cost of an event on another engine, relative to the kernel. A millisecond of virtual time costs the same,
 /// because these engines poll for due timers.
@@ -66,7 +68,7 @@ impl PreparedCase {
     /// Continues a simulation in the same way. Only events from now on count.
     pub(crate) fn continue_single_check(
         &self,
-        plan: &Plan,
+        plan: &Arc<Plan>,
         check: &str,
         begin: impl FnOnce() -> Box<dyn Simulation>,
     ) -> SingleCheckRun {
@@ -74,6 +76,7 @@ impl PreparedCase {
         let calls = Progress::calls();
         let mut running = None;
         let judged = catch_panic(|| {
+            let watched = watchdog::watch(&self.system, plan, Kernel::NAME);
             let simulation = running.insert(begin());
             before = simulation.stats().events;
             let violated = loop {
@@ -85,7 +88,9 @@ impl PreparedCase {
             };
             after = simulation.stats().events;
             let simulation = running.take().expect("the simulation was stored above");
-            self.judge_run(plan, if violated { simulation.stop() } else { simulation.finish() })
+            let run = if violated { simulation.stop() } else { simulation.finish() };
+            drop(watched);
+            self.judge_run(plan, run)
         });
         // After a panic the simulation is still here.
         let after = running.map_or(after, |simulation| simulation.stats().events);

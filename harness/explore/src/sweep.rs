@@ -16,7 +16,7 @@ use stormglass_plan::problem::Problem;
 
 use crate::case::Case;
 use crate::minimized::PANIC;
-use crate::panics::{Panic, catch_panic};
+use crate::panics::catch_panic;
 use crate::report::Report;
 use crate::timeline;
 
@@ -205,18 +205,5 @@ pub fn traced(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, P
 
 /// Runs a seed and reports a panic of the system's code as a violation.
 pub(crate) fn run_catching_panics(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
-    match catch_panic(|| case.run(seed, tracing)) {
-        Ok(result) => result,
-        Err(Panic { text, location }) => {
-            let last = if tracing == Tracing::Off { None } else { case.last_steps(seed) };
-            let violation = Violation {
-                evidence: location.into_iter().collect(),
-                at: last.as_ref().map(|last| last.at),
-                subject: last.as_ref().and_then(|last| last.address).map(|address| address.to_string()),
-                ..Violation::new(PANIC, text)
-            };
-            let timeline = last.map(|last| last.timeline).unwrap_or_default();
-            Ok(Report { timeline, ..Report::without_result(seed, violation) })
-        }
-    }
+    catch_panic(|| case.run(seed, tracing)).unwrap_or_else(|panic| Ok(panic.report(case, seed, tracing)))
 }

@@ -6,12 +6,16 @@
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
+use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Record;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_kernel::HostSnapshot;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
 use stormglass_subject::{ConfiguredSystem, Simulation};
+
+use crate::panics::catch_panic;
 
 /// The largest number of copies.
 const COPIES: usize = 64;
@@ -43,6 +47,11 @@ pub trait Walk {
 
     /// The state of a node or client; `None` if it does not exist.
     fn snapshot(&self, address: Address) -> Option<HostSnapshot>;
+
+    /// The message of the panic, if the last event has ended the run with one.
+    fn panic(&self) -> Option<&str> {
+        None
+    }
 }
 
 /// Steps through the run of one plan.
@@ -57,23 +66,43 @@ pub(crate) struct Walker {
     /// cannot be copied.
     copies: Vec<(u64, Box<dyn Simulation>)>,
     stride: u64,
+    panic: Option<String>,
 }
 
 impl Walker {
-    pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Walker {
-        let simulation = system.start(&plan, Tracing::On);
-        let copies = if system.copies() { vec![(0, simulation.copy())] } else { Vec::new() };
-        Walker { simulation, plan, system, events: 0, last: Vec::new(), copies, stride: STRIDE }
+    /// Returns an error if the constructor of a node or client panics.
+    pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Result<Walker, Problem> {
+        let simulation = catch_panic(|| system.start(&plan, Tracing::On))
+            .map_err(|panic| panic.problem("before the first event"))?;
+        let (last, copies) = (Vec::new(), Vec::new());
+        let mut walker =
+            Walker { simulation, plan, system, events: 0, last, copies, stride: STRIDE, panic: None };
+        if walker.system.copies() {
+            walker.keep_copy();
+        }
+        Ok(walker)
+    }
+
+    /// If `Clone` of the system panics, the walk has one copy fewer.
+    fn keep_copy(&mut self) {
+        self.copies.extend(catch_panic(|| (self.events, self.simulation.copy())));
     }
 
     fn step(&mut self, until: Time) -> bool {
-        if !self.simulation.step(until) {
+        if self.panic.is_some() {
             return false;
+        }
+        match catch_panic(|| self.simulation.step(until)) {
+            Ok(false) => return false,
+            stepped => self.panic = stepped.err().map(|panic| panic.line()),
         }
         self.events += 1;
         self.last = self.simulation.take_records();
-        if self.system.copies() && self.events >= self.copies.last().map_or(0, |copy| copy.0) + self.stride {
-            self.copies.push((self.events, self.simulation.copy()));
+        if let Some(text) = self.panic.clone() {
+            let (at, id) = (self.simulation.now(), CausalId::from_u64(0));
+            self.last.push(Record { at, address: None, peer: None, kind: Kind::Log, id, cause: id, text });
+        } else if self.copies.last().is_some_and(|copy| self.events >= copy.0 + self.stride) {
+            self.keep_copy();
             if self.copies.len() > COPIES {
                 self.stride *= 2;
                 let mut index = 0;
@@ -94,6 +123,7 @@ impl Walker {
             None => (0, self.system.start(&self.plan, Tracing::On)),
         };
         self.last.clear();
+        self.panic = None;
     }
 }
 
@@ -114,7 +144,9 @@ impl Walk for Walker {
             self.rewind(|_, copy| copy.now() <= at);
         }
         while self.step(at) {}
-        self.simulation.advance_to(at.min(self.plan.timeline.end));
+        if self.panic.is_none() {
+            self.simulation.advance_to(at.min(self.plan.timeline.end));
+        }
     }
 
     fn now(&self) -> Time {
@@ -136,5 +168,9 @@ impl Walk for Walker {
 
     fn snapshot(&self, address: Address) -> Option<HostSnapshot> {
         self.simulation.snapshot(address)
+    }
+
+    fn panic(&self) -> Option<&str> {
+        self.panic.as_deref()
     }
 }

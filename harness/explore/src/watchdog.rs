@@ -3,12 +3,16 @@
 //! A step that never ends cannot be interrupted, and CI would only show a job that timed out. So the watchdog reports
 //! each run that is still going after a while, and again each time its duration has doubled. It does not affect
 //! results. If the run is inside blocking code, the watchdog repeats it up to that step, to report the node and the virtual time.
+//!
+//! Some runs can never return a verdict: see [`FatalRun`].
+
+mod fatal_run;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
-use std::thread;
+use std::thread::{self, Thread};
 use std::time::{Duration, Instant};
 
 use stormglass_async::Progress;
@@ -19,11 +23,21 @@ use stormglass_kernel::Kernel;
 use stormglass_plan::engine::Engine;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::ConfiguredSystem;
+use stormglass_threads::{AbortGuard, StepCounter, on_abort};
 
+use crate::panics;
 use crate::timeline::last_steps;
+
+use fatal_run::FatalCause;
+pub use fatal_run::FatalRun;
 
 /// How long a run may take before it is reported.
 pub const LATE_AFTER: Duration = Duration::from_secs(60);
+
+/// How often the watchdog looks at the runs within the time after which it reports them.
+const LOOKS_PER_REPORT: u32 = 4;
+/// A run is stuck if it finishes no step during this many looks. Unlike a clock, they do not count while a debugger holds the process.
+const STUCK_AFTER_LOOKS: u32 = 2 * LOOKS_PER_REPORT;
 
 /// A run that is still going after too long.
 #[derive(Clone, Debug)]
@@ -60,6 +74,10 @@ static WATCHDOG: OnceLock<Watchdog> = OnceLock::new();
 struct Watchdog {
     report_after: Duration,
     next: AtomicU64,
+    thread: OnceLock<Thread>,
+    on_fatal: Mutex<Option<fn(&FatalRun)>>,
+    /// The number of the first run that has aborted, and its last panics.
+    aborted: OnceLock<(u64, Vec<String>)>,
     running: Mutex<BTreeMap<u64, Running>>,
 }
 
@@ -72,9 +90,16 @@ struct Running {
     plan: Arc<Plan>,
     engine: &'static str,
     progress: Arc<Progress>,
+    steps: StepCounter,
+    /// The number of steps at the last look, and how many looks in a row have seen it.
+    unchanged: (u64, u32),
 }
 
 impl Running {
+    fn fatal(&self, cause: FatalCause) -> FatalRun {
+        FatalRun { scenario: self.plan.scenario.clone(), seed: self.plan.seed, cause }
+    }
+
     fn describe(self) -> LateRun {
         let (scenario, engine, seed) = (self.plan.scenario.clone(), self.engine, self.plan.seed);
         LateRun { scenario, engine, seed, elapsed: now() - self.since, blocked: self.blocked() }
@@ -99,18 +124,37 @@ pub fn start(report_after: Duration, report: impl Fn(&LateRun) + Send + 'static)
     let mut first = false;
     let watchdog = WATCHDOG.get_or_init(|| {
         first = true;
-        Watchdog { report_after, next: AtomicU64::new(0), running: Mutex::default() }
+        Watchdog {
+            report_after,
+            next: AtomicU64::new(0),
+            thread: OnceLock::new(),
+            on_fatal: Mutex::default(),
+            aborted: OnceLock::new(),
+            running: Mutex::default(),
+        }
     });
     if first {
         let watch = move || {
             loop {
-                #[expect(clippy::disallowed_methods, reason = "the watchdog measures real time")]
-                thread::sleep(report_after / 4);
+                thread::park_timeout(report_after / LOOKS_PER_REPORT);
+                if let Some((end_process, run)) = watchdog.on_fatal().zip(watchdog.fatal()) {
+                    end_process(&run);
+                }
                 watchdog.late().into_iter().for_each(|run| report(&run.describe()));
             }
         };
         // If the thread cannot start, runs continue without a watchdog.
-        drop(thread::Builder::new().name("stormglass-watchdog".to_owned()).spawn(watch));
+        if let Ok(started) = thread::Builder::new().name("stormglass-watchdog".to_owned()).spawn(watch) {
+            watchdog.thread.get_or_init(|| started.thread().clone());
+        }
+    }
+}
+
+/// Sets the function that ends the process if a run will never return. With `None`, such a run hangs or aborts the process. Call this
+/// after [`start`].
+pub fn on_fatal(end_process: Option<fn(&FatalRun)>) {
+    if let Some(watchdog) = WATCHDOG.get() {
+        *watchdog.on_fatal.lock().unwrap_or_else(PoisonError::into_inner) = end_process;
     }
 }
 
@@ -123,15 +167,19 @@ pub(crate) fn watch(
     let watchdog = WATCHDOG.get()?;
     let number = watchdog.next.fetch_add(1, Ordering::Relaxed);
     let (system, plan, progress) = (system.clone(), plan.clone(), Progress::start());
-    let run = Running { since: now(), report_after: watchdog.report_after, system, plan, engine, progress };
+    let (since, report_after) = (now(), watchdog.report_after);
+    let steps = StepCounter::of_this_thread();
+    let run = Running { since, report_after, system, plan, engine, progress, steps, unchanged: (0, 0) };
     watchdog.running().insert(number, run);
-    Some(WatchGuard { watchdog, number })
+    let on_abort = watchdog.on_fatal().map(|_| on_abort(move || watchdog.report_abort(number)));
+    Some(WatchGuard { watchdog, number, _on_abort: on_abort })
 }
 
 /// Watches one run while it exists.
 pub(crate) struct WatchGuard {
     watchdog: &'static Watchdog,
     number: u64,
+    _on_abort: Option<AbortGuard>,
 }
 
 impl Drop for WatchGuard {
@@ -143,6 +191,41 @@ impl Drop for WatchGuard {
 impl Watchdog {
     fn running(&self) -> MutexGuard<'_, BTreeMap<u64, Running>> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn on_fatal(&self) -> Option<fn(&FatalRun)> {
+        *self.on_fatal.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs on the thread that aborts, and waits for the end of the process. The watchdog's thread does the rest, because it has a stack.
+    fn report_abort(&self, run: u64) {
+        let Some(watcher) = self.thread.get() else { return };
+        // The first panic and that of the destructor. Rust aborts with a third one.
+        let mut panics = if thread::panicking() { panics::pending(3) } else { Vec::new() };
+        panics.truncate(2);
+        drop(self.aborted.set((run, panics)));
+        watcher.unpark();
+        loop {
+            thread::park();
+        }
+    }
+
+    /// Looks at the runs on the kernel, and returns one that has aborted or has just become stuck. The other engines have a time limit
+    /// of their own.
+    fn fatal(&self) -> Option<FatalRun> {
+        if let Some((run, panics)) = self.aborted.get() {
+            return Some(self.running().get(run)?.fatal(FatalCause::Aborted(panics.clone())));
+        }
+        let mut stuck = None;
+        for run in self.running().values_mut().filter(|run| run.engine == Kernel::NAME) {
+            let (steps, (before, looks)) = (run.steps.get(), run.unchanged);
+            run.unchanged = (steps, if steps == before { looks + 1 } else { 0 });
+            if run.unchanged.1 == STUCK_AFTER_LOOKS {
+                let time = self.report_after / LOOKS_PER_REPORT * STUCK_AFTER_LOOKS;
+                stuck.get_or_insert_with(|| run.fatal(FatalCause::Stuck(time)));
+            }
+        }
+        stuck
     }
 
     /// The runs that have taken too long, each reported once per doubling.

@@ -15,6 +15,7 @@ use crate::compiled_once::CompiledOnce;
 use crate::queue::Key;
 use crate::single_thread;
 use crate::timers::{Popped, Timers};
+use crate::user_values::UserValues;
 
 pub(crate) use client::ClientState;
 pub(crate) use clock::HostClock;
@@ -35,8 +36,8 @@ pub(crate) struct Hosts<S: System> {
     activity: Vec<Activity>,
     timers: Vec<Timers<S::Timer>>,
     /// `None` while a node is down.
-    nodes: Vec<Option<S::Node>>,
-    clients: Vec<ClientState<S>>,
+    nodes: UserValues<Option<S::Node>>,
+    clients: UserValues<ClientState<S>>,
     machines: Vec<Machine<S>>,
     /// Whether any clock has ever changed its pace. Before that, timers need no conversion to true time.
     clocks_changed: bool,
@@ -95,11 +96,11 @@ impl<S: System> Hosts<S> {
             pending_crash: None,
             repeated_crash: None,
         };
-        let mut nodes = Vec::with_capacity(cluster.nodes().len());
+        let mut nodes = UserValues(Vec::with_capacity(cluster.nodes().len()));
         for &id in cluster.nodes() {
             single_thread::create(id.into(), &mut || nodes.push(Some(system.node(id, cluster))));
         }
-        let mut clients = Vec::with_capacity(hosts - nodes.len());
+        let mut clients = UserValues(Vec::with_capacity(hosts - nodes.len()));
         for id in cluster.clients() {
             single_thread::create(id.into(), &mut || {
                 clients.push(ClientState::new(id, system.client(id, cluster)));
@@ -116,6 +117,12 @@ impl<S: System> Hosts<S> {
             pending_crashes: 0,
             applications: false,
         }
+    }
+
+    /// Drops the nodes and clients. A panic of a destructor is a panic of the run.
+    pub(crate) fn end(&mut self) {
+        self.nodes.end();
+        self.clients.end();
     }
 
     pub(crate) const fn run_applications(&mut self) {
@@ -144,7 +151,7 @@ impl<S: System> Hosts<S> {
 
     #[inline(always)]
     pub(crate) const fn is_node(&self, host: u32) -> bool {
-        (host as usize) < self.nodes.len()
+        (host as usize) < self.nodes.0.len()
     }
 
     pub(crate) fn is_down(&self, host: u32) -> bool {

@@ -102,6 +102,7 @@ mod digest;
 mod trace_buffer;
 mod causes;
 mod compiled_once;
+mod user_values;
 mod compat;
 
 pub use compat::root::*;

@@ -9,8 +9,10 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_threads::StepCounter;
 
 use crate::single_thread;
+use crate::user_values::UserValues;
 use crate::world::{Observation, World};
 
 /// A run with its monitors. A copy continues exactly like the original.
@@ -18,7 +20,7 @@ use crate::world::{Observation, World};
 pub struct MonitoredRun<S: System> {
     world: World<S>,
     /// The monitors that have not reported a verdict yet.
-    monitors: Vec<Box<dyn Monitor<S>>>,
+    monitors: UserValues<Box<dyn Monitor<S>>>,
     verdicts: Vec<Verdict>,
     /// What the monitors that have reported a verdict had measured until then.
     figures: Vec<Figure>,
@@ -34,7 +36,7 @@ impl<S: System> MonitoredRun<S> {
     #[must_use]
     pub fn new(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> MonitoredRun<S> {
         let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-        let mut monitors = system.monitors();
+        let mut monitors = UserValues(system.monitors());
         monitors.retain(|monitor| plan.counts(monitor.name()));
         MonitoredRun {
             world: World::new(system.clone(), plan.clone(), tracing),
@@ -85,7 +87,8 @@ impl<S: System> MonitoredRun<S> {
 
     /// Ends the run now, without the monitors' final checks.
     #[must_use]
-    pub fn stop(self) -> Run<S::Op, S::Ret> {
+    pub fn stop(mut self) -> Run<S::Op, S::Ret> {
+        self.monitors.end();
         Run { figures: self.figures, ..self.world.into_run(self.verdicts, self.recovery) }
     }
 
@@ -109,7 +112,7 @@ impl<S: System> MonitoredRun<S> {
         }
         let MonitoredRun { monitors, verdicts, figures, world, .. } = &mut self;
         check(monitors, verdicts, figures, |monitor| monitor.on_end(now, world));
-        for monitor in monitors {
+        for monitor in monitors.iter_mut() {
             figures.append(&mut monitor.figures());
         }
         self.stop()
@@ -135,10 +138,11 @@ impl<S: System> MonitoredRun<S> {
 
     /// The event loop. Every system compiles it, so there is only one.
     fn process_events(&mut self, limit: Time, verdicts: usize) -> bool {
-        let mut paused = false;
+        let (mut paused, steps) = (false, StepCounter::of_this_thread());
         single_thread::run(&mut || {
             while !self.stopped && self.world.step(limit) {
                 self.check_step();
+                steps.increment();
                 if self.verdicts.len() >= verdicts || stormglass_threads::was_refused() {
                     paused = !self.stopped;
                     break;

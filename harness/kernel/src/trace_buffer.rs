@@ -17,12 +17,15 @@ pub(crate) struct TraceBuffer {
     logs: Option<Arc<dyn Logs>>,
     /// The current or last step: its time, its host and its id. New log lines belong to it.
     step: Option<(Time, Address, CausalId)>,
+    /// The labels of the points that hosts have passed.
+    points: Vec<&'static str>,
 }
 
 impl TraceBuffer {
     /// Returns `None` if no trace is wanted.
     pub(crate) fn new(tracing: Tracing) -> Option<TraceBuffer> {
-        let buffer = TraceBuffer { trace: Trace::default(), tracing, logs: None, step: None };
+        let buffer =
+            TraceBuffer { trace: Trace::default(), tracing, logs: None, step: None, points: Vec::new() };
         (tracing != Tracing::Off).then_some(buffer)
     }
 
@@ -66,6 +69,21 @@ impl TraceBuffer {
     pub(crate) fn begin_step(&mut self, at: Time, address: Address, id: CausalId) {
         self.take_logs();
         self.step = Some((at, address, id));
+    }
+
+    /// The host and the id of the current or last step.
+    pub(crate) fn step(&self) -> Option<(Address, CausalId)> {
+        self.step.map(|(_, address, id)| (address, id))
+    }
+
+    pub(crate) fn add_point(&mut self, label: &'static str) {
+        if !self.points.contains(&label) {
+            self.points.push(label);
+        }
+    }
+
+    pub(crate) fn points(&self) -> &[&'static str] {
+        &self.points
     }
 
     /// Adds the log lines since the last record. The input of a step is recorded before the step and its effects after it, so the

@@ -189,8 +189,17 @@ impl<S: System> World<S> {
         }
     }
 
-    /// Removes and returns the records of the trace so far.
+    /// The points that hosts have passed since the trace began.
+    #[must_use]
+    pub fn points(&self) -> &[&'static str] {
+        self.trace.as_deref().map_or(&[], TraceBuffer::points)
+    }
+
+    /// Removes and returns the records of the trace so far. If a step has panicked, they end with its effects up to the panic.
     pub fn take_records(&mut self) -> Vec<Record> {
+        if !self.effects.is_empty() {
+            self.record_unfinished_step();
+        }
         self.trace.as_deref_mut().map(TraceBuffer::take_records).unwrap_or_default()
     }
 
@@ -225,10 +234,15 @@ impl<S: System> World<S> {
     }
 
     /// Ends the run.
-    pub(crate) fn into_run(self, verdicts: Vec<Verdict>, recovery: Option<Recovery>) -> Run<S::Op, S::Ret> {
+    pub(crate) fn into_run(
+        mut self,
+        verdicts: Vec<Verdict>,
+        recovery: Option<Recovery>,
+    ) -> Run<S::Op, S::Ret> {
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|trace| trace.0.into_trace());
         let run = self.ledger.into_run(self.schedule.now());
+        self.hosts.end();
         Run { verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
     }
 

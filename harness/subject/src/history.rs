@@ -5,6 +5,7 @@ use std::any::Any;
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_plan::operation::Op;
 use stormglass_plan::workload::Operations;
+use stormglass_threads::panics;
 
 /// The history of a run. [`ClientHistory::outline`] has everything except the arguments and results of operations.
 pub trait ClientHistory {
@@ -40,23 +41,23 @@ where
     }
 
     fn line(&self, id: OperationId) -> String {
-        self.operation(id).to_string()
+        panics::format(format_args!("{}", self.operation(id)))
     }
 
     fn op(&self, id: OperationId) -> String {
-        self.operation(id).op.to_string()
+        panics::format(format_args!("{}", self.operation(id).op))
     }
 
     fn result(&self, id: OperationId) -> String {
         match &self.operation(id).outcome {
-            Outcome::Ok(ret) => ret.to_string(),
+            Outcome::Ok(ret) => panics::format(format_args!("{ret}")),
             Outcome::Fail(why) | Outcome::Info(why) => why.to_string(),
         }
     }
 
     fn sources(&self, id: OperationId) -> Vec<OperationId> {
         let reader = self.operation(id);
-        let Some(returned) = reader.outcome.ok().map(ToString::to_string) else { return Vec::new() };
+        let Some(returned) = reader.outcome.ok().map(|_| self.result(id)) else { return Vec::new() };
         let wrote = |(_, writer): &(usize, &Operation<O, R>)| {
             !matches!(writer.outcome, Outcome::Fail(_)) && writer.op.wrote(&reader.op, &returned)
         };

@@ -85,6 +85,16 @@ pub trait Simulation {
 
     /// The clock of one machine.
     fn clock(&self, address: Address) -> Option<LocalClock>;
+
+    /// A hash of all events so far, if the simulation keeps one.
+    fn digest(&self) -> Option<Digest> {
+        None
+    }
+
+    /// The points that hosts have passed since the trace began.
+    fn points(&self) -> &[&'static str] {
+        &[]
+    }
 }
 
 impl Clone for Box<dyn Simulation> {
@@ -179,6 +189,14 @@ where
 
     fn clock(&self, address: Address) -> Option<LocalClock> {
         self.world().clock(address)
+    }
+
+    fn digest(&self) -> Option<Digest> {
+        Some(self.world().digest())
+    }
+
+    fn points(&self) -> &[&'static str] {
+        self.world().points()
     }
 }
 

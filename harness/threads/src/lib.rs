@@ -5,8 +5,17 @@
 //! This works on Linux with a dynamically linked glibc, where this crate replaces `pthread_create`. Elsewhere threads start as usual.
 //! Sanitizers replace the same function, so a build with a sanitizer leaves it alone. If another library replaces it too, build with
 //! `RUSTFLAGS="--cfg stormglass_allow_threads"`.
+//!
+//! The crate also watches the threads that run such code: see [`panics`], [`on_abort`] and [`StepCounter`].
+
+mod aborts;
+pub mod panics;
+mod steps;
 
 use std::cell::Cell;
+
+pub use aborts::{AbortGuard, on_abort};
+pub use steps::StepCounter;
 
 cfg_select! {
     all(target_os = "linux", target_env = "gnu", not(any(target_feature = "crt-static", miri, stormglass_allow_threads))) => {

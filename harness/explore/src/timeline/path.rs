@@ -16,7 +16,7 @@ const RARE: usize = 4;
 
 /// Indices of records in the trace.
 pub(super) struct Path {
-    /// The events that show the violation, or the step that panicked.
+    /// The events that show the violation, or the step that panicked with its events.
     pub(super) shown: BTreeSet<usize>,
     /// Their direct causes, with all events of these steps.
     pub(super) causes: BTreeSet<usize>,
@@ -75,7 +75,9 @@ fn shown(violation: &Violation, records: &[Record], parents: &[Option<usize>]) -
         let is_step = |record: &Record| {
             matches!(record.kind, Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Start | Kind::Invoke)
         };
-        return records.iter().rposition(is_step).into_iter().collect();
+        let Some(step) = records.iter().rposition(is_step) else { return BTreeSet::new() };
+        let events = (step..records.len()).filter(|&index| records[index].kind == Kind::Event);
+        return events.filter(|&index| parents[index] == Some(step)).chain([step]).collect();
     }
     let Some(at) = violation.at else { return BTreeSet::new() };
     let named = tokens(&violation.summary);

@@ -5,6 +5,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
+use stormglass_threads::panics;
 
 use super::World;
 use super::effects::Step;
@@ -50,7 +51,9 @@ impl<S: System> World<S> {
         let op = planned.op.get::<S::Op>().clone();
         client.open = Some(self.ledger.invoke(client.process, planned.client, op.clone(), now));
         let id = self.operation_id(index);
-        self.record(|world| world.host_record(host, Kind::Invoke, id, id, op.to_string()));
+        self.record(|world| {
+            world.host_record(host, Kind::Invoke, id, id, panics::format(format_args!("{op}")))
+        });
         self.accept(host, id, Input::Invoke(op));
     }
 
@@ -72,7 +75,7 @@ impl<S: System> World<S> {
         }
         self.ledger.complete(operation, outcome, now);
         self.record(|world| {
-            let operation = world.history().operation(operation).to_string();
+            let operation = panics::format(format_args!("{}", world.history().operation(operation)));
             world.host_record(host, Kind::Complete, id, cause, operation)
         });
     }

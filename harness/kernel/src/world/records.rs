@@ -6,9 +6,11 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::trace::{Kind, Record};
+use stormglass_threads::panics;
 
 use super::World;
 use super::effects::Step;
+use crate::trace_buffer::TraceBuffer;
 
 impl<S: System> World<S> {
     /// Adds a record to the trace. `record` runs only if there is a trace.
@@ -42,17 +44,35 @@ impl<S: System> World<S> {
         match effect {
             Effect::Send { to, message } => self.record(|world| Record {
                 peer: Some(*to),
-                ..world.host_record(host, Kind::Send, id, cause, format!("{message:?}"))
+                ..world.host_record(host, Kind::Send, id, cause, panics::format(format_args!("{message:?}")))
             }),
             Effect::Emit(event) => {
-                self.record(|world| world.host_record(host, Kind::Event, id, cause, format!("{event:?}")));
+                self.record(|world| {
+                    world.host_record(host, Kind::Event, id, cause, panics::format(format_args!("{event:?}")))
+                });
             }
             Effect::SetTimer { timer, .. } if self.trace.is_some() => {
                 self.causes.insert_timer(host, *timer, cause);
             }
             Effect::Write { mark } => log_change(self.hosts.disk(host as usize), *mark),
             Effect::Sync { .. } => self.record_cause(id, cause),
+            Effect::Point(label) => {
+                if let Some(trace) = &mut self.trace {
+                    trace.add_point(label);
+                }
+            }
             _ => {}
+        }
+    }
+
+    /// Records the effects of a step that has panicked. They are never executed.
+    #[cold]
+    pub(super) fn record_unfinished_step(&mut self) {
+        let effects = std::mem::take(&mut self.effects);
+        let Some((address, id)) = self.trace.as_deref().and_then(TraceBuffer::step) else { return };
+        let step = Step { host: self.index_of(address), address, id };
+        for (index, effect) in effects.iter().enumerate() {
+            self.record_effect(&step, id.child(index as u64), effect);
         }
     }
 

@@ -6,6 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::numbered::sort_by;
 use stormglass_core::system::{Node as _, Role, System};
 use stormglass_core::time::Time;
+use stormglass_threads::panics;
 
 use super::World;
 use crate::hosts::Input;
@@ -70,7 +71,7 @@ impl<S: System> World<S> {
         let host = self.plan.cluster.index_of(address)?;
         let open = self.hosts.client(host).and_then(|client| client.open).map(|id| {
             let operation = self.history().operation(id);
-            (operation.invoked.at, operation.op.to_string())
+            (operation.invoked.at, panics::format(format_args!("{}", operation.op)))
         });
         let status = if self.hosts.is_down(host as u32) {
             HostStatus::Down
@@ -93,7 +94,7 @@ impl<S: System> World<S> {
             held.push(describe_message(from, message));
         }
         for (timer, due) in self.hosts.armed_timers(host) {
-            timers.push((due, format!("{timer:?}")));
+            timers.push((due, panics::format(format_args!("{timer:?}"))));
         }
         Some(HostSnapshot {
             address,
@@ -111,10 +112,11 @@ impl<S: System> World<S> {
         })
     }
 
-    /// The role of a node. `None` for clients and while the node is down.
+    /// The role of a node. `None` for clients, while the node is down, and if its code panics.
     #[must_use]
     pub fn role(&self, address: Address) -> Option<Role> {
-        self.hosts.nodes().get(self.plan.cluster.index_of(address)?)?.as_ref().map(S::Node::role)
+        let node = self.hosts.nodes().get(self.plan.cluster.index_of(address)?)?.as_ref()?;
+        panics::catch_quietly(|| node.role()).ok()
     }
 
     /// The state machine at this address, printed with `Debug` on several lines. `None` while the node is down.
@@ -122,8 +124,8 @@ impl<S: System> World<S> {
     pub fn state(&self, address: Address) -> Option<String> {
         let host = self.plan.cluster.index_of(address)?;
         match self.hosts.client(host) {
-            Some(client) => Some(format!("{:#?}", client.client)),
-            None => self.hosts.nodes()[host].as_ref().map(|node| format!("{node:#?}")),
+            Some(client) => Some(panics::format(format_args!("{:#?}", client.client))),
+            None => self.hosts.nodes()[host].as_ref().map(|node| panics::format(format_args!("{node:#?}"))),
         }
     }
 
@@ -138,14 +140,14 @@ fn describe<S: System>(input: &Input<S>) -> String {
     match input {
         Input::Start => "its start".to_owned(),
         Input::Message { from, message } => describe_message(*from, message),
-        Input::Timer(timer, _) => format!("timer {timer:?}"),
+        Input::Timer(timer, _) => panics::format(format_args!("timer {timer:?}")),
         Input::Synced(_, result) => format!("completed sync: {result:?}"),
-        Input::Invoke(op) => format!("operation {op}"),
+        Input::Invoke(op) => panics::format(format_args!("operation {op}")),
     }
 }
 
 fn describe_message(from: Address, message: &dyn std::fmt::Debug) -> String {
-    format!("{message:?} from {from}")
+    panics::format(format_args!("{message:?} from {from}"))
 }
 
 fn by_arrival(mut messages: Vec<(Key, String)>) -> Vec<(Time, String)> {

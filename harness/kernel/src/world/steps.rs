@@ -11,6 +11,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::trace::{Kind, Record};
+use stormglass_threads::panics;
 
 use super::World;
 use crate::hosts::{Input, NextInput};
@@ -49,7 +50,13 @@ impl<S: System> World<S> {
             Input::Message { from, message } => {
                 self.record(|world| Record {
                     peer: Some(from),
-                    ..world.host_record(host, Kind::Deliver, id, world.causes.of(id), format!("{message:?}"))
+                    ..world.host_record(
+                        host,
+                        Kind::Deliver,
+                        id,
+                        world.causes.of(id),
+                        panics::format(format_args!("{message:?}")),
+                    )
                 });
                 self.process_message(host, from, message, id);
             }
@@ -108,7 +115,7 @@ impl<S: System> World<S> {
                 let id = self.schedule.salted(id);
                 self.record(move |world| {
                     let cause = world.causes.of_timer(host, timer, id);
-                    world.host_record(host, Kind::Timer, id, cause, format!("{timer:?}"))
+                    world.host_record(host, Kind::Timer, id, cause, panics::format(format_args!("{timer:?}")))
                 });
                 if self.hosts.is_node(host) {
                     self.step_node(host, id, |node, cx| node.on_timer(timer, cx));

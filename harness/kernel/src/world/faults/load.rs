@@ -7,6 +7,7 @@ use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{ClientDeath, Fault, Target};
+use stormglass_threads::panics;
 
 use crate::hosts::Input;
 use crate::queue::FOLLOW_UP;
@@ -64,7 +65,7 @@ impl<S: System> World<S> {
         if let Some(operation) = open {
             self.ledger.complete(operation, Outcome::Info("its client died".into()), now);
             self.record(|world| {
-                let operation = world.history().operation(operation).to_string();
+                let operation = panics::format(format_args!("{}", world.history().operation(operation)));
                 world.host_record(host, Kind::Complete, id, id, operation)
             });
         }
