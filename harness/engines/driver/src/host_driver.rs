@@ -2,7 +2,7 @@
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
-use std::future::{Future, poll_fn};
+use std::future::{Future, pending, poll_fn};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::pin;
 use std::rc::Rc;
@@ -93,6 +93,13 @@ impl<S: System> HostDriver<S> {
     /// Ends the run early. Later steps of applications have no effect.
     pub fn stop(&self) {
         self.inner.over.set(true);
+    }
+
+    /// Whether no step is running, and none has panicked. Handlers of panics and aborts may use the driver only then.
+    #[must_use]
+    pub fn is_between_steps(&self) -> bool {
+        let has_world = self.inner.world.try_borrow_mut().is_ok_and(|world| world.is_some());
+        has_world && self.inner.panicked.borrow().is_none()
     }
 
     /// Runs the events of the lane that are due by `now`. Returns the messages to send.
@@ -274,7 +281,12 @@ impl<S: System> HostDriver<S> {
             // The run is over only after its end time has passed, so wake up one nanosecond later.
             let end = Time::from_nanos(self.inner.end.as_nanos() + 1);
             let next = self.with(|world| world.next_event_at(lane)).unwrap_or(end).min(end);
-            self.wait(lane, next, clock.sleep_until(next)).await;
+            if lane != self.nemesis() && next == end && clock.now() >= end {
+                // The clock of this host is ahead. A sleep would end at once, and the nemesis could never end the run.
+                self.wait(lane, next, pending()).await;
+            } else {
+                self.wait(lane, next, clock.sleep_until(next)).await;
+            }
         }
     }
 

@@ -32,4 +32,4 @@ pub use host_driver::HostDriver;
 pub use hosted::{ClientInbox, HostEvent, Hosted, Never, ServerInbox};
 pub use shared_run::{SharedRun, ip};
 pub use stormglass_kernel::{ByteFate, ExternalWorld, OutgoingMessage, Reset};
-pub use thread::{REAL_TIME_LIMIT, RunFn, run_on_own_thread};
+pub use thread::{REAL_TIME_LIMIT, RunFn, ThreadExit, run_on_own_thread, run_with_exit};

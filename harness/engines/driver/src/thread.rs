@@ -2,7 +2,7 @@
 
 use std::any::Any;
 use std::sync::Arc;
-use std::sync::mpsc::{RecvTimeoutError, sync_channel};
+use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
 
 use stormglass_core::history::History;
@@ -31,17 +31,51 @@ pub fn run_on_own_thread<S: System>(
     time_limit: Duration,
     work: RunFn<S>,
 ) -> Run<S::Op, S::Ret> {
+    run_with_exit(engine, system, plan, tracing, time_limit, move |system, plan, tracing, _| {
+        work(system, plan, tracing)
+    })
+}
+
+/// Lets a run deliver its result although its thread must not continue.
+pub struct ThreadExit<O, R>(SyncSender<Ended<O, R>>);
+
+enum Ended<O, R> {
+    Returned(Run<O, R>),
+    Parked(Run<O, R>),
+}
+
+impl<O, R> ThreadExit<O, R> {
+    /// Delivers the result and parks the thread for ever. Its memory is never freed.
+    pub fn with(&self, run: Run<O, R>) -> ! {
+        // The receiver may have timed out.
+        drop(self.0.send(Ended::Parked(run)));
+        loop {
+            std::thread::park();
+        }
+    }
+}
+
+/// As [`run_on_own_thread`], for `work` that may have to end through a [`ThreadExit`].
+pub fn run_with_exit<S: System>(
+    engine: &'static str,
+    system: &S,
+    plan: &Arc<Plan>,
+    tracing: Tracing,
+    time_limit: Duration,
+    work: impl FnOnce(&S, &Arc<Plan>, Tracing, ThreadExit<S::Op, S::Ret>) -> Run<S::Op, S::Ret> + Send + 'static,
+) -> Run<S::Op, S::Ret> {
     let (send, receive) = sync_channel(1);
     let (system, owned_plan) = (system.clone(), plan.clone());
     let thread =
         std::thread::Builder::new().name(format!("{WORKER} {} on {engine}", plan.seed)).spawn(move || {
-            let run = work(&system, &owned_plan, tracing);
+            let run = work(&system, &owned_plan, tracing, ThreadExit(send.clone()));
             // The receiver may have timed out.
-            drop(send.send(run));
+            drop(send.send(Ended::Returned(run)));
         });
     let thread = thread.expect("the operating system can start another thread");
     match receive.recv_timeout(time_limit) {
-        Ok(run) => {
+        Ok(Ended::Parked(run)) => run,
+        Ok(Ended::Returned(run)) => {
             // The result is complete, so errors in the engine's cleanup do not matter.
             drop(thread.join());
             run

@@ -3,25 +3,26 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::panic::PanicHookInfo;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::time::Time;
-use stormglass_core::verdict::Violation;
+use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_engine_driver::{
-    Application, ByteFate, HostDriver, Hosted, REAL_TIME_LIMIT, SharedRun, ip, run_on_own_thread,
+    Application, ByteFate, HostDriver, Hosted, REAL_TIME_LIMIT, SharedRun, ThreadExit, ip, run_with_exit,
 };
 use stormglass_plan::engine::{EngineFor, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
 use crate::host::{TurmoilClock, plan_time};
+use crate::net;
 use crate::packets::{NetworkView, PacketQueues};
-use crate::panics::{self, Panic};
+use crate::panics::{Panic, Panics};
 use crate::seeding::seeded_builder;
-use crate::{net, sentinel};
 
 /// The engine that runs [`Application`]s on turmoil. The plan's network decides when their TCP segments and datagrams arrive.
 #[derive(Clone, Copy, Debug, Default)]
@@ -37,6 +38,10 @@ const CAPACITY: usize = 1 << 10;
 const REAL_SOCKETS_HINT: &str = "on turmoil, use the sockets of `stormglass_turmoil::net` or `turmoil::net`; those of `tokio::net` would \
      leave the simulation";
 
+/// Why a run has no verdict although no panic was the program's fault.
+const CANNOT_CONTINUE: &str = "a task of a host that had just crashed panicked twice, and the run cannot continue after that; the disk of \
+     such a host returns errors, so return them with `?` instead of unwrapping them";
+
 impl<A: Application> EngineFor<Hosted<A>> for TurmoilHosts {
     const NAME: &'static str = "turmoil";
 
@@ -45,7 +50,7 @@ impl<A: Application> EngineFor<Hosted<A>> for TurmoilHosts {
     }
 
     fn run(&self, system: &Hosted<A>, plan: &Arc<Plan>, tracing: Tracing) -> Run<A::Op, A::Ret> {
-        run_on_own_thread("turmoil", system, plan, tracing, REAL_TIME_LIMIT, run)
+        run_with_exit("turmoil", system, plan, tracing, REAL_TIME_LIMIT, run)
     }
 }
 
@@ -73,23 +78,36 @@ struct HostedRun<A: Application> {
     /// How often each host has crashed, and whether it is down in turmoil.
     crash_count: RefCell<Vec<u64>>,
     down: RefCell<Vec<bool>>,
+    panics: Rc<Panics>,
+    /// The panic that has ended the run.
+    failure: RefCell<Option<Panic>>,
+    /// The host whose tasks are being dropped, and the number of refused disk accesses before that.
+    stopping: Cell<Option<(usize, u64)>>,
 }
 
-fn run<A: Application>(system: &Hosted<A>, plan: &Arc<Plan>, tracing: Tracing) -> Run<A::Op, A::Ret> {
+fn run<A: Application>(
+    system: &Hosted<A>,
+    plan: &Arc<Plan>,
+    tracing: Tracing,
+    exit: ThreadExit<A::Op, A::Ret>,
+) -> Run<A::Op, A::Ret> {
     let driver = HostDriver::for_applications(system, plan, tracing);
-    let hosted_run = HostedRun::new(&system.0, driver.clone(), &plan.cluster);
-    let capture = panics::start_capture();
-    let mut sim = hosted_run.start(plan.seed.0);
-    let simulated = hosted_run.simulate(&mut sim);
-    driver.stop();
-    // All hosts are stopped, even after a panic: destructors may need the simulation.
-    let stopped = (0..driver.hosts()).map(|host| hosted_run.stop_host(&mut sim, host));
-    let panic = stopped.fold(simulated.err(), |first, stopped| first.or(stopped.err()));
-    drop(sim);
-    drop(capture);
-    let mut run = driver.finish();
-    run.verdicts.extend(panic.map(|panic| hosted_run.violation(panic).into()));
-    run
+    let hosted_run = Rc::new(HostedRun::new(&system.0, driver.clone(), &plan.cluster));
+    let (panicking, aborting) = (hosted_run.clone(), hosted_run.clone());
+    let _on_abort = stormglass_threads::on_abort(move || aborting.on_abort(&exit));
+    stormglass_threads::panics::handle(
+        move |info| panicking.on_panic(info),
+        || {
+            let mut sim = hosted_run.start(plan.seed.0);
+            hosted_run.fail(hosted_run.simulate(&mut sim).err());
+            driver.stop();
+            // All hosts are stopped, even after a panic: destructors may need the simulation.
+            for host in 0..driver.hosts() {
+                hosted_run.fail(hosted_run.stop_host(&mut sim, host).err());
+            }
+        },
+    );
+    hosted_run.finish()
 }
 
 impl<A: Application> HostedRun<A> {
@@ -106,6 +124,9 @@ impl<A: Application> HostedRun<A> {
             hosts: (0..hosts).map(|host| (ip(host), host)).collect(),
             crash_count: RefCell::new(vec![0; hosts]),
             down: RefCell::new(vec![false; hosts]),
+            panics: Rc::default(),
+            failure: RefCell::default(),
+            stopping: Cell::default(),
         }
     }
 
@@ -122,12 +143,11 @@ impl<A: Application> HostedRun<A> {
             .build();
         let addresses: Vec<IpAddr> = self.hosts.keys().copied().collect();
         for (&address, &host) in &self.hosts {
-            let shared_run = self.shared_run.clone();
+            let (shared_run, panics) = (self.shared_run.clone(), self.panics.clone());
             sim.host(address, move || {
-                let shared_run = shared_run.clone();
+                let (shared_run, panics) = (shared_run.clone(), panics.clone());
                 async move {
-                    panics::register_host(host);
-                    sentinel::spawn();
+                    panics.register_host(host);
                     shared_run.run_host(host, &TurmoilClock).await;
                     Ok(())
                 }
@@ -155,11 +175,10 @@ impl<A: Application> HostedRun<A> {
                 return Ok(());
             }
             sim.links(|links| packets.deliver_due(links, self.now.get(), self));
-            match sentinel::armed(|| panics::catch(|| sim.step())) {
+            match self.panics.catch(|| sim.step()) {
                 Ok(Ok(_)) => {}
                 Ok(Err(error)) => return Err(Panic { message: error.to_string(), ..Panic::default() }),
-                // The host has crashed, but turmoil has not stopped its tasks yet: panics are expected.
-                Err(Panic { host: Some(host), .. }) if driver.is_gone(host) => {}
+                Err(panic) if self.is_expected(panic.host) => {}
                 Err(panic) => return Err(panic),
             }
         }
@@ -203,11 +222,67 @@ impl<A: Application> HostedRun<A> {
         Ok(())
     }
 
-    /// Drops the tasks of a host. Its disk no longer works, so a panic after a disk access is not the program's fault.
+    /// Drops the tasks of a host.
     fn stop_host(&self, sim: &mut turmoil::Sim<'_>, host: usize) -> Result<(), Panic> {
         let refused = self.shared_run.refused_accesses();
-        let stopped = panics::catch_drops(host, || sim.crash(ip(host)));
-        if self.shared_run.refused_accesses() > refused { Ok(()) } else { stopped }
+        self.stopping.set(Some((host, refused)));
+        let panic = self.panics.catch_drops(host, || sim.crash(ip(host)));
+        self.stopping.set(None);
+        panic.filter(|_| !self.has_missed_disk(refused)).map_or(Ok(()), Err)
+    }
+
+    /// The disk of a host that is being stopped no longer works, so a panic after a disk access is not the program's fault.
+    fn has_missed_disk(&self, refused_before: u64) -> bool {
+        self.shared_run.refused_accesses() > refused_before
+    }
+
+    /// Panics are expected in a host that has crashed, until turmoil has stopped its tasks.
+    fn is_expected(&self, host: Option<usize>) -> bool {
+        let driver = &self.shared_run.driver;
+        host.is_some_and(|host| driver.is_between_steps() && driver.is_gone(host))
+    }
+
+    /// Runs in the panic hook. tokio then drops all tasks in an order that the seed does not decide, so their destructors must not
+    /// change the run.
+    fn on_panic(&self, info: &PanicHookInfo<'_>) {
+        let first = self.panics.record(info).filter(|_| self.stopping.get().is_none());
+        if first.is_some_and(|panic| !self.is_expected(panic.host)) {
+            self.shared_run.driver.stop();
+        }
+    }
+
+    /// Delivers the result of a run whose thread aborts, because a task has panicked while it was unwinding.
+    ///
+    /// One mistake of the program is enough for that. turmoil makes tokio shut its runtime down at a panic, and has no option to change
+    /// this. During that shutdown, each destructor that wakes another task panics, such as that of a channel.
+    fn on_abort(&self, exit: &ThreadExit<A::Op, A::Ret>) {
+        if !std::thread::panicking() || !self.shared_run.driver.is_between_steps() {
+            return;
+        }
+        self.fail(match self.stopping.get() {
+            Some((host, refused)) => {
+                self.panics.take_of_drops(host).filter(|_| !self.has_missed_disk(refused))
+            }
+            None => self.panics.take_first().filter(|panic| !self.is_expected(panic.host)),
+        });
+        let is_complete = self.failure.borrow().is_some() || self.shared_run.driver.is_over();
+        let mut run = self.finish();
+        if !is_complete {
+            run.verdicts =
+                vec![Verdict::unknown("hang", format!("at {}, {CANNOT_CONTINUE}", self.now.get()))];
+        }
+        exit.with(run)
+    }
+
+    /// Keeps the first panic.
+    fn fail(&self, panic: Option<Panic>) {
+        self.failure.replace(self.failure.take().or(panic));
+    }
+
+    fn finish(&self) -> Run<A::Op, A::Ret> {
+        let mut run = self.shared_run.driver.finish();
+        run.verdicts.extend(self.failure.take().map(|panic| self.violation(panic).into()));
+        run
     }
 
     fn violation(&self, panic: Panic) -> Violation {

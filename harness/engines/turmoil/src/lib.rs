@@ -39,7 +39,6 @@ mod panics;
 pub mod prelude;
 mod run;
 mod seeding;
-mod sentinel;
 #[cfg(feature = "http")]
 mod compat;
 

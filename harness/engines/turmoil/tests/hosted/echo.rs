@@ -32,6 +32,16 @@ pub(crate) enum Behaviour {
     Counts,
     /// A task panics while many others wait for each other.
     PanicsAmongChannels,
+    /// A task panics, and so does a destructor while it unwinds.
+    PanicsTwice,
+    /// A task holds two values whose destructors panic.
+    PanicsTwiceInDrop,
+    /// A task fails an assertion after the server has emitted an event.
+    Asserts,
+    /// A task reads a file with `tokio::fs`.
+    ReadsRealFile,
+    /// A task unwraps the results of its disk.
+    UnwrapsDisk,
     /// A task holds a value whose destructor panics.
     PanicsInDrop,
     /// The server passes work to a thread.
@@ -83,6 +93,34 @@ impl Application for Echo {
                 }
                 Behaviour::Counts => count(&host).await,
                 Behaviour::PanicsAmongChannels => panic_among_channels().await,
+                Behaviour::PanicsTwice => {
+                    let task = async {
+                        let _guard = OnDrop(|| panic!("the guard was not released"));
+                        panic!("the echo task failed");
+                    };
+                    tokio::spawn(task).await?
+                }
+                Behaviour::PanicsTwiceInDrop => {
+                    let guard = || OnDrop(|| panic!("the guard was not released"));
+                    tokio::spawn(hold([guard(), guard()])).await?
+                }
+                Behaviour::Asserts => {
+                    host.emit("about to compare");
+                    let servers = host.servers().len();
+                    Ok(tokio::spawn(async move { assert!(servers > 1, "too few servers") }).await?)
+                }
+                Behaviour::ReadsRealFile => Ok(tokio::spawn(tokio::fs::read("missing")).await?.map(drop)?),
+                Behaviour::UnwrapsDisk => {
+                    let disk = host.disk();
+                    tokio::spawn(async move {
+                        let append =
+                            || disk.with(|disk| disk.open("log").and_then(|log| disk.append(log, b"+")));
+                        for _ in 0..10 {
+                            append().unwrap();
+                        }
+                    });
+                    echo_streams().await
+                }
                 Behaviour::StartsThread => Ok(tokio::task::spawn_blocking(|| ()).await?),
                 Behaviour::PanicsInDrop => {
                     tokio::spawn(hold(OnDrop(|| panic!("the guard was not released")))).await?

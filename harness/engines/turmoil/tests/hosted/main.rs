@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod echo;
+mod panics;
 
 use std::sync::Arc;
 
