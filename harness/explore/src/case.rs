@@ -61,9 +61,14 @@ pub trait Case: Send + Sync {
         Kernel::NAME
     }
 
-    /// A warning for each former name that its scenario or plan uses.
+    /// A warning for each name in its scenario or plan that is a former one, or has no effect.
     fn warnings(&self) -> &[String] {
         &[]
+    }
+
+    /// What its runs so far have shown that is no verdict, such as alerting rules that read a missing series.
+    fn remarks(&self) -> Vec<String> {
+        Vec::new()
     }
 
     /// Whether equal seeds give equal runs on this engine.

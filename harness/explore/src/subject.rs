@@ -20,10 +20,15 @@ use stormglass_subject::{AnySystem, CheckInfo, Migrations};
 
 use crate::case::Case;
 use crate::minimized::PANIC;
+use crate::no_effect;
+use crate::panics::catch_panic;
 use crate::prepared::{PlanSource, PreparedCase};
 use crate::report::ALERTS;
 
 pub use crate::compat::subject::*;
+
+/// When a panic happened that belongs to no run.
+const PREPARING: &str = "before the first run";
 
 /// Something that scenarios can name and run.
 pub trait Subject: Send + Sync {
@@ -139,12 +144,42 @@ impl Subject for SystemSubject {
     }
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
+        catch_panic(|| self.prepare(scenario)).unwrap_or_else(|panic| Err(panic.problem(PREPARING)))
+    }
+
+    fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
+        Ok(Box::new(self.saved(source)?.0))
+    }
+
+    fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
+        let (case, plan) = self.saved(source)?;
+        let correct_version = case.correct_version.clone().map(|system| {
+            let plan = Arc::new(Plan { bug: None, ..(*plan).clone() });
+            let case = PreparedCase {
+                system,
+                correct_version: None,
+                source: PlanSource::Plan(plan),
+                ..case.clone()
+            };
+            Box::new(case) as Box<dyn Case>
+        });
+        Ok(Regression { expect: plan.expect.clone(), correct_version, case: Box::new(case) })
+    }
+}
+
+impl SystemSubject {
+    fn prepare(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
         let (migrations, scenario) = (self.migrations(), &mut scenario.clone());
-        let warnings = migrations.apply_to_scenario(scenario);
+        let mut warnings = migrations.apply_to_scenario(scenario);
         let system = self.0.configure(&scenario.params, scenario.bug.as_deref())?;
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
         known_roles(self.name(), self.0.roles(), faults, |index| format!("fault[{index}].inject"))?;
         let mut checks = self.checks();
+        warnings.extend(no_effect::reserved_checks(&checks));
+        warnings.extend(no_effect::missing_leader(
+            self.0.roles(),
+            scenario.faults.iter().map(|fault| &fault.inject),
+        ));
         if scenario.alerts.is_some() {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }
@@ -178,27 +213,6 @@ impl Subject for SystemSubject {
         Ok(Box::new(case))
     }
 
-    fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
-        Ok(Box::new(self.saved(source)?.0))
-    }
-
-    fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
-        let (case, plan) = self.saved(source)?;
-        let correct_version = case.correct_version.clone().map(|system| {
-            let plan = Arc::new(Plan { bug: None, ..(*plan).clone() });
-            let case = PreparedCase {
-                system,
-                correct_version: None,
-                source: PlanSource::Plan(plan),
-                ..case.clone()
-            };
-            Box::new(case) as Box<dyn Case>
-        });
-        Ok(Regression { expect: plan.expect.clone(), correct_version, case: Box::new(case) })
-    }
-}
-
-impl SystemSubject {
     /// For a system without the kernel: removes the kinds of faults that its engine lacks from the nemesis. Otherwise
     /// half of the seeds would be rejected. Faults that the scenario names stay, and are rejected with an error.
     fn without_unsupported_faults(&self, scenario: &Scenario) -> Scenario {
@@ -217,6 +231,11 @@ impl SystemSubject {
     }
 
     fn saved(&self, source: &Source) -> Result<(PreparedCase, Arc<Plan>), Diagnostics> {
+        catch_panic(|| self.prepare_saved(source))
+            .unwrap_or_else(|panic| Err(source.diagnose(&panic.problem(PREPARING)).into()))
+    }
+
+    fn prepare_saved(&self, source: &Source) -> Result<(PreparedCase, Arc<Plan>), Diagnostics> {
         let mut plan = source.plan_with(&[self.name()], &|op, path| self.0.read_operation(op, path))?;
         let migrations = self.migrations();
         let warnings = migrations.apply_to_plan(&mut plan);
@@ -255,17 +274,18 @@ fn known_checks(
     expect: Option<&Expect>,
 ) -> Result<(), Problem> {
     let checks: Vec<&str> = checks.iter().map(|check| check.name).collect();
-    let known = |path: &str, names: &[String]| {
-        let wrong =
-            names.iter().position(|name| !checks.contains(&&name[..]) && !migrations.is_removed_check(name));
+    let known = |path: &str, names: &[String], more: &[&str]| {
+        let wrong = names.iter().position(|name| {
+            !checks.contains(&&name[..]) && !more.contains(&&name[..]) && !migrations.is_removed_check(name)
+        });
         let problem =
             wrong.map(|index| Problem::unknown(format!("{path}[{index}]"), "check", &names[index], &checks));
         problem.map_or(Ok(()), Err)
     };
-    known("checks", counted.unwrap_or_default())?;
+    known("checks", counted.unwrap_or_default(), &[])?;
     match expect {
         // A panic can violate any run, although no check has this name.
-        Some(Expect::ViolatedBy(names)) if *names != [PANIC] => known("expect.violated-by", names),
+        Some(Expect::ViolatedBy(names)) => known("expect.violated-by", names, &[PANIC]),
         _ => Ok(()),
     }
 }

@@ -1,9 +1,14 @@
-//! The former names of a system's checks, bugs, settings and points, so that older scenarios and plans still open.
+//! The former names of a system's checks, bugs, settings and points, so that older scenarios and plans still open, and the names
+//! that it accepts although they have no effect.
 
-use stormglass_plan::fault::Fault;
+mod no_effect;
+
+use stormglass_plan::fault::{Fault, Hold, Release};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Expect, Scenario};
 use toml::{Table, Value};
+
+use no_effect::NoEffect;
 
 /// What a name in a scenario or a plan refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +20,7 @@ pub enum NameKind {
     Bug,
     /// A key of `params`. Dots separate the keys of nested tables: `raft.pre-vote`.
     Setting,
-    /// The label in a `crash-at-point` fault.
+    /// The label in a fault `crash-at-point` or `hold`.
     Point,
 }
 
@@ -35,7 +40,10 @@ pub enum NameKind {
 /// assert_eq!(warnings, ["the bug `forgetful` was replaced by `no-sync`, which this run uses"]);
 /// ```
 #[derive(Clone, Debug, Default)]
-pub struct Migrations(Vec<Migration>);
+pub struct Migrations {
+    steps: Vec<Migration>,
+    no_effect: Vec<NoEffect>,
+}
 
 impl Migrations {
     /// No names were given up.
@@ -47,7 +55,7 @@ impl Migrations {
     /// Declares that files which use the name `old` get `new` instead.
     #[must_use]
     pub fn replaced(mut self, kind: NameKind, old: &'static str, new: &'static str) -> Migrations {
-        self.0.push(Migration { kind, old, change: Change::Replaced(new) });
+        self.steps.push(Migration { kind, old, change: Change::Replaced(new) });
         self
     }
 
@@ -57,19 +65,41 @@ impl Migrations {
     /// checks gets all checks.
     #[must_use]
     pub fn removed(mut self, kind: NameKind, old: &'static str, reason: &'static str) -> Migrations {
-        self.0.push(Migration { kind, old, change: Change::Removed(reason) });
+        self.steps.push(Migration { kind, old, change: Change::Removed(reason) });
+        self
+    }
+
+    /// Declares that the system accepts a name which changes no run. Files that use it stay as they are, and get a warning. `reason`
+    /// continues the sentence "it has no effect, because …".
+    #[must_use]
+    pub fn without_effect(mut self, kind: NameKind, name: &str, reason: &str) -> Migrations {
+        self.no_effect.push(NoEffect::new(kind, name, format!(", because {reason}"), None));
+        self
+    }
+
+    /// Declares that `setting` has an effect only if `has_effect` accepts the value of the setting `other`. That value is `None` if the
+    /// file does not set it, so seeds must not draw it.
+    #[must_use]
+    pub fn depends_on(
+        mut self,
+        setting: &str,
+        other: &str,
+        has_effect: fn(Option<&Value>) -> bool,
+    ) -> Migrations {
+        let (reason, condition) = (format!(" with this value of `{other}`"), (other.to_owned(), has_effect));
+        self.no_effect.push(NoEffect::new(NameKind::Setting, setting, reason, Some(condition)));
         self
     }
 
     /// Whether a check of this name was removed. Files may still name it.
     #[must_use]
     pub fn is_removed_check(&self, name: &str) -> bool {
-        self.0
+        self.steps
             .iter()
             .any(|step| step.kind == NameKind::Check && step.old == name && step.successor().is_none())
     }
 
-    /// Updates a scenario, and returns a warning for each former name in it.
+    /// Updates a scenario, and returns a warning for each name in it that is a former one or has no effect.
     #[must_use = "the user must see what was changed"]
     pub fn apply_to_scenario(&self, scenario: &mut Scenario) -> Vec<String> {
         let Scenario { bug, params, checks, expect, faults, .. } = scenario;
@@ -77,7 +107,7 @@ impl Migrations {
         self.apply(Names { bug, params, checks, expect: Some(expect), points })
     }
 
-    /// Updates a plan, and returns a warning for each former name in it.
+    /// Updates a plan, and returns a warning for each name in it that is a former one or has no effect.
     #[must_use = "the user must see what was changed"]
     pub fn apply_to_plan(&self, plan: &mut Plan) -> Vec<String> {
         let Plan { bug, params, checks, expect, faults, .. } = plan;
@@ -86,7 +116,8 @@ impl Migrations {
     }
 
     fn apply(&self, mut names: Names<'_>) -> Vec<String> {
-        let mut warnings: Vec<String> = self.0.iter().filter_map(|step| step.apply(&mut names)).collect();
+        let mut warnings: Vec<String> = self.steps.iter().filter_map(|step| step.apply(&mut names)).collect();
+        warnings.extend(self.no_effect.iter().filter_map(|name| name.warning(&names)));
         if let Some(checks) = names.checks
             && !checks.is_empty()
             && checks.iter().all(|check| self.is_removed_check(check))
@@ -191,6 +222,7 @@ impl Migration {
 fn point(fault: &mut Fault) -> Option<&mut String> {
     match fault {
         Fault::CrashAtPoint(crash) => crash.point.as_mut(),
+        Fault::Hold(Hold { until: Release::Point(point), .. }) => Some(point),
         _ => None,
     }
 }

@@ -49,7 +49,7 @@ fn minimized_failures_are_small_and_show_the_same_violation() {
         ("lock/bug-no-grace", "sessions-live"),
         ("two-phase-commit/bug-forget-early", "atomic-commitment"),
         // This check has the same name as a panic in the code.
-        ("balancing/bug-panic-sticky", "panic"),
+        ("balancing/bug-panic-sticky", "panic-mode"),
     ];
     for (scenario, check) in cases {
         let Minimized { change, signature, ended, file, report, .. } = minimized(scenario, check, 2);

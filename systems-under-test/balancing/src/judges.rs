@@ -26,7 +26,7 @@ pub(crate) fn subject() -> SystemUnderTest<Balancing> {
     )
     .run_judged_by(goodput::CHECK, goodput::ABOUT, goodput::judge)
     .measured_by(figures::measure)
-    .with_migrations(Migrations::new().replaced(NameKind::Check, "somebody-to-choose", "servers-available"))
+    .with_migrations(Migrations::new().replaced(NameKind::Check, "somebody-to-choose", "servers-available").replaced(NameKind::Check, "panic", "panic-mode"))
 }
 
 /// Checks the last tally of each generation of each balancer, which includes the earlier ones.

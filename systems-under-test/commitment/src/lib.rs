@@ -16,7 +16,8 @@ mod test_host;
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+use stormglass_consensus::raft::unused_when_embedded;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations};
 
 use replicated_commit::ReplicatedCommit;
 use three_phase_commit::ThreePhaseCommit;
@@ -31,9 +32,10 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
     vec![
         engines.add_to(judges::judged_as_bank::<TwoPhaseCommit>()).erased(),
         engines.add_to(judges::judged_as_bank::<ThreePhaseCommit>()).erased(),
-        engines.add_to(judges::judged_as_bank::<ReplicatedCommit>()).erased(),
+        engines.add_to(judges::judged_as_bank::<ReplicatedCommit>().with_migrations(migrations)).erased(),
     ]
 }

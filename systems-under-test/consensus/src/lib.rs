@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use stormglass_kit::Replicated;
 use stormglass_state_machines::{Administered, KeyValueStore, administered_kv};
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, linearizable_kv};
 
 /// A key-value store, replicated by Raft.
 ///
@@ -36,8 +36,9 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    let migrations = || raft::dependent_settings(Migrations::new(), "");
     vec![
-        engines.add_to(linearizable_kv::<RaftKv>()).erased(),
-        engines.add_to(administered_kv::<RaftAdmin>()).erased(),
+        engines.add_to(linearizable_kv::<RaftKv>().with_migrations(migrations())).erased(),
+        engines.add_to(administered_kv::<RaftAdmin>().with_migrations(migrations())).erased(),
     ]
 }

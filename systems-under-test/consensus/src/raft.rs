@@ -62,10 +62,12 @@ mod client;
 mod term_and_vote;
 mod bugs;
 mod monitors;
+mod no_effect;
 
 pub use bugs::RaftBug;
 pub use event::Event;
 pub use message::{Ballot, Entries, Message, Timer};
+pub use no_effect::{dependent_settings, unused_when_embedded};
 pub use part::{Raft, RaftSetup};
 pub use settings::Settings;
 pub use snapshot::Chunk;

@@ -58,7 +58,8 @@ pub use stormglass_kit::{Embeds, Part};
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+use stormglass_consensus::raft::unused_when_embedded;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -69,5 +70,6 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(system::subject()).erased()]
+    let migrations = unused_when_embedded(Migrations::new(), Some("store.raft."));
+    vec![engines.add_to(system::subject().with_migrations(migrations)).erased()]
 }

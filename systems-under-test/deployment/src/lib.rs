@@ -48,7 +48,8 @@ pub use system::Deployment;
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
+use stormglass_consensus::raft::unused_when_embedded;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, NameKind};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -59,5 +60,10 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(measurement::subject()).erased()]
+    let migrations = unused_when_embedded(Migrations::new(), None).without_effect(
+        NameKind::Bug,
+        "raft/checksum-header-only",
+        "the messages of this system have no checksum",
+    );
+    vec![engines.add_to(measurement::subject().with_migrations(migrations)).erased()]
 }

@@ -17,7 +17,7 @@ pub use observer_clock::ObserverClock;
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, SystemUnderTest};
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, SystemUnderTest};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -28,5 +28,18 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(SystemUnderTest::<service::Detection>::unjudged()).erased()]
+    let migrations = Migrations::new()
+        .depends_on("timeout", "method", |method| {
+            matches!(method.and_then(|name| name.as_str()), Some("heartbeats" | "probes"))
+        })
+        .depends_on("threshold", "method", |method| {
+            method.and_then(|name| name.as_str()) == Some("phi-accrual")
+        })
+        .depends_on("suspicion", "method", |method| method.is_none_or(|name| name.as_str() == Some("gossip")))
+        .depends_on("relays", "method", |method| method.is_none_or(|name| name.as_str() == Some("gossip")));
+    vec![
+        engines
+            .add_to(SystemUnderTest::<service::Detection>::unjudged().with_migrations(migrations))
+            .erased(),
+    ]
 }

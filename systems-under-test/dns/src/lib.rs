@@ -40,7 +40,8 @@ pub use zone::{Name, Version, Zone, ZoneCommand};
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, SystemUnderTest};
+use stormglass_consensus::raft::unused_when_embedded;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, SystemUnderTest};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -51,5 +52,6 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(SystemUnderTest::<service::Dns>::unjudged()).erased()]
+    let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
+    vec![engines.add_to(SystemUnderTest::<service::Dns>::unjudged().with_migrations(migrations)).erased()]
 }

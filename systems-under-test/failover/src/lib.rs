@@ -57,7 +57,8 @@ pub use system::Failover;
 
 use std::sync::Arc;
 
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+use stormglass_consensus::raft::unused_when_embedded;
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, linearizable_kv};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -68,5 +69,6 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    vec![engines.add_to(linearizable_kv::<Failover>()).erased()]
+    let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
+    vec![engines.add_to(linearizable_kv::<Failover>().with_migrations(migrations)).erased()]
 }

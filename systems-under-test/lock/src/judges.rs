@@ -1,13 +1,14 @@
 //! The checks on histories of the lock service. Checks that need the order of the server's events are monitors.
 
 use crate::{Lock, compat};
+use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens};
 use stormglass_subject::SystemUnderTest;
 
 /// The lock service with its checks on histories.
 pub(crate) fn subject() -> SystemUnderTest<Lock> {
     SystemUnderTest::unjudged()
-        .with_migrations(compat::migrations())
+        .with_migrations(unused_when_embedded(compat::migrations(), Some("raft.")))
         .judged_by(
             "fencing-tokens",
             "a later acquisition has a greater token than an earlier one, and no two tokens are equal",

@@ -13,8 +13,9 @@ mod tests;
 use std::sync::Arc;
 
 use stormglass_consensus::RaftKv;
+use stormglass_consensus::raft::dependent_settings;
 use stormglass_state_machines::KeyValueStore;
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, linearizable_kv};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -25,8 +26,9 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+    let migrations = dependent_settings(Migrations::new(), "");
     vec![
         engines.add_to(linearizable_kv::<checkpoint::Checkpointed<KeyValueStore>>()).erased(),
-        engines.add_to(linearizable_kv::<volume::OnVolume<RaftKv>>()).erased(),
+        engines.add_to(linearizable_kv::<volume::OnVolume<RaftKv>>().with_migrations(migrations)).erased(),
     ]
 }

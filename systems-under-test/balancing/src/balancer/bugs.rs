@@ -50,7 +50,7 @@ stormglass_core::bugs! {
             defect: "there is no panic threshold: when no server seems healthy, requests are refused",
             mirrors: "what Envoy's panic threshold prevents",
             schedule: "probes are lost while the servers are up",
-            caught_by: ["servers-available", "panic"],
+            caught_by: ["servers-available", "panic-mode"],
         },
         /// Panic mode never ends.
         PanicSticky {
@@ -58,7 +58,7 @@ stormglass_core::bugs! {
             defect: "once health is ignored, it is ignored forever",
             mirrors: "constructed: a degraded mode without an exit",
             schedule: "most servers fail and recover",
-            caught_by: ["panic", "all-chosen-again"],
+            caught_by: ["panic-mode", "all-chosen-again"],
         },
         /// One failed probe is enough.
         NoHysteresis {

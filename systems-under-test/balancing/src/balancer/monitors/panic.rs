@@ -25,7 +25,7 @@ impl Panic {
 
 impl Monitor<Balancing> for Panic {
     fn name(&self) -> &'static str {
-        "panic"
+        "panic-mode"
     }
 
     fn about(&self) -> &'static str {
