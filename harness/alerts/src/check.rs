@@ -11,9 +11,12 @@ use stormglass_plan::alerts::Alerts;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 
-use crate::expectation::{self, Expectation, FIRING, Window};
-use crate::promtool::{Promtool, RULES};
-use crate::rule_test::{self, RuleTest, ScrapedRun};
+use crate::coverage::Coverage;
+use crate::expectation::{self, Expectation, Window, firing_except};
+use crate::promtool::{FailedQuery, Promtool, RULES};
+use crate::rule_test::{RuleTest, ScrapedRun, TestGroup};
+use crate::rules::Rules;
+use crate::schedule::Schedule;
 use crate::scrape::{Incident, scrape, times};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
@@ -25,7 +28,10 @@ pub struct AlertCheck {
     alerts: Alerts,
     interval: Duration,
     file: PathBuf,
-    rules: String,
+    /// The text of the file.
+    text: String,
+    schedule: Schedule,
+    rewritten: Option<String>,
 }
 
 /// Whether the scenario expects that its rules fail their test. It cannot run without `promtool`.
@@ -56,16 +62,25 @@ impl AlertCheck {
         let interval = alerts.interval.unwrap_or(DEFAULT_INTERVAL);
         validate(&alerts, interval, scenario)?;
         let file = folder.join(&alerts.rules);
-        let rules = read(&file).map_err(|error| {
+        let text = read(&file).map_err(|error| {
             Problem::new("alerts.rules", format!("the rules `{}` cannot be read: {error}", file.display()))
         })?;
-        Ok(Some(AlertCheck { alerts, interval, file, rules }))
+        let schedule = Rules::read(&text)
+            .and_then(|rules| Schedule::new(rules, interval))
+            .map_err(|error| in_rules(format!("the rules `{}` are invalid: {error}", file.display())))?;
+        Ok(Some(AlertCheck { alerts, interval, file, text, rewritten: schedule.rewritten(), schedule }))
     }
 
     /// The file with the rules.
     #[must_use]
     pub fn file(&self) -> &Path {
         &self.file
+    }
+
+    /// The rules that a test needs instead of that file, if `promtool` cannot read the file or would ignore intervals in it.
+    #[must_use]
+    pub fn rewritten_rules(&self) -> Option<&str> {
+        self.rewritten.as_deref()
     }
 
     /// Scrapes a seed with its faults and without them.
@@ -77,16 +92,26 @@ impl AlertCheck {
         let (interval, end) = (self.interval, plan.timeline.end);
         let name = format!("{} seed {seed}", plan.scenario);
         let (series, incidents) = scrape(&plan, &mut *simulation, interval)?;
-        let expectations = expectation::of_run(&self.alerts, &incidents, interval, end)?;
-        let with_faults = ScrapedRun { name: name.clone(), series, incidents, expectations };
-
         let (_, mut simulation) = case.start(seed)?;
         simulation.cancel_faults();
-        let (series, incidents) = scrape(&plan, &mut *simulation, interval)?;
-        let always = Window::between(Time::ZERO, end, interval).expect("the first scrape is at time zero");
-        let expectations = vec![Expectation::quiet(&always, "in the same run without faults")];
-        let calm = ScrapedRun { name: name + " without faults", series, incidents, expectations };
-        Ok(RuleTest { interval, end, runs: [with_faults, calm] })
+        let (calm_series, _) = scrape(&plan, &mut *simulation, interval)?;
+
+        let (rules, step) = (&self.schedule.rules, self.schedule.step());
+        let exposed = series.labels.iter().chain(&calm_series.labels).collect();
+        let coverage = Coverage::new(rules, &exposed, &self.alerts.fires);
+        let tested = firing_except(coverage.exempt());
+        let phases = self.schedule.phases(incidents.first().map_or(Time::ZERO, |incident| incident.at));
+        let expectations = expectation::of_run(&self.alerts, &tested, &incidents, step, end)?;
+        let with_faults = ScrapedRun { name: name.clone(), series, incidents, expectations };
+        let always = Window::between(Time::ZERO, end, step).expect("the first evaluation is at time zero");
+        let calm = ScrapedRun {
+            name: name + " without faults",
+            series: calm_series,
+            incidents: Vec::new(),
+            expectations: vec![Expectation::quiet(&tested, &always, "in the same run without faults")],
+        };
+        let order = rules.groups.iter().map(|group| group.name.clone()).collect();
+        Ok(RuleTest { interval, step, end, runs: [with_faults, calm], phases, order, coverage })
     }
 
     /// The verdict of `promtool`. A violation comes with the timeline of its run.
@@ -94,18 +119,29 @@ impl AlertCheck {
     /// # Errors
     /// If `promtool` cannot run, or rejects the rules.
     pub fn judge(&self, promtool: &Promtool, test: &RuleTest) -> Result<(Verdict, Vec<Line>), Problem> {
-        let failures = promtool.test(&self.rules, &test.file(RULES)).map_err(in_rules)?;
-        let all = test.runs.iter().flat_map(|run| run.expectations.iter().map(move |one| (run, one)));
-        let all: Vec<(&ScrapedRun, &Expectation)> = all.collect();
+        let failures = self.run(promtool, &test.file(RULES))?;
+        let all = test
+            .groups()
+            .into_iter()
+            .flat_map(|group| group.expectations.iter().map(move |one| (group, one)));
+        let all: Vec<(TestGroup<'_>, &Expectation)> = all.collect();
         let mut failed = failures.iter().map(|failure| all[failure.number]);
-        let Some((run, first)) = failed.next() else { return Ok((Verdict::Ok, Vec::new())) };
-        let mut evidence: Vec<String> =
-            failed.map(|(_, other)| format!("also failed: {}", other.text)).collect();
+        let Some((group, first)) = failed.next() else { return Ok((Verdict::Ok, Vec::new())) };
+        let mut evidence = Vec::new();
+        // Each expectation can fail in several phases.
+        for (_, other) in failed.filter(|(_, other)| other.text != first.text) {
+            let line = format!("also failed: {}", other.text);
+            if !evidence.contains(&line) {
+                evidence.push(line);
+            }
+        }
+        evidence.extend(self.schedule.delays(group.phase));
+        evidence.extend(test.remarks());
         evidence.push(format!("promtool tested the rules in {}", self.alerts.rules));
         let violation = Violation::new(ALERTS, format!("failed: {}", first.text));
         let violation = Violation { at: Some(first.at), evidence, ..violation };
-        let changes = self.changes_in(promtool, test, run, &failures[0].alerts)?;
-        Ok((violation.into(), with_faults(&run.incidents, changes)))
+        let changes = self.changes_in(promtool, test, group, &failures[0].alerts)?;
+        Ok((violation.into(), with_faults(&group.run.incidents, changes)))
     }
 
     /// When alerts began and ceased to fire in the run with faults.
@@ -113,7 +149,7 @@ impl AlertCheck {
     /// # Errors
     /// If `promtool` cannot run, or rejects the rules.
     pub fn changes(&self, promtool: &Promtool, test: &RuleTest) -> Result<Vec<Line>, Problem> {
-        self.changes_in(promtool, test, &test.runs[0], &[])
+        self.changes_in(promtool, test, test.groups()[0], &[])
     }
 
     /// These [changes](AlertCheck::changes) and the faults, in order of time.
@@ -129,14 +165,15 @@ impl AlertCheck {
         &self,
         promtool: &Promtool,
         test: &RuleTest,
-        run: &ScrapedRun,
+        group: TestGroup<'_>,
         marked: &[String],
     ) -> Result<Vec<Line>, Problem> {
-        let probe = |at| Expectation { text: String::new(), query: FIRING.to_owned(), at };
-        let probes: Vec<Expectation> = times(test.interval, test.end).map(probe).collect();
-        let file = rule_test::file(RULES, test.interval, &[(run, &probes)]);
+        let tested = firing_except(test.coverage.exempt());
+        let probe = |at| Expectation { text: String::new(), query: tested.clone(), at };
+        let probes: Vec<Expectation> = times(test.step, test.end).map(probe).collect();
+        let file = test.file_with(RULES, &[TestGroup { expectations: &probes, ..group }]);
         let mut firing = vec![Vec::new(); probes.len() + 1];
-        for failure in promtool.test(&self.rules, &file).map_err(in_rules)? {
+        for failure in self.run(promtool, &file)? {
             firing[failure.number + 1] = failure.alerts;
         }
         let mut lines = Vec::new();
@@ -151,6 +188,25 @@ impl AlertCheck {
         }
         Ok(lines)
     }
+
+    fn run(&self, promtool: &Promtool, test: &str) -> Result<Vec<FailedQuery>, Problem> {
+        match &self.rewritten {
+            None => promtool.test(&self.text, test),
+            Some(rules) => promtool.test(rules, test).map_err(|error| without_positions(&error)),
+        }
+        .map_err(in_rules)
+    }
+}
+
+/// Removes positions such as `12:7: `, which refer to the rewritten rules. The message still names the group and the rule.
+fn without_positions(message: &str) -> String {
+    let is_number = |text: &str| text.parse::<u32>().is_ok();
+    let is_position = |word: &str| {
+        let parts = word.strip_suffix(':').and_then(|word| word.split_once(':'));
+        parts.is_some_and(|(line, column)| is_number(line) && is_number(column))
+    };
+    let line = |line: &str| line.split(' ').filter(|word| !is_position(word)).collect::<Vec<_>>().join(" ");
+    message.lines().map(line).collect::<Vec<_>>().join("\n")
 }
 
 fn in_rules(message: String) -> Problem {

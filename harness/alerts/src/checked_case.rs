@@ -1,6 +1,7 @@
 //! Adds the check `alerts` to a case.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -19,7 +20,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_subject::Simulation;
 
 use crate::check::{AlertCheck, needs_promtool};
-use crate::promtool::Promtool;
+use crate::promtool::{INSTALL, Promtool};
 
 /// A sweep checks the alerts of one in this many seeds, because `promtool` takes much longer than a run.
 const SAMPLE_INTERVAL: u64 = 100;
@@ -43,6 +44,24 @@ impl AlertCheck {
         self.added_to(case, promtool, Seed(scenario.first_seed), every)
     }
 
+    /// Why a sweep of these seeds does not check the alerts of a scenario, if it does not. `engine` runs the sweep.
+    #[must_use]
+    pub fn why_unchecked(scenario: &Scenario, engine: &str, seeds: &Range<u64>) -> Option<&'static str> {
+        scenario.alerts.as_ref()?;
+        let is_sampled = |seed: u64| seed.abs_diff(scenario.first_seed).is_multiple_of(SAMPLE_INTERVAL);
+        if Promtool::find().is_none() {
+            Some(INSTALL)
+        } else if engine != "kernel" {
+            Some("only the kernel can scrape the nodes of a run")
+        } else if !needs_promtool(scenario) && !seeds.clone().any(is_sampled) {
+            Some(
+                "only the first seed of a scenario and every hundredth from there are tested; `alerts` tests any seed",
+            )
+        } else {
+            None
+        }
+    }
+
     /// The same case, which also checks alerts in the seed `first` and in all seeds a multiple of `every` away from it. Only runs in
     /// the kernel can be scraped.
     #[must_use]
@@ -64,7 +83,12 @@ struct Sample {
     first: Seed,
     every: u64,
     /// Many seeds run twice to verify that they are deterministic. They are tested once.
-    results: Mutex<BTreeMap<Seed, (Verdict, Vec<Line>)>>,
+    results: Mutex<BTreeMap<Seed, Tested>>,
+}
+
+struct Tested {
+    result: (Verdict, Vec<Line>),
+    remarks: Vec<String>,
 }
 
 impl CheckedCase {
@@ -72,10 +96,11 @@ impl CheckedCase {
         let Sample { check, promtool, results, .. } = &*self.sample;
         let results = || results.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = results().get(&seed) {
-            return Ok(known.clone());
+            return Ok(known.result.clone());
         }
-        let result = check.judge(promtool, &check.test(&*self.case, seed)?)?;
-        results().insert(seed, result.clone());
+        let test = check.test(&*self.case, seed)?;
+        let result = check.judge(promtool, &test)?;
+        results().insert(seed, Tested { result: result.clone(), remarks: test.remarks() });
         Ok(result)
     }
 
@@ -130,6 +155,15 @@ impl Case for CheckedCase {
 
     fn engine(&self) -> &'static str {
         self.case.engine()
+    }
+
+    fn warnings(&self) -> &[String] {
+        self.case.warnings()
+    }
+
+    fn remarks(&self) -> Vec<String> {
+        let results = self.sample.results.lock().unwrap_or_else(PoisonError::into_inner);
+        results.values().next().map(|first| first.remarks.clone()).unwrap_or_default()
     }
 
     fn repeats(&self) -> bool {

@@ -13,8 +13,11 @@ use stormglass_plan::problem::Problem;
 use crate::scrape::Incident;
 use crate::series::{TargetLabels, quoted};
 
-/// Prometheus records firing alerts in these series.
-pub(crate) const FIRING: &str = r#"ALERTS{alertstate="firing"}"#;
+/// The series in which Prometheus records firing alerts, except for these alerts.
+pub(crate) fn firing_except<'n>(exempt: impl IntoIterator<Item = &'n str>) -> String {
+    let matchers: String = exempt.into_iter().map(|name| format!(", alertname!={}", quoted(name))).collect();
+    format!(r#"ALERTS{{alertstate="firing"{matchers}}}"#)
+}
 
 /// A query that must have no result.
 pub(crate) struct Expectation {
@@ -26,9 +29,9 @@ pub(crate) struct Expectation {
 }
 
 impl Expectation {
-    /// No alert fires in this window. `when` describes it.
-    pub(crate) fn quiet(window: &Window, when: &str) -> Expectation {
-        let query = format!("count_over_time({FIRING}{})", window.range());
+    /// None of the `firing` series has a sample in this window. `when` describes it.
+    pub(crate) fn quiet(firing: &str, window: &Window, when: &str) -> Expectation {
+        let query = format!("count_over_time({firing}{})", window.range());
         Expectation { text: format!("no alert may fire {when}"), query, at: window.last }
     }
 }
@@ -53,12 +56,13 @@ impl Window {
     }
 }
 
-/// The expectations of a run with these faults, in order of time.
+/// The expectations of a run with these faults, in order of time. `tested` selects the firing alerts that must be quiet without a fault.
 ///
 /// # Errors
 /// If the run cannot test something that `alerts` asserts.
 pub(crate) fn of_run(
     alerts: &Alerts,
+    tested: &str,
     incidents: &[Incident],
     interval: Duration,
     end: Time,
@@ -79,7 +83,7 @@ pub(crate) fn of_run(
     for Incident { kind, at, until, .. } in incidents {
         let before = at.as_nanos().checked_sub(1).map(Time::from_nanos);
         let window = before.and_then(|before| Window::between(quiet_from, before, interval));
-        all.extend(window.map(|window| Expectation::quiet(&window, &when)));
+        all.extend(window.map(|window| Expectation::quiet(tested, &window, &when)));
         if *until + alerts.resolve_within >= quiet_from {
             quiet_from = *until + alerts.resolve_within;
             when = format!("from {} after the {kind} ended at {until}", alerts.resolve_within);
@@ -90,7 +94,7 @@ pub(crate) fn of_run(
             format!("alerts may fire until {quiet_from}, which is after the last scrape of the run");
         Problem::new("alerts.resolve-within", message).help("shorten it, or lengthen `phases.settle`")
     })?;
-    all.push(Expectation::quiet(&rest, &when));
+    all.push(Expectation::quiet(tested, &rest, &when));
     all.sort_by_key(|expectation| expectation.at);
     Ok(all)
 }
@@ -147,7 +151,8 @@ mod tests {
             let targets = vec![vec![("instance", "n1".to_owned())]];
             Incident { kind: Kind::Crash, at: time(at), until: time(until), targets }
         });
-        let all = of_run(&alerts, &incidents.collect::<Vec<_>>(), ms(1_000), time(30_000));
+        let all =
+            of_run(&alerts, &firing_except([]), &incidents.collect::<Vec<_>>(), ms(1_000), time(30_000));
         Ok(all
             .map_err(|problem| problem.path)?
             .iter()

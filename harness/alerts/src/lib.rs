@@ -6,8 +6,12 @@
 //! [alerts] and faults ──▶ expectations ───┘
 //! ```
 //!
-//! This crate neither parses nor evaluates rules: only the real `promtool` does.
+//! Only the real `promtool` evaluates rules. This crate reads when they are evaluated, and which series they select.
 
+mod selector;
+mod rules;
+mod schedule;
+mod coverage;
 mod series;
 mod scrape;
 mod expectation;

@@ -20,7 +20,7 @@ pub(crate) struct Incident {
     pub(crate) targets: Vec<TargetLabels>,
 }
 
-/// The times of all scrapes. Rules are evaluated at the same times.
+/// The times of all scrapes, or of all evaluations.
 pub(crate) fn times(interval: Duration, end: Time) -> impl Iterator<Item = Time> {
     (0..=end.as_nanos() / interval.as_nanos()).map(move |scrape| Time::ZERO + interval * scrape)
 }

@@ -7,10 +7,15 @@ use stormglass_core::metric::Metric;
 /// The labels that Prometheus adds to all series of one node.
 pub(crate) type TargetLabels = Vec<(&'static str, String)>;
 
+/// All labels of a series. Its name is the label `__name__`.
+pub(crate) type Labels = BTreeMap<String, String>;
+
 /// The value of each series in each scrape, by name and labels.
 #[derive(Default)]
 pub(crate) struct SeriesSet {
     series: BTreeMap<String, Vec<Option<f64>>>,
+    /// The labels of each series.
+    pub(crate) labels: Vec<Labels>,
     scrapes: usize,
 }
 
@@ -23,6 +28,10 @@ impl SeriesSet {
         let up = Metric::new("up", f64::from(answer.is_some()));
         for metric in answer.into_iter().flatten().chain([up]) {
             let values = self.series.entry(name(&metric, target)).or_default();
+            if values.is_empty() {
+                let name = ("__name__".to_owned(), metric.name.to_string());
+                self.labels.push(labels(&metric, target).chain([name]).collect());
+            }
             if values.len() > self.scrapes {
                 return Err(name(&metric, target));
             }
@@ -52,14 +61,19 @@ impl SeriesSet {
     }
 }
 
-/// The name of a series with all labels. As in Prometheus, a label that the target has too gets the prefix `exported_`.
-fn name(metric: &Metric, target: &TargetLabels) -> String {
+/// As in Prometheus, a label that the target has too gets the prefix `exported_`.
+fn labels(metric: &Metric, target: &TargetLabels) -> impl Iterator<Item = (String, String)> {
     let own = metric.labels.iter().map(|(label, value)| {
         let prefix = if target.iter().any(|(taken, _)| taken == label) { "exported_" } else { "" };
-        format!("{prefix}{label}={}", quoted(value))
+        (format!("{prefix}{label}"), value.clone())
     });
-    let added = target.iter().map(|(label, value)| format!("{label}={}", quoted(value)));
-    let mut labels: Vec<String> = own.chain(added).collect();
+    own.chain(target.iter().map(|(label, value)| ((*label).to_owned(), value.clone())))
+}
+
+/// The name of a series with all labels.
+fn name(metric: &Metric, target: &TargetLabels) -> String {
+    let mut labels: Vec<String> =
+        labels(metric, target).map(|(label, value)| format!("{label}={}", quoted(&value))).collect();
     labels.sort();
     format!("{}{{{}}}", metric.name, labels.join(", "))
 }
