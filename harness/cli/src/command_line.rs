@@ -12,10 +12,12 @@ use crate::app::App;
 use crate::commands::CommandLine;
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
+use crate::reserved_stdout::ReservedStdout;
 use crate::{invocation, stop, suggestions};
 
 impl App {
-    /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code.
+    /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code. What the code
+    /// under test prints goes to standard error.
     #[must_use]
     pub fn main(self) -> ExitCode {
         silence_workers();
@@ -31,7 +33,7 @@ impl App {
             Err(error) => return report(&UsageError::new(error.to_string().trim_end())),
         };
         stop::handle_signals();
-        match app.execute(parsed, &mut std::io::stdout().lock()) {
+        match app.execute(parsed, &mut ReservedStdout::take()) {
             Ok(status) => status.into(),
             Err(error) => report(&error),
         }
@@ -96,9 +98,15 @@ fn report(error: &UsageError) -> ExitCode {
 }
 
 /// Reports every run that takes too much real time on standard error. `cargo test` does not capture these lines, because a test that
-/// hangs would never print them.
+/// hangs would never print them. If a run aborts, or one of its steps never ends, this names the seed and ends the process.
 pub fn start_watchdog() {
     watchdog::start(watchdog::LATE_AFTER, |late| notice(&late.to_string()));
+    watchdog::on_fatal(Some(|run| {
+        notice(&run.to_string());
+        let status = if run.is_violation() { ExitStatus::Violated } else { ExitStatus::Undecided };
+        // `std::process::exit` would wait for locks that the thread of the run still holds.
+        signal_hook::low_level::exit(status.code().into());
+    }));
 }
 
 /// Prints no panics of the system under test. They are part of the results, and a sweep would print one for each failing seed.

@@ -31,7 +31,7 @@ pub(crate) fn failure(app: &App, scenario: &Scenario, seed: Seed) -> Result<Opti
 /// As [`failure`].
 pub(crate) fn failures(app: &App, results: &[SweepResult]) -> Result<Vec<SideFailure>, UsageError> {
     let mut failures = Vec::new();
-    for SweepResult { scenario, called, file, tally } in results {
+    for SweepResult { scenario, called, file, tally, .. } in results {
         let Some(seed) = tally.found.as_ref().map(|found| found.seed) else { continue };
         let Some(report) = failure(app, scenario, seed)? else { continue };
         let correct = Scenario::named(format!("correct/{}", scenario.name)).system(&scenario.system).about(

@@ -23,13 +23,19 @@ pub const INVALID_INPUT: u8 = 2;
 
 impl From<ExitStatus> for ExitCode {
     fn from(status: ExitStatus) -> ExitCode {
-        ExitCode::from(match status {
+        ExitCode::from(status.code())
+    }
+}
+
+impl ExitStatus {
+    pub(crate) const fn code(self) -> u8 {
+        match self {
             ExitStatus::Ok => 0,
             ExitStatus::Violated => 1,
             ExitStatus::Undecided => 3,
             // Shells report this code for a program that wrote to a closed pipe.
             ExitStatus::OutputClosed => 141,
-        })
+        }
     }
 }
 

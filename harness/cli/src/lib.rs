@@ -19,6 +19,7 @@
 pub mod exit;
 pub mod invocation;
 mod output;
+mod reserved_stdout;
 mod files;
 mod stop;
 
@@ -50,3 +51,4 @@ pub use app::App;
 pub use command_line::start_watchdog;
 pub use compat::root::*;
 pub use library::Library;
+pub use reserved_stdout::ReservedStdout;

@@ -2,6 +2,7 @@
 //!
 //! The scenario `raft/storm` is in the file `raft/storm.toml`. The path of any other scenario file works as a name, too.
 
+mod listing;
 mod loaded;
 mod shipped;
 
@@ -15,6 +16,8 @@ use stormglass_plan::scenario::Scenario;
 use crate::exit::UsageError;
 use crate::invocation::quoted;
 
+pub use listing::LeftOut;
+use listing::{Listing, scenario_file};
 pub use loaded::Loaded;
 use shipped::Shipped;
 
@@ -142,7 +145,9 @@ impl Library {
     pub(crate) fn is_shipped(&self, name: &str) -> bool {
         self.fallback().scenario(name).is_some()
             && self.built.iter().all(|scenario| scenario.name != name)
-            && self.folders().all(|folder| is_missing(&folder.join(format!("{name}.toml"))))
+            && self.folders().all(|folder| {
+                scenario_file(folder, name).is_none() && is_missing(&folder.join(format!("{name}.toml")))
+            })
     }
 
     /// The shipped scenarios that names can select.
@@ -151,8 +156,9 @@ impl Library {
     }
 
     fn empty(&self) -> UsageError {
+        let left_out: String = self.left_out().iter().map(|file| format!("\n{file}")).collect();
         UsageError::new(format!(
-            "the folder `{}` contains no scenario; create one with `new SYSTEM/mine`, or specify another folder with --folder",
+            "the folder `{}` contains no scenario; create one with `new SYSTEM/mine`, or specify another folder with --folder{left_out}",
             self.folder.display()
         ))
     }
@@ -162,14 +168,13 @@ impl Library {
         let built = self.built.iter().map(|scenario| (scenario.name.clone(), Path::new("the program")));
         let mut found: Vec<(String, &Path)> = built.collect();
         for folder in self.folders().filter(|folder| self.fallback().0.is_empty() || !is_missing(folder)) {
-            let mut names = Vec::new();
-            names_under(folder, "", &mut names).map_err(|error| {
+            let listing = Listing::of(folder).map_err(|error| {
                 let folder = folder.display();
                 UsageError::new(format!(
                     "the folder of scenarios `{folder}` cannot be read: {error}; specify another one with --folder"
                 ))
             })?;
-            found.extend(names.into_iter().map(|name| (name, folder)));
+            found.extend(listing.names.into_iter().map(|name| (name, folder)));
         }
         found.sort();
         if let Some(twice) = found.windows(2).find(|pair| pair[0].0 == pair[1].0) {
@@ -183,6 +188,13 @@ impl Library {
         Ok(found.into_iter().map(|(name, _)| name).collect())
     }
 
+    /// The files in its folders that look like scenarios or plans, but that no name selects. A folder that cannot be read has none:
+    /// [`Library::names`] reports it.
+    #[must_use]
+    pub fn left_out(&self) -> Vec<LeftOut> {
+        self.folders().filter_map(|folder| Listing::of(folder).ok()).flat_map(Listing::left_out).collect()
+    }
+
     /// Loads the scenario with this name, or from this file.
     ///
     /// # Errors
@@ -192,9 +204,7 @@ impl Library {
         if let Some(scenario) = self.built.iter().find(|scenario| scenario.name == name) {
             return Ok(Loaded::new(scenario.clone(), called, None, registry));
         }
-        let file = format!("{name}.toml");
-        let named =
-            self.folders().map(|folder| folder.join(&file)).find(|path| path.is_file() || path.is_symlink());
+        let named = self.folders().find_map(|folder| scenario_file(folder, name));
         let (path, expected) = match named.filter(|_| !is_toml(name)) {
             Some(path) => (path, Some(name)),
             None if self.is_shipped(name) => return self.load_shipped(name, registry),
@@ -254,7 +264,7 @@ pub(crate) fn is_plan(source: &Source) -> bool {
 
 /// Whether the word is the path of a TOML file.
 pub(crate) fn is_toml(word: &str) -> bool {
-    Path::new(word).extension().is_some_and(|extension| extension == "toml")
+    Path::new(word).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"))
 }
 
 /// Whether the word is a pattern such as `raft/bug-*`.
@@ -276,25 +286,6 @@ pub(crate) fn no_scenario(word: &str, names: &[String], registry: &Registry) -> 
         None => "`list scenarios` shows all of them".to_owned(),
     };
     UsageError::new(format!("there is no scenario `{word}`; {help}"))
-}
-
-/// Adds the names of all scenarios under `folder`: their relative paths without `.toml`.
-fn names_under(folder: &Path, prefix: &str, names: &mut Vec<String>) -> std::io::Result<()> {
-    for entry in std::fs::read_dir(folder)? {
-        let path = entry?.path();
-        let Some(stem) = path.file_stem().and_then(|stem| stem.to_str()) else { continue };
-        // Editors and file systems create hidden files.
-        if stem.starts_with('.') {
-            continue;
-        }
-        if path.is_dir() {
-            names_under(&path, &format!("{prefix}{stem}/"), names)?;
-        // Scenarios are in subfolders. Other files, such as `Cargo.toml`, are in `folder` itself.
-        } else if !prefix.is_empty() && path.extension().is_some_and(|extension| extension == "toml") {
-            names.push(format!("{prefix}{stem}"));
-        }
-    }
-    Ok(())
 }
 
 /// Adds the TOML files under `folder`, except hidden ones.

@@ -9,7 +9,7 @@ use stormglass_plan::problem::nearest;
 
 use crate::app::App;
 use crate::exit::UsageError;
-use crate::library::{is_pattern, is_toml, no_scenario};
+use crate::library::{LeftOut, is_pattern, is_toml, no_scenario};
 use crate::output::notice;
 
 impl App {
@@ -42,7 +42,28 @@ impl App {
             }
         }
         self.announce_shipped(&names)?;
+        self.warn_about_left_out(words);
         Ok(names)
+    }
+
+    /// The files that the words would match if they were scenarios; all such files if there are no words.
+    pub(crate) fn left_out(&self, words: &[String]) -> Vec<LeftOut> {
+        // The path of a file selects nothing else, so the folder need not be read.
+        if !words.is_empty() && words.iter().all(|word| Path::new(word).is_file()) {
+            return Vec::new();
+        }
+        let matches = |file: &LeftOut, word: &String| {
+            let inside = self.library.folders().find_map(|folder| inside(folder, word));
+            !chosen(&[file.name().to_owned()], inside.as_ref().unwrap_or(word)).is_empty()
+        };
+        let mut files = self.library.left_out();
+        files.retain(|file| words.is_empty() || words.iter().any(|word| matches(file, word)));
+        files
+    }
+
+    /// Prints a warning for each of [these files](App::left_out).
+    pub(crate) fn warn_about_left_out(&self, words: &[String]) {
+        self.left_out(words).iter().for_each(|file| notice(&format!("warning: {file}")));
     }
 
     /// Says which of these scenarios are shipped, so that their results are not taken for those of the user's files.

@@ -15,11 +15,13 @@ use clap::{Args, ValueEnum};
 use stormglass_explore::shrink::Effort;
 use stormglass_logging::Directives;
 use stormglass_report::sweeps::{self, ScenarioResult};
+use stormglass_report::{Outcome, Tally};
 
 use crate::app::App;
 use crate::exit::UsageError;
 use crate::files;
-use crate::output::{not_printed, print};
+use crate::library::Loaded;
+use crate::output::{count, not_printed, print};
 use crate::side_failure::SideFailure;
 
 use failures::FailurePages;
@@ -110,6 +112,10 @@ pub(crate) struct SweepReport<'a> {
     pub(crate) log: Option<&'a Directives>,
     /// If the sweep was stopped: the number of scenarios that should have run.
     pub(crate) stopped: Option<usize>,
+    /// The scenarios that test only alerts, which could not be checked.
+    pub(crate) not_run: &'a [Loaded],
+    /// The number of files that look like scenarios, but did not run.
+    pub(crate) left_out: usize,
 }
 
 impl SweepReport<'_> {
@@ -137,8 +143,23 @@ impl SweepReport<'_> {
         };
         let results = results.iter().map(|result| pages.scenario_result(result));
         let results = results.chain(side_failures.iter().map(|failure| Ok(failure.result())));
+        let tally = &Tally::default();
+        let not_run = self.not_run.iter().map(|loaded| {
+            let (scenario, file) = (&loaded.scenario, loaded.file().map(str::to_owned));
+            Ok(ScenarioResult { scenario, file, tally, outcome: Outcome::Unknown, failures: Vec::new() })
+        });
+        let results = results.chain(not_run);
         let text = write(&results.collect::<Result<Vec<_>, _>>()?);
         out.write_all(text.as_bytes()).map_err(|error| not_printed(&error))
+    }
+
+    /// What was asked for, but not checked.
+    fn omissions(&self, results: &[SweepResult]) -> Vec<String> {
+        let alerts =
+            results.iter().filter(|result| result.has_unchecked_alerts()).count() + self.not_run.len();
+        let alerts = (alerts > 0).then(|| format!("alerts of {} NOT CHECKED", count(alerts, "scenario")));
+        let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
+        alerts.into_iter().chain(files).collect()
     }
 
     fn print_text(
@@ -161,7 +182,7 @@ impl SweepReport<'_> {
             drill::print_drill(self.app, results, out)?;
         }
         summary::print_side_failures(side_failures, out)?;
-        summary::print_totals(results, side_failures, out)?;
+        summary::print_totals(results, side_failures, &self.omissions(results), out)?;
         let Some(scenarios) = self.stopped else { return Ok(()) };
         let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
         let left = scenarios - results.len();

@@ -61,7 +61,13 @@ pub(crate) fn run_all(
         tally.skipped = seeds.end - seeds.start - tally.runs;
         progress.skip(tally.skipped);
         let file = loaded.file().map(str::to_owned);
-        results.push(SweepResult { scenario: loaded.scenario, called: loaded.called, file, tally });
+        results.push(SweepResult {
+            scenario: loaded.scenario,
+            called: loaded.called,
+            file,
+            tally,
+            remarks: case.remarks(),
+        });
     }
     progress.finish();
     Ok(results)

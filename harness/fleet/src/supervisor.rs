@@ -102,9 +102,11 @@ impl Worker {
         let output = BufReader::new(process.stdout.take().expect("the output is piped"));
         let (sender, messages) = mpsc::channel();
         thread::spawn(move || {
-            // Other lines are output of the system under test.
-            let messages =
-                output.lines().map_while(Result::ok).filter_map(|line| serde_json::from_str(&line).ok());
+            // Other lines are output of the system under test, and need not be UTF-8.
+            let messages = output
+                .split(b'\n')
+                .map_while(Result::ok)
+                .filter_map(|line| serde_json::from_slice(&line).ok());
             for message in messages {
                 if sender.send(message).is_err() {
                     break;

@@ -83,6 +83,7 @@ fn run(
 }
 
 fn send(out: &mut dyn Write, message: &Message) -> io::Result<()> {
-    writeln!(out, "{}", serde_json::to_string(message)?)?;
+    // Where the system under test shares this output, it may have left a line unfinished, and may print between two writes.
+    out.write_all(format!("\n{}\n", serde_json::to_string(message)?).as_bytes())?;
     out.flush()
 }

@@ -67,6 +67,9 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
     match &shown.verdict {
+        Verdict::Ok if scenario.alerts.is_some() && !report.alerts_checked => {
+            page.push_str(&head("OK", "every check except alerts", None));
+        }
         Verdict::Ok => page.push_str(&head("OK", "every check", None)),
         Verdict::Unknown(Undecided { check, reason }) => {
             page.push_str(&head("UNKNOWN", check, None));

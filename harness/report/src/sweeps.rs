@@ -17,6 +17,8 @@ pub use lines::json_lines;
 
 use crate::result::{Outcome, Tally};
 
+const ALERTS_UNCHECKED: &str = "alerts NOT CHECKED";
+
 /// The result of the sweep of one scenario.
 #[derive(Clone, Debug)]
 pub struct ScenarioResult<'r> {
@@ -50,6 +52,11 @@ impl ScenarioResult<'_> {
     #[must_use]
     pub const fn as_expected(&self) -> bool {
         matches!(self.outcome, Outcome::Ok | Outcome::Found)
+    }
+
+    /// Whether the scenario asserts something about alerts that no run has tested.
+    const fn has_unchecked_alerts(&self) -> bool {
+        self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
     }
 
     /// The problem in one sentence, for results without a failure page.

@@ -12,7 +12,8 @@
 //! | `STORMGLASS_EFFORT` | `more`, `2` | how much work goes into minimizing |
 //! | `STORMGLASS_PROMTOOL` | `promtool` | the program that tests alerting rules, which must then exist |
 //!
-//! Without `promtool`, a scenario with `[alerts]` has a second test, `NAME::alerts`, which is listed as ignored. Its other checks run.
+//! If the alerts of a scenario cannot be checked, for example without `promtool`, it has a second test, `NAME::alerts`, which is listed as
+//! ignored. Its other checks run. A file that looks like a scenario but is left out is an ignored test too.
 
 use std::env::VarError;
 use std::io::Write;
@@ -21,18 +22,19 @@ use std::path::Path;
 use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
-use stormglass_alerts::{AlertCheck, INSTALL, Promtool, needs_promtool};
+use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_cli::args::seeds;
 use stormglass_cli::invocation::of_tested_package;
 use stormglass_cli::{App, Library};
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Registry, Report, Subject, Sweep, with_timeline};
+use stormglass_explore::{Registry, Report, Subject, Sweep, unreached_points, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::{Outcome, Tally};
 
 mod failures;
 mod found;
+mod runner;
 
 use failures::Failures;
 use found::{Found, Written};
@@ -55,12 +57,16 @@ pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> std::proces
     let trials = match library().names() {
         Ok(names) => {
             let scenarios = names.into_iter().flat_map(|name| trials(name, registry, library, &failures));
-            kept(registry, library).into_iter().chain(scenarios).collect()
+            let left_out = library()
+                .left_out()
+                .into_iter()
+                .map(|file| ignored(file.name().to_owned(), file.to_string()));
+            kept(registry, library).into_iter().chain(scenarios).chain(left_out).collect()
         }
         // Report the error as a failing test, because a test runner may only list the tests now.
         Err(error) => vec![Trial::test("scenarios", move || Err(Failed::from(error.to_string())))],
     };
-    let conclusion = libtest_mimic::run(&arguments, trials);
+    let conclusion = runner::run(&arguments, trials);
     // If the results are JSON, standard output must contain nothing else.
     let mut out: Box<dyn Write> = match arguments.format {
         Some(FormatSetting::Json) => Box::new(std::io::stderr()),
@@ -97,16 +103,20 @@ fn trials(
     library: fn() -> Library,
     failures: &Arc<Failures>,
 ) -> Vec<Trial> {
-    let unchecked = |name: String| Trial::test(name, || Err(INSTALL.into())).with_ignored_flag(true);
     // The test of an invalid scenario reports the error.
-    let loaded = Promtool::find().is_none().then(|| library().load(&name, &registry()).ok()).flatten();
-    match loaded.filter(|loaded| loaded.scenario.alerts.is_some()) {
-        Some(loaded) if needs_promtool(&loaded.scenario) => vec![unchecked(name)],
-        Some(_) => {
-            vec![unchecked(format!("{name}::alerts")), trial(name, registry, library, failures.clone())]
+    let scenario = library().load(&name, &registry()).ok().map(|loaded| loaded.scenario);
+    match scenario.and_then(|scenario| Some((unchecked_alerts(&scenario, &registry())?, scenario))) {
+        Some((why, scenario)) if needs_promtool(&scenario) => vec![ignored(name, why)],
+        Some((why, _)) => {
+            vec![ignored(format!("{name}::alerts"), why), trial(name, registry, library, failures.clone())]
         }
         None => vec![trial(name, registry, library, failures.clone())],
     }
+}
+
+/// A test that cannot run. It fails with the reason if it is started anyway.
+fn ignored(name: String, reason: String) -> Trial {
+    Trial::test(name, move || Err(reason.into())).with_ignored_flag(true)
 }
 
 fn trial(
@@ -130,35 +140,53 @@ fn trial(
 /// Runs a scenario built in Rust, as the body of an ordinary test.
 ///
 /// # Panics
-/// If the scenario is invalid, or its result is not the expected one. The message contains the first failure, minimized.
+/// If the scenario is invalid, or its result is not the expected one. The message contains the first failure, minimized. It also panics
+/// if the scenario has alerts that cannot be checked: mark such a test with `#[ignore]` where `promtool` is missing.
+#[track_caller]
 pub fn check(registry: &Registry, scenario: &Scenario) {
     stormglass_cli::start_watchdog();
-    let problems = scenario.problems();
-    assert!(problems.is_empty(), "scenario `{}` is invalid: {problems:#?}", scenario.name);
-    let scenario = &mut scenario.clone();
-    let migrations = registry.get(&scenario.system).map(Subject::migrations).unwrap_or_default();
-    for warning in migrations.apply_to_scenario(scenario) {
-        drop(writeln!(std::io::stderr(), "warning: {}: {warning}", scenario.name));
-    }
-    let alerts = AlertCheck::of(scenario, Path::new(""))
-        .unwrap_or_else(|problem| panic!("scenario `{}`: {problem}", scenario.name));
-    match judge(scenario, alerts.as_ref(), registry, Written::InRust) {
-        // Unlike `eprintln!`, this is visible although the test passes.
-        Ok(None) => {
-            if let Some(warning) = unchecked_alerts(scenario) {
-                drop(writeln!(std::io::stderr(), "{}: {warning}", scenario.name));
-            }
-        }
-        // Tests run in parallel, so each uses one core.
-        Ok(Some(found)) => panic!("\n{}", found.minimized(registry, effort().unwrap_or_default(), 1)),
-        Err(problem) => panic!("{problem}"),
+    if let Err(message) = outcome(registry, scenario.clone()) {
+        panic!("{message}");
     }
 }
 
-/// Why the alerts of a scenario are not checked, if they are not.
-fn unchecked_alerts(scenario: &Scenario) -> Option<String> {
-    (scenario.alerts.is_some() && Promtool::find().is_none())
-        .then(|| format!("alerts NOT CHECKED: {INSTALL}"))
+/// Returns the message with which [`check`] fails.
+fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
+    let problems: Vec<String> = scenario.problems().iter().map(ToString::to_string).collect();
+    if !problems.is_empty() {
+        return Err(format!("scenario `{}` is invalid: {}", scenario.name, problems.join("\n")));
+    }
+    let subject = registry.get(&scenario.system);
+    if let Some(case) = subject.and_then(|subject| subject.case(&scenario).ok()) {
+        let faults = scenario.faults.iter().map(|fault| &fault.inject);
+        warn_about(&scenario, case.warnings());
+        warn_about(&scenario, &unreached_points(&*case, faults, scenario.seed_range()));
+    }
+    // The warnings of the case include these.
+    drop(subject.map(Subject::migrations).unwrap_or_default().apply_to_scenario(&mut scenario));
+    let alerts = AlertCheck::of(&scenario, Path::new(""))
+        .map_err(|problem| format!("scenario `{}`: {problem}", scenario.name))?;
+    if let Some(found) = judge(&scenario, alerts.as_ref(), registry, Written::InRust)? {
+        // Tests run in parallel, so each uses one core.
+        return Err(format!("\n{}", found.minimized(registry, effort().unwrap_or_default(), 1)));
+    }
+    unchecked_alerts(&scenario, registry)
+        .map_or(Ok(()), |why| Err(format!("scenario `{}`: {why}", scenario.name)))
+}
+
+/// Unlike `eprintln!`, this is visible although the test passes.
+fn warn_about(scenario: &Scenario, warnings: &[String]) {
+    for warning in warnings {
+        drop(writeln!(std::io::stderr(), "warning: {}: {warning}", scenario.name));
+    }
+}
+
+/// Why the alerts of a valid scenario are not checked, if they are not.
+fn unchecked_alerts(scenario: &Scenario, registry: &Registry) -> Option<String> {
+    scenario.alerts.as_ref()?;
+    let engine = registry.get(&scenario.system)?.case(scenario).ok()?.engine();
+    let why = AlertCheck::why_unchecked(scenario, engine, &seeds_to_run(scenario).ok()?)?;
+    Some(format!("alerts NOT CHECKED: {why}"))
 }
 
 /// The first run with an unexpected result. A planted bug is only found if the correct version passes the same seeds. Otherwise the
@@ -173,7 +201,7 @@ fn judge(
     written: Written,
 ) -> Result<Option<Found>, String> {
     effort()?;
-    if needs_promtool(scenario) && unchecked_alerts(scenario).is_some() {
+    if needs_promtool(scenario) && unchecked_alerts(scenario, registry).is_some() {
         return Ok(None);
     }
     let range = seeds_to_run(scenario)?;
@@ -232,6 +260,7 @@ fn swept(
         }
     });
     swept.map_err(wrong)?;
+    warn_about(scenario, &case.remarks());
     Ok(tally)
 }
 

@@ -1,6 +1,9 @@
 //! Tests of alerting rules. Those that need `promtool` are listed as ignored, and `just alerts-test` runs them.
 #![cfg(unix)]
 
+mod rule_files;
+mod unchecked;
+
 use std::fs;
 
 use stormglass::plan::kind::Kind;

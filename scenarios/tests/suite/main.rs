@@ -28,6 +28,7 @@ mod released_files;
 mod schema;
 mod shrinking;
 mod side_failures;
+mod skipped;
 mod timelines;
 mod upgrading;
 mod support;

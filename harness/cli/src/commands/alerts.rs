@@ -16,7 +16,8 @@ use crate::args::{Jobs, seeds};
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::quoted;
 use crate::library::Loaded;
-use crate::output::print;
+use crate::output::{print, warn_about};
+use crate::sweep_report::SweepResult;
 use crate::sweeps::{self, PreparedSweep, Until};
 use crate::{files, stop};
 
@@ -119,6 +120,7 @@ impl Alerts {
                 print(out, &format!("\n{}", failure_page(&failure)))?;
             }
         }
+        results.iter().for_each(SweepResult::print_remarks);
         Ok(sweeps::exit_status(&results, ExitStatus::Ok, stoppable.requested()))
     }
 
@@ -143,6 +145,7 @@ impl Alerts {
         let timeline = timeline_text(&check.timeline(promtool, &test).map_err(invalid)?);
         print(out, &format!("OK        {}   seed {seed}   alerts\n\n{timeline}", loaded.scenario.name))?;
         test.assertions().try_for_each(|assertion| print(out, &format!(" passed   {assertion}")))?;
+        warn_about(&loaded.scenario.name, &test.remarks());
         Ok(ExitStatus::Ok)
     }
 
@@ -174,12 +177,35 @@ fn save(
             file.display()
         )));
     }
+    let rules = save_rules(check, file, out)?;
     files::replace(file, |text| {
-        let rules = path_from(file, check.file()).map_err(|error| files::not_written(file, &error))?;
+        let rules = path_from(file, &rules).map_err(|error| files::not_written(file, &error))?;
         print(text, test.file(&rules.to_string_lossy()).trim_end())
     })?;
     print(out, &format!("saved; run it with: promtool test rules {}", quoted(&file.to_string_lossy())))?;
+    warn_about(&loaded.scenario.name, &test.remarks());
     Ok(ExitStatus::Ok)
+}
+
+/// The file of rules for the test in `test`. If `promtool` needs them rewritten, they are saved next to the test.
+fn save_rules(check: &AlertCheck, test: &Path, out: &mut dyn Write) -> Result<PathBuf, UsageError> {
+    const HEADER: &str = "# Written by `stormglass alerts --save`";
+    let Some(rules) = check.rewritten_rules() else { return Ok(check.file().to_owned()) };
+    let file = test.with_extension("rules.yml");
+    if std::fs::read(&file).is_ok_and(|old| !old.starts_with(HEADER.as_bytes())) {
+        return Err(UsageError::new(format!(
+            "the test needs a copy of the rules in `{}`, which exists; specify another file",
+            file.display()
+        )));
+    }
+    files::replace(&file, |text| {
+        print(text, &format!("{HEADER}, for promtool only.\n{}", rules.trim_end()))
+    })?;
+    print(
+        out,
+        &format!("the test reads a copy of the rules, {}; save it again when they change", file.display()),
+    )?;
+    Ok(file)
 }
 
 /// The relative path from the folder of `file` to `target`, so that both can be in a repository.

@@ -24,7 +24,7 @@ use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::quoted;
 use crate::minimizing::{command_to_continue, shrink_options};
-use crate::output::{not_printed, notice, print};
+use crate::output::{not_printed, notice, print, warn_about};
 use crate::single_run::{SingleRun, minimized_case};
 use crate::{files, html_page, kept, plan_file};
 
@@ -216,10 +216,14 @@ impl Replay {
             print(out, &format!(" minimize {}{}", run.replay, shrink_options(Effort::DEFAULT)))?;
         }
         let events = stats.events;
-        print(
-            out,
-            &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
-        )?;
+        // A run that has not begun, or that another engine has lost, has no counts.
+        if digest.0 != 0 || !["panic", "hang"].contains(&report.verdict.check()) {
+            print(
+                out,
+                &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
+            )?;
+        }
+        warn_about(&run.scenario.name, &run.case.remarks());
         if let Some(warning) = self.unmet_expectation(&run, &report) {
             print(out, &format!("\n{warning}"))?;
         }

@@ -1,10 +1,11 @@
 //! `run`: many seeds of many scenarios.
 
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::Range;
 
 use clap::Args;
-use stormglass_alerts::{INSTALL, Promtool, needs_promtool};
+use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_files::Override;
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
@@ -15,7 +16,7 @@ use crate::exit::{ExitStatus, UsageError};
 use crate::library::{KERNEL, Loaded};
 use crate::output::{Output, count, notice, print};
 use crate::side_failure::SideFailure;
-use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport};
+use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
 use crate::sweeps::{PreparedSweep, Until, exit_status, run_all};
 use crate::{correct_version, kept, slow_build, stop};
 
@@ -57,9 +58,13 @@ impl Run {
         self.check_options()?;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = self.prepare(app)?;
-        let unchecked = skip_alerts_without_promtool(&mut sweeps);
-        if let Some(warning) = unchecked.as_ref().filter(|_| sweeps.is_empty()) {
-            return self.warn(warning, out).map(|()| ExitStatus::Undecided);
+        let warnings = unchecked_alerts(&sweeps);
+        let tests_nothing = |sweep: &mut PreparedSweep| {
+            needs_promtool(&sweep.loaded.scenario) && why_unchecked(sweep).is_some()
+        };
+        let not_run: Vec<Loaded> = sweeps.extract_if(.., tests_nothing).map(|sweep| sweep.loaded).collect();
+        if sweeps.is_empty() && self.report.format == ReportFormat::Text {
+            return self.warn(&warnings, out).map(|()| ExitStatus::Undecided);
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         let stoppable = stop::stoppable();
@@ -79,18 +84,25 @@ impl Run {
             jobs: self.jobs.get(),
             log: self.log.as_ref(),
             stopped: stopped.then_some(scenarios),
+            not_run: &not_run,
+            left_out: app.left_out(&self.scenarios).len(),
         };
         report.print(&side_failures, &results, out)?;
-        unchecked.map_or(Ok(()), |warning| self.warn(&warning, out))?;
+        self.warn(&warnings, out)?;
+        if !self.is_tour() {
+            results.iter().for_each(SweepResult::print_remarks);
+        }
         let least = if side_failures.is_empty() { ExitStatus::Ok } else { ExitStatus::Violated };
-        Ok(exit_status(&results, least, stopped))
+        Ok(exit_status(&results, least, stopped || results.is_empty()))
     }
 
-    /// Prints a warning. The formats for other programs have no place for it.
-    fn warn(&self, warning: &str, out: &mut dyn Write) -> Result<(), UsageError> {
-        match self.report.format {
-            ReportFormat::Text => print(out, warning)?,
-            _ => notice(warning),
+    /// Prints warnings. The formats for other programs have no place for them.
+    fn warn(&self, warnings: &[String], out: &mut dyn Write) -> Result<(), UsageError> {
+        for warning in warnings {
+            match self.report.format {
+                ReportFormat::Text => print(out, warning)?,
+                _ => notice(warning),
+            }
         }
         Ok(())
     }
@@ -169,7 +181,7 @@ impl Run {
         }
         if self.report.format != ReportFormat::Text {
             // The other formats have no place for text.
-            return kept::judge_all(app, &mut Output::new(io::stderr().lock()));
+            return kept::judge_all(app, &mut Output::new(io::stderr()));
         }
         let more = if self.is_tour() { " `run --all` runs up to ten times as many seeds." } else { "" };
         print(out, &format!("{}{more}\n", introduction(sweeps)))?;
@@ -177,14 +189,20 @@ impl Run {
     }
 }
 
-/// If `promtool` is missing, removes the scenarios that test nothing else, and returns a warning about all that have alerts.
-fn skip_alerts_without_promtool(sweeps: &mut Vec<PreparedSweep>) -> Option<String> {
-    let with_alerts = sweeps.iter().filter(|sweep| sweep.loaded.scenario.alerts.is_some()).count();
-    if with_alerts == 0 || Promtool::find().is_some() {
-        return None;
+fn why_unchecked(sweep: &PreparedSweep) -> Option<&'static str> {
+    AlertCheck::why_unchecked(&sweep.loaded.scenario, sweep.case.engine(), &sweep.seeds)
+}
+
+/// A warning for each reason why some of these sweeps do not check their alerts.
+fn unchecked_alerts(sweeps: &[PreparedSweep]) -> Vec<String> {
+    let mut reasons: BTreeMap<&str, usize> = BTreeMap::new();
+    for reason in sweeps.iter().filter_map(why_unchecked) {
+        *reasons.entry(reason).or_default() += 1;
     }
-    sweeps.retain(|sweep| !needs_promtool(&sweep.loaded.scenario));
-    Some(format!("warning: the alerts of {} were NOT CHECKED: {INSTALL}", count(with_alerts, "scenario")))
+    let warning = |(reason, scenarios)| {
+        format!("warning: the alerts of {} were NOT CHECKED: {reason}", count(scenarios, "scenario"))
+    };
+    reasons.into_iter().map(warning).collect()
 }
 
 /// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.

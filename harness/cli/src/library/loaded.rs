@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_alerts::AlertCheck;
-use stormglass_explore::{Case, Registry, Subject};
+use stormglass_explore::{Case, Registry, Subject, unreached_points};
 use stormglass_files::{Override, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
@@ -25,7 +25,7 @@ pub struct Loaded {
     pub(super) source: Option<Source>,
     /// For a shipped scenario, the files that contain its rules, and its name there.
     pub(super) shipped: Option<(Shipped, String)>,
-    /// What migrations changed. The user sees it when the scenario is prepared to run.
+    /// The warnings of migrations. The user sees them when the scenario is prepared to run.
     pub(super) warnings: Vec<String>,
 }
 
@@ -126,8 +126,14 @@ impl Loaded {
         let subject = registry.get(&self.scenario.system).ok_or_else(|| {
             self.error(&Problem::unknown("system", "system", &self.scenario.system, &registry.names()))
         })?;
-        warn_about(self.file().unwrap_or(&self.scenario.name), &self.warnings);
-        subject.case(&self.scenario).map_err(|problem| self.error(&problem))
+        let name = self.file().unwrap_or(&self.scenario.name);
+        warn_about(name, &self.warnings);
+        let case = subject.case(&self.scenario).map_err(|problem| self.error(&problem))?;
+        let faults = self.scenario.faults.iter().map(|fault| &fault.inject);
+        let mut more = unreached_points(&*case, faults, self.scenario.seed_range());
+        more.extend(case.warnings().iter().filter(|warning| !self.warnings.contains(warning)).cloned());
+        warn_about(name, &more);
+        Ok(case)
     }
 
     /// A problem in this scenario, with its position in the file.

@@ -84,7 +84,7 @@ impl SweepReport<'_> {
             print(out, &format!("\n{}", failure.page))?;
         }
         print(out, &format!("\n{origin}"))?;
-        summary::print_totals(results, side_failures, out)
+        summary::print_totals(results, side_failures, &self.omissions(results), out)
     }
 
     fn recorded_failure<'r>(

@@ -6,6 +6,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Outcome, Tally};
 
 use crate::exit::ExitStatus;
+use crate::output::warn_about;
 
 /// A scenario with the results of its seeds.
 pub(crate) struct SweepResult {
@@ -15,6 +16,8 @@ pub(crate) struct SweepResult {
     /// The path of its file, if it has one.
     pub(crate) file: Option<String>,
     pub(crate) tally: Tally,
+    /// What the runs have shown that is no verdict.
+    pub(crate) remarks: Vec<String>,
 }
 
 /// The first failure of its kind in a scenario.
@@ -32,6 +35,15 @@ impl SweepResult {
             Outcome::Unknown => ExitStatus::Undecided,
             Outcome::NotFound | Outcome::Violated => ExitStatus::Violated,
         }
+    }
+
+    pub(crate) fn print_remarks(&self) {
+        warn_about(&self.scenario.name, &self.remarks);
+    }
+
+    /// Whether the scenario asserts something about alerts that no run has tested.
+    pub(super) fn has_unchecked_alerts(&self) -> bool {
+        self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
     }
 
     pub(super) fn outcome(&self) -> Outcome {

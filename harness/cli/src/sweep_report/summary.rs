@@ -171,6 +171,7 @@ pub(super) fn print_side_failures(failures: &[SideFailure], out: &mut dyn Write)
 pub(super) fn print_totals(
     results: &[SweepResult],
     side_failures: &[SideFailure],
+    omissions: &[String],
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
@@ -184,7 +185,7 @@ pub(super) fn print_totals(
         totals += &format!("; planted bugs found: {found} of {}", planted.len());
     }
     totals += &match results.iter().filter(|result| !result.is_expected()).count() {
-        0 if !side_failures.is_empty() => String::new(),
+        0 if !side_failures.is_empty() || !omissions.is_empty() => String::new(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };
@@ -194,5 +195,6 @@ pub(super) fn print_totals(
             totals += &format!("; {} NOT as expected", count(failed, noun));
         }
     }
+    totals.extend(omissions.iter().map(|omission| format!("; {omission}")));
     print(out, &totals)
 }

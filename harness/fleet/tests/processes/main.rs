@@ -165,11 +165,8 @@ fn deadly_seeds() {
     let deadly = &report["kinds"][0];
     assert_eq!(deadly["check"], "abort", "{report}");
     for seed in deadly["first"].as_array().unwrap() {
-        assert_eq!(
-            place.call(&format!("replay shop/mine --seed {seed}")).1,
-            None,
-            "the run is killed by a signal"
-        );
+        let (page, code) = place.call(&format!("replay shop/mine --seed {seed}"));
+        assert!(code == Some(1) && page.contains(&format!("seed {seed}   abort")), "{code:?}: {page}");
     }
 }
 

@@ -3,7 +3,7 @@
 //! The format is described in the GitHub documentation under *Workflow commands*. Line breaks and percent signs are escaped; in
 //! properties, colons and commas too.
 
-use super::ScenarioResult;
+use super::{ALERTS_UNCHECKED, ScenarioResult};
 use crate::result::Outcome;
 
 /// The runner cuts off a longer message. It counts units of UTF-16, after it has removed the escapes.
@@ -16,8 +16,9 @@ const OMISSION: &str = "          … shortened for GitHub; the replay shows eve
 #[must_use]
 pub fn github(results: &[ScenarioResult<'_>]) -> String {
     let mut lines = String::new();
-    for result in results.iter().filter(|result| !result.as_expected()) {
-        let level = if result.outcome == Outcome::Unknown { "warning" } else { "error" };
+    for result in results.iter().filter(|result| !result.as_expected() || result.has_unchecked_alerts()) {
+        let level =
+            if result.outcome == Outcome::Unknown || result.as_expected() { "warning" } else { "error" };
         let file = result.file.as_ref().map(|file| format!("file={},", property(file))).unwrap_or_default();
         let name = &result.scenario.name;
         let mut line = |title: String, text: &str| {
@@ -27,7 +28,9 @@ pub fn github(results: &[ScenarioResult<'_>]) -> String {
                 data(&shortened(text))
             ));
         };
-        if result.failures.is_empty() {
+        if result.has_unchecked_alerts() && (result.as_expected() || result.tally.runs == 0) {
+            line(name.clone(), ALERTS_UNCHECKED);
+        } else if result.failures.is_empty() {
             line(name.clone(), &result.problem());
         }
         for failure in &result.failures {

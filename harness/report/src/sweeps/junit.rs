@@ -1,15 +1,18 @@
-//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test.
+//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test. Alerts that were not checked are a skipped test.
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
-use super::ScenarioResult;
+use super::{ALERTS_UNCHECKED, ScenarioResult};
 use crate::result::Outcome;
 
 /// One XML document. It contains no times, because CI systems would show virtual time as real time.
 #[must_use]
 pub fn junit(results: &[ScenarioResult<'_>]) -> String {
     let mut suite = TestSuite::new("scenarios");
-    suite.add_test_cases(results.iter().map(case));
+    for result in results {
+        suite.add_test_cases((result.tally.runs > 0 || !result.has_unchecked_alerts()).then(|| case(result)));
+        suite.add_test_cases(result.has_unchecked_alerts().then(|| skipped_alerts(result)));
+    }
     let mut report = Report::new("stormglass");
     report.add_test_suite(suite);
     report.to_string().expect("quick_junit removes characters that are invalid in XML")
@@ -27,6 +30,14 @@ fn case(result: &ScenarioResult<'_>) -> TestCase {
     for (name, count) in [("seeds", tally.runs), ("operations", tally.operations), ("faults", tally.faults)] {
         case.add_property((name, count.to_string().as_str()));
     }
+    case
+}
+
+fn skipped_alerts(result: &ScenarioResult<'_>) -> TestCase {
+    let mut status = TestCaseStatus::skipped();
+    status.set_message(ALERTS_UNCHECKED);
+    let mut case = TestCase::new(format!("{}::alerts", result.scenario.name), status);
+    case.set_classname(result.scenario.system.clone());
     case
 }
 

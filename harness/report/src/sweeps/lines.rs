@@ -17,6 +17,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
+            not_checked: Vec::from_iter(result.has_unchecked_alerts().then_some("alerts")),
             summary: Summary::of(result.tally),
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
             failures: result.failures.iter().map(failure).collect(),
@@ -36,6 +37,9 @@ struct Line<'r> {
     /// In how many runs alerts were checked, if the scenario asserts something about them.
     #[serde(rename = "alerts-checked", skip_serializing_if = "Option::is_none")]
     alerts_checked: Option<u64>,
+    /// The checks that the outcome says nothing about.
+    #[serde(rename = "not-checked", skip_serializing_if = "Vec::is_empty")]
+    not_checked: Vec<&'static str>,
     #[serde(flatten)]
     summary: Summary,
     /// The same as `virtual-time`, for older scripts.

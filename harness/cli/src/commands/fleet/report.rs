@@ -47,10 +47,19 @@ impl Report {
             } else {
                 recorded_tally(sweep.summary)
             };
-            results.push(SweepResult { scenario, called, file, tally });
+            results.push(SweepResult { scenario, called, file, tally, remarks: Vec::new() });
         }
         let (options, rows) = (&self.options, Rows::Scenarios { faults: false });
-        let report = SweepReport { app, options, rows, jobs: cores(), log: None, stopped: None };
+        let report = SweepReport {
+            app,
+            options,
+            rows,
+            jobs: cores(),
+            log: None,
+            stopped: None,
+            not_run: &[],
+            left_out: 0,
+        };
         let mut side_failures = conflicts(app, &folder, &results)?;
         if replayable {
             side_failures.extend(correct_version::failures(app, &results)?);

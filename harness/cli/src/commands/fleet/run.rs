@@ -123,7 +123,9 @@ impl Run {
         if requests.iter().any(|request| request.scenario.alerts.is_some()) {
             notice(super::ALERTS_UNCHECKED);
         }
-        requests.retain(|request| !needs_promtool(&request.scenario));
+        for request in requests.extract_if(.., |request| needs_promtool(&request.scenario)) {
+            notice(&format!("warning: {} is left out, because it tests only alerts", request.scenario.name));
+        }
         if requests.is_empty() {
             return Err(UsageError::new("these scenarios test only alerts, so there is nothing to run"));
         }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::Args;
+use stormglass_explore::watchdog;
 use stormglass_fleet::schedulers::slurm;
 use stormglass_fleet::{Folder, Task, Workers, supervisor, worker};
 
@@ -53,6 +54,8 @@ impl Work {
             UsageError::new(format!("the sweep has no task {task}: its {tasks} tasks are numbered from 0"))
         })?;
         if let Some(seeds) = &self.seeds {
+            // The supervisor finds the seed that ends this process.
+            watchdog::on_fatal(None);
             // An error means that the supervisor has ended, so nothing reads the outcome.
             let _ = worker::work(&folder, &app.registry, task.sweep, seeds.clone(), out);
             return Ok(ExitStatus::Ok);

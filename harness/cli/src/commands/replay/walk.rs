@@ -26,6 +26,9 @@ pub(super) fn show_state_at(
 ) -> Result<ExitStatus, UsageError> {
     walk.to(Time::ZERO + time);
     print(out, &format!("{} after {} events", walk.now(), walk.events()))?;
+    if let Some(panic) = walk.panic() {
+        print(out, &format!("the run ends here: {panic}"))?;
+    }
     if hosts.is_empty() {
         all_hosts(walk, out)?;
         print(out, "\nadd --node n1 to see the full state of n1")?;
