@@ -43,6 +43,11 @@ impl Application for Shop {
         vec![Box::new(RevisionGrows::default())]
     }
 
+    /// This long after all faults have ended, every new operation must succeed.
+    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
+        Some(Duration::from_secs(2))
+    }
+
     fn bugs() -> &'static [Bug] {
         ShopBug::TABLE
     }

@@ -160,6 +160,11 @@ impl System for Shop {
         vec![Box::new(monitors::RevisionGrows::default())]
     }
 
+    /// This long after all faults have ended, every new operation must succeed.
+    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
+        Some(Duration::from_secs(2))
+    }
+
     fn bugs() -> &'static [Bug] {
         ShopBug::TABLE
     }
