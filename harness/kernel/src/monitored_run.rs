@@ -7,6 +7,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_threads::StepCounter;
 
 use crate::monitors::Monitors;
 use crate::single_thread;
@@ -129,10 +130,11 @@ impl<S: System> MonitoredRun<S> {
 
     /// The event loop. Every system compiles it, so there is only one.
     fn process_events(&mut self, limit: Time, verdicts: usize) -> bool {
-        let mut paused = false;
+        let (mut paused, steps) = (false, StepCounter::of_this_thread());
         single_thread::run(&mut || {
             while !self.stopped && self.world.step(limit) {
                 self.check_step();
+                steps.increment();
                 if self.monitors.verdicts().len() >= verdicts || stormglass_threads::was_refused() {
                     paused = !self.stopped;
                     break;

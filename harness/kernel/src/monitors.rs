@@ -8,12 +8,14 @@ use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
 
+use crate::user_values::UserValues;
+
 #[derive(Clone)]
 pub(crate) struct Monitors<S: System> {
     /// Those that are still called.
-    running: Vec<Box<dyn Monitor<S>>>,
+    running: UserValues<Box<dyn Monitor<S>>>,
     /// Those that have reported a verdict.
-    stopped: Vec<Box<dyn Monitor<S>>>,
+    stopped: UserValues<Box<dyn Monitor<S>>>,
     findings: Findings,
 }
 
@@ -31,13 +33,13 @@ struct Findings {
 
 impl<S: System> Monitors<S> {
     pub(crate) fn new(system: &S, plan: &Plan) -> Monitors<S> {
-        let (mut running, mut findings) = (system.monitors(), Findings::default());
+        let (mut running, mut findings) = (UserValues(system.monitors()), Findings::default());
         running.retain(|monitor| {
             let counts = plan.counts(monitor.name());
             findings.muted.extend((!counts).then(|| monitor.name()));
             counts || monitor.retractions().is_some()
         });
-        Monitors { running, stopped: Vec::new(), findings }
+        Monitors { running, stopped: UserValues(Vec::new()), findings }
     }
 
     /// The verdicts so far, in order.
@@ -94,7 +96,7 @@ impl<S: System> Monitors<S> {
     /// The cases of each check. Monitors with the same name are one check.
     fn coverage(&self) -> Vec<(&'static str, Coverage)> {
         let mut checks = Vec::new();
-        for monitor in self.stopped.iter().chain(&self.running) {
+        for monitor in self.stopped.iter().chain(self.running.iter()) {
             self.findings.add_cases(&mut checks, monitor.name(), monitor.coverage());
         }
         checks
@@ -102,7 +104,7 @@ impl<S: System> Monitors<S> {
 
     /// The verdicts, the figures and the retractions. Monitors that still run have figures only if the run has ended.
     pub(crate) fn finish(
-        self,
+        mut self,
         plan: &Plan,
         has_ended: bool,
     ) -> (Vec<Verdict>, Vec<Figure>, Vec<Retractions>) {
@@ -110,10 +112,12 @@ impl<S: System> Monitors<S> {
         for monitor in self.stopped.iter().chain(self.running.iter().filter(|_| has_ended)) {
             figures.append(&mut monitor.figures());
         }
-        for monitor in &self.running {
+        for monitor in self.running.iter() {
             retractions.extend(monitor.retractions());
         }
         self.findings.add_figures(self.coverage(), plan, &mut figures);
+        self.stopped.end();
+        self.running.end();
         (self.findings.verdicts, figures, retractions)
     }
 }

@@ -12,7 +12,7 @@ use crate::kind::Kind;
 pub struct Alerts {
     /// The file with the rules, relative to the file of the scenario.
     pub rules: String,
-    /// How often nodes are scraped and rules are evaluated. Default: every second.
+    /// How often nodes are scraped, and groups of rules without their own interval are evaluated. Default: every second.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval: Option<Duration>,
     /// How long after the end of a fault alerts may still fire.

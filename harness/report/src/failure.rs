@@ -72,11 +72,10 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         Verdict::Ok => {
             let checked = Checked::in_run(&shown.figures);
             let idle = checked.idle();
-            page.push_str(&head(
-                "OK",
-                if idle.is_empty() { "every check" } else { "each check that judged something" },
-                None,
-            ));
+            let passed = if idle.is_empty() { "every check" } else { "each check that judged something" };
+            let except =
+                if scenario.alerts.is_some() && !report.alerts_checked { " except alerts" } else { "" };
+            page.push_str(&head("OK", &format!("{passed}{except}"), None));
             if !idle.is_empty() {
                 indent(&mut page, &format!("nothing was judged by: {}", idle.join(", ")));
             }

@@ -184,6 +184,7 @@ pub(super) fn print_side_failures(failures: &[SideFailure], out: &mut dyn Write)
 pub(super) fn print_totals(
     results: &[SweepResult],
     side_failures: &[SideFailure],
+    omissions: &[String],
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
@@ -202,6 +203,7 @@ pub(super) fn print_totals(
         0 if partly_checked > 0 => {
             format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
         }
+        0 if !omissions.is_empty() => String::new(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };
@@ -211,5 +213,6 @@ pub(super) fn print_totals(
             totals += &format!("; {} NOT as expected", count(failed, noun));
         }
     }
+    totals.extend(omissions.iter().map(|omission| format!("; {omission}")));
     print(out, &totals)
 }

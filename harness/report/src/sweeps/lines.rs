@@ -19,6 +19,11 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
+            not_checked: checks
+                .all_excused()
+                .into_iter()
+                .chain(result.has_unchecked_alerts().then_some("alerts"))
+                .collect(),
             summary: Summary { figures: result.tally.figures.measurements(), ..Summary::of(result.tally) },
             checks: &checks,
             judged_nothing: checks.idle(),
@@ -41,6 +46,9 @@ struct Line<'r> {
     /// In how many runs alerts were checked, if the scenario asserts something about them.
     #[serde(rename = "alerts-checked", skip_serializing_if = "Option::is_none")]
     alerts_checked: Option<u64>,
+    /// The checks that the outcome says nothing about.
+    #[serde(rename = "not-checked", skip_serializing_if = "Vec::is_empty")]
+    not_checked: Vec<&'r str>,
     #[serde(flatten)]
     summary: Summary,
     /// For each check and each kind of its cases, how many were judged and excused.

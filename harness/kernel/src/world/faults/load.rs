@@ -6,6 +6,7 @@ use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{ClientDeath, Fault, Target};
+use stormglass_threads::panics;
 
 use crate::hosts::{Input, empty_disk};
 use crate::queue::FOLLOW_UP;
@@ -63,7 +64,7 @@ impl<S: System> World<S> {
         if let Some(operation) = open {
             self.ledger.complete(operation, Outcome::Info("its client died".into()), now);
             self.record(|world| {
-                let operation = world.history().operation(operation).to_string();
+                let operation = panics::format(format_args!("{}", world.history().operation(operation)));
                 world.host_record(host, Kind::Complete, id, id, operation)
             });
         }
