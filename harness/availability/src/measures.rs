@@ -57,7 +57,7 @@ impl Measures {
         for figure in figures.iter().filter(|figure| figure.value > 0.0) {
             match &figure.name[..] {
                 Measures::LOST_WRITES => {
-                    self.losses.push(Loss { count: figure.value as u64, ..Loss::default() })
+                    self.losses.push(Loss { count: figure.value as u64, ..Loss::default() });
                 }
                 Measures::RPO => {
                     let period = Duration::from_nanos((figure.value * 1e9).round() as u64);

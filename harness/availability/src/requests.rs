@@ -167,7 +167,7 @@ impl Requests {
                 match (sample.sent, sample.completed) {
                     (Some(sent), _) if sent >= dead.end => sample.due = dead.end,
                     (_, Some(at)) if !sample.ok && (dead.start..=dead.end).contains(&at) => {
-                        sample.counts = false
+                        sample.counts = false;
                     }
                     _ => {}
                 }

@@ -119,6 +119,22 @@ impl Checked {
         self.faults.iter().filter(|(_, targets)| targets.judged == 0).map(|(fault, _)| &fault[..]).collect()
     }
 
+    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, and the faults that never happened.
+    #[must_use]
+    pub fn omissions(&self) -> Vec<(&str, &'static str)> {
+        let checks = self
+            .all_excused()
+            .into_iter()
+            .map(|check| (check, "was NOT CHECKED: it excused all of its cases"));
+        checks
+            .chain(
+                self.not_injected()
+                    .into_iter()
+                    .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
+            )
+            .collect()
+    }
+
     /// A table with a row for each check and kind of cases.
     #[must_use]
     pub fn table(&self) -> String {
@@ -126,7 +142,7 @@ impl Checked {
     }
 
     /// The cells of this table.
-    pub(crate) fn rows(&self) -> Vec<Vec<String>> {
+    fn rows(&self) -> Vec<Vec<String>> {
         let (idle, mut rows) = (self.idle(), Vec::new());
         for (check, kinds) in &self.checks {
             for (of, &Counts { judged, excused }) in kinds {

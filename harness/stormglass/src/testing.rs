@@ -213,7 +213,18 @@ fn judge(
         Ok(Some(Found { scenario: scenario.clone(), written, report, seeds }))
     };
     match tally.outcome(scenario) {
-        Outcome::Ok => Ok(None),
+        Outcome::Ok => {
+            let checked = tally.checked();
+            let excused = checked
+                .all_excused()
+                .into_iter()
+                .map(|check| format!("{check} was NOT CHECKED: it excused all of its cases"));
+            warn_about(scenario, &excused.chain(checked.warnings()).collect::<Vec<_>>());
+            Ok(None)
+        }
+        Outcome::Unknown if tally.first_unknown.is_none() => {
+            Err(format!("{}: {}", scenario.name, tally.checked().missing(scenario).unwrap_or_default()))
+        }
         Outcome::Violated => found(scenario, tally.first_violation(), range.end - range.start),
         Outcome::Unknown => found(scenario, tally.first_unknown.as_ref(), range.end - range.start),
         Outcome::NotFound => {

@@ -14,6 +14,8 @@ use crate::recovery_objective::RecoveryObjective;
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
 
+pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
+pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
 
 /// A check of a whole run.
@@ -26,8 +28,8 @@ pub(crate) enum RunCheck<S: System> {
 /// Everything that a system adds to a finished run.
 pub(crate) struct Evaluation<S: System> {
     pub(crate) checks: Vec<(CheckInfo, RunCheck<S>)>,
-    pub(crate) figures: Option<fn(&WholeRun<'_, S>) -> Vec<Figure>>,
-    pub(crate) measured_figures: Option<fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>>,
+    pub(crate) figures: Option<OwnFigures<S>>,
+    pub(crate) measured_figures: Option<MeasuredFigures<S>>,
     pub(crate) losses: Option<Box<Losses<S::Op, S::Ret>>>,
 }
 

@@ -90,6 +90,16 @@ fn each_client_has_one_recovery_time_which_is_as_long_as_the_outage() {
     );
 }
 
+/// Detection takes 40 s, and a cached record of 300 s is half expired on average.
+#[test]
+fn the_mean_recovery_time_does_not_depend_on_the_minute_of_the_fault() {
+    for at in ["240s", "270s"] {
+        let rto = &json(&format!("caches-in-step --set fault[0].at={at}"), ExitStatus::Ok)["figures"]["RTO"];
+        let mean = rto["sum"].as_str().unwrap().parse::<f64>().unwrap() / rto["samples"].as_f64().unwrap();
+        assert!((mean - 190.0).abs() < 40.0, "{at}: {rto}");
+    }
+}
+
 #[test]
 fn correct_deployments_pass() {
     output("run short-outage", ExitStatus::Ok);
@@ -131,6 +141,30 @@ fn a_written_fault_that_never_happens_is_reported() {
     );
     assert_has(&missed, &["NOT INJECTED: fault[0]", "NOT fully checked"]);
     assert!(!missed.contains("everything as expected"), "{missed}");
+    for (format, words) in
+        [("junit", "<skipped message=\"fault[0] was NOT INJECTED"), ("github", "::warning")]
+    {
+        let line = format!(
+            "run backup/region-loss {} --format {format}",
+            fault(r#"crash={target={role="stopped"}}"#)
+        );
+        assert_has(&output(&line, ExitStatus::Ok), &[words]);
+    }
+}
+
+#[test]
+fn a_check_that_excused_everything_is_named_unless_it_is_turned_off() {
+    assert_has(&output("run checkpoint/bit-rot", ExitStatus::Ok), &["everything as expected"]);
+    let all = output(r#"run checkpoint/bit-rot --set checks=["-vacuity"]"#, ExitStatus::Ok);
+    assert_has(&all, &["ok; NOT CHECKED: recovers", "NOT fully checked"]);
+    for (checks, words) in
+        [(r#"["-recover"]"#, "did you mean `recovers`"), (r#"["-recovers","vacuity"]"#, "name either")]
+    {
+        assert_has(
+            &stormglass(&["run", "checkpoint/bit-rot", "--set", &format!("checks={checks}")]).unwrap_err(),
+            &[words],
+        );
+    }
 }
 
 /// The seeds of each storm are enough to notice a failover that takes three times as long as promised.

@@ -56,9 +56,7 @@ impl SweepResult {
 
     /// Whether it passed, but a check excused all of its cases, or a written fault never hit anything.
     pub(super) fn is_partly_checked(&self) -> bool {
-        let checked = self.tally.checked();
-        self.outcome() == Outcome::Ok
-            && !(checked.all_excused().is_empty() && checked.not_injected().is_empty())
+        self.outcome() == Outcome::Ok && !self.tally.checked().omissions().is_empty()
     }
 
     /// The first failure of each kind; none if the result is as expected. Runs that could not be decided count only if no check was

@@ -140,7 +140,7 @@ fn share_in(plan: &Plan, spans: &[(Duration, Duration)]) -> f64 {
 fn run(plan: &Plan) -> Report {
     let registry =
         Registry::new().with(SystemUnderTest::<Toy>::unjudged().lost_writes_found_by(lost_kv_writes));
-    let source = Source::new("plan", &stormglass_files::to_toml(plan).unwrap());
+    let source = Source::new("plan", stormglass_files::to_toml(plan).unwrap());
     let case = registry.get("toy").unwrap().saved_case(&source).unwrap().measuring();
     audited(&*case, Seed(0)).unwrap()
 }

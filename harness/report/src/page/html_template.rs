@@ -36,6 +36,7 @@ pub(super) struct HtmlTemplate<'p> {
     keep: Option<&'p str>,
     others: Vec<String>,
     needed: Vec<Fault<'p>>,
+    checks: Option<String>,
     availability: Option<String>,
     figures: Vec<Vec<String>>,
     counts: String,
@@ -86,9 +87,20 @@ impl<'p> HtmlTemplate<'p> {
         let failure = &page.failure;
         let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
         let report = &page.recording.report;
+        let checked = crate::coverage::Checked::in_run(&report.figures);
         let (word, subject, summary, at, evidence) = match &shown.verdict {
             Verdict::Ok if failure.scenario.alerts.is_some() && !shown.alerts_checked => {
                 ("OK", None, "Alerts were not checked. All other checks passed.", None, &[][..])
+            }
+            Verdict::Ok if shown.expected_loss.is_some() => (
+                "OK",
+                None,
+                "Faults exceeded the budget, so the loss of data was expected.",
+                None,
+                shown.expected_loss.as_slice(),
+            ),
+            Verdict::Ok if !checked.idle().is_empty() => {
+                ("OK", None, "No check failed. Some judged nothing: see Checks.", None, &[][..])
             }
             Verdict::Ok => ("OK", None, "All checks passed.", None, &[][..]),
             Verdict::Unknown(Undecided { reason, .. }) => ("UNKNOWN", None, &reason[..], None, &[][..]),
@@ -136,6 +148,7 @@ impl<'p> HtmlTemplate<'p> {
             keep: failure.keep,
             others: others.take(5).map(ToString::to_string).collect(),
             needed: needed.collect(),
+            checks: (!checked.is_empty()).then(|| checked.table()),
             availability: measured(report).map(availability_page),
             figures: figure_rows(&figures),
             counts: format!(

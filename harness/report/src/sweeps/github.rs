@@ -16,7 +16,7 @@ const OMISSION: &str = "          … shortened for GitHub; the replay shows eve
 #[must_use]
 pub fn github(results: &[ScenarioResult<'_>]) -> String {
     let mut lines = String::new();
-    for result in results.iter().filter(|result| !result.as_expected() || result.has_unchecked_alerts()) {
+    for result in results {
         let level =
             if result.outcome == Outcome::Unknown || result.as_expected() { "warning" } else { "error" };
         let file = result.file.as_ref().map(|file| format!("file={},", property(file))).unwrap_or_default();
@@ -30,10 +30,11 @@ pub fn github(results: &[ScenarioResult<'_>]) -> String {
         };
         if result.has_unchecked_alerts() && (result.as_expected() || result.tally.runs == 0) {
             line(name.clone(), ALERTS_UNCHECKED);
-        } else if result.failures.is_empty() {
+        } else if result.failures.is_empty() && !result.as_expected() {
             line(name.clone(), &result.problem());
         }
-        for failure in &result.failures {
+        result.omissions().iter().for_each(|(_, why)| line(name.clone(), why));
+        for failure in result.failures.iter().filter(|_| !result.as_expected()) {
             line(format!("{name} seed {}: {}", failure.seed, failure.verdict.check()), &failure.page);
         }
     }

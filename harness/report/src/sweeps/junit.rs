@@ -1,4 +1,4 @@
-//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test. Alerts that were not checked are a skipped test.
+//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test. What was not checked is a skipped test.
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
@@ -11,7 +11,10 @@ pub fn junit(results: &[ScenarioResult<'_>]) -> String {
     let mut suite = TestSuite::new("scenarios");
     for result in results {
         suite.add_test_cases((result.tally.runs > 0 || !result.has_unchecked_alerts()).then(|| case(result)));
-        suite.add_test_cases(result.has_unchecked_alerts().then(|| skipped_alerts(result)));
+        suite.add_test_cases(
+            result.has_unchecked_alerts().then(|| skipped(result, "alerts", ALERTS_UNCHECKED)),
+        );
+        suite.add_test_cases(result.omissions().iter().map(|(name, why)| skipped(result, name, why)));
     }
     let mut report = Report::new("stormglass");
     report.add_test_suite(suite);
@@ -33,10 +36,10 @@ fn case(result: &ScenarioResult<'_>) -> TestCase {
     case
 }
 
-fn skipped_alerts(result: &ScenarioResult<'_>) -> TestCase {
+fn skipped(result: &ScenarioResult<'_>, name: &str, why: &str) -> TestCase {
     let mut status = TestCaseStatus::skipped();
-    status.set_message(ALERTS_UNCHECKED);
-    let mut case = TestCase::new(format!("{}::alerts", result.scenario.name), status);
+    status.set_message(why);
+    let mut case = TestCase::new(format!("{}::{name}", result.scenario.name), status);
     case.set_classname(result.scenario.system.clone());
     case
 }
