@@ -1,5 +1,6 @@
 //! The invariants of nodes and disks. They hold in every mode.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::journal::latest_first;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -11,14 +12,16 @@ use crate::{Mode, Quorum, Settings};
 
 pub(crate) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Quorum>>> {
     vec![
-        Box::new(AcknowledgedOnDisk),
-        Box::new(NoRegress { settings, promised: SortedMap::new() }),
-        Box::new(Convergence { settings, ..Convergence::default() }),
+        Box::new(AcknowledgedOnDisk::default()),
+        Box::new(NoRegress { settings, promised: SortedMap::new(), judged: 0 }),
+        Box::new(Convergence { settings, cases: Coverage::new("keys", 0, 0), ..Convergence::default() }),
     ]
 }
 
-#[derive(Clone)]
-struct AcknowledgedOnDisk;
+#[derive(Clone, Default)]
+struct AcknowledgedOnDisk {
+    judged: u64,
+}
 
 impl Monitor<Quorum> for AcknowledgedOnDisk {
     fn name(&self) -> &'static str {
@@ -33,10 +36,15 @@ impl Monitor<Quorum> for AcknowledgedOnDisk {
         let Event::Acknowledged { key, cell } = *event else { return Verdict::Ok };
         let journal = world.disk(node).durable(JOURNAL).unwrap_or_default();
         let covers = |change| matches!(change, Change::Put(other, held) if other == key && held.version >= cell.version);
+        self.judged += 1;
         if latest_first(journal).filter_map(Change::decode).any(covers) {
             return Verdict::Ok;
         }
         violated(self.name(), at, key, format!("{node} acknowledged {cell:?}, which is not on its disk"))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("acknowledgements", self.judged, 0))
     }
 }
 
@@ -45,6 +53,7 @@ struct NoRegress {
     settings: Settings,
     /// The greatest cell of each key that a node has acknowledged or purged.
     promised: SortedMap<(NodeId, u64), Cell>,
+    judged: u64,
 }
 
 impl Monitor<Quorum> for NoRegress {
@@ -63,7 +72,9 @@ impl Monitor<Quorum> for NoRegress {
                 *promised = cell.max(*promised);
             }
             Event::Stored { key, cell, .. } => {
-                if let Some(later) = self.promised.get(&(node, key)).filter(|&&later| cell < later)
+                let promised = self.promised.get(&(node, key));
+                self.judged += u64::from(promised.is_some());
+                if let Some(later) = promised.filter(|&&later| cell < later)
                     && Ring::new(&self.settings, world.cluster()).is_replica(node, key)
                 {
                     return violated(
@@ -78,6 +89,10 @@ impl Monitor<Quorum> for NoRegress {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("stored versions", self.judged, 0))
+    }
 }
 
 #[derive(Clone, Default)]
@@ -89,6 +104,7 @@ struct Convergence {
     stored: [u32; 4],
     purged: u32,
     compared: usize,
+    cases: Coverage,
 }
 
 /// The greatest cells of one key on any node.
@@ -107,10 +123,18 @@ impl Convergence {
         // Hints, clocks, sealed and settled versions take two rounds each.
         let bound = self.settings.anti_entropy * 8 + self.settings.tombstone_grace * 2;
         if world.calm_since().is_none_or(|calm| at < calm.max(self.last_write) + bound) {
+            // Writes follow each other closely in every run, so only the end of the run counts.
+            if undo.is_none() {
+                self.cases.excused += self.keys.len() as u64;
+            }
             return Verdict::Ok;
         }
         self.compared += self.keys.len();
         let ring = Ring::new(&self.settings, world.cluster());
+        let is_running = |&node: &NodeId| world.node(node).is_some_and(|node| node.boot.running().is_some());
+        for &key in self.keys.keys() {
+            self.cases.count(ring.preference_list(key).iter().all(is_running));
+        }
         let mut mistakes = self
             .keys
             .iter()
@@ -199,6 +223,10 @@ impl Monitor<Quorum> for Convergence {
             Figure::count("tombstones purged", f64::from(self.purged)),
             Figure::count("keys checked for convergence", self.compared as f64),
         ]
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }
 

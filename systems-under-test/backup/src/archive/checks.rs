@@ -2,6 +2,7 @@
 //!
 //! A location is not judged after a fault has destroyed data on its disk.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -16,9 +17,11 @@ use crate::store::ObjectStore;
 #[must_use]
 pub fn monitors<S: Embeds<ObjectStore>>(settings: &BackupSettings) -> Vec<Box<dyn Monitor<S>>> {
     vec![
-        Restorable { bases_kept: settings.bases_kept as usize }.lift(&Group::ALL),
-        SingleWriter.lift(&Group::ALL),
-        RestoresComplete::default().lift(&Group::ALL),
+        Restorable { bases_kept: settings.bases_kept as usize, cases: Coverage::new("store changes", 0, 0) }
+            .lift(&Group::ALL),
+        SingleWriter { cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
+        RestoresComplete { cases: Coverage::new("restores", 0, 0), ..RestoresComplete::default() }
+            .lift(&Group::ALL),
     ]
 }
 
@@ -33,15 +36,17 @@ pub(crate) fn verdict(check: &str, at: Time, problem: Option<String>) -> Verdict
     problem.map_or(Verdict::Ok, |summary| Violation { at: Some(at), ..Violation::new(check, summary) }.into())
 }
 
-/// A violation if there is a problem in a store that has all its data.
+/// A violation if there is a problem in a store that has all its data. Counts the case.
 fn store_verdict(
     check: &str,
     at: Time,
     store: NodeId,
     problem: Option<String>,
+    cases: &mut Coverage,
     group: &dyn GroupView<ObjectStore>,
 ) -> Verdict {
-    let problem = problem.filter(|_| damage(store, &group.faults()).is_none());
+    let is_judged = cases.count(damage(store, &group.faults()).is_none());
+    let problem = problem.filter(|_| is_judged);
     verdict(check, at, problem.map(|problem| format!("in the store {store}, {problem}")))
 }
 
@@ -53,6 +58,7 @@ fn manifest<T: serde::de::DeserializeOwned>(store: &ObjectStore, ago: usize) -> 
 #[derive(Clone)]
 struct Restorable {
     bases_kept: usize,
+    cases: Coverage,
 }
 
 impl Restorable {
@@ -97,16 +103,30 @@ impl PartMonitor<ObjectStore> for Restorable {
     ) -> Verdict {
         let problem = match (event, group.part(node)) {
             // A new piece cannot break a backup.
-            (Event::Stored(key), Some(store)) if key != MANIFEST && store.versions(key).len() == 1 => None,
-            (Event::Stored(_) | Event::Deleted(_), Some(store)) => self.problem(store),
-            _ => None,
+            (Event::Stored(key), Some(store)) if key != MANIFEST && store.versions(key).len() == 1 => {
+                return Verdict::Ok;
+            }
+            (Event::Stored(_) | Event::Deleted(_), Some(store)) if !store.versions(MANIFEST).is_empty() => {
+                self.problem(store)
+            }
+            (Event::Stored(_) | Event::Deleted(_), None) => {
+                self.cases.excused += 1;
+                return Verdict::Ok;
+            }
+            _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, node, problem, group)
+        store_verdict(self.name(), at, node, problem, &mut self.cases, group)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }
 
 #[derive(Clone)]
-struct SingleWriter;
+struct SingleWriter {
+    cases: Coverage,
+}
 
 impl PartMonitor<ObjectStore> for SingleWriter {
     fn name(&self) -> &'static str {
@@ -127,9 +147,11 @@ impl PartMonitor<ObjectStore> for SingleWriter {
         let owner = |store, ago| manifest::<Owner>(group.part(store)?, ago);
         let (store, problem) = match *event {
             Event::Stored(ref key) if key == MANIFEST => {
-                let wrong = owner(node, 1)
-                    .zip(owner(node, 0))
-                    .filter(|(old, new)| new != old && new.epoch <= old.epoch);
+                let Some(owners) = owner(node, 1).zip(owner(node, 0)) else {
+                    self.cases.excused += u64::from(group.part(node).is_none());
+                    return Verdict::Ok;
+                };
+                let wrong = Some(owners).filter(|(old, new)| new != old && new.epoch <= old.epoch);
                 let problem = wrong.map(|(old, new)| {
                     format!(
                         "{} in epoch {} overwrote the manifest of {} in epoch {}",
@@ -138,13 +160,21 @@ impl PartMonitor<ObjectStore> for SingleWriter {
                 });
                 (node, problem)
             }
+            Event::Fenced { store, .. } if group.part(store).is_none() => {
+                self.cases.excused += 1;
+                return Verdict::Ok;
+            }
             Event::Fenced { store, writer } => {
                 let wrong = owner(store, 0).filter(|owner| owner.id == writer);
                 (store, wrong.map(|_| format!("{node} still owns the manifest, but has stopped its backups")))
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, store, problem, group)
+        store_verdict(self.name(), at, store, problem, &mut self.cases, group)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }
 
@@ -156,6 +186,7 @@ struct RestoresComplete {
     expected: SortedMap<(NodeId, NodeId, Job), Option<Point>>,
     /// For each drill, the age of the backup and the time to restore it.
     drills: Vec<(Duration, Duration)>,
+    cases: Coverage,
 }
 
 impl PartMonitor<ObjectStore> for RestoresComplete {
@@ -196,13 +227,18 @@ impl PartMonitor<ObjectStore> for RestoresComplete {
             Event::RestoreFailed { store, error: RestoreError::Damaged(ref key), .. } => {
                 (store, Some(format!("{node} found {key} missing or damaged")))
             }
-            Event::RestoreFailed { store, job, error: RestoreError::Empty } => (
-                store,
-                expected(store, job).map(|saved| format!("{saved:?} was saved, but {node} found no backup")),
-            ),
+            Event::RestoreFailed { store, job, error: RestoreError::Empty }
+                if expected(store, job).is_some() =>
+            {
+                (
+                    store,
+                    expected(store, job)
+                        .map(|saved| format!("{saved:?} was saved, but {node} found no backup")),
+                )
+            }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, store, problem, group)
+        store_verdict(self.name(), at, store, problem, &mut self.cases, group)
     }
 
     fn figures(&self) -> Vec<Figure> {
@@ -214,5 +250,9 @@ impl PartMonitor<ObjectStore> for RestoresComplete {
             figures.push(Figure::time("drill RTO", took).about("the slowest restore in a drill"));
         }
         figures
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }

@@ -1,5 +1,6 @@
 //! The invariants of recovery.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_kit::monitors::violated;
 use stormglass_kit::{Command, ExactlyOnce, Index, StateMachine};
@@ -16,8 +17,13 @@ pub(super) fn all<M: StateMachine>(settings: &Settings) -> Vec<Box<dyn Monitor<C
             visible: Index::ZERO,
             in_doubt: Vec::new(),
             replayed: Index::ZERO,
+            judged: 0,
         }),
-        Box::new(RestartTime { bound: settings.restart_within, started: None }),
+        Box::new(RestartTime {
+            bound: settings.restart_within,
+            started: None,
+            cases: Coverage::new("starts", 0, 0),
+        }),
     ];
     // If bits flip between two recoveries, their results may differ.
     if !settings.disk_may_rot {
@@ -35,6 +41,7 @@ struct RecoveredState<M: StateMachine> {
     /// The entries after it. A crash may keep or lose them.
     in_doubt: Vec<Command<M::Command>>,
     replayed: Index,
+    judged: u64,
 }
 
 impl<M: StateMachine> RecoveredState<M> {
@@ -77,6 +84,7 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for RecoveredState<M> {
             Event::Serving => self.make_visible(self.replayed),
             Event::Replayed { index, digest } => {
                 self.replayed = index;
+                self.judged += 1;
                 if let Some(error) = self.error(index, digest) {
                     let summary = format!("{node} recovered up to entry {index}, but {error}");
                     return violated(self.name(), at, node.to_string(), summary, Vec::new());
@@ -85,6 +93,10 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for RecoveredState<M> {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("recoveries", self.judged, 0))
     }
 }
 
@@ -95,6 +107,7 @@ struct Idempotent {
     previous: Option<(Index, u64)>,
     /// Whether the last crash left a commit mark in the page cache. A power failure may then still undo that commit.
     mark_unsynced: bool,
+    judged: u64,
 }
 
 impl<M: StateMachine> Monitor<Checkpointed<M>> for Idempotent {
@@ -107,6 +120,8 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for Idempotent {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event<M::Command>, _: World<'_, M>) -> Verdict {
+        self.judged +=
+            u64::from(self.previous.is_some() && matches!(event, Event::Replayed { .. } | Event::Corrupt(_)));
         let (first, second) = match (event, self.previous) {
             (&Event::Replayed { index, digest }, None) if !self.mark_unsynced => {
                 self.previous = Some((index, digest));
@@ -133,6 +148,10 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for Idempotent {
         self.mark_unsynced = disk.cached(MARK) != disk.durable(MARK);
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("repeated recoveries", self.judged, 0))
+    }
 }
 
 /// Checks the time from the start of the process until it serves.
@@ -141,12 +160,17 @@ struct RestartTime {
     bound: Option<Duration>,
     /// The server and its start, while it recovers.
     started: Option<(NodeId, Time)>,
+    cases: Coverage,
 }
 
 impl RestartTime {
     const NAME: &str = "restart-time";
 
-    fn end_recovery(&mut self, at: Time) -> Verdict {
+    /// A recovery that is cut short within the bound is excused.
+    fn end_recovery(&mut self, at: Time, is_complete: bool) -> Verdict {
+        if let Some(((_, started), bound)) = self.started.zip(self.bound) {
+            self.cases.count(is_complete || at.since(started) > bound);
+        }
         match (self.started.take(), self.bound) {
             (Some((node, started)), Some(bound)) if at.since(started) > bound => {
                 let waited = at.since(started).rounded();
@@ -172,7 +196,7 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for RestartTime {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event<M::Command>, _: World<'_, M>) -> Verdict {
         match event {
             Event::Started => self.started = Some((node, at)),
-            Event::Serving | Event::Corrupt(_) => return self.end_recovery(at),
+            Event::Serving | Event::Corrupt(_) => return self.end_recovery(at, true),
             _ => {}
         }
         Verdict::Ok
@@ -180,12 +204,16 @@ impl<M: StateMachine> Monitor<Checkpointed<M>> for RestartTime {
 
     fn on_crash(&mut self, at: Time, node: NodeId, _: World<'_, M>) -> Verdict {
         match self.started {
-            Some((server, _)) if server == node => self.end_recovery(at),
+            Some((server, _)) if server == node => self.end_recovery(at, false),
             _ => Verdict::Ok,
         }
     }
 
     fn on_end(&mut self, at: Time, _: World<'_, M>) -> Verdict {
-        self.end_recovery(at)
+        self.end_recovery(at, false)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }

@@ -1,6 +1,7 @@
 //! The invariants of volumes.
 
 use stormglass_availability::model;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -54,19 +55,21 @@ pub(super) struct KeepsData {
     settings: Settings,
     commits: SortedMap<NodeId, Commits>,
     has_survived: bool,
+    judged: u64,
 }
 
 impl KeepsData {
     const NAME: &str = "volume-keeps-data";
 
     pub(super) fn new(settings: Settings) -> KeepsData {
-        KeepsData { settings, commits: SortedMap::new(), has_survived: true }
+        KeepsData { settings, commits: SortedMap::new(), has_survived: true, judged: 0 }
     }
 
     fn check(&mut self, at: Time, node: NodeId, event: &VolumeEvent) -> Verdict {
         let commits = self.commits.entry(node).or_default();
         commits.observe(event);
         let (acknowledged, _) = commits.acknowledged;
+        self.judged += u64::from(matches!(event, VolumeEvent::Lost | VolumeEvent::Assembled { .. }));
         let found = match *event {
             VolumeEvent::Lost => "can no longer be read".to_owned(),
             VolumeEvent::Assembled { generation, files } if !commits.allow(files) => match generation {
@@ -122,6 +125,10 @@ impl<S: System> Monitor<OnVolume<S>> for KeepsData {
     fn figures(&self) -> Vec<Figure> {
         self.survival().into_iter().collect()
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("assemblies", self.judged, 0))
+    }
 }
 
 /// At the end of a run, reads each volume without each of its drives.
@@ -131,17 +138,26 @@ pub(super) struct RedundancyRestored {
     commits: SortedMap<NodeId, Commits>,
     /// The nodes that have run out of spares.
     degraded: Vec<NodeId>,
+    cases: Coverage,
 }
 
 impl RedundancyRestored {
     const NAME: &str = "redundancy-restored";
 
     pub(super) fn new(settings: Settings) -> RedundancyRestored {
-        RedundancyRestored { settings, commits: SortedMap::new(), degraded: Vec::new() }
+        RedundancyRestored {
+            settings,
+            commits: SortedMap::new(),
+            degraded: Vec::new(),
+            cases: Coverage::new("volumes", 0, 0),
+        }
     }
 
-    fn check<'a>(&self, at: Time, calm: Duration, disk: &dyn Fn(NodeId) -> &'a Disk) -> Verdict {
-        for (&node, commits) in self.commits.iter().filter(|(node, _)| !self.degraded.contains(node)) {
+    fn check<'a>(&mut self, at: Time, calm: Duration, disk: &dyn Fn(NodeId) -> &'a Disk) -> Verdict {
+        for (&node, commits) in &self.commits {
+            if !self.cases.count(!self.degraded.contains(&node)) {
+                continue;
+            }
             let drives = durable_drives(&self.settings, disk(node));
             let survives = |drive| {
                 files_on(&self.settings, &without_drive(&drives, drive))
@@ -191,5 +207,9 @@ impl<S: System> Monitor<OnVolume<S>> for RedundancyRestored {
 
     fn on_end(&mut self, at: Time, world: &dyn View<OnVolume<S>>) -> Verdict {
         self.check(at, at.since(world.calm_since().unwrap_or(at)), &|node| world.disk(node))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }

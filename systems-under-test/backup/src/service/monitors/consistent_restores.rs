@@ -1,5 +1,6 @@
 //! Compares every restored state with the states that primaries really had.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::Index;
@@ -16,6 +17,8 @@ pub(super) struct ConsistentRestores {
     saved: SortedMap<(NodeId, Point), Time>,
     /// When the latest restore began, by restorer, store and job.
     began: SortedMap<(NodeId, NodeId, Job), Time>,
+    judged: u64,
+    excused: u64,
 }
 
 impl ConsistentRestores {
@@ -77,12 +80,14 @@ impl Monitor<Backup> for ConsistentRestores {
             ServiceEvent::Recovered { epoch, from, digest } => {
                 self.states.insert(Point { epoch, ..from }, (digest, Time::ZERO));
                 problem = self.wrong_state(node, from, digest).filter(|_| from != Point::default());
+                self.judged += u64::from(from != Point::default());
             }
             ServiceEvent::Replied { point, write: None, .. } if !self.states.contains_key(&point) => {
                 // Before the first write, the empty state is the right one.
                 let written = self.states.keys().any(|state| state.index > point.index);
                 problem = written
                     .then(|| format!("{node} answered from {point:?}, before it had restored the data"));
+                self.judged += u64::from(written);
             }
             ServiceEvent::Part(Event::Saved { store, point }) => _ = self.saved.insert((store, point), at),
             ServiceEvent::Part(Event::Restoring { store, job }) => {
@@ -90,14 +95,23 @@ impl Monitor<Backup> for ConsistentRestores {
             }
             ServiceEvent::Part(Event::Restored { store, job, target, point, digest, .. }) => {
                 problem = self.wrong_state(node, point, digest);
+                let mut was_early = false;
                 if let (Target::Time(target), Some(&began)) = (target, self.began.get(&(node, store, job))) {
                     let early = self.too_early(node, store, began, point, target);
+                    was_early = early.is_some();
                     let early = early.filter(|_| damage(store, &world.faults()).is_none());
                     problem = problem.or(self.too_late(node, point, target)).or(early);
                 }
+                let is_excused = was_early && problem.is_none();
+                self.judged += u64::from(!is_excused);
+                self.excused += u64::from(is_excused);
             }
             _ => {}
         }
         verdict(self.name(), at, problem)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("restores", self.judged, self.excused))
     }
 }

@@ -16,11 +16,12 @@ pub(crate) const REDO_TIME: &str = "redo time";
 pub(super) struct RecoveryPoint {
     settings: Settings,
     epochs: Epochs,
+    replies: u64,
 }
 
 impl RecoveryPoint {
     pub(super) fn new(settings: &Settings) -> RecoveryPoint {
-        RecoveryPoint { settings: *settings, epochs: Epochs::default() }
+        RecoveryPoint { settings: *settings, epochs: Epochs::default(), replies: 0 }
     }
 
     fn exceeded(&self, what: &str, writes: &[Acknowledged], node: NodeId) -> Option<String> {
@@ -57,6 +58,7 @@ impl Monitor<Backup> for RecoveryPoint {
             ServiceEvent::Serving(_) => self.on_end(at, world),
             ServiceEvent::Replied { point, .. } => {
                 let unsaved = self.epochs.0.get(&point.epoch).map(|epoch| epoch.writes_after(epoch.saved));
+                self.replies += u64::from(unsaved.is_some());
                 verdict(
                     self.name(),
                     at,
@@ -81,6 +83,10 @@ impl Monitor<Backup> for RecoveryPoint {
                 .about("from the first lost write to the last")
         };
         longest.map(figure).into_iter().collect()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("replies and takeovers", self.replies + self.epochs.takeovers().len() as u64, 0))
     }
 }
 

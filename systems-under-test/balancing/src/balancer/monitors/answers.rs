@@ -1,5 +1,6 @@
 //! A balancer names the server that has really served the client's request.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -13,6 +14,7 @@ use crate::balancer::{Balancing, Event, RequestId};
 #[derive(Clone, Default)]
 pub(super) struct ServedAsTold {
     latest: SortedMap<Address, (u64, Vec<NodeId>)>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for ServedAsTold {
@@ -38,6 +40,7 @@ impl Monitor<Balancing> for ServedAsTold {
             }
             Event::Answered { request: RequestId { client, sequence }, by } => {
                 let (latest, servers) = self.latest.entry(client).or_default();
+                self.judged += u64::from(sequence >= *latest);
                 if sequence > *latest || sequence == *latest && !servers.contains(&by) {
                     let summary = format!(
                         "{node} told {client} that {by} had served request {sequence}, but {by} had not"
@@ -48,5 +51,9 @@ impl Monitor<Balancing> for ServedAsTold {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("replies", self.judged, 0))
     }
 }

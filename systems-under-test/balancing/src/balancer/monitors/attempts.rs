@@ -1,5 +1,6 @@
 //! The three limits on retries: their number for each request, the budget, and the deadline.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -13,6 +14,7 @@ use crate::balancer::{AttemptId, Balancing, Event};
 #[derive(Clone, Default)]
 pub(super) struct AttemptLimit {
     retries: ByRequest<u32>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for AttemptLimit {
@@ -31,12 +33,17 @@ impl Monitor<Balancing> for AttemptLimit {
         }
         let (retries, limit) = (of_request(&mut self.retries, node, &sent, 0), sent.settings().retries);
         *retries += 1;
+        self.judged += 1;
         if *retries <= limit {
             return Verdict::Ok;
         }
         let client = sent.attempt.call.request.id.client;
         let summary = format!("{node} retried a request of {client} {retries} times; the limit is {limit}");
         violated(self.name(), at, node, summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("retries", self.judged, 0))
     }
 }
 
@@ -45,6 +52,7 @@ impl Monitor<Balancing> for AttemptLimit {
 pub(super) struct WithinBudget {
     /// By balancer: the beginning of that period, its requests and its retries.
     periods: SortedMap<NodeId, (Time, u64, u64)>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for WithinBudget {
@@ -69,6 +77,7 @@ impl Monitor<Balancing> for WithinBudget {
         *retries += u64::from(sent.is_retry);
         *requests += u64::from(!sent.is_retry);
         let allowed = u64::from(budget.burst) + budget.ratio.of(*requests);
+        self.judged += u64::from(sent.is_retry);
         if *retries <= allowed {
             return Verdict::Ok;
         }
@@ -77,12 +86,17 @@ impl Monitor<Balancing> for WithinBudget {
         );
         violated(self.name(), at, node, summary, Vec::new())
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("retries", self.judged, 0))
+    }
 }
 
 /// Tracks when each request arrived at its balancer.
 #[derive(Clone, Default)]
 pub(super) struct WithinDeadline {
     arrivals: ByRequest<Time>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for WithinDeadline {
@@ -99,6 +113,7 @@ impl Monitor<Balancing> for WithinDeadline {
         let Some(within) = sent.attempt.call.within else { return Verdict::Ok };
         let spent = at.since(*of_request(&mut self.arrivals, node, &sent, at));
         let (to, patience) = (sent.attempt.to, sent.attempt.patience);
+        self.judged += 1;
         if spent + patience <= with_drift(within) {
             return Verdict::Ok;
         }
@@ -109,6 +124,10 @@ impl Monitor<Balancing> for WithinDeadline {
             within.rounded()
         );
         violated(self.name(), at, node, summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("attempts", self.judged, 0))
     }
 }
 

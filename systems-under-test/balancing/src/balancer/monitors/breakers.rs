@@ -1,5 +1,6 @@
 //! Circuit breakers change their state exactly when the results of attempts require it, and block requests while open.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -14,6 +15,7 @@ use crate::balancer::{AttemptId, Balancing, BreakerSettings, Event, Settings};
 pub(super) struct BreakerRules {
     settings: Option<BreakerSettings>,
     balancers: SortedMap<NodeId, Expected>,
+    judged: u64,
 }
 
 /// What the breakers of one balancer must do.
@@ -32,7 +34,7 @@ type Mistake = (NodeId, String);
 
 impl BreakerRules {
     pub(super) fn new(settings: &Settings) -> BreakerRules {
-        BreakerRules { settings: settings.breaker, balancers: SortedMap::new() }
+        BreakerRules { settings: settings.breaker, balancers: SortedMap::new(), judged: 0 }
     }
 }
 
@@ -60,6 +62,7 @@ impl Monitor<Balancing> for BreakerRules {
             Event::Sent { to, .. } if !balancer.pool.candidates.panic => expected.sent(to, latest),
             _ => None,
         });
+        self.judged += u64::from(mistake.is_some() || matches!(event, Event::AttemptEnded { .. }));
         let Some((server, what)) = mistake else { return Verdict::Ok };
         violated(self.name(), at, server, format!("{node} {what}"), Vec::new())
     }
@@ -67,6 +70,10 @@ impl Monitor<Balancing> for BreakerRules {
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
         self.balancers.remove(&node);
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("attempts", self.judged, 0))
     }
 }
 

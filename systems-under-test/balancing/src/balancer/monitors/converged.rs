@@ -3,6 +3,7 @@
 //! A single moment is not enough: probes are also lost without faults, sometimes `fall` of them in a row. So a server
 //! must have been left out, or panic mode have lasted, for several times the readmission bound.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -29,6 +30,7 @@ pub(super) struct AllChosenAgain {
     panics: SortedMap<NodeId, Time>,
     /// When a server last restarted or was drained or restored.
     changed: SortedMap<NodeId, Time>,
+    cases: Coverage,
 }
 
 impl AllChosenAgain {
@@ -43,6 +45,7 @@ impl AllChosenAgain {
             booted: SortedMap::new(),
             panics: SortedMap::new(),
             changed: SortedMap::new(),
+            cases: Coverage::new("servers", 0, 0),
         }
     }
 
@@ -101,6 +104,7 @@ impl Monitor<Balancing> for AllChosenAgain {
             if let Some(&since) = self.panics.get(&node).filter(|_| !accepting.is_empty()) {
                 let lasted = at.since(since.max(self.latest_change()));
                 if lasted > self.bound {
+                    self.cases.judged += 1;
                     let summary = format!(
                         "{node} has ignored health for {}, although all faults are over",
                         lasted.rounded()
@@ -114,6 +118,7 @@ impl Monitor<Balancing> for AllChosenAgain {
             }
             for &server in &accepting {
                 let absent = self.absent(at, node, server);
+                self.cases.count(absent.is_zero() || absent > self.bound);
                 if absent > self.bound {
                     let summary = format!(
                         "{node} has left out {server} for {}, although all faults are over",
@@ -128,6 +133,10 @@ impl Monitor<Balancing> for AllChosenAgain {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }
 

@@ -1,5 +1,6 @@
 //! No server serves an expired request: one that waited in the queue for longer than its balancer waits.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
@@ -13,11 +14,12 @@ use crate::balancer::{Balancing, Event};
 #[derive(Clone)]
 pub(super) struct NoExpiredWork {
     deadlines: Deadlines,
+    judged: u64,
 }
 
 impl NoExpiredWork {
     pub(super) fn new(settings: &Settings) -> NoExpiredWork {
-        NoExpiredWork { deadlines: settings.deadlines }
+        NoExpiredWork { deadlines: settings.deadlines, judged: 0 }
     }
 }
 
@@ -32,7 +34,11 @@ impl Monitor<Balancing> for NoExpiredWork {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
         match *event {
-            Event::Served { waited, patience } if waited >= patience && self.deadlines != Deadlines::None => {
+            Event::Served { waited, patience } if self.deadlines != Deadlines::None => {
+                self.judged += 1;
+                if waited < patience {
+                    return Verdict::Ok;
+                }
                 let summary = format!(
                     "{node} started to serve a request that had waited for {}, but its balancer waits only {}",
                     waited.rounded(),
@@ -42,5 +48,9 @@ impl Monitor<Balancing> for NoExpiredWork {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("requests", self.judged, 0))
     }
 }

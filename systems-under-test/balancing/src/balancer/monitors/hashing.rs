@@ -1,5 +1,6 @@
 //! Consistent hashing: loads are bounded, and keys move only for a reason. Neither check knows the ring.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -11,8 +12,10 @@ use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
 
 /// Compares each choice with the bound.
-#[derive(Clone)]
-pub(super) struct BoundedLoad;
+#[derive(Clone, Default)]
+pub(super) struct BoundedLoad {
+    judged: u64,
+}
 
 impl Monitor<Balancing> for BoundedLoad {
     fn name(&self) -> &'static str {
@@ -26,6 +29,7 @@ impl Monitor<Balancing> for BoundedLoad {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         let Some(with_room) = servers_with_room(&sent) else { return Verdict::Ok };
+        self.judged += 1;
         let (to, all) = (sent.attempt.to, &sent.balancer.in_flight);
         if with_room.binary_search(&to).is_ok() {
             return Verdict::Ok;
@@ -38,6 +42,10 @@ impl Monitor<Balancing> for BoundedLoad {
         );
         violated(self.name(), at, to, summary, Vec::new())
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("choices", self.judged, 0))
+    }
 }
 
 /// Compares each choice with the previous one for the same key, by any balancer.
@@ -45,6 +53,7 @@ impl Monitor<Balancing> for BoundedLoad {
 pub(super) struct Affinity {
     /// By key: the balancer, its choice, and the servers that had room.
     previous: SortedMap<u64, (NodeId, NodeId, Vec<NodeId>)>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for Affinity {
@@ -60,9 +69,11 @@ impl Monitor<Balancing> for Affinity {
         let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         let Some(with_room) = servers_with_room(&sent) else { return Verdict::Ok };
         let (key, to) = (sent.attempt.call.key, sent.attempt.to);
-        if let Some((by, before, had_room)) = self.previous.get(&key)
+        let previous =
+            self.previous.get(&key).filter(|(_, before, _)| with_room.binary_search(before).is_ok());
+        self.judged += u64::from(previous.is_some());
+        if let Some((by, before, had_room)) = previous
             && *before != to
-            && with_room.binary_search(before).is_ok()
             && had_room.binary_search(&to).is_ok()
         {
             let summary = format!(
@@ -72,6 +83,10 @@ impl Monitor<Balancing> for Affinity {
         }
         self.previous.insert(key, (node, to, with_room));
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("repeated keys", self.judged, 0))
     }
 }
 

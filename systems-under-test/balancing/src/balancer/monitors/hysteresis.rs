@@ -1,6 +1,7 @@
 //! Rise and fall: a server is taken down only after `fall` failed probes in a row, and brought up only after `rise`
 //! successful ones.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -18,11 +19,12 @@ pub(super) struct RiseAndFall {
     fall: u32,
     /// The result of the latest probes, and how many in a row had it.
     streaks: ByPair<(bool, u32)>,
+    judged: u64,
 }
 
 impl RiseAndFall {
     pub(super) fn new(settings: &Settings) -> RiseAndFall {
-        RiseAndFall { rise: settings.rise, fall: settings.fall, streaks: SortedMap::new() }
+        RiseAndFall { rise: settings.rise, fall: settings.fall, streaks: SortedMap::new(), judged: 0 }
     }
 }
 
@@ -52,6 +54,7 @@ impl Monitor<Balancing> for RiseAndFall {
                     .filter(|&(answered, _)| answered == up);
                 let (seen, needed) =
                     (streak.map_or(0, |(_, count)| count), if up { self.rise } else { self.fall });
+                self.judged += 1;
                 if seen < needed {
                     let (word, kind) = if up { ("up", "successful") } else { ("down", "failed") };
                     let summary = format!(
@@ -63,5 +66,9 @@ impl Monitor<Balancing> for RiseAndFall {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("health changes", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! The counters of requests in flight are exact, and return to zero when there are no more requests.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -16,6 +17,7 @@ pub(super) struct InFlightCounters {
     /// After this time without a new attempt, all attempts were answered or have timed out.
     quiet: Duration,
     sent: SortedMap<NodeId, Time>,
+    judged: u64,
 }
 
 impl InFlightCounters {
@@ -24,6 +26,7 @@ impl InFlightCounters {
         InFlightCounters {
             quiet: settings.attempt_timeout + settings.attempt_timeout / 10,
             sent: SortedMap::new(),
+            judged: 0,
         }
     }
 }
@@ -41,6 +44,7 @@ impl Monitor<Balancing> for InFlightCounters {
         let Some(Dispatch { balancer, .. }) = Dispatch::of(node, event, world) else { return Verdict::Ok };
         self.sent.insert(node, at);
         let (counted, in_flight) = (balancer.pool.loads.total_in_flight(), balancer.in_flight.len() as u64);
+        self.judged += 1;
         if counted == in_flight {
             return Verdict::Ok;
         }
@@ -52,6 +56,7 @@ impl Monitor<Balancing> for InFlightCounters {
         for (node, balancer) in balancers(world) {
             let counted = balancer.pool.loads.total_in_flight();
             let quiet = self.sent.get(&node).is_none_or(|&sent| at.since(sent) > self.quiet);
+            self.judged += u64::from(quiet);
             if counted > 0 && quiet {
                 let summary =
                     format!("{node} still counts {counted} requests in flight, although there are none");
@@ -63,5 +68,9 @@ impl Monitor<Balancing> for InFlightCounters {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("counter readings", self.judged, 0))
     }
 }

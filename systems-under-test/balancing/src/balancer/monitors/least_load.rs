@@ -1,5 +1,6 @@
 //! The policies that look at load choose servers that have less of it.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
@@ -11,8 +12,10 @@ use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
 
 /// Compares each choice with the attempts in flight.
-#[derive(Clone)]
-pub(super) struct LeastOutstanding;
+#[derive(Clone, Default)]
+pub(super) struct LeastOutstanding {
+    judged: u64,
+}
 
 impl Monitor<Balancing> for LeastOutstanding {
     fn name(&self) -> &'static str {
@@ -32,12 +35,17 @@ impl Monitor<Balancing> for LeastOutstanding {
         let Some(&(_, weight, load)) = servers.iter().find(|&&(server, ..)| server == to) else {
             return Verdict::Ok;
         };
+        self.judged += 1;
         let better = servers.iter().find(|&&(_, its_weight, its_load)| its_load * weight < load * its_weight);
         let Some((other, its_weight, its_load)) = better else { return Verdict::Ok };
         let summary = format!(
             "{node} chose {to} with {load} in flight and weight {weight}, but {other} had {its_load} and weight {its_weight}"
         );
         violated(self.name(), at, to, summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("choices", self.judged, 0))
     }
 }
 
@@ -46,6 +54,7 @@ impl Monitor<Balancing> for LeastOutstanding {
 pub(super) struct TwoChoices {
     /// When a report arrived, its number, and how many requests were sent after it.
     sent_after: ByPair<((Time, u64), u64)>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for TwoChoices {
@@ -78,7 +87,9 @@ impl Monitor<Balancing> for TwoChoices {
             load(other).is_some_and(|load| chosen.is_none_or(|chosen| load * weight < chosen * its_weight))
         };
         let mut others = sent.candidates().iter().filter(|&&(server, _)| server != to);
-        if !sent.is_retry && sent.candidates().len() > 1 && others.all(is_better) {
+        let had_choice = !sent.is_retry && sent.candidates().len() > 1;
+        self.judged += u64::from(had_choice);
+        if had_choice && others.all(is_better) {
             let describe = |&(server, weight): &(NodeId, u64)| match load(server) {
                 Some(load) => format!("{server}: weight {weight}, {load} requests reported or sent since"),
                 None => format!("{server}: no recent load report"),
@@ -97,5 +108,9 @@ impl Monitor<Balancing> for TwoChoices {
             sent_after.insert(to, (report, count));
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("choices", self.judged, 0))
     }
 }

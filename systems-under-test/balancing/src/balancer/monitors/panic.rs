@@ -1,5 +1,6 @@
 //! Panic mode: a balancer ignores health exactly while too few servers are healthy, and then refuses no request.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::random::Ratio;
@@ -15,11 +16,12 @@ use crate::balancer::{Balancing, Event};
 #[derive(Clone)]
 pub(super) struct Panic {
     threshold: Ratio,
+    judged: u64,
 }
 
 impl Panic {
     pub(super) fn new(settings: &Settings) -> Panic {
-        Panic { threshold: settings.panic_threshold }
+        Panic { threshold: settings.panic_threshold, judged: 0 }
     }
 }
 
@@ -34,6 +36,7 @@ impl Monitor<Balancing> for Panic {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
         let &Event::CandidatesChanged { accepting, healthy, panic, .. } = event else { return Verdict::Ok };
+        self.judged += 1;
         if panic == too_few(self.threshold, healthy, accepting) {
             return Verdict::Ok;
         }
@@ -44,11 +47,17 @@ impl Monitor<Balancing> for Panic {
         );
         violated(self.name(), at, node, summary, Vec::new())
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("health changes", self.judged, 0))
+    }
 }
 
 /// Checks that no request is refused for lack of servers.
-#[derive(Clone)]
-pub(super) struct ServerToChoose;
+#[derive(Clone, Default)]
+pub(super) struct ServerToChoose {
+    judged: u64,
+}
 
 impl Monitor<Balancing> for ServerToChoose {
     fn name(&self) -> &'static str {
@@ -60,10 +69,15 @@ impl Monitor<Balancing> for ServerToChoose {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        self.judged += u64::from(matches!(event, Event::Sent { .. } | Event::NoServerToChoose));
         if *event != Event::NoServerToChoose {
             return Verdict::Ok;
         }
         let up = super::servers(world).map(|(server, _)| format!("{server} was up")).collect();
         violated(self.name(), at, node, format!("{node} refused a request without trying any server"), up)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("attempts", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Load reports: an older report never replaces a newer one, and in the end the balancers know the latest ones.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -18,6 +19,7 @@ const MAX_IN_FLIGHT: u64 = 10;
 pub(super) struct InOrder {
     /// In the order of the servers.
     latest: SortedMap<NodeId, Vec<(u64, u64)>>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for InOrder {
@@ -38,6 +40,7 @@ impl Monitor<Balancing> for InOrder {
                 for ((&server, load), latest) in balancer.pool.loads.all().iter().zip(latest) {
                     let Some(report) = &load.report else { continue };
                     let now = (report.boot, report.sequence);
+                    self.judged += u64::from(now != *latest);
                     if now < *latest {
                         let summary = format!(
                             "{node} uses report {} of {server}, although it had report {}",
@@ -52,6 +55,10 @@ impl Monitor<Balancing> for InOrder {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("load reports", self.judged, 0))
+    }
 }
 
 /// Compares the reports that balancers know at the end with those that servers sent.
@@ -59,11 +66,15 @@ impl Monitor<Balancing> for InOrder {
 pub(super) struct LatestKnown {
     /// The time in which a server sends [`MAX_IN_FLIGHT`] reports.
     in_flight: Duration,
+    cases: Coverage,
 }
 
 impl LatestKnown {
     pub(super) fn new(settings: &Settings) -> LatestKnown {
-        LatestKnown { in_flight: settings.heartbeat_interval * MAX_IN_FLIGHT }
+        LatestKnown {
+            in_flight: settings.heartbeat_interval * MAX_IN_FLIGHT,
+            cases: Coverage::new("load reports", 0, 0),
+        }
     }
 }
 
@@ -82,7 +93,9 @@ impl Monitor<Balancing> for LatestKnown {
 
     fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
         for (node, balancer) in balancers(world) {
+            self.cases.excused += balancer.pool.size().saturating_sub(servers(world).count()) as u64;
             for (id, server) in servers(world) {
+                self.cases.judged += 1;
                 let (boot, sent) = server.reporter.reported();
                 let known = balancer.pool.loads.report(id);
                 let known = known.filter(|report| report.boot == boot).map_or(0, |report| report.sequence);
@@ -99,5 +112,9 @@ impl Monitor<Balancing> for LatestKnown {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }

@@ -1,5 +1,6 @@
 //! A retry goes to another server, if there is one.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -13,6 +14,7 @@ use crate::balancer::{Balancing, Event};
 #[derive(Clone, Default)]
 pub(super) struct RetryElsewhere {
     choices: SortedMap<NodeId, usize>,
+    judged: u64,
 }
 
 impl Monitor<Balancing> for RetryElsewhere {
@@ -28,9 +30,10 @@ impl Monitor<Balancing> for RetryElsewhere {
         match *event {
             Event::Started => _ = self.choices.remove(&node),
             Event::CandidatesChanged { ref servers, .. } => _ = self.choices.insert(node, servers.len()),
-            Event::Sent { to, after: Some(failed) } if to == failed => {
+            Event::Sent { to, after: Some(failed) } => {
                 let choices = self.choices.get(&node).copied().unwrap_or_default();
-                if choices > 1 {
+                self.judged += u64::from(choices > 1);
+                if to == failed && choices > 1 {
                     let summary = format!(
                         "{node} sent a request to {to} again, although it could choose between {choices} servers"
                     );
@@ -40,5 +43,9 @@ impl Monitor<Balancing> for RetryElsewhere {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("retries", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Load sharing adds no work: requests do not circulate, multiply or outlive their deadline.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
@@ -12,11 +13,12 @@ use crate::balancer::{Balancing, Event, FleetNode, Settings};
 #[derive(Clone)]
 pub(super) struct Moves {
     timeout: Duration,
+    judged: u64,
 }
 
 impl Moves {
     pub(super) fn new(settings: &Settings) -> Moves {
-        Moves { timeout: settings.attempt_timeout }
+        Moves { timeout: settings.attempt_timeout, judged: 0 }
     }
 }
 
@@ -31,6 +33,7 @@ impl Monitor<Balancing> for Moves {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
         let server = || world.node(node).and_then(FleetNode::server);
+        self.judged += u64::from(matches!(event, Event::AskedForWork { .. } | Event::Moved { .. }));
         let summary = match *event {
             Event::AskedForWork { peer } if server().is_some_and(|server| server.reporter.draining) => {
                 format!("{node} asked {peer} for work while it was draining")
@@ -58,5 +61,9 @@ impl Monitor<Balancing> for Moves {
             _ => return Verdict::Ok,
         };
         violated(self.name(), at, node, summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("sharing steps", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Balancers and servers refuse new requests exactly while they are at their limits.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
@@ -14,12 +15,13 @@ pub(super) struct Shedding {
     queue: usize,
     delay: Option<Duration>,
     in_flight: usize,
+    judged: u64,
 }
 
 impl Shedding {
     pub(super) fn new(settings: &Settings) -> Shedding {
         let in_flight = settings.max_in_flight.map_or(usize::MAX, |max| max as usize);
-        Shedding { queue: settings.queue as usize, delay: settings.shed_after, in_flight }
+        Shedding { queue: settings.queue as usize, delay: settings.shed_after, in_flight, judged: 0 }
     }
 }
 
@@ -36,6 +38,14 @@ impl Monitor<Balancing> for Shedding {
         let in_flight = || balancer(world, node).map(|balancer| balancer.in_flight.len());
         let queued = || Some(world.node(node)?.server()?.queue.queued.len());
         let max = self.in_flight;
+        self.judged += u64::from(match event {
+            Event::Queued { .. }
+            | Event::Shed { .. }
+            | Event::Served { .. }
+            | Event::Refused { limit: Limit::InFlight } => true,
+            Event::Sent { .. } => max < usize::MAX,
+            _ => false,
+        });
         let summary = match *event {
             Event::Queued { ahead, delay } | Event::Shed { ahead, delay } => {
                 let shed = matches!(event, Event::Shed { .. });
@@ -63,5 +73,9 @@ impl Monitor<Balancing> for Shedding {
             _ => return Verdict::Ok,
         };
         violated(self.name(), at, node, summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("decisions", self.judged, 0))
     }
 }

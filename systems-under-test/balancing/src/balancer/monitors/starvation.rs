@@ -7,6 +7,7 @@
 //! probability 1/n and then chosen, so the same bound e⁻⁴⁰ holds. Least outstanding is the same. Consistent hashing
 //! follows the keys, and promises no share.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
@@ -21,6 +22,7 @@ use crate::balancer::{Balancing, Event};
 pub(super) struct Starvation {
     /// For exactly the candidates.
     skips: ByPair<Option<Skips>>,
+    judged: u64,
 }
 
 /// How often a server was skipped since it was last chosen, or first available.
@@ -51,6 +53,7 @@ impl Starvation {
         };
         let (pool, nodes) = (&balancer.pool, world.cluster().nodes().len() as u64);
         let candidates = &pool.candidates.servers;
+        self.judged += u64::from(candidates.len() > 1 && !matches!(pool.chooser, Chooser::ConsistentHash(_)));
         let sum = candidates.iter().map(|&(_, weight)| weight).sum();
         for ((server, weight, load), skips) in pool.loads.of(candidates).zip(skips.values_mut()) {
             let fresh = Skips { count: 0, sum, weight };
@@ -104,5 +107,9 @@ impl Monitor<Balancing> for Starvation {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("choices", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Round robin: between two turns of one server, every server that was available all the time has had a turn.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -15,6 +16,7 @@ use crate::balancer::{Balancing, Event};
 #[derive(Clone, Default)]
 pub(super) struct Turns {
     rounds: SortedMap<NodeId, Round>,
+    judged: u64,
 }
 
 /// The turns of one balancer.
@@ -63,7 +65,9 @@ impl Monitor<Balancing> for Turns {
                 if balancer(world, node)
                     .is_some_and(|balancer| matches!(balancer.pool.chooser, Chooser::RoundRobin { .. })) =>
             {
-                if let Some(skipped) = self.rounds.entry(node).or_default().turn(to) {
+                let round = self.rounds.entry(node).or_default();
+                self.judged += u64::from(round.servers.get(&to).is_some_and(|(_, last)| last.is_some()));
+                if let Some(skipped) = round.turn(to) {
                     let summary = format!("{node} gave {to} two turns and skipped {skipped} in between");
                     return violated(self.name(), at, skipped, summary, Vec::new());
                 }
@@ -71,5 +75,9 @@ impl Monitor<Balancing> for Turns {
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("turns", self.judged, 0))
     }
 }

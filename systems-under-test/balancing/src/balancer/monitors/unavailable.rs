@@ -1,13 +1,14 @@
 //! No request is sent to a server that has been down or draining for longer than the detection bound. Panic mode is an
 //! exception, because it ignores health on purpose.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{violated, with_drift};
+use super::{balancer, violated, with_drift};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -24,6 +25,7 @@ pub(super) struct Unavailable {
     bound: Duration,
     since: SortedMap<NodeId, Time>,
     panics: SortedSet<NodeId>,
+    cases: Coverage,
 }
 
 impl Unavailable {
@@ -37,7 +39,22 @@ impl Unavailable {
 
     fn new(reason: Reason, settings: &Settings) -> Unavailable {
         let bound = with_drift(settings.detection_bound());
-        Unavailable { reason, bound, since: SortedMap::new(), panics: SortedSet::new() }
+        Unavailable {
+            reason,
+            bound,
+            since: SortedMap::new(),
+            panics: SortedSet::new(),
+            cases: Coverage::new("requests", 0, 0),
+        }
+    }
+
+    /// Counts a request that a balancer sends while one of its servers is unavailable.
+    fn count(&mut self, at: Time, node: NodeId, world: &dyn View<Balancing>) {
+        let Some(balancer) = balancer(world, node) else { return };
+        let servers = self.since.iter().filter(|&(server, _)| balancer.pool.loads.all().contains_key(server));
+        if let Some(since) = servers.map(|(_, &since)| since).min() {
+            self.cases.count(at.since(since) > self.bound && !self.panics.contains(&node));
+        }
     }
 
     fn word(&self) -> &'static str {
@@ -67,7 +84,10 @@ impl Monitor<Balancing> for Unavailable {
         }
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+        if matches!(event, Event::Sent { .. }) && !self.since.is_empty() {
+            self.count(at, node, world);
+        }
         match *event {
             Event::Started => {
                 self.since.remove(&node);
@@ -108,5 +128,9 @@ impl Monitor<Balancing> for Unavailable {
             self.since.insert(node, at);
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
     }
 }

@@ -1,5 +1,6 @@
 //! The figures that clients cannot see: how busy servers are, and how much of their work is useful.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::monitor::{Monitor, View};
@@ -97,5 +98,9 @@ impl Monitor<Balancing> for Usage {
                 (counts.finished.saturating_sub(counts.answered), counts.finished)
             }),
         ]
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("attempts", self.periods.iter().map(|counts| counts.attempts).sum(), 0))
     }
 }

@@ -1,5 +1,6 @@
 //! A new weight takes effect within the detection bound, except in panic mode.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -14,6 +15,8 @@ use crate::balancer::{Balancing, Event, FleetNode};
 #[derive(Clone, Default)]
 pub(super) struct Weights {
     current: SortedMap<NodeId, (u64, Time)>,
+    judged: u64,
+    excused: u64,
 }
 
 impl Monitor<Balancing> for Weights {
@@ -41,10 +44,11 @@ impl Monitor<Balancing> for Weights {
             return Verdict::Ok;
         };
         let age = at.since(since);
-        if used == weight
-            || sent.balancer.pool.candidates.panic
-            || age <= with_drift(sent.settings().detection_bound())
-        {
+        let is_due =
+            !sent.balancer.pool.candidates.panic && age > with_drift(sent.settings().detection_bound());
+        self.judged += u64::from(is_due);
+        self.excused += u64::from(!is_due && used != weight);
+        if used == weight || !is_due {
             return Verdict::Ok;
         }
         let summary = format!(
@@ -57,5 +61,9 @@ impl Monitor<Balancing> for Weights {
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
         self.current.remove(&node);
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("attempts", self.judged, self.excused))
     }
 }

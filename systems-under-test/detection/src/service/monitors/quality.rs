@@ -1,5 +1,6 @@
 //! The quality of service of a detector, measured against the true crashes.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -18,6 +19,9 @@ pub(super) struct DetectionTime {
     times: Vec<Duration>,
     /// How often a peer returned unnoticed, although it was down for as long as a timely observer can need.
     missed: usize,
+    /// All pairs so far. Those that a restart, a crash or the end of the run cuts short are excused.
+    pairs: u64,
+    was_late: bool,
 }
 
 impl DetectionTime {
@@ -49,6 +53,7 @@ impl Monitor<Detection> for DetectionTime {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
         let verdict = self.check(at);
+        self.was_late |= !matches!(verdict, Verdict::Ok);
         match *event {
             Event::DeclaredFailed { peer } => {
                 self.times.extend(self.undetected.remove(&(node, peer)).map(|crashed| at.since(crashed)));
@@ -70,6 +75,7 @@ impl Monitor<Detection> for DetectionTime {
         for observer in
             world.cluster().peers(node).filter(|&observer| opinion(observer, node, world).is_some())
         {
+            self.pairs += u64::from(!self.undetected.contains_key(&(observer, node)));
             self.undetected.entry((observer, node)).or_insert(at);
         }
         Verdict::Ok
@@ -91,6 +97,11 @@ impl Monitor<Detection> for DetectionTime {
                 ..Figure::time("longest detection time", longest)
             },
         ]
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        let judged = (self.times.len() + self.missed).max(self.was_late.into()) as u64;
+        Some(Coverage::new("detections", self.pairs, 0).judged_at_most(judged))
     }
 }
 
@@ -164,5 +175,9 @@ impl Monitor<Detection> for FalseAlarms {
                 .about("the share of rounds in which an observer trusted a running peer"),
             Figure { at_most, ..Figure::count("false alarms", self.alarms.into()) },
         ]
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("opinions", self.opinions, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! An observer declares a failure neither too late nor too early, counted in its own rounds.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
@@ -50,11 +51,12 @@ impl Silences {
 pub(super) struct Completeness {
     settings: Settings,
     silences: Silences,
+    judged: u64,
 }
 
 impl Completeness {
     pub(super) fn new(settings: Settings) -> Completeness {
-        Completeness { settings, silences: Silences::default() }
+        Completeness { settings, silences: Silences::default(), judged: 0 }
     }
 }
 
@@ -71,9 +73,12 @@ impl Monitor<Detection> for Completeness {
         let peers = self.silences.update(node, event, world);
         let Event::Round = event else { return Verdict::Ok };
         let most = self.settings.most_rounds(peers.len() + 1);
-        let overlooked = peers.iter().find(|&(&peer, silence)| {
-            silence.rounds >= most && world.node(peer).is_none() && opinion(node, peer, world).is_some()
-        });
+        let mut due = peers
+            .iter()
+            .filter(|&(&peer, silence)| silence.rounds >= most && world.node(peer).is_none())
+            .peekable();
+        self.judged += u64::from(due.peek().is_some());
+        let overlooked = due.find(|&(&peer, _)| opinion(node, peer, world).is_some());
         let Some((&peer, &Silence { rounds, .. })) = overlooked else { return Verdict::Ok };
         let summary = format!(
             "{node} trusts the crashed {peer} after {rounds} rounds without news of it; {most} must be enough"
@@ -87,6 +92,10 @@ impl Monitor<Detection> for Completeness {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("rounds after a crash", self.judged, 0))
+    }
 }
 
 #[derive(Clone)]
@@ -94,11 +103,12 @@ pub(super) struct Accuracy {
     settings: Settings,
     /// With gossip, the rounds count from the beginning of a suspicion.
     silences: Silences,
+    judged: u64,
 }
 
 impl Accuracy {
     pub(super) fn new(settings: Settings) -> Accuracy {
-        Accuracy { settings, silences: Silences::default() }
+        Accuracy { settings, silences: Silences::default(), judged: 0 }
     }
 }
 
@@ -123,6 +133,7 @@ impl Monitor<Detection> for Accuracy {
             _ => return Verdict::Ok,
         };
         let (rounds, fewest) = (peers[&peer].rounds, self.settings.fewest_rounds());
+        self.judged += 1;
         if rounds >= fewest {
             return Verdict::Ok;
         }
@@ -130,5 +141,9 @@ impl Monitor<Detection> for Accuracy {
             "{node} declared {peer} failed in round {rounds} after the last news of it; it must listen for {fewest} rounds"
         );
         violated(self.name(), at, peer, summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("declared failures", self.judged, 0))
     }
 }

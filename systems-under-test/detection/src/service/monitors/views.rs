@@ -1,5 +1,6 @@
 //! Opinions become right, and never go back to older news.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
@@ -13,11 +14,12 @@ pub(super) struct ViewsConverge {
     settings: Settings,
     /// Observers with a wrong opinion of a peer: its true weight, and since when they miss it.
     wrong: SortedMap<(NodeId, NodeId), (u64, Time)>,
+    cases: Coverage,
 }
 
 impl ViewsConverge {
     pub(super) const fn new(settings: Settings) -> ViewsConverge {
-        ViewsConverge { settings, wrong: SortedMap::new() }
+        ViewsConverge { settings, wrong: SortedMap::new(), cases: Coverage::new("rounds", 0, 0) }
     }
 }
 
@@ -32,8 +34,15 @@ impl Monitor<Detection> for ViewsConverge {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
         let Event::Round = event else { return Verdict::Ok };
-        let Some(calm) = world.calm_since() else { return Verdict::Ok };
+        let Some(calm) = world.calm_since() else {
+            self.cases.excused += 1;
+            return Verdict::Ok;
+        };
         let within = self.settings.converges_within(world.cluster().nodes().len());
+        // The first rounds of a run need no excuse.
+        if calm > Time::ZERO || at.since(calm) > within {
+            self.cases.count(at.since(calm) > within);
+        }
         for peer in world.cluster().peers(node) {
             let believed = opinion(node, peer, world);
             let before = self.wrong.remove(&(node, peer));
@@ -53,10 +62,17 @@ impl Monitor<Detection> for ViewsConverge {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
+    }
 }
 
 #[derive(Clone, Default)]
-pub(super) struct NewsMovesForward(SortedMap<(NodeId, NodeId), News>);
+pub(super) struct NewsMovesForward {
+    known: SortedMap<(NodeId, NodeId), News>,
+    judged: u64,
+}
 
 impl Monitor<Detection> for NewsMovesForward {
     fn name(&self) -> &'static str {
@@ -69,7 +85,9 @@ impl Monitor<Detection> for NewsMovesForward {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
         let (Event::Learned(news) | Event::Concluded(news)) = *event else { return Verdict::Ok };
-        match self.0.insert((node, news.member), news) {
+        let known = self.known.insert((node, news.member), news);
+        self.judged += u64::from(known.is_some());
+        match known {
             Some(known) if known.rank() > news.rank() => violated(
                 self.name(),
                 at,
@@ -81,13 +99,20 @@ impl Monitor<Detection> for NewsMovesForward {
     }
 
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
-        self.0.retain(|&(observer, _), _| observer != node);
+        self.known.retain(|&(observer, _), _| observer != node);
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("updates", self.judged, 0))
     }
 }
 
 #[derive(Clone, Default)]
-pub(super) struct BootsGrow(SortedMap<NodeId, u64>);
+pub(super) struct BootsGrow {
+    boots: SortedMap<NodeId, u64>,
+    judged: u64,
+}
 
 impl Monitor<Detection> for BootsGrow {
     fn name(&self) -> &'static str {
@@ -100,7 +125,9 @@ impl Monitor<Detection> for BootsGrow {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
         let Event::Started { boot } = *event else { return Verdict::Ok };
-        match self.0.insert(node, boot) {
+        let before = self.boots.insert(node, boot);
+        self.judged += u64::from(before.is_some());
+        match before {
             Some(before) if before >= boot => violated(
                 self.name(),
                 at,
@@ -109,5 +136,9 @@ impl Monitor<Detection> for BootsGrow {
             ),
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("restarts", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Answers are recent: those of name servers by their health checks, those of resolvers by the TTL.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violated;
@@ -15,11 +16,16 @@ pub(super) struct DeadEndpointsLeave {
     settings: Settings,
     /// The latest crash of each node.
     crashed: SortedMap<NodeId, Time>,
+    cases: Coverage,
 }
 
 impl DeadEndpointsLeave {
     pub(super) const fn new(settings: &Settings) -> DeadEndpointsLeave {
-        DeadEndpointsLeave { settings: *settings, crashed: SortedMap::new() }
+        DeadEndpointsLeave {
+            settings: *settings,
+            crashed: SortedMap::new(),
+            cases: Coverage::new("answers", 0, 0),
+        }
     }
 }
 
@@ -35,12 +41,20 @@ impl Monitor<Dns> for DeadEndpointsLeave {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
         let Event::Answered { reply, healthy, .. } = event else { return Verdict::Ok };
         let servers = self.settings.jobs(world.cluster()).endpoints;
+        // A node that answers was up in this step, even if it has crashed later in it.
+        let down_since = |server: NodeId| {
+            self.crashed.get(&server).copied().filter(|_| server != node && world.node(server).is_none())
+        };
+        let must_have_left = |crashed: Time| {
+            *healthy != Endpoints::NONE && at.since(crashed) > with_drift(self.settings.check_timeout)
+        };
+        if let Some(earliest) = servers.iter().copied().filter_map(down_since).min() {
+            self.cases.count(must_have_left(earliest));
+        }
         for (endpoint, _) in reply.answer.records().iter() {
             let server = servers[usize::from(endpoint.0)];
-            // A node that answers was up in this step, even if it has crashed later in it.
-            let is_down = server != node && world.node(server).is_none();
-            let Some(&crashed) = self.crashed.get(&server).filter(|_| is_down) else { continue };
-            if *healthy != Endpoints::NONE && at.since(crashed) > with_drift(self.settings.check_timeout) {
+            let Some(crashed) = down_since(server) else { continue };
+            if must_have_left(crashed) {
                 let summary = format!(
                     "{node} answered with {endpoint:?}, which is {server} and has been down since {crashed}"
                 );
@@ -55,6 +69,10 @@ impl Monitor<Dns> for DeadEndpointsLeave {
         self.crashed.insert(node, at);
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.cases)
+    }
 }
 
 #[derive(Clone)]
@@ -62,11 +80,12 @@ pub(super) struct TtlRespected {
     lifetimes: Lifetimes,
     /// When a name server last sent each answer to each resolver, and with which TTL.
     sent: SortedMap<(Answer, Address), (Time, Duration)>,
+    judged: u64,
 }
 
 impl TtlRespected {
     pub(super) const fn new(lifetimes: Lifetimes) -> TtlRespected {
-        TtlRespected { lifetimes, sent: SortedMap::new() }
+        TtlRespected { lifetimes, sent: SortedMap::new(), judged: 0 }
     }
 }
 
@@ -93,6 +112,7 @@ impl Monitor<Dns> for TtlRespected {
             }
             Answer::Records(..) | Answer::NoSuchName => Duration::ZERO,
         };
+        self.judged += 1;
         // The clients that wait for a reply get it even if its TTL is shorter than its journey.
         let life = |ttl: Duration| with_drift((ttl + extension).max(self.lifetimes.query_timeout));
         let source = match self.sent.get(&(reply.answer, node.into())) {
@@ -109,5 +129,9 @@ impl Monitor<Dns> for TtlRespected {
             format!("{node} answered {to} with {reply:?}, but {source}"),
             Vec::new(),
         )
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("answers", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Clients follow their answers: they leave old endpoints in time, and choose new ones by weight.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -16,11 +17,12 @@ pub(super) struct ConnectionsExpire {
     /// When the last answer expires that named an endpoint to a client.
     expires: SortedMap<(Address, Endpoint), Time>,
     longest: Duration,
+    judged: u64,
 }
 
 impl ConnectionsExpire {
     pub(super) const fn new(lifetimes: Lifetimes) -> ConnectionsExpire {
-        ConnectionsExpire { lifetimes, expires: SortedMap::new(), longest: Duration::ZERO }
+        ConnectionsExpire { lifetimes, expires: SortedMap::new(), longest: Duration::ZERO, judged: 0 }
     }
 }
 
@@ -47,6 +49,7 @@ impl Monitor<Dns> for ConnectionsExpire {
             true => ("connected", Duration::ZERO),
             false => ("sent a request", self.lifetimes.connection_age),
         };
+        self.judged += 1;
         if late <= limit {
             return Verdict::Ok;
         }
@@ -60,6 +63,10 @@ impl Monitor<Dns> for ConnectionsExpire {
     fn figures(&self) -> Vec<Figure> {
         vec![Figure::time("longest use after the TTL", self.longest).at_most(self.lifetimes.connection_age)]
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("requests", self.judged, 0))
+    }
 }
 
 /// By Hoeffding's inequality, the squared error of a count over `n` draws exceeds `n` times this with a probability below 10⁻¹².
@@ -72,6 +79,7 @@ pub(super) struct ConnectionsByWeight {
     connections: f64,
     expected: [f64; Endpoint::LIMIT as usize],
     counted: [f64; Endpoint::LIMIT as usize],
+    excused: u64,
 }
 
 impl Monitor<Dns> for ConnectionsByWeight {
@@ -89,7 +97,11 @@ impl Monitor<Dns> for ConnectionsByWeight {
         }
         let Event::Requested { client, endpoint, connects: true, .. } = *event else { return Verdict::Ok };
         let Some((records, answered)) = self.answers.remove(&client) else { return Verdict::Ok };
-        if records.iter().count() < 2 || world.calm_since().is_none_or(|calm| calm > answered) {
+        if records.iter().count() < 2 {
+            return Verdict::Ok;
+        }
+        if world.calm_since().is_none_or(|calm| calm > answered) {
+            self.excused += 1;
             return Verdict::Ok;
         }
         for (endpoint, record) in records.iter() {
@@ -106,5 +118,9 @@ impl Monitor<Dns> for ConnectionsByWeight {
             "{node} received {counted} of {all} connections; its weight gives it about {expected:.0}"
         );
         violated(self.name(), at, node.to_string(), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("connections", self.connections as u64, self.excused))
     }
 }

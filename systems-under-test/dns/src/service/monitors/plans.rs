@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violated;
@@ -19,6 +20,7 @@ const SHOWN: usize = 5;
 pub(super) struct PlansMoveForward {
     active: SortedMap<NodeId, Version>,
     commands: LatestCommands,
+    judged: u64,
 }
 
 impl Monitor<Dns> for PlansMoveForward {
@@ -36,7 +38,9 @@ impl Monitor<Dns> for PlansMoveForward {
         let Some(active) = zone(node, world).and_then(|zone| zone.active_version(SERVICE)) else {
             return Verdict::Ok;
         };
-        let Some(newer) = self.active.insert(node, active).filter(|&before| before > active) else {
+        let before = self.active.insert(node, active);
+        self.judged += u64::from(before.is_some_and(|before| before != active));
+        let Some(newer) = before.filter(|&before| before > active) else {
             return Verdict::Ok;
         };
         let summary = format!("{node} replaced plan {newer} by the older plan {active}");
@@ -47,6 +51,10 @@ impl Monitor<Dns> for PlansMoveForward {
         self.active.remove(&node);
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("plan changes", self.judged, 0))
+    }
 }
 
 #[derive(Clone)]
@@ -54,13 +62,15 @@ pub(super) struct PlansTakeEffect {
     within: Duration,
     /// For each name server, a plan that is not active yet, and since when it is known.
     waiting: SortedMap<NodeId, (Version, Time)>,
+    judged: u64,
+    excused: u64,
 }
 
 impl PlansTakeEffect {
     /// The bound allows for elections, and for a few commands that the network loses even without faults.
     pub(super) fn new(settings: &Settings) -> PlansTakeEffect {
         let within = settings.raft.election_timeout_max * 5 + settings.enactor_cycle() * 3;
-        PlansTakeEffect { within, waiting: SortedMap::new() }
+        PlansTakeEffect { within, waiting: SortedMap::new(), judged: 0, excused: 0 }
     }
 }
 
@@ -79,19 +89,30 @@ impl Monitor<Dns> for PlansTakeEffect {
         let Some((latest, _)) = zone.latest(SERVICE) else { return Verdict::Ok };
         let (plan, since) = *self.waiting.entry(node).or_insert((latest, at));
         if zone.active_version(SERVICE) >= Some(plan) {
+            self.judged += 1;
             self.waiting.insert(node, (latest, at));
             return Verdict::Ok;
         }
         if world.calm_since().is_none_or(|calm| at.since(calm.max(since)) <= self.within) {
+            // A short wait is normal, unless a fault has prolonged it.
+            self.excused += u64::from(at.since(since) > self.within);
             return Verdict::Ok;
         }
+        self.judged += 1;
         let summary = format!("plan {plan} is not active on {node} after {} without faults", self.within);
         violated(self.name(), at, format!("plan {plan}"), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("answers", self.judged, self.excused))
     }
 }
 
 #[derive(Clone, Default)]
-pub(super) struct NameResolves(LatestCommands);
+pub(super) struct NameResolves {
+    commands: LatestCommands,
+    judged: u64,
+}
 
 impl Monitor<Dns> for NameResolves {
     fn name(&self) -> &'static str {
@@ -104,15 +125,16 @@ impl Monitor<Dns> for NameResolves {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
         if let Event::Executed { index, command } = *event {
-            self.0.add(at, index, command);
+            self.commands.add(at, index, command);
         }
         let Event::Answered { to, reply, .. } = event else { return Verdict::Ok };
         let Some(zone) = zone(node, world) else { return Verdict::Ok };
+        self.judged += 1;
         let told = format!("{node} told {to} that the name");
         let summary = match (reply.answer, zone.active_version(SERVICE)) {
             (Answer::NoSuchName, Some(plan)) => {
                 let summary = format!("{told} does not exist: the active plan {plan} was deleted");
-                return violated(self.name(), at, format!("plan {plan}"), summary, self.0.lines());
+                return violated(self.name(), at, format!("plan {plan}"), summary, self.commands.lines());
             }
             (Answer::NoSuchName, None) if zone.is_empty() => {
                 format!("{told} does not exist, before it had loaded the zone")
@@ -121,6 +143,10 @@ impl Monitor<Dns> for NameResolves {
             _ => return Verdict::Ok,
         };
         violated(self.name(), at, node.to_string(), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("answers", self.judged, 0))
     }
 }
 
