@@ -39,7 +39,7 @@ pub fn monitors_with_detection<S: Embeds<Store> + Embeds<RegionRaft>>(
     let mut monitors = vec![
         fenced::Fenced::new(settings).lift(&Group::ALL),
         streams::RegionsMatch::default().lift(&Group::ALL),
-        streams::ExecutedOnce.lift(&Group::ALL),
+        streams::ExecutedOnce::default().lift(&Group::ALL),
         conflicts::Conflicts::new(settings).lift(&Group::ALL),
         losses::Losses::new(settings, detection.max(AFTERMATH)).lift(&Group::ALL),
         convergence::Convergence::new(settings).lift(&Group::ALL),

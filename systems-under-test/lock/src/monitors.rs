@@ -28,7 +28,7 @@ pub(crate) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Lock>>> {
         Box::new(grants::TokensGrow::default()),
         Box::new(grants::Exclusive::default()),
         Box::new(grants::Fifo::default()),
-        Box::new(sessions::HeldByTheLiving),
+        Box::new(sessions::HeldByTheLiving::default()),
         Box::new(sessions::SessionsLive::new(settings.session_ttl)),
         Box::new(sessions::SessionsEnd::new(settings.session_ttl)),
     ];

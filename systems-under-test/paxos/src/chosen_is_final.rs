@@ -36,18 +36,26 @@ pub(crate) struct Proposals<V> {
     issued: SortedMap<(u64, Ballot), (V, NodeId)>,
     /// The chosen proposal with the lowest ballot in each instance.
     chosen: SortedMap<u64, Ballot>,
+    judged: u64,
 }
 
 impl<V> Default for Proposals<V> {
     fn default() -> Proposals<V> {
-        Proposals { issued: SortedMap::new(), chosen: SortedMap::new() }
+        Proposals { issued: SortedMap::new(), chosen: SortedMap::new(), judged: 0 }
     }
 }
 
 impl<V: Copy + Debug + PartialEq> Proposals<V> {
+    /// How many steps were compared with an earlier proposal.
+    pub(crate) const fn judged(&self) -> u64 {
+        self.judged
+    }
+
     /// Adds a step that `server` took, and checks its instance.
     pub(crate) fn check(&mut self, at: Time, server: NodeId, step: Step<V>) -> Verdict {
         let Step { instance, ballot, value, chosen } = step;
+        self.judged +=
+            u64::from(self.chosen.contains_key(&instance) || self.issued.contains_key(&(instance, ballot)));
         let &mut (first, by) = self.issued.entry((instance, ballot)).or_insert((value, server));
         if chosen {
             let lowest = self.chosen.entry(instance).or_insert(ballot);

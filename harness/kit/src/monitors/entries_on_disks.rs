@@ -1,5 +1,6 @@
 //! Durability, checked against the disks. Unsynced writes do not count.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
@@ -24,7 +25,10 @@ impl DurableLogs {
 
 /// An entry is on all disks on which a node claims it to be.
 #[derive(Clone, Debug, Default)]
-pub struct EntriesOnDisks(DurableLogs);
+pub struct EntriesOnDisks {
+    logs: DurableLogs,
+    judged: u64,
+}
 
 impl<P: Monitored> PartMonitor<P> for EntriesOnDisks {
     fn name(&self) -> &'static str {
@@ -37,7 +41,12 @@ impl<P: Monitored> PartMonitor<P> for EntriesOnDisks {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &P::Event, group: &dyn GroupView<P>) -> Verdict {
         let Some(Claim::Durable { index, log, on }) = P::claim(event) else { return Verdict::Ok };
-        check(at, node, index, on, group.nodes(), &mut |id| self.0.has(id, index, log, group))
+        self.judged += 1;
+        check(at, node, index, on, group.nodes(), &mut |id| self.logs.has(id, index, log, group))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("entries", self.judged, 0))
     }
 }
 

@@ -1,5 +1,6 @@
 //! State machine safety. A wrong state may do harm only much later, when its replica becomes the leader.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 
 use super::{Claim, Monitored, StateAt, violated};
@@ -12,6 +13,7 @@ const NAME: &str = "equal-states";
 pub struct EqualStates {
     /// For each index: the committed state, or else the tentative state of the latest log.
     seen: Vec<Option<Seen>>,
+    judged: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -28,6 +30,8 @@ impl EqualStates {
         if self.seen.len() <= slot {
             self.seen.resize(slot + 1, None);
         }
+        let comparable = |old: Seen| old.state.log == new.state.log || old.committed && new.committed;
+        self.judged += u64::from(self.seen[slot].is_some_and(comparable));
         let old = self.seen[slot].get_or_insert(new);
         let difference = if old.state.log == new.state.log && old.state != new.state {
             format!("have the same log up to entry {index}, but different states")
@@ -59,6 +63,10 @@ impl<P: Monitored> PartMonitor<P> for EqualStates {
             Some(Claim::Tentative(state)) => self.compare(at, Seen { state, node, committed: false }),
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("states", self.judged, 0))
     }
 }
 

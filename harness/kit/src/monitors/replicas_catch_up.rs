@@ -1,5 +1,6 @@
 //! Clients do not notice a replica that stays behind, until the group needs it.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 
 use super::{Claim, Monitored, StateAt, violated};
@@ -13,13 +14,15 @@ pub struct ReplicasCatchUp {
     lag: Duration,
     /// When the committed log grew, and up to which entry.
     committed: Vec<(Time, Index)>,
+    judged: u64,
+    excused: u64,
 }
 
 impl ReplicasCatchUp {
     /// Entries that were committed less than `lag` before the end may still be in flight.
     #[must_use]
     pub const fn within(lag: Duration) -> ReplicasCatchUp {
-        ReplicasCatchUp { lag, committed: Vec::new() }
+        ReplicasCatchUp { lag, committed: Vec::new(), judged: 0, excused: 0 }
     }
 }
 
@@ -43,12 +46,21 @@ impl<P: Monitored> PartMonitor<P> for ReplicasCatchUp {
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<P>) -> Verdict {
         let Some(&(since, due)) = self.committed.iter().rfind(|&&(since, _)| since + self.lag <= at) else {
+            if !self.committed.is_empty() {
+                let is_replica =
+                    |&&node: &&NodeId| group.part(node).is_none_or(|part| part.applied().is_some());
+                self.excused += group.nodes().iter().filter(is_replica).count() as u64;
+            }
             return Verdict::Ok;
         };
         for &node in group.nodes() {
-            if let Some(applied) = group.part(node).and_then(P::applied)
-                && applied < due
-            {
+            let Some(part) = group.part(node) else {
+                self.excused += 1;
+                continue;
+            };
+            let Some(applied) = part.applied() else { continue };
+            self.judged += 1;
+            if applied < due {
                 let summary =
                     format!("entry {due} was committed at {since}, but {node} ends at entry {applied}");
                 let verdict = violated(NAME, at, node.to_string(), summary, Vec::new());
@@ -56,5 +68,9 @@ impl<P: Monitored> PartMonitor<P> for ReplicasCatchUp {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("replicas", self.judged, self.excused))
     }
 }

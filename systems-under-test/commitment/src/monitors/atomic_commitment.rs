@@ -15,6 +15,7 @@
 
 use std::fmt::Display;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::{SortedMap, SortedSet};
@@ -31,6 +32,8 @@ pub(crate) struct AtomicCommitment<T> {
     recovery: Duration,
     journals: Journals,
     transactions: SortedMap<T, Transaction>,
+    judged: u64,
+    excused: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -46,7 +49,13 @@ struct Transaction {
 impl<T: Copy + Ord + Display> AtomicCommitment<T> {
     /// Once all faults are over, no participant may stay blocked for longer than `recovery`.
     pub(crate) fn new(recovery: Duration) -> AtomicCommitment<T> {
-        AtomicCommitment { recovery, journals: Journals::default(), transactions: SortedMap::new() }
+        AtomicCommitment {
+            recovery,
+            journals: Journals::default(),
+            transactions: SortedMap::new(),
+            judged: 0,
+            excused: 0,
+        }
     }
 
     /// Processes the records that have reached the disk of a node.
@@ -69,6 +78,7 @@ impl<T: Copy + Ord + Display> AtomicCommitment<T> {
 
     /// AC1 and AC2.
     fn decided(&mut self, at: Time, node: NodeId, txn: T, decision: Decision) -> Verdict {
+        self.judged += 1;
         let transaction = self.transactions.entry(txn).or_default();
         if let Some(before) = transaction.decisions.insert(node, decision)
             && before != decision
@@ -127,6 +137,7 @@ impl<S: Commitment> Monitor<S> for AtomicCommitment<S::TxnId> {
             }
             Some(Step::Decided(txn, decision)) => self.decided(at, node, txn, decision),
             Some(Step::DecidedUnanimously(txn, Decision::Abort)) => {
+                self.judged += 1;
                 let transaction = self.transactions.entry(txn).or_default();
                 violated(
                     at,
@@ -153,20 +164,26 @@ impl<S: Commitment> Monitor<S> for AtomicCommitment<S::TxnId> {
             verdict = verdict.and(self.read(at, node, world));
         }
         let serves = |node: NodeId| world.node(node).is_some_and(|node| node.role() != Role::STOPPED);
-        if !serves(nodes[0]) {
-            return verdict;
-        }
+        let coordinator_serves = serves(nodes[0]);
         for &node in &nodes {
             for txn in world.node(node).map(S::undecided).unwrap_or_default() {
                 let Some(transaction) = self.transactions.get(&txn) else { continue };
-                if transaction.voted.is_some_and(|voted| at.since(voted) > self.recovery) {
+                let Some(voted) = transaction.voted else { continue };
+                if coordinator_serves && at.since(voted) > self.recovery {
+                    self.judged += 1;
                     let summary = format!("AC5: all faults are over, but {node} never decided");
                     let blocked = violated(at, txn, summary, transaction);
                     verdict = verdict.and(blocked.after_settling(at, self.recovery, &world.faults()));
+                } else {
+                    self.excused += 1;
                 }
             }
         }
         verdict
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("decisions", self.judged, self.excused))
     }
 }
 

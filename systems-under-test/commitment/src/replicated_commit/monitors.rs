@@ -4,6 +4,7 @@
 //! locks and blocks all reads or all transfers, which the check `recovers` reports.
 
 use stormglass_consensus::raft::Raft;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -41,6 +42,7 @@ struct AtomicCommitment {
     layout: Option<Layout>,
     transactions: SortedMap<Transaction, Progress>,
     forgotten: Transaction,
+    judged: u64,
 }
 
 #[derive(Clone, Default)]
@@ -131,18 +133,25 @@ impl Monitor<ReplicatedCommit> for AtomicCommitment {
                 let mut forgotten =
                     transactions.range(std::mem::replace(&mut self.forgotten, through)..=through);
                 let orphan = forgotten.find(|(_, progress)| progress.orphaned().is_some());
-                let Some((&txn, progress)) = orphan else { return Verdict::Ok };
-                (txn, progress.orphaned())
+                orphan.map_or((through, None), |(&txn, progress)| (txn, progress.orphaned()))
             }
             _ => return Verdict::Ok,
         };
+        self.judged += 1;
         wrong.map_or(Verdict::Ok, |summary| violated(self.name(), at, txn, summary))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("transaction steps", self.judged, 0))
     }
 }
 
 /// Tracks the transaction of every request.
 #[derive(Clone, Default)]
-struct BegunOnce(SortedMap<(u64, ClientId), Transaction>);
+struct BegunOnce {
+    begun: SortedMap<(u64, ClientId), Transaction>,
+    judged: u64,
+}
 
 impl Monitor<ReplicatedCommit> for BegunOnce {
     fn name(&self) -> &'static str {
@@ -161,11 +170,16 @@ impl Monitor<ReplicatedCommit> for BegunOnce {
         _world: &dyn View<ReplicatedCommit>,
     ) -> Verdict {
         let Event::Preparing { txn, client, sequence, op } = *event else { return Verdict::Ok };
-        let first = *self.0.entry((sequence, client)).or_insert(txn);
+        self.judged += 1;
+        let first = *self.begun.entry((sequence, client)).or_insert(txn);
         if first == txn {
             return Verdict::Ok;
         }
         violated(self.name(), at, txn, format!("`{op}` of {client} has already begun as transaction {first}"))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("requests", self.judged, 0))
     }
 }
 

@@ -19,8 +19,8 @@ use crate::monitors::{AtomicCommitment, Commitment, Step};
 pub(super) fn all(variant: Variant, recovery: Duration) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
     vec![
         Box::new(AtomicCommitment::new(recovery)),
-        Box::new(states_on_disk::StatesOnDisk),
-        Box::new(decided_by_quorum::DecidedByQuorum { variant }),
+        Box::new(states_on_disk::StatesOnDisk::default()),
+        Box::new(decided_by_quorum::DecidedByQuorum::new(variant)),
     ]
 }
 

@@ -19,7 +19,7 @@ pub(super) fn all(recovery: Duration) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {
     vec![
         Box::new(AtomicCommitment::new(recovery)),
         Box::new(told_as_decided::ToldAsDecided::default()),
-        Box::new(votes_on_disk::VotesOnDisk),
+        Box::new(votes_on_disk::VotesOnDisk::default()),
     ]
 }
 

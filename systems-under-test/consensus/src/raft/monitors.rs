@@ -29,11 +29,11 @@ pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(group: &Group) -> Vec<Box
         leader_completeness::LeaderCompleteness::default().lift(group),
         state_machine_safety::StateMachineSafety::default().lift(group),
         committed_on_durable_quorum::CommittedOnDurableQuorum::default().lift(group),
-        votes_on_disk::VotesOnDisk.lift(group),
+        votes_on_disk::VotesOnDisk::default().lift(group),
         no_regress::NoRegress::default().lift(group),
     ];
     if M::ADMINISTERED {
-        monitors.push(configurations::ConfigurationInLog.lift(group));
+        monitors.push(configurations::ConfigurationInLog::default().lift(group));
         monitors.push(configurations::OneChangeAtATime::default().lift(group));
         monitors.push(configurations::ElectedByVoters::default().lift(group));
     }

@@ -1,5 +1,6 @@
 //! The conflict rule of active–active mode.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -14,11 +15,13 @@ pub(super) struct Conflicts {
     mode: Mode,
     /// For each region and key at its latest answer: the stamp, and the length of the region's own stream.
     seen: SortedMap<(Region, u64), (Stamp, u64)>,
+    judged: u64,
+    excused: u64,
 }
 
 impl Conflicts {
     pub(super) const fn new(settings: &StoreSettings) -> Conflicts {
-        Conflicts { mode: settings.mode, seen: SortedMap::new() }
+        Conflicts { mode: settings.mode, seen: SortedMap::new(), judged: 0, excused: 0 }
     }
 }
 
@@ -36,10 +39,17 @@ impl PartMonitor<Store> for Conflicts {
             return Verdict::Ok;
         };
         let (region, key) = (ack.region, ack.request.op.key());
-        let Some(state) = state_of(node, nodes) else { return Verdict::Ok };
+        let Some(state) = state_of(node, nodes) else {
+            self.excused += u64::from(ack.is_write());
+            return Verdict::Ok;
+        };
         let Some(&(stamp, value)) = state.data.values.get(&key) else { return Verdict::Ok };
         match self.seen.insert((region, key), (stamp, state.own_stream().len())) {
-            Some((before, length)) if ack.is_write() && ack.record.position > length && stamp <= before => {
+            Some((before, length)) if ack.is_write() && ack.record.position > length => {
+                self.judged += 1;
+                if stamp > before {
+                    return Verdict::Ok;
+                }
                 let summary = format!(
                     "region {region} acknowledged {:?}, but kept its earlier value {value}",
                     ack.request
@@ -56,6 +66,7 @@ impl PartMonitor<Store> for Conflicts {
         }
         for state in nodes.nodes().iter().filter_map(|&node| state_of(node, nodes)) {
             for (&key, &((_, origin), value)) in winners(state).iter() {
+                self.judged += 1;
                 if state.get(key) != Some(value) {
                     let summary = format!(
                         "value {value} from region {origin} wins key {key}, but region {} has another",
@@ -66,6 +77,10 @@ impl PartMonitor<Store> for Conflicts {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("writes", self.judged, self.excused))
     }
 }
 

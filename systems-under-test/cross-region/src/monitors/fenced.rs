@@ -1,5 +1,6 @@
 //! Epochs and fencing.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
@@ -11,6 +12,7 @@ use crate::{Appointment, Epoch, Mode, RecordId, Region, Regions, Store, StoreEve
 pub(super) struct Fenced {
     settings: StoreSettings,
     epochs: SortedMap<Epoch, Fence>,
+    judged: u64,
 }
 
 #[derive(Clone)]
@@ -23,13 +25,14 @@ struct Fence {
 
 impl Fenced {
     pub(super) const fn new(settings: &StoreSettings) -> Fenced {
-        Fenced { settings: *settings, epochs: SortedMap::new() }
+        Fenced { settings: *settings, epochs: SortedMap::new(), judged: 0 }
     }
 
     /// The region that has broken a rule with this event, and how.
     fn mistake(&mut self, event: &StoreEvent, nodes: Nodes<'_>) -> Option<(Region, String)> {
         match *event {
             StoreEvent::Entered(region, appointment) => {
+                self.judged += u64::from(self.epochs.contains_key(&appointment.epoch));
                 let fence = Fence { appointment, regions: SortedMap::new(), begun: false };
                 let first = self.epochs.entry(appointment.epoch).or_insert(fence).appointment;
                 (first != appointment)
@@ -38,7 +41,9 @@ impl Fenced {
             StoreEvent::Stored { region, epoch, origin, last } => {
                 let fence = self.epochs.get_mut(&epoch)?;
                 let before = *fence.regions.entry(region).or_insert(last);
-                let leaks = region != origin && !fence.begun && last != before;
+                let is_fenced = region != origin && !fence.begun;
+                self.judged += u64::from(is_fenced);
+                let leaks = is_fenced && last != before;
                 leaks.then(|| {
                     (region, format!("was fenced for epoch {epoch} at {before:?}, and then added {last:?}"))
                 })
@@ -47,7 +52,9 @@ impl Fenced {
                 let fence = self.epochs.get_mut(&epoch)?;
                 fence.begun = true;
                 let (fenced, needed) = (fence.regions.len(), regions_of(nodes).map(Regions::fencing_quorum)?);
-                (fenced < needed && !self.settings.is_forced(appointment)).then(|| {
+                let needs_quorum = !self.settings.is_forced(appointment);
+                self.judged += u64::from(needs_quorum);
+                (fenced < needed && needs_quorum).then(|| {
                     (
                         primary,
                         format!("begins epoch {epoch} with {fenced} of {needed} necessary regions fenced"),
@@ -56,6 +63,7 @@ impl Fenced {
             }
             StoreEvent::Acknowledged(ref ack) if self.settings.mode != Mode::ActiveActive => {
                 let fence = self.epochs.get(&ack.appointment.epoch)?;
+                self.judged += 1;
                 (ack.region != fence.appointment.primary || !fence.begun).then(|| {
                     (
                         ack.region,
@@ -84,5 +92,9 @@ impl PartMonitor<Store> for Fenced {
             }
             None => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("actions", self.judged, 0))
     }
 }

@@ -1,6 +1,7 @@
 //! Every region executes each record once, with the same effect.
 
 use std::collections::BTreeMap;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_kit::PartMonitor;
 
@@ -9,7 +10,11 @@ use crate::{Record, Region, Store, StoreEvent};
 
 /// For each digest of cursors, the digest of the values and the region that had them first.
 #[derive(Clone, Default)]
-pub(super) struct RegionsMatch(BTreeMap<u64, (u64, Region)>);
+pub(super) struct RegionsMatch {
+    seen: BTreeMap<u64, (u64, Region)>,
+    judged: u64,
+    excused: u64,
+}
 
 impl PartMonitor<Store> for RegionsMatch {
     fn name(&self) -> &'static str {
@@ -22,8 +27,13 @@ impl PartMonitor<Store> for RegionsMatch {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         let StoreEvent::Stored { region, last, .. } = *event else { return Verdict::Ok };
-        let Some(state) = state_of(node, nodes) else { return Verdict::Ok };
-        let (digest, other) = *self.0.entry(state.cursors_digest()).or_insert((state.data.digest, region));
+        let Some(state) = state_of(node, nodes) else {
+            self.excused += 1;
+            return Verdict::Ok;
+        };
+        let known = self.seen.len();
+        let (digest, other) = *self.seen.entry(state.cursors_digest()).or_insert((state.data.digest, region));
+        self.judged += u64::from(self.seen.len() == known);
         if digest == state.data.digest {
             return Verdict::Ok;
         }
@@ -32,11 +42,18 @@ impl PartMonitor<Store> for RegionsMatch {
         );
         violated(self.name(), at, region, summary)
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("states", self.judged, self.excused))
+    }
 }
 
 /// Compares the record of an acknowledged operation with the previous record of its client.
-#[derive(Clone)]
-pub(super) struct ExecutedOnce;
+#[derive(Clone, Default)]
+pub(super) struct ExecutedOnce {
+    judged: u64,
+    excused: u64,
+}
 
 impl PartMonitor<Store> for ExecutedOnce {
     fn name(&self) -> &'static str {
@@ -49,7 +66,10 @@ impl PartMonitor<Store> for ExecutedOnce {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         let StoreEvent::Acknowledged(ack) = event else { return Verdict::Ok };
-        let Some(state) = state_of(node, nodes) else { return Verdict::Ok };
+        let Some(state) = state_of(node, nodes) else {
+            self.excused += 1;
+            return Verdict::Ok;
+        };
         let mut own =
             state.own_stream().records.iter().enumerate().rev().filter_map(|(index, record)| match record {
                 Record::Operation(request, _) if request.client == ack.request.client => {
@@ -57,7 +77,9 @@ impl PartMonitor<Store> for ExecutedOnce {
                 }
                 _ => None,
             });
-        match (own.next(), own.next()) {
+        let (latest, previous) = (own.next(), own.next());
+        self.judged += u64::from(previous.is_some());
+        match (latest, previous) {
             (Some((second, later)), Some((first, earlier))) if later.sequence <= earlier.sequence => {
                 let summary =
                     format!("record {second} is {later:?}, although record {first} already is {earlier:?}");
@@ -65,5 +87,9 @@ impl PartMonitor<Store> for ExecutedOnce {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("operations", self.judged, self.excused))
     }
 }

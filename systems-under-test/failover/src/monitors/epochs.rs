@@ -1,5 +1,6 @@
 //! Checks that each epoch has one writer, and that epochs increase.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -16,6 +17,7 @@ use crate::message::Epoch;
 pub(super) struct OneWriterPerEpoch {
     latest: SortedMap<NodeId, Epoch>,
     writers: SortedMap<Epoch, NodeId>,
+    judged: u64,
 }
 
 impl Monitor<Failover> for OneWriterPerEpoch {
@@ -34,6 +36,7 @@ impl Monitor<Failover> for OneWriterPerEpoch {
                 *latest = epoch.max(*latest);
             }
             Event::Accepted { epoch, from } => {
+                self.judged += 1;
                 let writer = *self.writers.entry(epoch).or_insert(from);
                 let latest = self.latest.get(&node).copied().unwrap_or_default();
                 if epoch < latest || writer != from {
@@ -50,12 +53,17 @@ impl Monitor<Failover> for OneWriterPerEpoch {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("stores", self.judged, 0))
+    }
 }
 
 /// Tracks which incarnation has mounted each copy in each epoch.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MountedOnce {
     mounted: SortedMap<(Epoch, NodeId), u64>,
+    judged: u64,
 }
 
 impl Monitor<Failover> for MountedOnce {
@@ -69,6 +77,7 @@ impl Monitor<Failover> for MountedOnce {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
         let Event::Mounted { epoch, boot } = *event else { return Verdict::Ok };
+        self.judged += 1;
         let first = *self.mounted.entry((epoch, node)).or_insert(boot.0);
         if first == boot.0 {
             return Verdict::Ok;
@@ -76,12 +85,17 @@ impl Monitor<Failover> for MountedOnce {
         let summary = format!("the resource was mounted again in epoch {}, by another incarnation", epoch.0);
         violated(self.name(), at, format!("epoch {}", epoch.0), summary)
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("mounts", self.judged, 0))
+    }
 }
 
 /// Tracks the announced appointments, by the version of the directory. A deposed leader may announce an old one late.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EpochsGrow {
     announced: SortedMap<u64, (Epoch, NodeId)>,
+    judged: u64,
 }
 
 impl Monitor<Failover> for EpochsGrow {
@@ -97,6 +111,7 @@ impl Monitor<Failover> for EpochsGrow {
         let Event::Appointed { epoch, primary, directory } = *event else { return Verdict::Ok };
         let earlier = self.announced.range(..=directory).next_back().map(|(_, earlier)| *earlier);
         self.announced.insert(directory, (epoch, primary));
+        self.judged += u64::from(earlier.is_some());
         match earlier {
             Some((latest, other)) if latest >= epoch && (latest, other) != (epoch, primary) => {
                 let summary =
@@ -105,5 +120,9 @@ impl Monitor<Failover> for EpochsGrow {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("appointments", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Checks that failovers are justified, and that they are not too frequent.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::{SortedMap, SortedSet};
@@ -20,6 +21,7 @@ pub(super) struct MajoritySuspects {
     grace: Duration,
     suspects: SortedMap<NodeId, SortedSet<NodeId>>,
     trusted: SortedMap<(NodeId, NodeId), Time>,
+    judged: u64,
 }
 
 impl MajoritySuspects {
@@ -27,7 +29,13 @@ impl MajoritySuspects {
         // On the controller's clock a report is valid for much less time. But that clock may have been paused.
         let grace = settings.report_valid * 20;
         let detection = settings.detection;
-        MajoritySuspects { detection, grace, suspects: SortedMap::new(), trusted: SortedMap::new() }
+        MajoritySuspects {
+            detection,
+            grace,
+            suspects: SortedMap::new(),
+            trusted: SortedMap::new(),
+            judged: 0,
+        }
     }
 }
 
@@ -44,6 +52,7 @@ impl Monitor<Failover> for MajoritySuspects {
         match *event {
             Event::Suspected { replica, silence } => {
                 self.suspects.entry(replica).or_default().insert(node);
+                self.judged += 1;
                 if silence < self.detection {
                     let summary = format!("{node} suspected {replica} after only {silence} of silence");
                     return violated(self.name(), at, replica.to_string(), summary);
@@ -54,6 +63,7 @@ impl Monitor<Failover> for MajoritySuspects {
                 self.trusted.insert((replica, node), at);
             }
             Event::FailingOver { from, .. } => {
+                self.judged += 1;
                 let observers = CONTROLLERS.nodes(world.cluster());
                 let suspecting = self.suspects.get(&from);
                 let lately = |observer: &&NodeId| {
@@ -76,6 +86,10 @@ impl Monitor<Failover> for MajoritySuspects {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("suspicions and failovers", self.judged, 0))
+    }
 }
 
 /// Tracks the recent failovers of the current incarnation of each controller.
@@ -84,13 +98,14 @@ pub(super) struct NoFlapping {
     window: Duration,
     limit: usize,
     last: Vec<(NodeId, Time)>,
+    judged: u64,
 }
 
 impl NoFlapping {
     pub(super) fn new(settings: Settings) -> NoFlapping {
         // Clocks run at the same rate within 1 %.
         let window = settings.flap_window / 100 * 99;
-        NoFlapping { window, limit: settings.flap_limit as usize, last: Vec::new() }
+        NoFlapping { window, limit: settings.flap_limit as usize, last: Vec::new(), judged: 0 }
     }
 }
 
@@ -113,11 +128,16 @@ impl Monitor<Failover> for NoFlapping {
         self.last.push((node, at));
         self.last.retain(|&(_, began)| at < began + self.window);
         let count = self.last.iter().filter(|(controller, _)| *controller == node).count();
+        self.judged += 1;
         if count <= self.limit {
             return Verdict::Ok;
         }
         let (window, limit) = (self.window, self.limit);
         let summary = format!("the group failed over {count} times within {window}; the limit is {limit}");
         violated(self.name(), at, from.to_string(), summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("failovers", self.judged, 0))
     }
 }

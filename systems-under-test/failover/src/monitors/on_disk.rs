@@ -3,6 +3,7 @@
 //!
 //! A missing epoch does harm only if a node loses power at that moment. This check finds the mistake without a crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
@@ -23,6 +24,7 @@ pub(super) struct EpochsOnDisk {
     executed: Index,
     /// The committed appointments.
     appointments: Vec<(Epoch, Option<NodeId>)>,
+    judged: u64,
 }
 
 /// If the node crashes in the same step, its disk may already hold a later epoch.
@@ -45,6 +47,7 @@ impl Monitor<Failover> for EpochsOnDisk {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Failover>) -> Verdict {
+        self.judged += u64::from(matches!(event, Event::Appointed { .. } | Event::Mounted { .. }));
         let (epoch, wrong) = match *event {
             Event::Executed { index, command } if index > self.executed => {
                 self.executed = index;
@@ -69,5 +72,9 @@ impl Monitor<Failover> for EpochsOnDisk {
             None => Verdict::Ok,
             Some(summary) => violated(self.name(), at, format!("epoch {}", epoch.0), summary),
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("appointments and mounts", self.judged, 0))
     }
 }

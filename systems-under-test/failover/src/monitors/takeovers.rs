@@ -1,5 +1,6 @@
 //! A new primary starts with every store that an earlier primary acknowledges, before or after the takeover.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -44,5 +45,11 @@ impl Monitor<Failover> for TakeoverComplete {
         let Some((epoch, from, store)) = lost else { return Verdict::Ok };
         let summary = format!("{store} was acknowledged, but epoch {epoch} started from {from}");
         violated(self.name(), at, format!("epoch {epoch}"), summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        let inherits = |epoch: Epoch| self.acknowledged.values().any(|store| store.epoch < epoch);
+        let takeovers = self.started.iter().filter(|&(&epoch, _)| inherits(epoch));
+        Some(Coverage::new("takeovers", takeovers.count() as u64, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Resource safety, which holds under all faults.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -16,6 +17,7 @@ use crate::event::Event;
 pub(super) struct Fenced {
     granted: SortedMap<(Token, u64), ClientId>,
     greatest: SortedMap<u64, (Token, ClientId)>,
+    judged: u64,
 }
 
 impl Monitor<Lock> for Fenced {
@@ -38,6 +40,7 @@ impl Monitor<Lock> for Fenced {
             Event::Accepted { lock, client, token } => (lock, client, token),
             _ => return Verdict::Ok,
         };
+        self.judged += 1;
         let owner = self.granted.get(&(token, lock));
         let (greatest, other) = self.greatest.get(&lock).copied().unwrap_or((token, client));
         let summary = if owner != Some(&client) {
@@ -50,5 +53,9 @@ impl Monitor<Lock> for Fenced {
             return Verdict::Ok;
         };
         violated(self.name(), at, format!("lock {lock}"), summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("tokens", self.judged, 0))
     }
 }

@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -19,6 +20,7 @@ use crate::event::{Event, Executed};
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExecutedOnce {
     last: SortedMap<ClientId, (Sequence, Index)>,
+    judged: u64,
 }
 
 impl Monitor<Lock> for ExecutedOnce {
@@ -36,6 +38,7 @@ impl Monitor<Lock> for ExecutedOnce {
         }) = event
         {
             let last = self.last.entry(*client).or_default();
+            self.judged += u64::from(*index > last.1);
             if *index > last.1 && *sequence <= last.0 {
                 let summary =
                     format!("`{op}` of {client} was executed again at index {index}, after index {}", last.1);
@@ -45,6 +48,10 @@ impl Monitor<Lock> for ExecutedOnce {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("requests", self.judged, 0))
+    }
 }
 
 /// Tracks the last token of each lock.
@@ -52,6 +59,7 @@ impl Monitor<Lock> for ExecutedOnce {
 pub(super) struct TokensGrow {
     log: Log,
     last: SortedMap<u64, Token>,
+    judged: u64,
 }
 
 impl Monitor<Lock> for TokensGrow {
@@ -66,12 +74,18 @@ impl Monitor<Lock> for TokensGrow {
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Lock>) -> Verdict {
         let Some(change) = self.log.next(event) else { return Verdict::Ok };
         for (client, lock, token) in change.granted {
-            if let Some(before) = self.last.insert(lock, token).filter(|before| *before >= token) {
+            let before = self.last.insert(lock, token);
+            self.judged += u64::from(before.is_some());
+            if let Some(before) = before.filter(|before| *before >= token) {
                 let summary = format!("{client} was granted token {token} after token {before}");
                 return violated(self.name(), at, format!("lock {lock}"), summary);
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("grants", self.judged, 0))
     }
 }
 
@@ -80,6 +94,7 @@ impl Monitor<Lock> for TokensGrow {
 pub(super) struct Exclusive {
     log: Log,
     holders: SortedMap<u64, ClientId>,
+    judged: u64,
 }
 
 impl Monitor<Lock> for Exclusive {
@@ -96,12 +111,17 @@ impl Monitor<Lock> for Exclusive {
         self.holders
             .retain(|lock, holder| change.ended != Some(*holder) && change.left != Some((*holder, *lock)));
         for (client, lock, _) in change.granted {
+            self.judged += 1;
             if let Some(holder) = self.holders.insert(lock, client) {
                 let summary = format!("{client} was granted the lock while {holder} held it");
                 return violated(self.name(), at, format!("lock {lock}"), summary);
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("grants", self.judged, 0))
     }
 }
 
@@ -110,6 +130,7 @@ impl Monitor<Lock> for Exclusive {
 pub(super) struct Fifo {
     log: Log,
     queues: SortedMap<u64, VecDeque<ClientId>>,
+    judged: u64,
 }
 
 impl Monitor<Lock> for Fifo {
@@ -131,6 +152,7 @@ impl Monitor<Lock> for Fifo {
         }
         for (client, lock, _) in change.granted {
             let queue = self.queues.entry(lock).or_default();
+            self.judged += u64::from(!queue.is_empty());
             if let Some(first) = queue.pop_front().filter(|first| *first != client) {
                 let summary =
                     format!("{client} was granted the lock before {first}, which had waited longer");
@@ -138,5 +160,9 @@ impl Monitor<Lock> for Fifo {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("grants", self.judged, 0))
     }
 }

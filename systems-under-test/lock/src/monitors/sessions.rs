@@ -1,6 +1,7 @@
 //! Sessions live as long as promised, and no longer.
 
 use stormglass_consensus::raft::{self, Raft, Term};
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
@@ -18,8 +19,11 @@ fn server(world: &dyn View<Lock>, node: NodeId) -> Option<&Raft<LockTable>> {
 }
 
 /// Reads the lock table of the server that executed a command.
-#[derive(Clone, Debug)]
-pub(super) struct HeldByTheLiving;
+#[derive(Clone, Debug, Default)]
+pub(super) struct HeldByTheLiving {
+    judged: u64,
+    excused: u64,
+}
 
 impl Monitor<Lock> for HeldByTheLiving {
     fn name(&self) -> &'static str {
@@ -32,11 +36,19 @@ impl Monitor<Lock> for HeldByTheLiving {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Lock>) -> Verdict {
         let Event::Executed(_) = event else { return Verdict::Ok };
-        let Some(table) = server(world, node).and_then(Raft::machine) else { return Verdict::Ok };
+        let Some(table) = server(world, node).and_then(Raft::machine) else {
+            self.excused += 1;
+            return Verdict::Ok;
+        };
+        self.judged += u64::from(table.claims().next().is_some());
         let ended = table.claims().find(|(_, _, session)| table.sessions().all(|(open, _)| open != *session));
         let Some((lock, token, session)) = ended else { return Verdict::Ok };
         let summary = format!("session {session} has ended, but is still in the queue with number {token}");
         violated(self.name(), at, format!("lock {lock}"), summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("lock tables", self.judged, self.excused))
     }
 }
 
@@ -48,25 +60,29 @@ pub(super) struct SessionsLive {
     /// The latest term in which a server became leader. Earlier leaders cannot commit anything any more.
     term: Term,
     heard: SortedMap<ClientId, Time>,
+    judged: u64,
 }
 
 impl SessionsLive {
     pub(super) fn new(ttl: Duration) -> SessionsLive {
         // Clocks run at the same rate within 1 %.
         let lease = ttl / 100 * 99;
-        SessionsLive { log: Log::default(), lease, term: Term::default(), heard: SortedMap::new() }
+        SessionsLive { log: Log::default(), lease, term: Term::default(), heard: SortedMap::new(), judged: 0 }
     }
 
     /// Handles new entries in the log of the leader.
-    fn on_appended(&self, at: Time, leader: &Raft<LockTable>, first: Index, last: Index) -> Verdict {
+    fn on_appended(&mut self, at: Time, leader: &Raft<LockTable>, first: Index, last: Index) -> Verdict {
         for index in first.0..=last.0 {
             let Some(Command::Leader(LockCommand::End { session })) = leader.command(Index(index)) else {
                 continue;
             };
             let client = self.log.sessions.get(&session);
-            if let Some((client, heard)) = client.and_then(|client| Some((client, *self.heard.get(client)?)))
-                && at < heard + self.lease
-            {
+            let Some((client, heard)) = client.and_then(|client| Some((client, *self.heard.get(client)?)))
+            else {
+                continue;
+            };
+            self.judged += 1;
+            if at < heard + self.lease {
                 let after = at.since(heard).rounded();
                 let summary =
                     format!("the leader ends the session of {client} {after} after a message of this client");
@@ -101,6 +117,10 @@ impl Monitor<Lock> for SessionsLive {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("expiries", self.judged, 0))
+    }
 }
 
 /// Tracks for how long the service has been available since it last heard from each client.
@@ -114,12 +134,13 @@ pub(super) struct SessionsEnd {
     available: Duration,
     /// The value of `available` when a server last heard from each client with a session.
     renewed: SortedMap<ClientId, Duration>,
+    judged: u64,
 }
 
 impl SessionsEnd {
     pub(super) fn new(ttl: Duration) -> SessionsEnd {
         let (last, available) = (Time::ZERO, Duration::ZERO);
-        SessionsEnd { log: Log::default(), ttl, last, available, renewed: SortedMap::new() }
+        SessionsEnd { log: Log::default(), ttl, last, available, renewed: SortedMap::new(), judged: 0 }
     }
 }
 
@@ -152,6 +173,7 @@ impl Monitor<Lock> for SessionsEnd {
         for (session, client) in &self.log.sessions {
             let silence =
                 self.available.saturating_sub(self.renewed.get(client).copied().unwrap_or_default());
+            self.judged += 1;
             if silence > self.ttl * 4 {
                 let silence = silence.rounded();
                 let summary = format!(
@@ -161,5 +183,9 @@ impl Monitor<Lock> for SessionsEnd {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("silences", self.judged, 0))
     }
 }

@@ -2,6 +2,7 @@
 
 mod on_disk;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
@@ -40,5 +41,9 @@ impl Monitor<Paxos> for ChosenIsFinal {
             _ => return Verdict::Ok,
         };
         self.0.check(at, node, Step { instance, ballot: proposal.ballot, value: proposal.value, chosen })
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("proposals", self.0.judged(), 0))
     }
 }

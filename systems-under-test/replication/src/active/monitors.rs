@@ -1,5 +1,6 @@
 //! The monitors of active replication: those of every replicated log, and one for view changes.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::{self, Claim, Disks, Monitored, violated};
@@ -44,6 +45,7 @@ struct ViewsContinue {
     started: SortedMap<NodeId, Epoch>,
     /// The view and the index of the last stable entry.
     stable: (Epoch, Index),
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Active<M>> for ViewsContinue {
@@ -68,6 +70,7 @@ impl<M: StateMachine> PartMonitor<Active<M>> for ViewsContinue {
             self.stable = self.stable.max((view, index));
         }
         let Event::BecameSequencer { view, last } = *event else { return Verdict::Ok };
+        self.judged += 1;
         let (earlier, stable) = self.stable;
         let summary = match self.started.insert(node, view) {
             Some(before) if before >= view => {
@@ -79,5 +82,9 @@ impl<M: StateMachine> PartMonitor<Active<M>> for ViewsContinue {
             _ => return Verdict::Ok,
         };
         violated(NAME, at, format!("view {view}"), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("views", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! The monitors of chain replication: those of every replicated log, and two for the membership.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_kit::monitors::{self, Claim, Monitored, violated};
 use stormglass_kit::{Embeds, Group, GroupView, Index, PartMonitor, StateMachine};
@@ -15,7 +16,7 @@ pub(super) fn all<M: StateMachine, S: Embeds<Chain<M>>>(
     let lag = settings.lease * 4;
     let mut all = monitors::all(lag, group);
     all.push(LeasesHold::default().lift(group));
-    all.push(ChainRestored { lag, chain: Vec::new(), since: Time::ZERO }.lift(group));
+    all.push(ChainRestored { lag, chain: Vec::new(), since: Time::ZERO, judged: 0, excused: 0 }.lift(group));
     all
 }
 
@@ -44,6 +45,7 @@ const LEASES_HOLD: &str = "leases-hold";
 struct LeasesHold {
     chain: Vec<NodeId>,
     committed: Index,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Chain<M>> for LeasesHold {
@@ -62,6 +64,7 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for LeasesHold {
         event: &Event,
         _group: &dyn GroupView<Chain<M>>,
     ) -> Verdict {
+        self.judged += u64::from(matches!(event, Event::UsedLease { .. }));
         let wrong = |summary| violated(LEASES_HOLD, at, node.to_string(), summary, Vec::new());
         match event {
             Event::Announced { chain, .. } => self.chain.clone_from(chain),
@@ -79,6 +82,10 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for LeasesHold {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("reads", self.judged, 0))
+    }
 }
 
 const CHAIN_RESTORED: &str = "chain-restored";
@@ -90,6 +97,8 @@ struct ChainRestored {
     lag: Duration,
     chain: Vec<NodeId>,
     since: Time,
+    judged: u64,
+    excused: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
@@ -117,8 +126,13 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<Chain<M>>) -> Verdict {
         let running = |id| group.part(id).and_then(Chain::replica).is_some();
+        let had_time = self.since + self.lag <= at;
+        for &id in group.nodes() {
+            self.judged += u64::from(running(id) && had_time);
+            self.excused += u64::from(running(id) && !had_time || group.part(id).is_none());
+        }
         match group.nodes().iter().find(|&&id| running(id) && !self.chain.contains(&id)) {
-            Some(spare) if self.since + self.lag <= at => {
+            Some(spare) if had_time => {
                 let summary =
                     format!("{spare} is not in the chain, which has not changed since {}", self.since);
                 violated(CHAIN_RESTORED, at, spare.to_string(), summary, Vec::new()).after_settling(
@@ -129,5 +143,9 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("replicas", self.judged, self.excused))
     }
 }

@@ -28,7 +28,7 @@ pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
         one_primary_per_epoch::OnePrimaryPerEpoch::default().lift(group),
         log_matching::LogMatching::default().lift(group),
         EqualStates::default().lift(group),
-        epochs_on_disk::EpochsOnDisk.lift(group),
+        epochs_on_disk::EpochsOnDisk::default().lift(group),
         PromisesOnDisk.lift(group),
         level_on_disks::LevelOnDisks::default().lift(group),
         acknowledged_survive::AcknowledgedSurvive::default().lift(group),

@@ -1,6 +1,7 @@
 //! In the quorum variant, a coordinator decides only if a majority of the disks hold its proposal. A later coordinator
 //! asks a majority too, so it finds the proposal at one of them at least.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
 use stormglass_core::monitor::{Monitor, View};
@@ -15,7 +16,14 @@ use crate::three_phase_commit::{Event, ThreePhaseCommit};
 /// Compares decisions with the journals on disk.
 #[derive(Clone, Debug)]
 pub(super) struct DecidedByQuorum {
-    pub(super) variant: Variant,
+    variant: Variant,
+    judged: u64,
+}
+
+impl DecidedByQuorum {
+    pub(super) const fn new(variant: Variant) -> DecidedByQuorum {
+        DecidedByQuorum { variant, judged: 0 }
+    }
 }
 
 impl Monitor<ThreePhaseCommit> for DecidedByQuorum {
@@ -40,6 +48,7 @@ impl Monitor<ThreePhaseCommit> for DecidedByQuorum {
         if self.variant == Variant::Textbook {
             return Verdict::Ok;
         }
+        self.judged += 1;
         let proposal = Record { txn, fact: Fact::Ready(decision, election) };
         let holds = |site: &&NodeId| {
             let journal = world.disk(**site).durable(JOURNAL_FILE).unwrap_or_default();
@@ -56,5 +65,9 @@ impl Monitor<ThreePhaseCommit> for DecidedByQuorum {
         );
         let subject = Some(txn.to_string());
         Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("decisions", self.judged, 0))
     }
 }

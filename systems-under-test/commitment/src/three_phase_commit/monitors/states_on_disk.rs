@@ -3,6 +3,7 @@
 //! A missing record does harm only if the node loses power at that moment. This check finds the mistake without a
 //! crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
 use stormglass_core::monitor::{Monitor, View};
@@ -15,8 +16,10 @@ use crate::three_phase_commit::types::{Election, Report, SiteState, TxnId};
 use crate::three_phase_commit::{Event, ThreePhaseCommit};
 
 /// Compares what sites say with their journals on disk.
-#[derive(Clone, Debug)]
-pub(super) struct StatesOnDisk;
+#[derive(Clone, Debug, Default)]
+pub(super) struct StatesOnDisk {
+    judged: u64,
+}
 
 impl Monitor<ThreePhaseCommit> for StatesOnDisk {
     fn name(&self) -> &'static str {
@@ -40,6 +43,13 @@ impl Monitor<ThreePhaseCommit> for StatesOnDisk {
             let mut records = latest_first(journal).filter_map(|words| Record::from_words(&words));
             records.any(|record| record.txn == txn && says(record.fact))
         };
+        self.judged += u64::from(match *event {
+            Event::VotedYes { .. } => true,
+            Event::Reported { report: Report { state, elected, .. }, .. } => {
+                !matches!(state, SiteState::Waiting) || elected > Election::FIRST
+            }
+            _ => false,
+        });
         let (txn, missing) = match *event {
             Event::VotedYes { txn } if !holds(txn, &|fact| matches!(fact, Fact::VotedYes(_))) => {
                 (txn, "that it voted yes".to_owned())
@@ -67,5 +77,9 @@ impl Monitor<ThreePhaseCommit> for StatesOnDisk {
         let summary = format!("{node} said of {txn} {missing}, but its disk holds no record of it");
         let subject = Some(txn.to_string());
         Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("votes and reports", self.judged, 0))
     }
 }

@@ -1,6 +1,7 @@
 //! Clients receive the decision that was made. The coordinator reports a commit only once it is on its disk, and
 //! reports an abort only if the transaction never commits, neither before nor after the report.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedSet;
@@ -22,6 +23,7 @@ pub(super) struct ToldAsDecided {
     journals: Journals,
     committed: SortedSet<Request>,
     reported_aborted: SortedSet<Request>,
+    judged: u64,
 }
 
 impl Monitor<TwoPhaseCommit> for ToldAsDecided {
@@ -54,6 +56,7 @@ impl Monitor<TwoPhaseCommit> for ToldAsDecided {
         let &Event::Told { client, sequence, decision } = event else {
             return Verdict::Ok;
         };
+        self.judged += 1;
         let committed = self.committed.contains(&(client, sequence));
         match decision {
             Decision::Commit if !committed => {
@@ -68,6 +71,10 @@ impl Monitor<TwoPhaseCommit> for ToldAsDecided {
                 Verdict::Ok
             }
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("answers", self.judged, 0))
     }
 }
 

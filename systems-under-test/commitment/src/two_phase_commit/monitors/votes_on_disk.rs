@@ -4,6 +4,7 @@
 //! A missing record does harm only if the node loses power at that moment. This check finds the mistake without a
 //! crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
 use stormglass_core::monitor::{Monitor, View};
@@ -17,8 +18,10 @@ use crate::two_phase_commit::types::TxnId;
 use crate::two_phase_commit::{Event, TwoPhaseCommit};
 
 /// Compares votes and commits with the journals on disk.
-#[derive(Clone, Debug)]
-pub(super) struct VotesOnDisk;
+#[derive(Clone, Debug, Default)]
+pub(super) struct VotesOnDisk {
+    judged: u64,
+}
 
 impl Monitor<TwoPhaseCommit> for VotesOnDisk {
     fn name(&self) -> &'static str {
@@ -43,6 +46,7 @@ impl Monitor<TwoPhaseCommit> for VotesOnDisk {
             }
             _ => return Verdict::Ok,
         };
+        self.judged += 1;
         // The record is near the end of the journal, because the node emits the event as soon as the record is on disk.
         let journal = world.disk(node).durable(JOURNAL_FILE).unwrap_or_default();
         let mut records = latest_first(journal).filter_map(|words| Record::from_words(&words));
@@ -52,6 +56,10 @@ impl Monitor<TwoPhaseCommit> for VotesOnDisk {
         let summary = format!("{node} {did} of {txn}, but its disk holds no record of it");
         let subject = Some(txn.to_string());
         Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("votes and commits", self.judged, 0))
     }
 }
 

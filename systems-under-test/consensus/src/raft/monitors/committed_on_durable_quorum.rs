@@ -3,6 +3,7 @@
 //!
 //! A client notices a lost write late, and only if certain servers fail. This monitor detects the danger at once.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -24,6 +25,7 @@ pub(super) struct CommittedOnDurableQuorum {
     /// If the members change: the configuration of each leader, and the voters that committed the last entry.
     configurations: SortedMap<NodeId, Configuration>,
     voters: Vec<NodeId>,
+    judged: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -105,6 +107,7 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for CommittedOnDurableQuorum {
         }
         match *event {
             Event::Committed { index, digest, term } if index > self.furthest() => {
+                self.judged += 1;
                 self.committed = Some(Committed { index, digest, term, by: node });
                 self.check_disks(at, group)
             }
@@ -116,5 +119,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for CommittedOnDurableQuorum {
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<Raft<M>>) -> Verdict {
         self.check_disks(at, group)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("commits", self.judged, 0))
     }
 }

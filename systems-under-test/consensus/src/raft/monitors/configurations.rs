@@ -1,6 +1,7 @@
 //! The invariants of membership changes (dissertation §4.1). A violation leads to two disjoint majorities only after several more changes
 //! and faults. These monitors detect it at once.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -30,8 +31,11 @@ pub(super) fn logged_configuration<M: StateMachine>(
 }
 
 /// Compares the configuration of a server with its log, whenever the log changes.
-#[derive(Clone, Debug)]
-pub(super) struct ConfigurationInLog;
+#[derive(Clone, Debug, Default)]
+pub(super) struct ConfigurationInLog {
+    judged: u64,
+    excused: u64,
+}
 
 impl<M: StateMachine> PartMonitor<Raft<M>> for ConfigurationInLog {
     fn name(&self) -> &'static str {
@@ -44,22 +48,35 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for ConfigurationInLog {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         // New entries follow every truncation.
-        if let Event::Started { .. } | Event::Appended { .. } | Event::Installed { .. } = event
-            && let Some(logged) = logged_configuration(group, node)
+        if !matches!(event, Event::Started { .. } | Event::Appended { .. } | Event::Installed { .. }) {
+            return Verdict::Ok;
+        }
+        self.excused += u64::from(group.part(node).is_none());
+        if let Some(logged) = logged_configuration(group, node)
             && let Some(replica) = group.part(node).and_then(Raft::replica)
-            && replica.members.configuration != logged
         {
+            self.judged += 1;
+            if replica.members.configuration == logged {
+                return Verdict::Ok;
+            }
             let used = &replica.members.configuration;
             let summary = format!("{node} uses the configuration {used}, but its log has {logged}");
             return violated(IN_LOG, at, node.to_string(), summary, Vec::new());
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("configurations", self.judged, self.excused))
+    }
 }
 
 /// For each leader: the index that it has committed in its term, and the index of its last change.
 #[derive(Clone, Debug, Default)]
-pub(super) struct OneChangeAtATime(SortedMap<NodeId, (Index, Index)>);
+pub(super) struct OneChangeAtATime {
+    leaders: SortedMap<NodeId, (Index, Index)>,
+    judged: u64,
+}
 
 impl<M: StateMachine> PartMonitor<Raft<M>> for OneChangeAtATime {
     fn name(&self) -> &'static str {
@@ -78,10 +95,12 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneChangeAtATime {
         _group: &dyn GroupView<Raft<M>>,
     ) -> Verdict {
         match *event {
-            Event::BecameLeader { .. } => *self.0.entry(node).or_default() = (Index::ZERO, Index::ZERO),
-            Event::Committed { index, .. } => self.0.entry(node).or_default().0 = index,
+            Event::BecameLeader { .. } => *self.leaders.entry(node).or_default() = (Index::ZERO, Index::ZERO),
+            Event::Committed { index, .. } => self.leaders.entry(node).or_default().0 = index,
             Event::ChangeProposed { index, op } => {
-                let (committed, changed) = self.0.entry(node).or_default();
+                self.judged += 1;
+
+                let (committed, changed) = self.leaders.entry(node).or_default();
                 let missing = match std::mem::replace(changed, index) {
                     _ if *committed == Index::ZERO => "an entry of its term".to_owned(),
                     last if last > *committed => format!("the change at index {last}"),
@@ -95,11 +114,19 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneChangeAtATime {
         }
         Verdict::Ok
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("changes", self.judged, 0))
+    }
 }
 
 /// The votes for each candidate in each term.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ElectedByVoters(SortedMap<(Term, NodeId), Votes>);
+pub(super) struct ElectedByVoters {
+    votes: SortedMap<(Term, NodeId), Votes>,
+    judged: u64,
+    excused: u64,
+}
 
 impl<M: StateMachine> PartMonitor<Raft<M>> for ElectedByVoters {
     fn name(&self) -> &'static str {
@@ -112,11 +139,14 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for ElectedByVoters {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         if let Event::Voted { term, candidate } = *event {
-            self.0.entry((term, candidate)).or_default().add(node, false);
-        } else if let Event::BecameLeader { term } = *event
-            && let Some(configuration) = logged_configuration(group, node)
-        {
-            let votes = self.0.entry((term, node)).or_default();
+            self.votes.entry((term, candidate)).or_default().add(node, false);
+        } else if let Event::BecameLeader { term } = *event {
+            let Some(configuration) = logged_configuration(group, node) else {
+                self.excused += u64::from(group.part(node).is_none());
+                return Verdict::Ok;
+            };
+            self.judged += 1;
+            let votes = self.votes.entry((term, node)).or_default();
             let count = configuration.voters().filter(|&voter| votes.contains(voter)).count();
             if count < configuration.majority() {
                 let summary = format!(
@@ -126,5 +156,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for ElectedByVoters {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("elections", self.judged, self.excused))
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! This applies only to *higher-numbered* terms: a server may win the election of an old term after a newer term has committed more.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -20,6 +21,8 @@ const NAME: &str = "leader-completeness";
 pub(super) struct LeaderCompleteness {
     committed: SortedMap<Term, Committed>,
     furthest: Index,
+    judged: u64,
+    excused: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -50,11 +53,15 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LeaderCompleteness {
             Event::BecameLeader { term } => term,
             _ => return Verdict::Ok,
         };
-        let (Some(log), Some((&earlier, &Committed { index, digest, by }))) =
-            (log_of(group, node), self.committed.range(..term).next_back())
+        let Some((&earlier, &Committed { index, digest, by })) = self.committed.range(..term).next_back()
         else {
             return Verdict::Ok;
         };
+        let Some(log) = log_of(group, node) else {
+            self.excused += 1;
+            return Verdict::Ok;
+        };
+        self.judged += 1;
         if log.digest(index) == Some(digest) {
             return Verdict::Ok;
         }
@@ -63,5 +70,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LeaderCompleteness {
         );
         let evidence = [node, by].map(|id| describe_entry(group, id, index)).to_vec();
         violated(NAME, at, format!("term {term}"), summary, evidence)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("elections", self.judged, self.excused))
     }
 }

@@ -1,6 +1,7 @@
 //! Log Matching: "if two logs contain an entry with the same index and term, then the logs are identical in all
 //! entries up through the given index" (Figure 3).
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -19,6 +20,8 @@ pub(super) struct LogMatching {
     /// The first term seen at each index. Usually there is no other.
     first: Vec<Seen>,
     others: SortedMap<(Index, Term), Seen>,
+    judged: u64,
+    excused: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -33,12 +36,18 @@ impl LogMatching {
     fn first_seen(&mut self, index: Index, now: Seen) -> Seen {
         let slot = index.previous().0 as usize;
         match self.first.get(slot) {
-            Some(first) if first.term == now.term => *first,
+            Some(first) if first.term == now.term => {
+                self.judged += 1;
+                *first
+            }
             None if slot == self.first.len() => {
                 self.first.push(now);
                 now
             }
-            _ => *self.others.entry((index, now.term)).or_insert(now),
+            _ => {
+                self.judged += u64::from(self.others.contains_key(&(index, now.term)));
+                *self.others.entry((index, now.term)).or_insert(now)
+            }
         }
     }
 }
@@ -61,6 +70,7 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LogMatching {
             _ => return Verdict::Ok,
         };
         let Some(log) = log_of(group, node) else {
+            self.excused += (last.0 + 1).saturating_sub(first.0);
             return Verdict::Ok;
         };
         for index in (first.0..=last.0).map(Index) {
@@ -78,5 +88,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LogMatching {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("entries", self.judged, self.excused))
     }
 }

@@ -1,6 +1,7 @@
 //! A server never goes back. Its term and its vote survive restarts, because they are on stable storage before the server responds
 //! (Figure 2). Its commit index and its last applied index never decrease until it restarts.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -17,6 +18,7 @@ const NAME: &str = "no-regress";
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoRegress {
     servers: SortedMap<NodeId, ServerRecord>,
+    judged: u64,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -121,9 +123,23 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for NoRegress {
         event: &Event,
         _group: &dyn GroupView<Raft<M>>,
     ) -> Verdict {
+        self.judged += u64::from(matches!(
+            event,
+            Event::Started { .. }
+                | Event::EnteredTerm { .. }
+                | Event::Voted { .. }
+                | Event::Committed { .. }
+                | Event::Applied { .. }
+                | Event::Installed { .. }
+                | Event::Truncated { .. }
+        ));
         match self.servers.entry(node).or_default().check_event(node, event) {
             Ok(()) => Verdict::Ok,
             Err(summary) => violated(NAME, at, node.to_string(), summary, Vec::new()),
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("state changes", self.judged, 0))
     }
 }

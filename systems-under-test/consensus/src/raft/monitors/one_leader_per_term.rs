@@ -1,6 +1,7 @@
 //! Election Safety: "at most one leader can be elected in a given term" (Figure 3). A lease promises more: while a leader uses it, no
 //! later term has a leader.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -17,6 +18,7 @@ const NAME: &str = "one-leader-per-term";
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneLeaderPerTerm {
     leaders: SortedMap<Term, (NodeId, Time)>,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
@@ -41,11 +43,16 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
             _ => Verdict::Ok,
         }
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("elections and lease reads", self.judged, 0))
+    }
 }
 
 impl OneLeaderPerTerm {
     #[inline(never)]
-    fn on_lease_read(&self, at: Time, node: NodeId, term: Term) -> Verdict {
+    fn on_lease_read(&mut self, at: Time, node: NodeId, term: Term) -> Verdict {
+        self.judged += 1;
         let Some((later, (leader, won))) = self.leaders.range(term.next()..).next() else {
             return Verdict::Ok;
         };
@@ -56,6 +63,7 @@ impl OneLeaderPerTerm {
 
     #[cold]
     fn on_elected(&mut self, at: Time, node: NodeId, term: Term) -> Verdict {
+        self.judged += 1;
         let Some((first, won)) = self.leaders.insert(term, (node, at)) else {
             return Verdict::Ok;
         };

@@ -2,6 +2,7 @@
 //! server will ever apply a different log entry for the same index" (Figure 3). The resulting states are also equal, because state
 //! machines are deterministic.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -16,6 +17,7 @@ const NAME: &str = "state-machine-safety";
 #[derive(Clone, Debug, Default)]
 pub(super) struct StateMachineSafety {
     applied: Vec<Applied>,
+    judged: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -42,6 +44,7 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for StateMachineSafety {
             self.applied.push(Applied { digest, by: node });
             return Verdict::Ok;
         };
+        self.judged += 1;
         if first.digest == digest {
             return Verdict::Ok;
         }
@@ -56,5 +59,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for StateMachineSafety {
         };
         let evidence = [first.by, node].map(|id| describe_entry(group, id, index)).to_vec();
         violated(NAME, at, format!("index {index}"), summary, evidence)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("states", self.judged, 0))
     }
 }

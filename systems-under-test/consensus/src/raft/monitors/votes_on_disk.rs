@@ -3,6 +3,7 @@
 //!
 //! A vote that is not on disk does harm only if the server crashes at that moment and votes again. This monitor needs no crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -15,8 +16,10 @@ use crate::raft::{Event, Raft};
 const NAME: &str = "votes-on-disk";
 
 /// Compares the events of a server with its disk.
-#[derive(Clone, Debug)]
-pub(super) struct VotesOnDisk;
+#[derive(Clone, Debug, Default)]
+pub(super) struct VotesOnDisk {
+    judged: u64,
+}
 
 impl<M: StateMachine> PartMonitor<Raft<M>> for VotesOnDisk {
     fn name(&self) -> &'static str {
@@ -33,6 +36,7 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for VotesOnDisk {
             Event::Voted { term, candidate } => (term, Some(candidate)),
             _ => return Verdict::Ok,
         };
+        self.judged += 1;
         let held = TermAndVote::on_disk(group.folder(), group.disk(node));
         // After a crash in the same step, the disk can have a later term that was being written.
         let kept = held.is_some_and(|(on_disk, vote)| {
@@ -52,5 +56,9 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for VotesOnDisk {
         };
         let summary = format!("{node} {did}, but its disk has {disk}");
         violated(NAME, at, node.to_string(), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("terms and votes", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! If a command is chosen, later leaders propose the same command in this instance (§2.2, condition P2b).
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -41,5 +42,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ChosenIsFinal<M::Command> {
         };
         let step = Step { instance: index.0, ballot: proposal.ballot, value: proposal.command, chosen };
         self.0.check(at, node, step)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("proposals", self.0.judged(), 0))
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! A client notices a lost command late, and only if certain servers fail. This monitor detects the danger at once.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -88,5 +89,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ChosenOnMajority<M::Command
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<MultiPaxos<M>>) -> Verdict {
         self.check(Index::ZERO, at, group)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("chosen commands", self.chosen.len() as u64, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! A leader proposes only in instances whose acceptors are decided, and only after a majority of them has promised its ballot (§2.2, §3).
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
@@ -19,6 +20,7 @@ pub(super) struct PreparedByMajority {
     promises: SortedSet<(Ballot, NodeId)>,
     /// The highest index that a server has executed.
     applied: Index,
+    judged: u64,
 }
 
 impl PreparedByMajority {
@@ -27,6 +29,7 @@ impl PreparedByMajority {
             acceptors: Acceptors::new(settings),
             promises: SortedSet::new(),
             applied: Index::ZERO,
+            judged: 0,
         }
     }
 
@@ -72,10 +75,15 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PreparedByMajority {
             Event::Promised { ballot } => _ = self.promises.insert((ballot, node)),
             Event::Applied { index, .. } => self.applied = self.applied.max(index),
             Event::Proposed { index, proposal } => {
+                self.judged += 1;
                 return self.check(at, index, proposal.ballot, group.nodes());
             }
             _ => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("proposals", self.judged, 0))
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! A promise that is not on disk does harm only if the server crashes at that moment. This monitor needs no crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -20,11 +21,12 @@ pub(super) struct PromisesOnDisk<C> {
     disks: Disks<C>,
     /// The highest ballot that each acceptor has promised.
     promised: SortedMap<NodeId, Ballot>,
+    judged: u64,
 }
 
 impl<C> Default for PromisesOnDisk<C> {
     fn default() -> PromisesOnDisk<C> {
-        PromisesOnDisk { disks: Disks::default(), promised: SortedMap::new() }
+        PromisesOnDisk { disks: Disks::default(), promised: SortedMap::new(), judged: 0 }
     }
 }
 
@@ -45,16 +47,19 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
         group: &dyn GroupView<MultiPaxos<M>>,
     ) -> Verdict {
         match *event {
-            Event::Started { promised, .. } => match self.promised.get(&node) {
-                Some(&ballot) if ballot > promised => {
-                    let summary = format!(
-                        "{node} promised ballot {ballot}, but restarted with a promise for ballot {promised}"
-                    );
-                    violated(NAME, at, Index::ZERO, summary)
+            Event::Started { promised, .. } => {
+                let Some(&ballot) = self.promised.get(&node) else { return Verdict::Ok };
+                self.judged += 1;
+                if ballot <= promised {
+                    return Verdict::Ok;
                 }
-                _ => Verdict::Ok,
-            },
+                let summary = format!(
+                    "{node} promised ballot {ballot}, but restarted with a promise for ballot {promised}"
+                );
+                violated(NAME, at, Index::ZERO, summary)
+            }
             Event::Promised { ballot } => {
+                self.judged += 1;
                 self.promised.insert(node, ballot);
                 let promised = self.disks.memory(node, group).promised;
                 if promised >= ballot {
@@ -66,6 +71,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
                 violated(NAME, at, Index::ZERO, summary)
             }
             Event::Accepted { ballot, first, last } => {
+                self.judged += 1;
                 let memory = self.disks.memory(node, group);
                 let on_disk = |index: &Index| {
                     *index <= memory.trimmed
@@ -81,5 +87,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("promises", self.judged, 0))
     }
 }

@@ -1,6 +1,7 @@
 //! All servers execute the same commands in the same order, and so have the same states (§3). A running server never returns to an
 //! earlier state.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -18,6 +19,7 @@ pub(super) struct SameCommands {
     applied: Vec<(u64, NodeId)>,
     /// The last index of each server since its start.
     last: SortedMap<NodeId, Index>,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
@@ -42,7 +44,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
         let (Event::Applied { index, digest } | Event::Installed { index, digest }) = *event else {
             return Verdict::Ok;
         };
-        if let Some(last) = self.last.insert(node, index).filter(|&last| last > index) {
+        let last = self.last.insert(node, index);
+        self.judged += u64::from(last.is_some() || index.0 <= self.applied.len() as u64);
+        if let Some(last) = last.filter(|&last| last > index) {
             return violated(NAME, at, index, format!("{node} went back from index {last} to index {index}"));
         }
         match self.applied.get(index.previous().0 as usize) {
@@ -56,5 +60,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
             Some(_) => {}
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("commands", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! A server that has missed commands learns them when it is connected again.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
@@ -22,6 +23,8 @@ pub(super) struct ServersCatchUp {
     executed: Index,
     /// The servers that have not always been members, and since when they are. `None` for a spare one.
     added: SortedMap<NodeId, Option<Time>>,
+    judged: u64,
+    excused: u64,
 }
 
 impl ServersCatchUp {
@@ -31,6 +34,8 @@ impl ServersCatchUp {
             chosen: Vec::new(),
             executed: Index::ZERO,
             added: SortedMap::new(),
+            judged: 0,
+            excused: 0,
         }
     }
 }
@@ -74,19 +79,26 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
     fn on_end(&mut self, at: Time, group: &dyn GroupView<MultiPaxos<M>>) -> Verdict {
         let old = self.chosen.iter().filter(|&&(chosen_at, _)| chosen_at + self.within <= at);
         let Some(due) = old.map(|&(_, index)| index).max() else {
+            if !self.chosen.is_empty() {
+                let is_member = |server: &&NodeId| self.added.get(server) != Some(&None);
+                self.excused += group.nodes().iter().filter(is_member).count() as u64;
+            }
             return Verdict::Ok;
         };
         let replicas = group.nodes().iter().filter_map(|&server| group.part(server)?.replica());
         let latest = replicas.max_by_key(|replica| replica.learner.applied);
         for &server in group.nodes() {
-            if let Some(replica) = group.part(server).and_then(MultiPaxos::replica)
-                && replica.learner.applied < due
-                && latest.is_some_and(|latest| latest.is_member(server))
-                && self
-                    .added
-                    .get(&server)
-                    .is_none_or(|added| added.is_some_and(|added| added + self.within <= at))
-            {
+            let added = self.added.get(&server).copied();
+            if added == Some(None) || latest.is_some_and(|latest| !latest.is_member(server)) {
+                continue;
+            }
+            let had_time = added.flatten().is_none_or(|added| added + self.within <= at);
+            let Some(replica) = group.part(server).and_then(MultiPaxos::replica).filter(|_| had_time) else {
+                self.excused += 1;
+                continue;
+            };
+            self.judged += 1;
+            if replica.learner.applied < due {
                 let summary = format!(
                     "{server} has executed the commands up to index {}, but index {due} was chosen more than {} before the end",
                     replica.learner.applied, self.within
@@ -95,5 +107,9 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
             }
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("servers", self.judged, self.excused))
     }
 }

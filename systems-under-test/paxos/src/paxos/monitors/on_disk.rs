@@ -1,6 +1,7 @@
 //! What acceptors promise, and what is chosen, is on disk. Otherwise it does harm only if servers crash at that moment. These monitors need
 //! no crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::journal::Replay;
 use stormglass_core::monitor::{Monitor, View};
@@ -35,7 +36,10 @@ fn violated(check: &str, at: Time, decree: u64, summary: String) -> Verdict {
 
 /// Compares the events of acceptors with their disks.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PromisesOnDisk(Disks);
+pub(super) struct PromisesOnDisk {
+    disks: Disks,
+    judged: u64,
+}
 
 impl Monitor<Paxos> for PromisesOnDisk {
     fn name(&self) -> &'static str {
@@ -52,7 +56,8 @@ impl Monitor<Paxos> for PromisesOnDisk {
             Event::Accepted { decree, ballot } => (decree, ballot, "accepted"),
             _ => return Verdict::Ok,
         };
-        let on_disk = self.0.acceptor(node, decree, world);
+        self.judged += 1;
+        let on_disk = self.disks.acceptor(node, decree, world);
         let accepted = on_disk.accepted.map_or(Ballot::ZERO, |proposal| proposal.ballot);
         let held = if did == "promised" { on_disk.promised } else { accepted };
         if held >= ballot {
@@ -61,11 +66,18 @@ impl Monitor<Paxos> for PromisesOnDisk {
         let summary = format!("{node} {did} ballot {ballot} in decree {decree}, but its disk has {held}");
         violated(self.name(), at, decree, summary)
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("promises", self.judged, 0))
+    }
 }
 
 /// Counts the disks with each chosen value.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ChosenOnMajority(Disks);
+pub(super) struct ChosenOnMajority {
+    disks: Disks,
+    judged: u64,
+}
 
 impl Monitor<Paxos> for ChosenOnMajority {
     fn name(&self) -> &'static str {
@@ -80,9 +92,10 @@ impl Monitor<Paxos> for ChosenOnMajority {
         let Event::Chosen { decree, proposal } = *event else {
             return Verdict::Ok;
         };
+        self.judged += 1;
         let cluster = world.cluster();
         let holds = |&&server: &&NodeId| {
-            let accepted = self.0.acceptor(server, decree, world).accepted;
+            let accepted = self.disks.acceptor(server, decree, world).accepted;
             accepted.is_some_and(|held| held.value == proposal.value && held.ballot >= proposal.ballot)
         };
         let holders = cluster.nodes().iter().filter(holds).count();
@@ -95,5 +108,9 @@ impl Monitor<Paxos> for ChosenOnMajority {
             cluster.majority()
         );
         violated(self.name(), at, decree, summary)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("chosen values", self.judged, 0))
     }
 }

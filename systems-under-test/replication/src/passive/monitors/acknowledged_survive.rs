@@ -2,6 +2,7 @@
 //!
 //! Operations at [`Level::Primary`] can be lost. A judge counts them in the client history.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -18,6 +19,8 @@ const NAME: &str = "acknowledged-survive";
 pub(super) struct AcknowledgedSurvive {
     latest: Option<(Epoch, NodeId)>,
     furthest: Option<Promise>,
+    judged: u64,
+    excused: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +35,7 @@ struct Promise {
 
 impl AcknowledgedSurvive {
     fn check_promise<M: StateMachine>(
-        &self,
+        &mut self,
         at: Time,
         promise: Option<Promise>,
         group: &dyn GroupView<Passive<M>>,
@@ -40,7 +43,11 @@ impl AcknowledgedSurvive {
         let (Some((latest, primary)), Some(promise)) = (self.latest, promise) else {
             return Verdict::Ok;
         };
-        let Some(log) = log_of(group, primary) else { return Verdict::Ok };
+        let Some(log) = log_of(group, primary) else {
+            self.excused += 1;
+            return Verdict::Ok;
+        };
+        self.judged += 1;
         let Promise { lsn, digest, level, by, epoch, at: when } = promise;
         let instead = match log.digest(lsn) {
             Some(held) if held == digest => return Verdict::Ok,
@@ -90,5 +97,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for AcknowledgedSurvive {
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<Passive<M>>) -> Verdict {
         self.check_promise(at, self.furthest, group)
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("acknowledgements", self.judged, self.excused))
     }
 }

@@ -1,5 +1,6 @@
 //! Epochs never decrease: a node never acts in an earlier epoch than before, even after a restart.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -16,6 +17,7 @@ const NAME: &str = "epochs-never-regress";
 #[derive(Clone, Debug, Default)]
 pub(super) struct EpochsNeverRegress {
     acted: SortedMap<NodeId, Epoch>,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsNeverRegress {
@@ -43,6 +45,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsNeverRegress {
             _ => return Verdict::Ok,
         };
         let acted = self.acted.entry(node).or_default();
+        self.judged += u64::from(*acted > Epoch::default());
         if epoch < *acted {
             let summary = format!("{node} {what} epoch {epoch} after it had acted in epoch {acted}");
             return violated(NAME, at, node.to_string(), summary, Vec::new());
@@ -52,5 +55,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsNeverRegress {
             *acted = epoch;
         }
         Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("actions", self.judged, 0))
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! An epoch that is not on disk does harm only if a node loses power at that moment. This monitor needs no crash.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -15,8 +16,10 @@ use crate::passive::{Event, Passive};
 const NAME: &str = "epochs-on-disk";
 
 /// Compares the events of the arbiter with its disk.
-#[derive(Clone, Debug)]
-pub(super) struct EpochsOnDisk;
+#[derive(Clone, Debug, Default)]
+pub(super) struct EpochsOnDisk {
+    judged: u64,
+}
 
 /// Describes the difference between an announcement of the arbiter and its disk; `None` if they match.
 fn check_appointment<M: StateMachine>(
@@ -60,11 +63,16 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsOnDisk {
         let wrong = match *event {
             Event::Sealing { epoch } => check_appointment(node, epoch, None, group),
             Event::Appointed { epoch, primary, .. } => check_appointment(node, epoch, Some(primary), group),
-            _ => None,
+            _ => return Verdict::Ok,
         };
+        self.judged += 1;
         match wrong {
             None => Verdict::Ok,
             Some(summary) => violated(NAME, at, node.to_string(), summary, Vec::new()),
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("announcements", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! An acknowledged operation is on as many disks as its level guarantees. Unsynced writes do not count.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -18,6 +19,7 @@ const NAME: &str = "level-on-disks";
 #[derive(Clone, Debug, Default)]
 pub(super) struct LevelOnDisks {
     disks: DurableLogs,
+    judged: u64,
 }
 
 impl LevelOnDisks {
@@ -64,6 +66,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LevelOnDisks {
         let Event::Acknowledged { lsn, digest, level, op, epoch } = *event else {
             return Verdict::Ok;
         };
+        self.judged += 1;
         let members = Members::new(node, group.nodes());
         let holders = self.holders(&members, lsn, digest, group);
         let in_sync = in_sync_on_record(&members, group);
@@ -84,5 +87,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LevelOnDisks {
         let summary =
             format!("{node} acknowledged `{op}`, entry {lsn}, in epoch {epoch} as {level}, but {missing}");
         violated(NAME, at, format!("lsn {lsn}"), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("acknowledgements", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! Log matching: if two logs have an entry with the same epoch and position, they are equal up to this position.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -16,6 +17,7 @@ const NAME: &str = "log-matching";
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogMatching {
     seen: SortedMap<Position, (u64, NodeId)>,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Passive<M>> for LogMatching {
@@ -37,6 +39,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LogMatching {
         let Event::Appended { last, digest, .. } = *event else {
             return Verdict::Ok;
         };
+        self.judged += u64::from(self.seen.contains_key(&last));
         let &mut (first, owner) = self.seen.entry(last).or_insert((digest, node));
         if first == digest {
             return Verdict::Ok;
@@ -44,5 +47,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for LogMatching {
         let Position { epoch, lsn } = last;
         let summary = format!("{node} and {owner} hold different logs up to entry {lsn} of epoch {epoch}");
         violated(NAME, at, format!("lsn {lsn}"), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("entries", self.judged, 0))
     }
 }

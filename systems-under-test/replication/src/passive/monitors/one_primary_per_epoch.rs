@@ -1,5 +1,6 @@
 //! Each epoch has at most one primary, which starts to serve only once.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -16,6 +17,7 @@ const NAME: &str = "one-primary-per-epoch";
 #[derive(Clone, Debug, Default)]
 pub(super) struct OnePrimaryPerEpoch {
     primaries: SortedMap<Epoch, (NodeId, Time)>,
+    judged: u64,
 }
 
 impl<M: StateMachine> PartMonitor<Passive<M>> for OnePrimaryPerEpoch {
@@ -34,6 +36,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for OnePrimaryPerEpoch {
         event: &Event<M::Command>,
         _group: &dyn GroupView<Passive<M>>,
     ) -> Verdict {
+        self.judged += u64::from(matches!(event, Event::BecamePrimary { .. } | Event::Acknowledged { .. }));
         let (epoch, summary) = match *event {
             Event::BecamePrimary { epoch } => match self.primaries.insert(epoch, (node, at)) {
                 None => return Verdict::Ok,
@@ -55,5 +58,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for OnePrimaryPerEpoch {
             _ => return Verdict::Ok,
         };
         violated(NAME, at, format!("epoch {epoch}"), summary, Vec::new())
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("actions", self.judged, 0))
     }
 }

@@ -1,5 +1,6 @@
 //! At the end of a run, long after the last fault, all running replicas have the log of the primary, except for entries in flight.
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
@@ -20,11 +21,20 @@ pub(super) struct ReplicasEqual {
     /// When it became primary. Until its first messages arrive, the others may have entries of its predecessor.
     promoted: Time,
     written: Vec<(Time, Lsn)>,
+    judged: u64,
+    excused: u64,
 }
 
 impl ReplicasEqual {
     pub(super) fn new(in_flight: Duration) -> ReplicasEqual {
-        ReplicasEqual { in_flight, primary: None, promoted: Time::ZERO, written: Vec::new() }
+        ReplicasEqual {
+            in_flight,
+            primary: None,
+            promoted: Time::ZERO,
+            written: Vec::new(),
+            judged: 0,
+            excused: 0,
+        }
     }
 
     /// The position that every log must have reached at the end.
@@ -62,6 +72,14 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
     }
 
     fn on_end(&mut self, at: Time, group: &dyn GroupView<Passive<M>>) -> Verdict {
+        if let Some(primary) = self.primary {
+            let can_judge = log_of(group, primary).is_some() && self.promoted + self.in_flight <= at;
+            for &id in group.nodes().iter().filter(|&&id| id != primary) {
+                let has_log = log_of(group, id).is_some();
+                self.judged += u64::from(has_log && can_judge);
+                self.excused += u64::from(has_log && !can_judge || group.part(id).is_none());
+            }
+        }
         let Some((primary, log)) = self.primary.and_then(|id| Some((id, log_of(group, id)?))) else {
             return Verdict::Ok;
         };
@@ -92,5 +110,9 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
             self.in_flight,
             &group.faults(),
         )
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("replicas", self.judged, self.excused))
     }
 }
