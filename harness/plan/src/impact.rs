@@ -10,6 +10,8 @@ use crate::plan::Plan;
 
 /// A slow node queues its inputs. An input is assumed to wait for this many others.
 const QUEUED_STEPS: u64 = 100;
+/// The largest share of delayed messages that counts as loss.
+const FEW: Ratio = Ratio::from_percent(5);
 
 impl Plan {
     /// What a fault does to the nodes that it affects, in the network of this plan.
@@ -46,6 +48,10 @@ impl Plan {
             Fault::Loss(loss) => lossy(loss.rate),
             Fault::Hold(hold) => lossy(hold.rate),
             Fault::Corrupt(corrupt) => lossy(corrupt.rate),
+            // A few messages that come very late do no more harm than lost ones.
+            Fault::Delay(delay) if delay.rate <= FEW && delay.add.longest() > self.longest_latency() => {
+                lossy(delay.rate)
+            }
             Fault::Delay(delay) => slow(delay.add.longest()),
             Fault::SlowLink(link) => slow(times(self.longest_latency(), link.factor)),
             Fault::WanBrownOut(wan) => Impact::Degraded(wan.loss, times(self.longest_latency(), wan.factor)),

@@ -102,6 +102,7 @@ fn tolerated(from: Duration, lasts: Duration, node: NodeId) -> Vec<TimedFault> {
         "loss = { rate = 0.001 }",
         "duplicate = { rate = 0.1 }",
         "delay = { add = { constant = '5ms' } }",
+        "delay = { add = { constant = '3s' }, rate = 0.002 }",
         "clock-offset = { target = 'all', by = '+1ms' }",
         "slow-disk = { target = 'one', sync = { constant = '10ms' } }",
     ];
