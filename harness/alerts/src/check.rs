@@ -215,7 +215,7 @@ fn in_rules(message: String) -> Problem {
 
 fn with_faults(incidents: &[Incident], changes: Vec<Line>) -> Vec<Line> {
     let mut lines = Vec::new();
-    for Incident { kind, at, until, targets } in incidents {
+    for Incident { kind, at, until, targets, .. } in incidents {
         let instances = targets.iter().flatten().filter(|(label, _)| *label == "instance");
         let nodes: String = instances.map(|(_, node)| format!(" {node}")).collect();
         lines.push(Line { at: *at, text: format!("fault {kind}{nodes}"), conflicting: false });

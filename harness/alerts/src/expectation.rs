@@ -103,9 +103,11 @@ pub(crate) fn of_run(
 fn firing(expected: &ExpectedAlert, incidents: &[Incident], interval: Duration) -> Vec<Expectation> {
     let &ExpectedAlert { during, within, .. } = expected;
     let mut all = Vec::new();
-    for &Incident { kind, at, until, ref targets } in incidents {
+    for (at, until, targets) in
+        incidents.iter().filter(|incident| incident.kind == during).flat_map(Incident::hits)
+    {
         // A fault without a duration, such as bit rot, has a lasting effect.
-        if kind != during || (at < until && until < at + within) {
+        if at < until && until < at + within {
             continue;
         }
         let window = Window::between(at, at + within, interval).expect("`within` is at least one interval");
@@ -113,7 +115,7 @@ fn firing(expected: &ExpectedAlert, incidents: &[Incident], interval: Duration) 
         alerts.sort();
         alerts.dedup();
         all.extend(alerts.iter().map(|alert| Expectation {
-            text: format!("{alert} must fire within {within} of the {kind} at {at}"),
+            text: format!("{alert} must fire within {within} of the {during} at {at}"),
             query: format!("absent_over_time({}{})", selector(alert), window.range()),
             at: window.last,
         }));
@@ -149,7 +151,7 @@ mod tests {
         let alerts = Alerts { rules: String::new(), interval: None, resolve_within: ms(2_000), fires };
         let incidents = crashes.iter().map(|&(at, until)| {
             let targets = vec![vec![("instance", "n1".to_owned())]];
-            Incident { kind: Kind::Crash, at: time(at), until: time(until), targets }
+            Incident { turns: None, kind: Kind::Crash, at: time(at), until: time(until), targets }
         });
         let all =
             of_run(&alerts, &firing_except([]), &incidents.collect::<Vec<_>>(), ms(1_000), time(30_000));
@@ -177,5 +179,19 @@ mod tests {
     fn an_assertion_that_the_run_cannot_test_is_an_error() {
         assert_eq!(queries(&[(4_000, 5_000)]).unwrap_err(), "alerts.fires[0].during");
         assert_eq!(queries(&[(4_000, 29_000)]).unwrap_err(), "alerts.resolve-within");
+    }
+
+    #[test]
+    fn each_node_of_a_rolling_restart_has_its_own_time() {
+        let (secs, node) = (Duration::from_secs, |name: &str| vec![("instance", name.to_owned())]);
+        let (at, until, targets) =
+            (Time::ZERO + secs(10), Time::ZERO + secs(40), ["n1", "n2", "n3"].map(node).to_vec());
+        let restart =
+            Incident { kind: Kind::RollingRestart, at, until, targets, turns: Some((secs(10), secs(5))) };
+        let alert = r#"Down{instance="$instance"}"#.to_owned();
+        let expected = ExpectedAlert { alert, during: Kind::RollingRestart, within: secs(3) };
+        let due: Vec<Time> =
+            firing(&expected, &[restart], secs(1)).iter().map(|expectation| expectation.at).collect();
+        assert_eq!(due, [13, 28].map(|due| Time::ZERO + secs(due)));
     }
 }

@@ -4,6 +4,7 @@
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -18,6 +19,17 @@ pub(crate) struct Incident {
     pub(crate) until: Time,
     /// The nodes that it hit.
     pub(crate) targets: Vec<TargetLabels>,
+    /// In a rolling restart, how long each node is down, and the time until the next one.
+    pub(crate) turns: Option<(Duration, Duration)>,
+}
+
+impl Incident {
+    /// When it hit which nodes: all at once, or one in each turn.
+    pub(crate) fn hits(&self) -> Vec<(Time, Time, &[TargetLabels])> {
+        let Some((down, gap)) = self.turns else { return vec![(self.at, self.until, &self.targets)] };
+        let turns = (0..).map(|turn| self.at + (down + gap) * turn).take_while(|&at| at < self.until);
+        turns.zip(self.targets.chunks(1)).map(|(at, node)| (at, self.until.min(at + down), node)).collect()
+    }
 }
 
 /// The times of all scrapes, or of all evaluations.
@@ -60,6 +72,10 @@ pub(crate) fn scrape(
         kind: kind(fault),
         at: fault.at,
         until: fault.until.unwrap_or(plan.timeline.heal),
+        turns: match &plan.faults[fault.fault].inject {
+            Fault::RollingRestart(restart) => Some((restart.down, restart.gap)),
+            _ => None,
+        },
         targets: fault.on.iter().filter_map(|&index| targets.get(index).cloned()).collect(),
     });
     Ok((series, incidents.collect()))

@@ -21,6 +21,8 @@ pub(super) struct Limits {
     pub(super) long: Duration,
     /// The median time from sending a request to its success. `None` if only the settings decide.
     usual: Option<Duration>,
+    /// The median interval between all requests, and their number. `None` if they are too few.
+    interval: Option<(Duration, usize)>,
     /// A time in which no requests are planned.
     pause: Option<Range<Time>>,
 }
@@ -28,7 +30,7 @@ pub(super) struct Limits {
 impl Limits {
     /// The limits for a history about which nothing else is known.
     pub(super) const fn fixed(settings: MeasurementSettings) -> Limits {
-        Limits { settings, long: settings.shortest, usual: None, pause: None }
+        Limits { settings, long: settings.shortest, usual: None, interval: None, pause: None }
     }
 
     /// The limits for a run. At least one sample has succeeded.
@@ -41,6 +43,7 @@ impl Limits {
             samples.iter().filter_map(|sample| Some(sample.served()?.since(sample.sent?))).collect();
         times.sort_unstable();
         let mut limits = Limits { usual: Some(times[times.len() / 2]), pause, ..Limits::fixed(settings) };
+        limits.interval = median_interval(samples.iter()).map(|interval| (interval, samples.len()));
         if limits.follows_the_system() {
             // Outages can slow down many requests, so this takes a fast one.
             limits.long = limits.long.max(times[times.len() / 4] * 3);
@@ -72,13 +75,12 @@ impl Limits {
 
     /// The longest time without a request that still counts, among requests that are due at these times.
     pub(super) fn quiet(&self, requests: &[&Sample]) -> Duration {
-        if self.usual.is_none() || requests.len() < ENOUGH {
-            return self.settings.quiet;
-        }
-        let mut intervals: Vec<Duration> =
-            requests.windows(2).map(|pair| pair[1].due.since(pair[0].due)).collect();
-        let middle = intervals.len() / 2;
-        self.settings.quiet.max(*intervals.select_nth_unstable(middle).1 * PAUSE)
+        // A part with few requests has its share of all of them.
+        let of_part =
+            |(interval, all): (Duration, usize)| interval * all as u64 / requests.len().max(1) as u64;
+        let interval =
+            self.usual.and_then(|_| median_interval(requests.iter().copied()).or(self.interval.map(of_part)));
+        self.settings.quiet.max(interval.unwrap_or_default() * PAUSE)
     }
 
     /// The end of the planned pause if it is not later than `at`, else the beginning of the run.
@@ -90,4 +92,13 @@ impl Limits {
     pub(super) fn is_planned_pause(&self, from: Time, until: Time) -> bool {
         self.pause.as_ref().is_some_and(|pause| from < pause.end && pause.end <= until)
     }
+}
+
+/// The median time between the due times of requests; `None` if they are too few.
+fn median_interval<'s>(requests: impl Iterator<Item = &'s Sample>) -> Option<Duration> {
+    let mut due: Vec<Time> = requests.map(|request| request.due).collect();
+    due.sort_unstable();
+    let mut intervals: Vec<Duration> = due.windows(2).map(|pair| pair[1].since(pair[0])).collect();
+    let middle = intervals.len() / 2;
+    (due.len() >= ENOUGH).then(|| *intervals.select_nth_unstable(middle).1)
 }

@@ -27,6 +27,8 @@ pub struct Interruption {
     pub span: Range<Time>,
     /// Whether a later request of the client succeeded.
     pub recovered: bool,
+    /// By when it was over. If the requests ended first, that is only the client's next success.
+    pub(super) served: Option<Time>,
     /// The first operation that the client sent in vain.
     pub operation: Option<OperationId>,
     /// Whether it is the rest of a wait in which the client was cut off.
@@ -38,6 +40,11 @@ impl Interruption {
     #[must_use]
     pub const fn length(&self) -> Duration {
         self.span.end.since(self.span.start)
+    }
+
+    /// How long it may have lasted, if requests ended before it did. `None` if it may never have ended.
+    pub(super) fn length_at_most(&self) -> Option<Duration> {
+        Some(self.served?.since(self.span.start))
     }
 }
 
@@ -76,8 +83,10 @@ pub(super) fn interruptions(
             };
             let (recovered, operation) =
                 (gap.ended != GapEnd::Never, during.first().and_then(|sample| sample.id));
-            let whole = Interruption { client, cause, span, recovered, operation, is_rest: false };
-            all.extend(reachable_parts(whole, &away, limits));
+            let next = demand.served.get(demand.served.partition_point(|&at| at < gap.until)).copied();
+            let served = if gap.ended == GapEnd::Served { Some(span.end) } else { next };
+            let whole = Interruption { client, cause, span, served, recovered, operation, is_rest: false };
+            all.extend(reachable_parts(&whole, &away, limits));
         }
     }
     all.sort_by_key(|interruption| (interruption.span.start, interruption.client));
@@ -113,20 +122,30 @@ fn latest_before(measured: &Measured, at: Time) -> Option<Cause> {
     earlier.max_by_key(|&cause| (events.span(cause).0, matches!(cause, Cause::Fault(_))))
 }
 
-/// The parts of an interruption in which its client was not cut off. A part that is no longer than a retry is left out.
-fn reachable_parts(whole: Interruption, away: &[&Range<Time>], limits: &Limits) -> Vec<Interruption> {
-    let mut parts = vec![whole];
-    for away in away {
-        let split = |part: Interruption| {
-            if away.start >= part.span.end || away.end <= part.span.start {
-                return vec![part];
-            }
-            let before = Interruption { span: part.span.start..away.start, recovered: true, ..part.clone() };
-            let after = Interruption { span: away.end..part.span.end, is_rest: true, ..part };
-            [before, after].into_iter().filter(|part| part.length() >= limits.long).collect()
-        };
-        parts = parts.into_iter().flat_map(split).collect();
+/// The parts of an interruption in which its client was not cut off. After a cut, the wait continues where it was, less the length of the cut.
+/// A part that is no longer than a retry is left out.
+fn reachable_parts(whole: &Interruption, away: &[&Range<Time>], limits: &Limits) -> Vec<Interruption> {
+    let (mut parts, mut rest) = (Vec::new(), whole.clone());
+    // Until when the client's time is accounted for.
+    let mut counted = whole.span.start;
+    for away in away.iter().filter(|away| away.start < whole.span.end && away.end > whole.span.start) {
+        let (from, until) = (away.start.max(counted), away.end.max(counted).min(whole.span.end));
+        let (waited, cut) = (from.since(rest.span.start), until.since(from));
+        if cut >= waited || until == whole.span.end {
+            parts.push(Interruption {
+                span: rest.span.start..from,
+                recovered: true,
+                served: Some(from),
+                ..rest.clone()
+            });
+            (rest.span.start, rest.is_rest) = (until, cut >= limits.long);
+        } else {
+            rest.span.start += cut * 2;
+        }
+        counted = until;
     }
+    parts.push(rest);
+    parts.retain(|part| part == whole || part.length() >= limits.long);
     parts
 }
 
@@ -144,7 +163,9 @@ pub(super) fn update_failovers(
         let hit = interruptions.iter().filter(is_hit);
         failover.rto = match hit.clone().map(Interruption::length).max() {
             Some(longest) => {
-                Rto { at_least: longest, at_most: hit.clone().all(|it| it.recovered).then_some(longest) }
+                let most =
+                    hit.map(Interruption::length_at_most).try_fold(longest, |most, one| Some(most.max(one?)));
+                Rto { at_least: longest, at_most: most }
             }
             None => {
                 let later = samples.iter().filter(|sample| sample.sent.is_some_and(|at| at >= failover.lost));

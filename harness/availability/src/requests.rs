@@ -111,7 +111,7 @@ impl Requests {
     ) -> Result<Measures, Undecided> {
         let limits = Limits::scaled(*settings, &self.sent, self.pause.clone());
         let start = self.leave_out_start_up(events);
-        self.leave_out_dead_clients();
+        self.leave_out_dead_clients(&limits);
         self.decide_waiting_requests(&limits);
         let unsent = self.unsent.len() as u64;
         let mut samples = self.sent;
@@ -161,13 +161,17 @@ impl Requests {
         start
     }
 
-    fn leave_out_dead_clients(&mut self) {
+    /// A request does not wait while its client is dead. One that the death ends has failed only if it had waited in vain.
+    fn leave_out_dead_clients(&mut self, limits: &Limits) {
         for (client, dead) in std::mem::take(&mut self.dead) {
             for sample in self.all().filter(|sample| sample.client == client && sample.due < dead.end) {
+                let waited = dead.start.since(sample.due);
                 match (sample.sent, sample.completed) {
-                    (Some(sent), _) if sent >= dead.end => sample.due = dead.end,
+                    (Some(sent), _) if sent >= dead.end => {
+                        sample.due += dead.end.since(dead.start.max(sample.due));
+                    }
                     (_, Some(at)) if !sample.ok && (dead.start..=dead.end).contains(&at) => {
-                        sample.counts = false;
+                        sample.counts &= waited > limits.prompt();
                     }
                     _ => {}
                 }

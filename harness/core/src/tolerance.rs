@@ -27,9 +27,9 @@ pub enum Impact {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tolerance {
-    /// The share of lost messages, of all active faults together.
+    /// The share of lost messages, of all active faults of a node together.
     pub loss: Ratio,
-    /// The added delay, of all active faults together.
+    /// The added delay, of all active faults of a node together.
     pub delay: Duration,
 }
 

@@ -281,6 +281,13 @@ fn expand_exceptions(checks: &[CheckInfo], counted: &mut Option<Vec<String>>) ->
     for (index, name) in names.iter().enumerate() {
         let path = format!("checks[{index}]");
         match name.strip_prefix('-') {
+            Some(check @ (ALERTS | "availability")) => {
+                let problem = Problem::new(
+                    path,
+                    format!("`{check}` is always on, because it judges what the scenario itself asserts"),
+                );
+                return Err(problem.help(format!("remove [{check}] instead")));
+            }
             Some(check) if all.contains(&check) => {}
             Some(check) => return Err(Problem::unknown(path, "check", check, &all)),
             None => {

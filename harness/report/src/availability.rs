@@ -95,6 +95,9 @@ fn failovers(page: &mut String, measured: &Measured) {
         let rto = match failover.rto.at_most {
             None => "no recovery".to_owned(),
             Some(_) if failover.rto.at_least.is_zero() => "no client waited".to_owned(),
+            Some(span) if span > failover.rto.at_least => {
+                format!("RTO {} or up to {}", failover.rto.at_least.rough(), span.rough())
+            }
             Some(span) => format!("RTO {}", span.rough()),
         };
         let rpo = match failover.lost_writes.len() {
@@ -205,7 +208,7 @@ impl AvailabilitySummary {
             all.lost += failover.lost_writes.len() as u64;
             match failover.rto.at_most {
                 Some(_) if failover.rto.at_least.is_zero() => {}
-                Some(rto) => longest(&mut all.rto, rto, seed),
+                Some(_) => longest(&mut all.rto, failover.rto.at_least, seed),
                 None => all.unserved += 1,
             }
             if let Some(detection) = failover.detection {

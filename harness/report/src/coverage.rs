@@ -76,10 +76,15 @@ impl Checked {
         self.idle_where(&|_, _| true)
     }
 
-    /// The checks that had cases, and excused all of them.
+    /// The checks that had cases of some kind, and excused all of them.
     #[must_use]
     pub fn all_excused(&self) -> Vec<&str> {
-        self.idle_where(&|_, (_, counts)| counts.excused > 0)
+        let excused = |counts: &Counts| counts.judged == 0 && counts.excused > 0;
+        self.checks
+            .iter()
+            .filter(|(_, kinds)| kinds.values().any(excused))
+            .map(|(check, _)| &check[..])
+            .collect()
     }
 
     /// What the scenario asks for by name, and did not get: a check that judged nothing, or a fault that the budget always spared.
@@ -143,10 +148,10 @@ impl Checked {
 
     /// The cells of this table.
     fn rows(&self) -> Vec<Vec<String>> {
-        let (idle, mut rows) = (self.idle(), Vec::new());
+        let mut rows = Vec::new();
         for (check, kinds) in &self.checks {
             for (of, &Counts { judged, excused }) in kinds {
-                let note = match (idle.contains(&&check[..]), excused) {
+                let note = match (judged == 0, excused) {
                     (true, 0) => "judged nothing".to_owned(),
                     (true, _) => "NOT CHECKED: everything was excused".to_owned(),
                     (false, 0) => String::new(),

@@ -79,6 +79,10 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             if !idle.is_empty() {
                 indent(&mut page, &format!("nothing was judged by: {}", idle.join(", ")));
             }
+            let partly = checked.all_excused().into_iter().filter(|check| !idle.contains(check));
+            for check in partly {
+                indent(&mut page, &format!("{check} excused all of its cases of one kind"));
+            }
             checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
             shown.expected_loss.iter().for_each(|loss| indent(&mut page, &format!("expected loss: {loss}")));
         }

@@ -124,16 +124,20 @@ impl<'a> FaultModel<'a> {
             }
         }
         let lost = (self.lost_regions)(&|node| !away.contains(&node));
-        // The system can do without the nodes of a harsh fault, if that costs no further region.
-        let is_mild =
-            |impact: Impact| matches!(impact, Impact::Degraded(..)) && self.tolerance.covers(&[impact]);
-        let (mut mild, harsh): (Vec<_>, Vec<_>) =
-            others.into_iter().partition(|&(impact, _)| is_mild(impact));
-        away.extend(harsh.into_iter().flat_map(|(_, nodes)| nodes));
-        mild.retain(|(_, nodes)| nodes.iter().any(|node| !away.contains(node)));
-        let impacts: Vec<Impact> = mild.into_iter().map(|(impact, _)| impact).collect();
-        let is_tolerated =
-            self.tolerance.covers(&impacts) && (self.lost_regions)(&|node| !away.contains(&node)) == lost;
+        // A node whose faults together are too harsh is tolerated if the system can do without it, and loses no further region.
+        let is_impaired = |node: NodeId| {
+            let own: Vec<Impact> =
+                others.iter().filter(|(_, nodes)| nodes.contains(&node)).map(|&(impact, _)| impact).collect();
+            own.iter().any(|impact| !matches!(impact, Impact::Degraded(..))) || !self.tolerance.covers(&own)
+        };
+        let is_tolerated = others.is_empty()
+            || (self.lost_regions)(&|node| !away.contains(&node) && !is_impaired(node)) == lost;
         (lost, is_tolerated)
+    }
+
+    /// Whether the system claims to survive the loss of the nodes of this fault, if nothing else happens.
+    pub(crate) fn survives(&self, plan: &Plan, fault: &InjectedFault) -> bool {
+        let nodes = plan.cluster.nodes();
+        (self.lost_regions)(&|node| fault.on.iter().all(|&index| nodes.get(index) != Some(&node))).is_some()
     }
 }

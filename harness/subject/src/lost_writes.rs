@@ -6,10 +6,18 @@ use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::Time;
 
-/// The acknowledged writes that reads after `settled` show to be lost: such a read returns a value that was written before the write began, and no
+/// The writes from before `settled` that later reads show to be lost: such a read returns a value that was written before the write began, and no
 /// later read returns the write. A lost write stays unnoticed if its key is written again before it is read.
 #[must_use]
 pub fn lost_kv_writes(history: &History<KvOp, KvRet>, settled: Time) -> BTreeSet<OperationId> {
+    let mut lost = skipped_writes(history, settled);
+    // A later write may still be on its way to the replica that was read.
+    lost.retain(|&id| history.operation(id).completed.is_some_and(|completed| completed.at < settled));
+    lost
+}
+
+/// The acknowledged writes that a read after `from` has skipped for ever. They are lost, if the system allows no stale reads.
+pub(crate) fn skipped_writes(history: &History<KvOp, KvRet>, from: Time) -> BTreeSet<OperationId> {
     let operations = history.operations();
     // `None` for a value that was written twice: a read of it says nothing.
     let mut writers: BTreeMap<(u64, u64), Option<usize>> = BTreeMap::new();
@@ -25,7 +33,7 @@ pub fn lost_kv_writes(history: &History<KvOp, KvRet>, settled: Time) -> BTreeSet
         }
     }
     let mut lost = BTreeSet::new();
-    for read in operations.iter().filter(|one| one.invoked.at >= settled) {
+    for read in operations.iter().filter(|one| one.invoked.at >= from) {
         let (KvOp::Read { key }, Outcome::Ok(KvRet::Value(value))) = (read.op, &read.outcome) else {
             continue;
         };
@@ -68,7 +76,7 @@ mod tests {
             let id = history.invoke(ProcessId(0), ClientId(0), op, Time::from_nanos(time));
             history.complete(id, Outcome::Ok(ret), None, Time::from_nanos(time));
         }
-        lost_kv_writes(&history, Time::ZERO).into_iter().map(|id| id.0).collect()
+        skipped_writes(&history, Time::ZERO).into_iter().map(|id| id.0).collect()
     }
 
     #[test]

@@ -75,7 +75,7 @@ impl<'a> RecoveryObjective<'a> {
         (Judgement::new(verdict, coverage), figures)
     }
 
-    /// The region losses whose recovery was judged, and those of them that were within the fault model from their start. The clocks of the
+    /// The region losses whose recovery was judged, and of those that the system claims to survive, the ones that were judged from their start. The clocks of the
     /// others start when enough has returned.
     fn coverage(
         &self,
@@ -98,9 +98,11 @@ impl<'a> RecoveryObjective<'a> {
                         .filter(|window| window.span.start <= loss.end && window.span.end > loss.start)
                 };
                 all.count(during().any(|window| decides(window, window.span.start.max(loss.start))));
-                from_start.count(
-                    during().any(|window| window.span.start <= loss.start && decides(window, loss.start)),
-                );
+                if self.model.survives(plan, injected) {
+                    from_start.count(
+                        during().any(|window| window.span.start <= loss.start && decides(window, loss.start)),
+                    );
+                }
             }
         }
         if all.judged + all.excused == 0 {

@@ -197,7 +197,7 @@ where
 {
     // No read may be stale, so every one can reveal a loss.
     SystemUnderTest::unjudged()
-        .lost_writes_found_by(|history, _| lost_kv_writes(history, Time::ZERO))
+        .lost_writes_found_by(|history, _| crate::lost_writes::skipped_writes(history, Time::ZERO))
         .judged_by(
             "linearizable",
             "every operation takes effect at one moment between its invocation and its completion",

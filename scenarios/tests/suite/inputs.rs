@@ -189,3 +189,12 @@ fn plans_with_former_names_open() {
     assert_result("stormglass replay older-check.toml", 0, "was replaced by `held-by-the-living`");
     assert_result("stormglass replay older-bug.toml", 0, "`token-volatile` was removed");
 }
+
+#[test]
+fn a_history_without_the_reads_that_its_model_needs_is_unknown() {
+    assert_checks(&[
+        ("last-read-fails.jsonl -m set", 3, "1 acknowledged adds were never read"),
+        ("one-balance.jsonl -m bank", 3, "add --total"),
+        ("one-balance.jsonl -m bank --total 95", 0, VALID),
+    ]);
+}

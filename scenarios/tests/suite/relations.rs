@@ -106,6 +106,7 @@ fn tolerated(from: Duration, lasts: Duration, node: NodeId) -> Vec<TimedFault> {
         "clock-offset = { target = 'all', by = '+1ms' }",
         "slow-disk = { target = 'one', sync = { constant = '10ms' } }",
     ];
+    let brief = |text| TimedFault::at(from + lasts / 4).lasts(Duration::from_millis(10)).inject(inject(text));
     let repeated = ["crash", "pause"].map(|kind| {
         let fault = inject(&format!("{kind} = {{ target = '{node}' }}"));
         TimedFault::at(from).lasts(Duration::from_millis(10)).repeat(lasts / 8, 8).inject(fault)
@@ -114,6 +115,7 @@ fn tolerated(from: Duration, lasts: Duration, node: NodeId) -> Vec<TimedFault> {
         .iter()
         .map(|text| TimedFault::at(from).lasts(lasts).inject(inject(text)))
         .chain(repeated)
+        .chain([brief("client-death = { clients = 1 }"), brief("pause = { target = { clients = 1 } }")])
         .collect()
 }
 

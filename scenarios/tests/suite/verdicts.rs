@@ -180,3 +180,29 @@ fn every_storm_of_the_deployment_catches_a_slow_detection() {
         );
     }
 }
+
+#[test]
+fn losses_on_separate_links_are_not_added_up() {
+    let during = |inject: &str| format!(r#"{{at="5s",lasts="18s",inject={{{inject}}}}}"#);
+    let drill = |more: &[&str]| {
+        let faults: Vec<String> =
+            [r#"region-outage={region="east"}"#].iter().chain(more).map(|inject| during(inject)).collect();
+        format!(
+            "run deployment/synchronous --seeds 1 --no-shrink --set params.detection=20s --set fault=[{}]",
+            faults.join(",")
+        )
+    };
+    output(
+        &drill(&[r#"loss={rate=0.03,from="n11"}"#, r#"loss={rate=0.03,from="n21"}"#]),
+        ExitStatus::Violated,
+    );
+    assert_has(&output(&drill(&["loss={rate=0.06}"]), ExitStatus::Ok), &["NOT CHECKED: served-within-rto"]);
+}
+
+#[test]
+fn a_write_on_its_way_to_another_active_region_is_not_lost() {
+    output(
+        "run calm-four-nines --seeds 3 --set params.replication=active-active --set phases.chaos=5s --set phases.warm-up=5s --set workload.kv.rate=100 --set workload.kv.keys=1 --set availability.lost-writes=0",
+        ExitStatus::Ok,
+    );
+}

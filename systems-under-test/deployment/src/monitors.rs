@@ -71,10 +71,18 @@ impl Step<'_> {
         faults.retain(|(fault, impact)| {
             *impact != Impact::Harmless && fault.until.is_none_or(|until| self.at.since(until) <= span)
         });
-        let impacts: Vec<Impact> = faults.iter().map(|&(_, impact)| impact).collect();
-        let is_mild = self.layout.settings().tolerance().covers(&impacts);
-        faults.retain(|(_, impact)| !is_mild || !matches!(impact, Impact::Degraded(..)));
-        faults
+        let is_tolerated = |node: &NodeId| {
+            let own: Vec<Impact> = faults
+                .iter()
+                .filter(|(fault, _)| fault.nodes.contains(node))
+                .map(|&(_, impact)| impact)
+                .collect();
+            self.layout.settings().tolerance().covers(&own)
+        };
+        let is_mild = |(fault, impact): &&(KnownFault, Impact)| {
+            matches!(impact, Impact::Degraded(..)) && fault.nodes.iter().all(is_tolerated)
+        };
+        faults.iter().filter(|fault| !is_mild(fault)).cloned().collect()
     }
 }
 

@@ -111,10 +111,13 @@ impl Bounds {
                 )
             });
         }
-        if let Some(open) = measures.interruptions().iter().find(|it| !it.recovered) {
-            findings
-                .unknowns
-                .push(format!("the run ended before a client was served again: {}", measures.describe(open)));
+        if let Some(open) =
+            measures.interruptions().iter().find(|it| it.length_at_most().is_none_or(|most| most > bound))
+        {
+            findings.unknowns.push(format!(
+                "requests ended before a client was served again: {}",
+                measures.describe(open)
+            ));
         }
     }
 

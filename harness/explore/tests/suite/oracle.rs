@@ -15,7 +15,7 @@ use stormglass_core::prelude::*;
 use stormglass_explore::{Registry, Report, SystemUnderTest, audited};
 use stormglass_files::Source;
 use stormglass_plan::configure::to_table;
-use stormglass_plan::fault::{Fault, Pause, Target};
+use stormglass_plan::fault::{ClientDeath, Fault, Pause, Target};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Link, Plan, PlannedFault, PlannedOperation, Timeline};
 use stormglass_subject::lost_kv_writes;
@@ -299,4 +299,67 @@ fn requests_that_were_never_sent_have_failed() {
     let figure = |name: &str| report.common_figures.iter().find(|figure| figure.name == name).unwrap().value;
     assert_eq!((figure("unsent requests"), figure("availability")), (989.0, 1.0));
     assert!(figure("errors") > 0.98, "{}", figure("errors"));
+}
+
+/// An outage of 400 intervals, in which a client dies or pauses for a moment again and again.
+#[test]
+fn brief_faults_of_clients_do_not_shorten_an_outage() {
+    let script = Script {
+        interval: Duration::from_secs(1),
+        clients: 1,
+        regular: false,
+        outages: vec![(300, 400)],
+        seed: 0,
+    };
+    let toy = Toy { ignores: script.spans(), retry: Some(script.interval / 4), ..Toy::default() };
+    for inject in
+        [Fault::ClientDeath(ClientDeath { clients: 1 }), Fault::Pause(Pause { target: Target::Clients(1) })]
+    {
+        let mut plan = script.plan(&toy, 8);
+        for id in 0..6 {
+            let at = script.at(350 + id * 60);
+            plan.faults.push(PlannedFault {
+                id,
+                at,
+                until: at + Duration::from_millis(1),
+                operations: 0,
+                inject: inject.clone(),
+            });
+        }
+        assert_outages(&script, &plan, 0.3);
+    }
+}
+
+/// Each client has about five requests, and some of them wait in an outage of a tenth of the time.
+#[test]
+fn a_client_with_few_requests_is_measured_between_them() {
+    let script = Script {
+        interval: Duration::from_secs(1),
+        clients: 200,
+        regular: true,
+        outages: vec![(500, 100)],
+        seed: 0,
+    };
+    let report = run(
+        &script.plan(&Toy { ignores: script.spans(), retry: Some(script.interval), ..Toy::default() }, 8)
+    );
+    let share =
+        report.common_figures.iter().find(|figure| figure.name == "client availability").unwrap().value;
+    assert!((0.9..0.99).contains(&share), "{share}");
+}
+
+/// Clients see only the first seconds of the outage, so it may or may not have missed the bound.
+#[test]
+fn an_outage_that_outlasts_the_requests_is_undecided() {
+    let script = Script {
+        interval: Duration::from_secs(1),
+        clients: 2,
+        regular: true,
+        outages: vec![(1_095, 100)],
+        seed: 0,
+    };
+    let toy = Toy { refuses: script.spans(), forgets: Some(Default::default()), ..Toy::default() };
+    let bounds = Bounds { rto: Some(script.interval * 20), ..Bounds::default() };
+    let verdict = run(&Plan { availability: Some(bounds), ..script.plan(&toy, 8) }).verdict;
+    assert!(matches!(verdict, Verdict::Unknown(_)), "{verdict}");
 }

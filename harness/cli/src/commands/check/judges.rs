@@ -7,6 +7,7 @@ use stormglass_check::histories::locks::{Holding, fenced_resource, fencing_token
 use stormglass_check::histories::logs::consistent_logs;
 use stormglass_check::histories::numbers::{GrowingWithin, monotonic, unique_ids};
 use stormglass_core::history::{History, OperationId};
+use stormglass_core::op::bank::BankOp;
 use stormglass_core::op::number::{NumberOp, NumberRet};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_formats::Position;
@@ -40,7 +41,20 @@ pub(super) fn judge(check: &Check) -> Result<CheckResult, UsageError> {
             let negative_balances =
                 if check.allow_negative { NegativeBalances::Allowed } else { NegativeBalances::Forbidden };
             let rules = BankRules { total: check.total, negative_balances, ..BankRules::default() };
-            check.read(Bank)?.judge(|history| Judged::new(history, bank(history, &rules)))
+            check.read(Bank)?.judge(|history| {
+                let reads = history
+                    .operations()
+                    .iter()
+                    .filter(|one| one.op == BankOp::Read && one.outcome.ok().is_some());
+                let total = match reads.count() == 1 && check.total.is_none() {
+                    true => Verdict::unknown(
+                        "bank",
+                        "only one read succeeded, so its total cannot be compared; add --total",
+                    ),
+                    false => Verdict::Ok,
+                };
+                Judged::new(history, bank(history, &rules).and(total))
+            })
         }
         M::Lock => {
             check.read(Lock)?.judge(|history| Judged::new(history, mutex(history, Holding::UntilReleased)))

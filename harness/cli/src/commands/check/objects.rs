@@ -121,7 +121,19 @@ fn judge_set(check: &Check, history: &History<SetOp, SetRet>) -> Judged {
     let ignored = has_queries.then(|| "the answers of contains are not checked".to_owned());
     if check.model == HistoryModel::Set {
         let report = set(history);
-        return Judged::new(history, report.verdict).assuming(ignored).with([
+        let operations = history.operations();
+        let last_read =
+            operations.iter().rposition(|one| one.op == SetOp::Read && one.outcome.ok().is_some());
+        let later = &operations[last_read.map_or(operations.len(), |index| index + 1)..];
+        let unread = later.iter().take(later.iter().rposition(|one| one.op == SetOp::Read).unwrap_or(0));
+        let verdict = match unread.filter(|one| one.outcome.ok().is_some()).count() {
+            0 => report.verdict,
+            adds => report.verdict.and(Verdict::unknown(
+                "set",
+                format!("the last read did not succeed, so {adds} acknowledged adds were never read"),
+            )),
+        };
+        return Judged::new(history, verdict).assuming(ignored).with([
             ("lost", report.lost.len()),
             ("unexpected", report.unexpected.len()),
             ("duplicated", report.duplicated.len()),
