@@ -62,6 +62,11 @@ impl Requests {
         self.sent[id.0].due = self.sent[id.0].due.min(at);
     }
 
+    /// An operation asked nothing of the service, so it is not measured.
+    pub fn was_no_request(&mut self, id: OperationId) {
+        self.sent[id.0].counts = false;
+    }
+
     /// A request was never sent. It was wanted during `wanted`, and its client was busy until `free`.
     pub fn was_not_sent(&mut self, client: ClientId, label: Label, wanted: Range<Time>, free: Time) {
         let (due, completed) = (wanted.start, Some(wanted.end));
@@ -103,12 +108,17 @@ impl Requests {
     /// Measures the run.
     ///
     /// # Errors
-    /// If no request counts.
+    /// If no request counts, or none succeeded.
     pub fn measure(
         mut self,
         events: &ClusterEvents,
         settings: &MeasurementSettings,
     ) -> Result<Measures, Undecided> {
+        self.sent.retain(|sample| sample.counts);
+        if !self.sent.iter().any(|sample| sample.ok) {
+            let reason = "no request succeeded: the system never worked".to_owned();
+            return Err(Undecided { check: super::CHECK.to_owned(), reason });
+        }
         let limits = Limits::scaled(*settings, &self.sent, self.pause.clone());
         let start = self.leave_out_start_up(events);
         self.leave_out_dead_clients(&limits);

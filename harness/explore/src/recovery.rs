@@ -46,7 +46,7 @@ pub(crate) fn judge(
     let verdict = after_the_promised_time(plan, &*run.history, outline, recovery)
         .and(silences.blocked_client(recovery.by, recovery.within / OPEN_DIVISOR))
         .and(silences.longer_than(within, within / OPEN_DIVISOR))
-        .and(silences.without_any_fault());
+        .and(silences.never_back(recovery.by));
     Judgement::new(verdict, coverage)
 }
 

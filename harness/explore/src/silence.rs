@@ -10,7 +10,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::plan::{Plan, PlannedOperation, Timeline};
 use stormglass_subject::judge::RECOVERS;
-use stormglass_subject::{FinishedRun, due_operations};
+use stormglass_subject::{FinishedRun, due_operations, served_at};
 
 use crate::prepared::Outline;
 
@@ -40,7 +40,7 @@ pub(crate) struct Silences<'r> {
 impl<'r> Silences<'r> {
     pub(crate) fn of(plan: &'r Plan, run: &FinishedRun, outline: &'r Outline) -> Silences<'r> {
         let end = run.end(plan);
-        let mut successes: Vec<Time> = outline.operations().iter().filter_map(success).collect();
+        let mut successes: Vec<Time> = outline.operations().iter().filter_map(served_at).collect();
         successes.sort_unstable();
         let (mut calm, mut since, mut has_faults) = (Vec::new(), Time::ZERO, false);
         for fault in
@@ -66,16 +66,20 @@ impl<'r> Silences<'r> {
 
     /// A violation if the system had time to recover, and then failed every request until the end.
     pub(crate) fn until_the_end(&self) -> Verdict {
-        let Some(&last) = self.successes.last() else { return Verdict::Ok };
         let Timeline { heal, settle, end, .. } = self.timeline;
         let patience = match (self.has_faults, heal < settle && settle < end) {
             (false, _) => Duration::ZERO,
             (true, true) => PATIENCE.min(settle.since(heal)),
             (true, false) => PATIENCE,
         };
+        self.dead_after(self.calm_since() + patience)
+    }
+
+    fn dead_after(&self, recovered: Time) -> Verdict {
+        let Some(&last) = self.successes.last() else { return Verdict::Ok };
         let from = last.max(self.calm_since());
         let failed = self.failed_in(from..self.end, self.longest_answer() * 2);
-        let is_late = failed.last().is_some_and(|(planned, _)| planned.at >= self.calm_since() + patience);
+        let is_late = failed.last().is_some_and(|(planned, _)| planned.at >= recovered);
         if !is_late || !self.is_no_bad_luck(failed.len(), last) {
             return Verdict::Ok;
         }
@@ -84,9 +88,14 @@ impl<'r> Silences<'r> {
         violation.into()
     }
 
-    /// As [`Silences::until_the_end`], if no fault began. A promise about the time after faults excuses nothing then.
-    pub(crate) fn without_any_fault(&self) -> Verdict {
-        if self.has_faults { Verdict::Ok } else { self.until_the_end() }
+    /// As [`Silences::until_the_end`], for a system that promises a time. The promise excuses nothing if no fault began, and nothing after
+    /// that time if the system has served nobody since the faults.
+    pub(crate) fn never_back(&self, promised: Time) -> Verdict {
+        match self.successes.last() {
+            _ if !self.has_faults => self.until_the_end(),
+            Some(&last) if last < self.calm_since() => self.dead_after(promised),
+            _ => Verdict::Ok,
+        }
     }
 
     /// A violation if no request succeeded for longer than the promised time, although no fault was active.
@@ -158,7 +167,7 @@ impl<'r> Silences<'r> {
 
     /// The longest time that a successful operation took while no fault was active.
     fn longest_answer(&self) -> Duration {
-        let calm = self.outline.operations().iter().filter_map(|it| Some(it.invoked.at..success(it)?));
+        let calm = self.outline.operations().iter().filter_map(|it| Some(it.invoked.at..served_at(it)?));
         calm.filter(|span| self.is_calm(span))
             .map(|span| span.end.since(span.start))
             .max()
@@ -208,9 +217,4 @@ impl<'r> Silences<'r> {
             ..Violation::new(RECOVERS.name, summary)
         }
     }
-}
-
-/// When an operation succeeded, if it did.
-fn success(operation: &Operation<&'static str, ()>) -> Option<Time> {
-    operation.outcome.ok().and(operation.completed).map(|completed| completed.at)
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, Requests};
 use stormglass_core::cluster::Cluster;
-use stormglass_core::history::{History, OperationId};
+use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::{Address, ClientId};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Undecided;
@@ -40,6 +40,15 @@ pub fn due_operations<'p>(
     due.collect()
 }
 
+/// When the service answered an operation with `ok`, if it did.
+///
+/// A client that does not hold a lock refuses to use or release it, at once and by itself. That shows nothing about the service.
+#[must_use]
+pub fn served_at(operation: &Operation<&'static str, ()>) -> Option<Time> {
+    let at = operation.outcome.ok().and(operation.completed)?.at;
+    (at > operation.invoked.at || !["use", "release"].contains(&operation.op)).then_some(at)
+}
+
 impl FinishedRun {
     /// When the run ended. It may have had no events for some time before.
     #[must_use]
@@ -67,8 +76,12 @@ impl FinishedRun {
         for (planned, sent) in due_operations(plan, outline, end) {
             let PlannedOperation { at, client, .. } = *planned;
             if let Some(id) = sent {
+                let operation = outline.operation(id);
                 requests.was_due(id, at);
-                free.insert(client, outline.operation(id).completed.map_or(end, |completed| completed.at));
+                if operation.outcome.ok().is_some() && served_at(operation).is_none() {
+                    requests.was_no_request(id);
+                }
+                free.insert(client, operation.completed.map_or(end, |completed| completed.at));
             } else {
                 let until = if at < timeline.chaos { timeline.chaos.min(end) } else { end };
                 let free = free.get(&client).map_or(until, |&free| free.max(until));

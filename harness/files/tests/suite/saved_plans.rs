@@ -87,10 +87,11 @@ fn a_saved_plan_has_a_line_for_each_fault_and_operation() {
       { id = 9, at = "2230.902ms", client = "c1", op = { cas = { key = 0, expect = 6, value = 9 } } },
       { id = 10, at = "2720.694ms", client = "c1", op = { read = { key = 0 } } },
       { id = 11, at = "5347.822ms", client = "c1", op = { write = { key = 0, value = 11 } } },
-      { id = 12, at = "5.5s", client = "c0", op = { read = { key = 0 } } },
-      { id = 13, at = "5562.5ms", client = "c1", op = { read = { key = 1 } } },
-      { id = 14, at = "5.625s", client = "c1", op = { read = { key = 0 } } },
-      { id = 15, at = "5687.5ms", client = "c0", op = { read = { key = 1 } } },
+      { id = 12, at = "5.5s", client = "c1", op = { cas = { key = 1, expect = 8, value = 12 } } },
+      { id = 13, at = "5.55s", client = "c0", op = { read = { key = 0 } } },
+      { id = 14, at = "5.6s", client = "c1", op = { read = { key = 1 } } },
+      { id = 15, at = "5.65s", client = "c1", op = { read = { key = 0 } } },
+      { id = 16, at = "5.7s", client = "c0", op = { read = { key = 1 } } },
     ]
     "#);
 }
@@ -114,10 +115,10 @@ fn a_truncated_plan_is_rejected_wherever_it_is_cut() {
     }
     assert_snapshot!(read(&text[..whole - 30]).unwrap_err(), @r#"
         error: unclosed inline table
-          --> failing.toml:33:48
+          --> failing.toml:34:44
            |
-        33 |   { id = 15, at = "5687.5ms", client = "c0", op
-           |                                                ^ expected `}`
+        34 |   { id = 16, at = "5.7s", client = "c0", op
+           |                                            ^ expected `}`
         "#);
     assert_snapshot!(read(&text[..text.find("faults =").unwrap()]).unwrap_err(), @"
     error: `faults` is missing

@@ -124,7 +124,7 @@ fn a_plan_with_special_links_and_a_timed_fault_prints_as_a_page() {
     phases    warm-up to 1.000s, chaos to 21.000s, idle to 23.000s, settle to 28.000s, finish to 30.000s
     faults    1
         2.000s – 23.000s  partition n1 n2 from the others, outward only, clients too
-    workload  67 operations on 15 keys: 2 cas, 51 read, 14 write
+    workload  69 operations on 15 keys: 3 cas, 51 read, 15 write
         0.085s  c0  read 16
         0.309s  c2  write 21 ← 2
         1.198s  c3  read 22
@@ -133,7 +133,7 @@ fn a_plan_with_special_links_and_a_timed_fault_prints_as_a_page() {
         1.774s  c0  write 4 ← 6
         3.362s  c0  write 19 ← 7
         3.551s  c1  write 25 ← 8
-                … 59 more
+                … 61 more
     "#);
 }
 
