@@ -232,6 +232,7 @@ mod tests {
             ok,
             late: false,
             counts: true,
+            local: false,
         };
         let samples: Vec<Sample> = operations.iter().enumerate().map(sample).collect();
         let settings =

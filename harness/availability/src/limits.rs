@@ -39,8 +39,11 @@ impl Limits {
         samples: &[Sample],
         pause: Option<Range<Time>>,
     ) -> Limits {
-        let mut times: Vec<Duration> =
-            samples.iter().filter_map(|sample| Some(sample.served()?.since(sample.sent?))).collect();
+        let mut times: Vec<Duration> = samples
+            .iter()
+            .filter(|sample| !sample.local)
+            .filter_map(|sample| Some(sample.served()?.since(sample.sent?)))
+            .collect();
         times.sort_unstable();
         let mut limits = Limits { usual: Some(times[times.len() / 2]), pause, ..Limits::fixed(settings) };
         limits.interval = median_interval(samples.iter()).map(|interval| (interval, samples.len()));

@@ -123,11 +123,14 @@ fn scopes(samples: &[Sample]) -> Vec<(Scope, Vec<&Sample>)> {
         (BTreeMap::<&str, Vec<&Sample>>::new(), BTreeMap::<&str, Vec<&Sample>>::new());
     let mut clients: BTreeMap<ClientId, Vec<&Sample>> = BTreeMap::new();
     for sample in samples {
-        regions.entry(&sample.label.region).or_default().push(sample);
         kinds.entry(&sample.label.kind).or_default().push(sample);
+    }
+    let asked = samples.iter().filter(|sample| !sample.local);
+    for sample in asked.clone() {
+        regions.entry(&sample.label.region).or_default().push(sample);
         clients.entry(sample.client).or_default().push(sample);
     }
-    let mut scopes = vec![(Scope::Whole, samples.iter().collect())];
+    let mut scopes = vec![(Scope::Whole, asked.collect())];
     scopes.extend(regions.into_iter().map(|(name, own)| (Scope::Region(name.to_owned()), own)));
     scopes.extend(kinds.into_iter().map(|(name, own)| (Scope::Kind(name.to_owned()), own)));
     scopes.extend(clients.into_iter().map(|(client, own)| (Scope::Client(client), own)));

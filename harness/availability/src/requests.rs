@@ -62,9 +62,9 @@ impl Requests {
         self.sent[id.0].due = self.sent[id.0].due.min(at);
     }
 
-    /// An operation asked nothing of the service, so it is not measured.
-    pub fn was_no_request(&mut self, id: OperationId) {
-        self.sent[id.0].counts = false;
+    /// The client answered an operation by itself. That is a success of its kind of operation, but does not show that the service works.
+    pub fn was_local(&mut self, id: OperationId) {
+        self.sent[id.0].local = true;
     }
 
     /// A request was never sent. It was wanted during `wanted`, and its client was busy until `free`.
@@ -80,6 +80,7 @@ impl Requests {
             ok: false,
             late: false,
             counts: true,
+            local: false,
         };
         self.unsent.push((sample, free));
     }
@@ -114,8 +115,7 @@ impl Requests {
         events: &ClusterEvents,
         settings: &MeasurementSettings,
     ) -> Result<Measures, Undecided> {
-        self.sent.retain(|sample| sample.counts);
-        if !self.sent.iter().any(|sample| sample.ok) {
+        if !self.sent.iter().any(|sample| sample.ok && !sample.local) {
             let reason = "no request succeeded: the system never worked".to_owned();
             return Err(Undecided { check: super::CHECK.to_owned(), reason });
         }
@@ -127,11 +127,12 @@ impl Requests {
         let mut samples = self.sent;
         samples.extend(self.unsent.into_iter().map(|(sample, _)| sample));
         samples.sort_by_key(|sample| sample.due);
-        if !samples.iter().any(|sample| sample.counts) {
+        if !samples.iter().any(|sample| sample.counts && !sample.local) {
             let reason = format!("no request was due after the start-up, which ended at {start}");
             return Err(Undecided { check: super::CHECK.to_owned(), reason });
         }
         let (mut measured, demands) = measure_samples(&samples, events, &limits, self.end);
+        samples.retain(|sample| !sample.local);
         measured.failovers.retain(|failover| {
             failover.cause.is_some() || failover.lost >= start || !failover.lost_writes.is_empty()
         });
@@ -152,6 +153,7 @@ impl Requests {
         let started = self
             .sent
             .iter()
+            .filter(|sample| !sample.local)
             .filter_map(Sample::served)
             .min()
             .filter(|&at| self.sent.iter().any(|it| it.due >= at));

@@ -36,6 +36,8 @@ pub(super) struct Sample {
     pub(super) late: bool,
     /// Whether it is measured. The success of one that is not still ends a gap.
     pub(super) counts: bool,
+    /// Whether its client answered it without the service. Then it is measured only among the operations of its kind.
+    pub(super) local: bool,
 }
 
 impl Sample {
@@ -69,6 +71,7 @@ pub(super) fn samples<O, R>(
         ok: operation.outcome.ok().is_some(),
         late: false,
         counts: true,
+        local: false,
     };
     let samples: Vec<Sample> = history.operations().iter().enumerate().map(sample).collect();
     let undecided = |reason: String| Err(Undecided { check: CHECK.to_owned(), reason });

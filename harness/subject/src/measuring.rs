@@ -79,7 +79,7 @@ impl FinishedRun {
                 let operation = outline.operation(id);
                 requests.was_due(id, at);
                 if operation.outcome.ok().is_some() && served_at(operation).is_none() {
-                    requests.was_no_request(id);
+                    requests.was_local(id);
                 }
                 free.insert(client, operation.completed.map_or(end, |completed| completed.at));
             } else {
