@@ -33,6 +33,7 @@ mod standby;
 mod primary;
 mod journal;
 mod client;
+mod client_recovery;
 mod monitors;
 mod prediction;
 

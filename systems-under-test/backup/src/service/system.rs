@@ -7,8 +7,8 @@ use stormglass_kit::{Embeds, Setup};
 use stormglass_subject::{SystemUnderTest, lost_kv_writes};
 
 use super::{
-    BackupClient, BackupNode, Location, ServiceEvent, ServiceMessage, ServiceTimer, Settings, monitors,
-    prediction,
+    BackupClient, BackupNode, Location, ServiceEvent, ServiceMessage, ServiceTimer, Settings,
+    client_recovery, monitors, prediction,
 };
 use crate::archive::BackupSetup;
 use crate::{BackupBug, Event, Message, ObjectStore, Timer};
@@ -42,9 +42,8 @@ pub(crate) fn subject() -> SystemUnderTest<Backup> {
     SystemUnderTest::unjudged()
         .lost_writes_found_by(lost_kv_writes)
         .measured_by(prediction::recovery_times)
-        .reporting(|_, measures| {
-            measures.recoveries().into_iter().map(|recovery| measures.recovery_figure(recovery)).collect()
-        })
+        .reporting(client_recovery::figures)
+        .partly_judged_by(client_recovery::CHECK, client_recovery::ABOUT, client_recovery::judge)
 }
 
 impl Backup {
