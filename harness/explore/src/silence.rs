@@ -78,7 +78,10 @@ impl<'r> Silences<'r> {
     fn dead_after(&self, recovered: Time) -> Verdict {
         let Some(&last) = self.successes.last() else { return Verdict::Ok };
         let from = last.max(self.calm_since());
-        let failed = self.failed_in(from..self.end, self.longest_answer() * 2);
+        // A slow start-up is no reason to wait for a system that has served nobody since the faults.
+        let usual = self.longest_answer(self.timeline.warm_up).filter(|_| last < self.calm_since());
+        let longest_wait = usual.or_else(|| self.longest_answer(Time::ZERO)).unwrap_or_default() * 2;
+        let failed = self.failed_in(from..self.end, longest_wait);
         let is_late = failed.last().is_some_and(|(planned, _)| planned.at >= recovered);
         if !is_late || !self.is_no_bad_luck(failed.len(), last) {
             return Verdict::Ok;
@@ -165,13 +168,11 @@ impl<'r> Silences<'r> {
         self.due_in(span.clone()).iter().copied().filter(failed).collect()
     }
 
-    /// The longest time that a successful operation took while no fault was active.
-    fn longest_answer(&self) -> Duration {
-        let calm = self.outline.operations().iter().filter_map(|it| Some(it.invoked.at..served_at(it)?));
-        calm.filter(|span| self.is_calm(span))
-            .map(|span| span.end.since(span.start))
-            .max()
-            .unwrap_or_default()
+    /// The longest time that a successful operation took from `since` on, while no fault was active.
+    fn longest_answer(&self, since: Time) -> Option<Duration> {
+        let all = self.outline.operations().iter().filter_map(|it| Some(it.invoked.at..served_at(it)?));
+        let calm = all.filter(|span| span.start >= since && self.is_calm(span));
+        calm.map(|span| span.end.since(span.start)).max()
     }
 
     fn is_calm(&self, span: &Range<Time>) -> bool {

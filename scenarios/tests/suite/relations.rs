@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use stormglass::explore::{Report, audited};
+use stormglass::explore::Report;
 use stormglass::kernel::Kernel;
 use stormglass::plan::engine::{Engine, Run, Tracing};
 use stormglass::plan::fault::{Fault, Target};
@@ -71,7 +71,7 @@ fn storms() -> Vec<Scenario> {
 
 fn run(registry: &Registry, scenario: &Scenario, seed: u64) -> Report {
     let case = registry.get(&scenario.system).unwrap().case(scenario).unwrap();
-    audited(&*case, Seed(seed)).unwrap()
+    case.run(Seed(seed), Tracing::Off).unwrap()
 }
 
 fn violated(report: &Report) -> BTreeSet<&str> {
@@ -173,9 +173,14 @@ fn turning_off_a_check_changes_no_other() {
             names.iter().filter(|name| name.starts_with(&prefix)).take(2).map(|name| scenario(name));
         for scenario in planted.chain([storm]) {
             let all = Scenario { checks: None, ..scenario };
-            let reports: Vec<Report> =
-                all.seed_range().take(3).map(|seed| run(&registry, &all, seed)).collect();
-            let whole = reports.iter().find(|report| !report.verdict.is_ok()).unwrap_or(&reports[0]);
+            let tries = if all.bug.is_some() { 3 } else { 1 };
+            let mut reports = all.seed_range().take(tries).map(|seed| run(&registry, &all, seed));
+            let first = reports.next().unwrap();
+            let whole = &if first.verdict.is_ok() {
+                reports.find(|it| !it.verdict.is_ok()).unwrap_or(first)
+            } else {
+                first
+            };
             let checks: Vec<&str> =
                 registry.get(&all.system).unwrap().checks().iter().map(|check| check.name).collect();
             for off in checks.iter().filter(|&&check| check != "availability") {

@@ -214,6 +214,6 @@ fn a_quick_takeover_of_a_backup_hides_no_long_wait_of_a_client() {
         ExitStatus::Violated,
     );
     assert_eq!(result["failures"][0]["check"], "served-within-rto");
-    assert_eq!(result["figures"]["takeover time"]["within-bounds"], true);
-    assert_eq!(result["figures"]["RTO"]["within-bounds"], false);
+    assert_eq!(result["figures"]["takeover time"]["beyond"], 0);
+    assert_eq!(result["figures"]["RTO"]["beyond"], 1);
 }
