@@ -131,6 +131,17 @@ impl Demand {
         }
     }
 
+    /// Requests of one kind can wait behind those of another until their phase ends. If none of them was sent, nothing shows that the gap
+    /// would have lasted. If the requests before them were not served, their own kind has a gap without an end.
+    pub(super) fn end_untried_gap(&mut self, samples: &[&Sample]) {
+        let Some(gap) = self.gaps.last_mut().filter(|gap| gap.ended == GapEnd::Never) else { return };
+        let was_tried =
+            |sample: &&Sample| sample.sent.is_some() && sample.completed.is_none_or(|at| at > gap.from);
+        if !samples.iter().any(was_tried) {
+            gap.ended = GapEnd::Silence;
+        }
+    }
+
     /// The total length of all demand spans.
     pub(super) fn measured(&self) -> Duration {
         self.demand_spans.iter().fold(Duration::ZERO, |sum, span| sum + span.until.since(span.from))

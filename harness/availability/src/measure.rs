@@ -95,6 +95,9 @@ pub(super) fn measure_samples(
         if let Some(whole) = measured.services.first() {
             demand.share_outages(&whole.unavailable, limits);
         }
+        if let Scope::Kind(_) = scope {
+            demand.end_untried_gap(&own);
+        }
         own.retain(|sample| sample.counts);
         if own.is_empty() {
             continue;

@@ -131,6 +131,30 @@ fn an_outage_without_an_end_is_unknown_until_it_breaks_the_bound() {
     unknown_because(&judge(&history, &events, &rto(1_000)), "no node became leader");
 }
 
+/// A write waits behind a slow read until the run ends. Only a read that is not served leaves it open how long the outage lasts.
+#[test]
+fn a_kind_that_only_waited_behind_another_has_no_open_outage() {
+    let verdict = |read: Outcome<()>, bound| {
+        let mut history = steady(|_, _| true);
+        let id = invoke(&mut history, 0, "read", 10_000);
+        history.complete(id, read, None, at(10_700));
+        let mut requests = Requests::of(&history, label, at(10_700)).unwrap();
+        let write = Label { region: "eu".to_owned(), kind: "write".to_owned() };
+        requests.was_not_sent(ClientId(0), write, at(10_050)..at(10_700), at(10_700));
+        let measures = requests.measure(&ClusterEvents::default(), &MeasurementSettings::default()).unwrap();
+        let bounds =
+            Bounds { unavailable_at_most: Some(ms(bound)), of: BoundScope::EachKind, ..Bounds::default() };
+        bounds.judge(measures.measured())
+    };
+    assert_eq!(verdict(Outcome::Ok(()), 1_000), Verdict::Ok);
+    violated_because(
+        &verdict(Outcome::Ok(()), 600),
+        "read operations unavailable for 700ms, longer than 600ms",
+        "write operations unavailable for 650ms",
+    );
+    unknown_because(&verdict(Outcome::Info("timeout".into()), 1_000), "read operations");
+}
+
 /// Without requests the moment of recovery is unknown: the recovery time is a range, and a bound within it is
 /// undecided.
 #[test]

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use stormglass_availability::{
     BoundScope, Bounds, Cause, ClusterEvents, Down, FaultPhase, FaultSpan, GapEnd, Label, Leadership,
-    LeadershipChange, Measured, MeasurementSettings, Scope, measure, within_bounds,
+    LeadershipChange, Measured, MeasurementSettings, Requests, Scope, measure, within_bounds,
 };
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_core::id::{ClientId, NodeId, ProcessId};
