@@ -25,6 +25,7 @@ mod cause;
 mod figures;
 mod judging;
 mod silence;
+mod held_locks;
 mod written_faults;
 mod no_effect;
 mod panics;

@@ -8,10 +8,11 @@ use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::id::ClientId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::plan::{Plan, PlannedOperation, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 use stormglass_subject::judge::RECOVERS;
 use stormglass_subject::{FinishedRun, due_operations, served_at};
 
+use crate::held_locks::{Request, owed};
 use crate::prepared::Outline;
 
 /// Fewer failed requests can be bad luck.
@@ -21,14 +22,13 @@ const CHANCE: f64 = 1e-6;
 /// A system that promises nothing gets this long to recover, or the settle phase if that is shorter.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// A planned operation, and its operation in the history if it was sent.
-type Request<'r> = (&'r PlannedOperation, Option<OperationId>);
-
 pub(crate) struct Silences<'r> {
     timeline: Timeline,
     outline: &'r Outline,
     /// In order of their due times.
     requests: Vec<Request<'r>>,
+    /// The requests that are not among those, because a correct system need not serve them.
+    not_owed: Vec<Request<'r>>,
     /// When operations succeeded, in order.
     successes: Vec<Time>,
     /// The times without a fault, in order. The last one ends with the run.
@@ -50,13 +50,14 @@ impl<'r> Silences<'r> {
             (since, has_faults) = (since.max(fault.until.unwrap_or(end)), true);
         }
         calm.push(since..end);
-        let requests = due_operations(plan, outline, end);
-        Silences { timeline: plan.timeline, outline, requests, successes, calm, has_faults, end }
+        let [requests, not_owed] = owed(due_operations(plan, outline, end), outline);
+        Silences { timeline: plan.timeline, outline, requests, not_owed, successes, calm, has_faults, end }
     }
 
     /// The requests after the last fault. One is judged if it shows that the system is back, or was due after `promised`.
     pub(crate) fn coverage(&self, promised: Time) -> Coverage {
-        let mut coverage = Coverage::new("requests", 0, 0);
+        let not_owed = self.not_owed.iter().filter(|(planned, _)| planned.at >= self.calm_since());
+        let mut coverage = Coverage::new("requests", 0, not_owed.count() as u64);
         let last = self.successes.last().copied().unwrap_or(Time::ZERO);
         for (planned, _) in self.due_in(self.calm_since()..Time::MAX) {
             coverage.count(planned.at >= promised || planned.at < last);

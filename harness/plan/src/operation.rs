@@ -31,11 +31,17 @@ impl Op {
     #[must_use]
     #[inline]
     pub fn get<O: 'static>(&self) -> &O {
-        let inner: &dyn Any = &*self.0;
-        match inner.downcast_ref() {
+        match self.downcast() {
             Some(op) => op,
             None => panic!("the operation `{self}` is not a {}", std::any::type_name::<O>()),
         }
+    }
+
+    /// The operation, if it has this type.
+    #[must_use]
+    pub fn downcast<O: 'static>(&self) -> Option<&O> {
+        let inner: &dyn Any = &*self.0;
+        inner.downcast_ref()
     }
 
     /// The kind of operation, as in [`Operations::kind`].

@@ -5,6 +5,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod engines;
+mod held_locks;
 mod oracle;
 mod recording;
 mod recovery;
