@@ -41,6 +41,8 @@ pub(crate) fn skipped_writes(history: &History<KvOp, KvRet>, from: Time) -> BTre
         let newer = match value.map(|value| writers.get(&(key, value)).copied().flatten()) {
             None => writes,
             Some(None) => continue,
+            // A write that was lost and has returned was repeated at an unknown time, so it may have overwritten newer ones.
+            Some(Some(seen)) if history.is_retracted(OperationId(seen)) => continue,
             Some(Some(seen)) => {
                 lost.remove(&OperationId(seen));
                 &writes[writes.partition_point(|&write| !precedes(&operations[seen], &operations[write]))..]
@@ -61,12 +63,18 @@ fn precedes(first: &Operation<KvOp, KvRet>, second: &Operation<KvOp, KvRet>) -> 
 
 #[cfg(test)]
 mod tests {
+    use stormglass_core::history::{Answer, Retractions};
     use stormglass_core::id::{ClientId, ProcessId};
 
     use super::*;
 
     /// The lost writes among operations that follow each other. A positive step writes this value, and another one reads its negation.
     fn lost(steps: &[i64]) -> Vec<usize> {
+        lost_besides(steps, &[])
+    }
+
+    /// The same, if the system has reported the loss of the steps at these positions.
+    fn lost_besides(steps: &[i64], reported: &[u64]) -> Vec<usize> {
         let mut history = History::new();
         for (time, &step) in (0..).zip(steps) {
             let (op, ret) = match step.unsigned_abs() {
@@ -76,6 +84,10 @@ mod tests {
             let id = history.invoke(ProcessId(0), ClientId(0), op, Time::from_nanos(time));
             history.complete(id, Outcome::Ok(ret), None, Time::from_nanos(time));
         }
+        let mut retractions = Retractions::default();
+        retractions
+            .add_loss(reported.iter().map(|&at| Answer::to(ClientId(0), Time::from_nanos(at))).collect());
+        history.retract(&retractions);
         skipped_writes(&history, Time::ZERO).into_iter().map(|id| id.0).collect()
     }
 
@@ -85,5 +97,11 @@ mod tests {
         assert_eq!(lost(&[1, 2, 3, -1, 4, -4]), [1, 2]);
         assert_eq!(lost(&[1, 2, 0]), [0, 1]);
         assert_eq!(lost(&[1, 2, -1, -2]), [0; 0]);
+    }
+
+    #[test]
+    fn a_lost_write_that_is_repeated_loses_no_other() {
+        assert_eq!(lost_besides(&[1, 2, -1], &[0]), [0; 0]);
+        assert_eq!(lost_besides(&[1, 2, 3, -1], &[1]), [1, 2]);
     }
 }
