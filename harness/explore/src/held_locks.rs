@@ -1,6 +1,6 @@
 //! Requests that a correct lock service cannot serve, so that their failure does not show that it is dead.
 //!
-//! A plan can end, or skip a release, while a client holds a lock. Whoever wants that lock then waits until the end of the run.
+//! A plan can end, or skip a release, while a client holds a lock. Requests for that lock then wait until the end of the run.
 
 use std::collections::BTreeMap;
 

@@ -79,7 +79,7 @@ impl<'r> Silences<'r> {
     fn dead_after(&self, recovered: Time) -> Verdict {
         let Some(&last) = self.successes.last() else { return Verdict::Ok };
         let from = last.max(self.calm_since());
-        // A slow start-up is no reason to wait for a system that has served nobody since the faults.
+        // If no request has succeeded since the faults, the slow answers of the start-up do not extend the wait.
         let usual = self.longest_answer(self.timeline.warm_up).filter(|_| last < self.calm_since());
         let longest_wait = usual.or_else(|| self.longest_answer(Time::ZERO)).unwrap_or_default() * 2;
         let failed = self.failed_in(from..self.end, longest_wait);
