@@ -36,9 +36,9 @@
 //!
 //! - A text, and the errors in it: [`source`], [`diagnostic`].
 //! - What is read and written: [`scenario_file`], [`overrides`], [`plan_file`].
-//! - What files may contain: [`schema`], [`parameters`], [`draft`].
+//! - What files may contain: [`programs`], [`schema`], [`parameters`], [`draft`].
 //!
-//! Only [`Source::open`](source::Source::open) and [`memory`] access files. No system depends on this crate, so it is compiled without optimisation.
+//! Only [`Source::open`](source::Source::open) and [`memory`] access files. This crate does no work per seed, so it is compiled without optimisation.
 
 pub mod source;
 pub mod diagnostic;
@@ -46,6 +46,7 @@ pub mod scenario_file;
 pub mod scenario_text;
 pub mod overrides;
 pub mod plan_file;
+pub mod programs;
 pub mod schema;
 pub mod parameters;
 pub mod draft;

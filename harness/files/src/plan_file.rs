@@ -14,8 +14,8 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
-use crate::memory;
 use crate::source::Source;
+use crate::{memory, programs};
 
 /// The first lines of a saved plan.
 const HEADER: &str = "\
@@ -76,7 +76,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "engine", engine)?;
     }
     line(&mut text, "seed", seed)?;
-    if !params.is_empty() {
+    if system == programs::SYSTEM {
+        lines(&mut text, "params", params)?;
+    } else if !params.is_empty() {
         line(&mut text, "params", params)?;
     }
     line(&mut text, "cluster", cluster)?;
@@ -122,6 +124,21 @@ fn inline(name: &str, value: &impl Serialize) -> Result<String, SavePlanError> {
 fn line(text: &mut String, name: &str, value: &impl Serialize) -> Result<(), SavePlanError> {
     let value = inline(name, value)?;
     writeln!(text, "{name} = {value}").expect("writing to a string does not fail");
+    Ok(())
+}
+
+/// A table with a line for each value in it: `params.client.port = 80`.
+fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SavePlanError> {
+    for (key, value) in table {
+        let is_bare =
+            !key.is_empty() && key.chars().all(|char| char.is_ascii_alphanumeric() || "-_".contains(char));
+        // The strings of JSON are valid in TOML, and stay on one line.
+        let key = if is_bare { key.clone() } else { serde_json::Value::from(&key[..]).to_string() };
+        match value {
+            toml::Value::Table(inner) if !inner.is_empty() => lines(text, &format!("{name}.{key}"), inner)?,
+            _ => line(text, &format!("{name}.{key}"), value)?,
+        }
+    }
     Ok(())
 }
 

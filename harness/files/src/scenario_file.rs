@@ -1,14 +1,16 @@
 //! Reads scenarios from text.
 
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use stormglass_plan::parser_messages;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Members, Scenario};
 use stormglass_plan::validate::other_than_regions;
+use toml::de::{DeTable, Deserializer};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
-use crate::memory;
 use crate::source::Source;
+use crate::{memory, programs};
 
 impl Source {
     /// Reads the scenario in this text. Its system must be one of `systems`.
@@ -16,8 +18,19 @@ impl Source {
     /// # Errors
     /// The first value that cannot be read; if all can be read, everything that is wrong with the scenario.
     pub fn scenario(&self, systems: &[&str]) -> Result<Scenario, Diagnostics> {
-        let scenario: Scenario = self.parse()?;
+        let mut document = DeTable::parse(&self.text).map_err(|error| self.parse_error(&error))?;
+        let has_programs = programs::is_named_in(document.get_ref());
+        if has_programs {
+            programs::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
+        }
+        let cluster = document.get_ref().get("cluster");
+        let counts_nodes = cluster.is_some_and(|cluster| cluster.get_ref().get("nodes").is_some());
+        let mut scenario =
+            Scenario::deserialize(Deserializer::from(document)).map_err(|error| self.parse_error(&error))?;
         self.check_system(&scenario.system, systems)?;
+        if has_programs {
+            programs::complete(&mut scenario, counts_nodes).map_err(|problem| self.diagnose(&problem))?;
+        }
         let mut problems = scenario.problems();
         problems.extend(self.redundant_members(&scenario)?);
         self.check(&problems)?;
@@ -62,6 +75,10 @@ impl Source {
             "duplicate key" => Problem::new("", format!("`{here}` is set twice")).expected("each key once"),
             message if message.starts_with("string values must be quoted") && nothing_follows => {
                 Problem::new("", "the value is missing").expected("a value")
+            }
+            message if message.starts_with("unknown field `program`") => {
+                Problem::new("", "only the system `programs` has the table [program]")
+                    .help("set `system = \"programs\"`")
             }
             message => parser_messages::problem("", message),
         };

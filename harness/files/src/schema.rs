@@ -1,7 +1,9 @@
 //! The JSON Schema of scenario files, generated from the types that parse them.
 //!
 //! Editors use it to complete and check files. It describes the syntax only: contradictions are found when the file is read, and settings of
-//! systems are not included.
+//! systems in `[params]` are not included.
+
+use std::collections::BTreeMap;
 
 use schemars::generate::SchemaSettings;
 use schemars::transform::{Transform, transform_subschemas};
@@ -10,6 +12,8 @@ use serde_json::Value;
 
 use stormglass_plan::scenario::Scenario;
 
+use crate::programs::{Client, Program};
+
 /// The name of the schema file. It is in the folder that contains the scenarios.
 pub const FILE: &str = "scenario.schema.json";
 
@@ -17,10 +21,24 @@ pub const FILE: &str = "scenario.schema.json";
 #[must_use]
 pub fn scenario() -> Value {
     let mut value = of::<Scenario>();
-    if let Some(object) = value.as_object_mut() {
-        object.insert("title".to_owned(), "A Stormglass scenario".into());
+    let mut programs = of::<ProgramTables>();
+    for part in ["properties", "definitions"] {
+        if let (Some(all), Some(more)) = (value[part].as_object_mut(), programs[part].as_object_mut()) {
+            all.append(more);
+        }
     }
+    value["title"] = "A Stormglass scenario".into();
     value
+}
+
+/// The tables that files have in addition to the fields of [`Scenario`].
+#[derive(JsonSchema)]
+#[expect(dead_code, reason = "only its schema is used")]
+struct ProgramTables {
+    /// For the system `programs`: the groups of nodes, by name.
+    program: BTreeMap<String, Program>,
+    /// For the system `programs`: how clients execute operations.
+    client: Client,
 }
 
 /// The schema of scenario files as text, with a newline at the end.

@@ -7,6 +7,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
+use crate::programs;
 use stormglass_plan::problem::{Part, Problem};
 
 /// The text of a file, and its name for error messages.
@@ -71,7 +72,15 @@ impl Source {
         };
         let mut here = Place { key: 0..0, value: Value::Table(document.get_ref()) };
         let mut complete = true;
-        for step in steps(path) {
+        let mut steps = steps(path);
+        // Files have the tables of programs at the top level, although they are settings of the system.
+        if let [Step::Key("params"), Step::Key(table), ..] = steps[..]
+            && programs::TABLES.contains(&table)
+            && document.get_ref().contains_key(table)
+        {
+            steps.remove(0);
+        }
+        for step in steps {
             match here.value.child(&step) {
                 Some(place) => here = place,
                 None => {
@@ -124,9 +133,19 @@ enum Step<'p> {
     Index(usize),
 }
 
-/// The steps of `fault[2].inject`.
+/// The steps of `fault[2].inject`. A key that contains dots is in quotes: `files."my.conf"`.
 fn steps(path: &str) -> Vec<Step<'_>> {
     let mut steps = Vec::new();
+    for (index, part) in path.split('"').enumerate() {
+        match index % 2 {
+            0 => add_unquoted(part, &mut steps),
+            _ => steps.push(Step::Key(part)),
+        }
+    }
+    steps
+}
+
+fn add_unquoted<'p>(path: &'p str, steps: &mut Vec<Step<'p>>) {
     for part in path.split('.').filter(|part| !part.is_empty()) {
         let (key, indexes) = part.split_at(part.find('[').unwrap_or(part.len()));
         if !key.is_empty() {
@@ -138,7 +157,6 @@ fn steps(path: &str) -> Vec<Step<'_>> {
             steps.push(number.map_or(Step::Key(index), Step::Index));
         }
     }
-    steps
 }
 
 /// A value in a document, and the place of its key.

@@ -1,0 +1,191 @@
+//! The settings of the system `programs`, which runs unmodified Linux programs as nodes.
+//!
+//! A scenario has them in the tables `[program.NAME]` and `[client]`. They are read into its `params`, so plans contain them too.
+//!
+//! # Placeholders
+//!
+//! Commands, environments, files and lists can contain these placeholders.
+//!
+//! | placeholder | value |
+//! |---|---|
+//! | `{name}`, `{ip}` | the host name and address: `n2` and `10.0.0.2`, or `c0` and `10.128.0.1` |
+//! | `{number}` | the number in the name: 2 for `n2` |
+//! | `{index}` | the position in the group or among the clients, from 0 |
+//! | `{region}` | the name of the region |
+//! | `{etcd.names}`, `{etcd.ips}` | those of all nodes of the group `etcd`, with commas between them |
+//! | `{etcd.count}` | the number of its nodes |
+//! | `{etcd.0.name}`, `{etcd.0.ip}` | those of its first node |
+//! | `{etcd.peers}` | its list `peers` |
+//!
+//! A group can leave out its own name: `{ips}`, `{peers}`, `{0.ip}`. Only lower-case words in braces are placeholders, so JSON and `${HOME}`
+//! need no escapes. `{{name}}` is the text `{name}`.
+
+mod client;
+mod forms;
+mod tables;
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use stormglass_core::time::Duration;
+use stormglass_plan::configure::settings;
+use stormglass_plan::problem::Problem;
+
+pub use client::{Answer, Choice, Client, Meaning, Protocol, Request, Sentinel};
+pub use forms::{Nodes, TextOr};
+pub(crate) use tables::{TABLES, complete, is_named_in, move_to_params};
+
+/// The name of the system in scenarios.
+pub const SYSTEM: &str = "programs";
+
+/// All settings of the system.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The groups of nodes, by name.
+    pub program: BTreeMap<String, Program>,
+    /// How clients execute operations.
+    pub client: Option<Client>,
+    /// How many nodes may lose the data on their disks. Faults stay within this budget.
+    pub survives: u32,
+    /// This long after all faults have ended, all new operations must succeed. Without it, only some must.
+    pub recovers_within: Option<Duration>,
+    /// In a saved plan: the real files that its run has read, each with its size and checksum.
+    pub inputs: BTreeMap<String, String>,
+}
+
+impl Settings {
+    /// Reads the settings from the `params` of a scenario or plan.
+    ///
+    /// # Errors
+    /// The first setting that is unknown, invalid or without effect.
+    pub fn read(params: &toml::Table) -> Result<Settings, Problem> {
+        let read: Settings = settings("params", params)?;
+        tables::check_groups(&read.program)?;
+        if let Some((client, written)) = read.client.as_ref().zip(params.get("client")) {
+            client.check(written, &read.program)?;
+        }
+        Ok(read)
+    }
+}
+
+/// A group of nodes that run the same command.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Program {
+    /// The number of nodes, or their names. Groups get their nodes in alphabetical order, spread evenly over the regions. One group may leave
+    /// this out, and gets the remaining nodes.
+    pub nodes: Option<Nodes>,
+    /// The program and its arguments. It starts in `/data`. A name without `/` is looked up next to the running executable, then in `PATH`.
+    /// A relative path begins in the working directory, which programs see as `/project`.
+    pub command: Vec<String>,
+    /// Environment variables. `PATH`, `HOME` and `TZ` have defaults, and nothing is inherited.
+    #[serde(default)]
+    pub env: BTreeMap<String, String>,
+    /// Files by their paths, each with its text or a table. A relative path begins in `/data`. Files in `/data` and `/var` are written once
+    /// per disk, the others at each boot.
+    #[serde(default)]
+    pub files: BTreeMap<String, TextOr<File>>,
+    /// Commands that run in order before the first start on an empty disk. Their results are synced.
+    #[serde(default)]
+    pub setup: Vec<Vec<String>>,
+    /// A pattern of the log line after which the program is ready. Default: it is ready when it listens on a port.
+    pub ready: Option<String>,
+    /// Roles that faults can target, each with the pattern of the log line after which a node has it: `leader = "became leader"`. Until then,
+    /// its role is the name of its group.
+    #[serde(default)]
+    pub roles: BTreeMap<String, String>,
+    /// Patterns of log lines that are a violation, unless a fault of the node's disk explains them.
+    #[serde(default)]
+    pub never: Vec<String>,
+    /// Texts with an item for each node of the group, for use as placeholders: `peers = "{name}=http://{ip}:2380"`.
+    #[serde(default)]
+    pub lists: BTreeMap<String, TextOr<List>>,
+    /// What explains an exit, in addition to faults of the node's disk. Any other exit is a violation.
+    #[serde(default)]
+    pub may_exit: MayExit,
+    /// The time from an exit to the next start. It grows up to fourfold while the program keeps exiting.
+    #[serde(default = "restart_after")]
+    pub restart_after: Duration,
+    /// The number of processor cores that the program sees.
+    #[serde(default = "cores")]
+    pub cores: u32,
+    /// What the programs of one node may use.
+    #[serde(default)]
+    pub limits: Limits,
+}
+
+/// A file that programs find.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct File {
+    /// The real file to copy, or a real folder to show read-only. A relative path begins in the working directory.
+    pub from: Option<String>,
+    /// The content, instead of `from`. A text that begins with `#!` is executable.
+    pub text: Option<String>,
+    /// Whether placeholders in the content are replaced. Default: only in `text`.
+    pub placeholders: Option<bool>,
+}
+
+/// A text with an item for each node of a group.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct List {
+    /// The item, with the placeholders of one node.
+    pub each: String,
+    /// The text between two items.
+    #[serde(default = "comma")]
+    pub separator: String,
+    /// Whether the node that uses the list is left out.
+    #[serde(default)]
+    pub others: bool,
+}
+
+/// Exits that are expected. The program is started again.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct MayExit {
+    /// Patterns of log lines. One of them explains the next exit.
+    pub lines: Vec<String>,
+    /// Exit statuses.
+    pub statuses: Vec<u8>,
+}
+
+/// What the programs of one host may use. A run that reaches a limit has the verdict `unknown`.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[schemars(rename = "ProgramLimits")]
+#[non_exhaustive]
+pub struct Limits {
+    /// The number of threads of all processes. Default: 256.
+    pub threads: Option<u32>,
+    /// The real memory of all processes. Default: 2048.
+    #[schemars(extend("x-unit" = "MiB"))]
+    pub memory: Option<u32>,
+    /// What programs write to standard output and standard error. Default: 16.
+    #[schemars(extend("x-unit" = "MiB"))]
+    pub output: Option<u32>,
+    /// The content of all files that programs have written. Default: 1024.
+    #[schemars(extend("x-unit" = "MiB"))]
+    pub files: Option<u32>,
+    /// The real processor time that a thread computes between two system calls. Default: 5 s.
+    pub computing: Option<Duration>,
+}
+
+const fn restart_after() -> Duration {
+    Duration::from_millis(250)
+}
+
+const fn cores() -> u32 {
+    2
+}
+
+fn comma() -> String {
+    ",".to_owned()
+}

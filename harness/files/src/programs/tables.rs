@@ -1,0 +1,129 @@
+//! Reads `[program]` and `[client]` into the `params` of a scenario, and checks them against its cluster and workload.
+
+use std::collections::BTreeMap;
+
+use stormglass_plan::count::Count;
+use stormglass_plan::problem::{Part, Problem};
+use stormglass_plan::scenario::Scenario;
+use stormglass_plan::workload::Workload;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+use super::{Nodes, Program, Protocol, SYSTEM, Settings};
+
+/// The settings that a file has at its top level.
+pub(crate) const TABLES: [&str; 2] = ["program", "client"];
+
+/// Whether the document names the system `programs`.
+pub(crate) fn is_named_in(document: &DeTable<'_>) -> bool {
+    document.get("system").and_then(|system| system.get_ref().as_str()) == Some(SYSTEM)
+}
+
+/// Moves the tables into `params`. They keep their places in the text.
+pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> {
+    for name in TABLES {
+        let Some((key, table)) = document.remove_entry(name) else { continue };
+        let empty = Spanned::new(key.span(), DeValue::Table(DeTable::new()));
+        let params = document.entry(Spanned::new(key.span(), "params".into())).or_insert(empty);
+        // If `params` is not a table, reading it fails later.
+        if let DeValue::Table(params) = params.get_mut()
+            && params.insert(key, table).is_some()
+        {
+            let message = format!("`{name}` is set twice, here and in [params]");
+            return Err(Problem::new(name, message).expected("each table once"));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the settings of a scenario, and gives it the nodes of all groups unless it `counts_nodes` itself.
+pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<(), Problem> {
+    let settings = Settings::read(&scenario.params)?;
+    if !settings.inputs.is_empty() {
+        return Err(Problem::new("params.inputs", "only saved plans have `inputs`").help("remove it"));
+    }
+    let counts = settings.program.values().filter_map(|group| group.nodes.as_ref()).map(Nodes::count);
+    let counted = counts.fold(0, u32::saturating_add);
+    let rest = settings.program.iter().find(|(_, group)| group.nodes.is_none());
+    if !counts_nodes && rest.is_none() && scenario.topology.is_none() {
+        scenario.cluster.nodes = Count::from(counted);
+    }
+    let nodes = scenario.members().nodes;
+    match rest {
+        Some((name, _)) if nodes.min <= counted => {
+            let message = format!("no node is left for `{name}`: the other groups have {counted} of {nodes}");
+            let help = "give this group `nodes`, or the cluster more nodes";
+            Err(Problem::new(format!("params.program.{name}"), message).help(help))
+        }
+        None if nodes != Count::from(counted) => {
+            let path = if scenario.topology.is_some() { "topology.regions" } else { "cluster.nodes" };
+            let message = format!("the cluster has {nodes} nodes, but the groups have {counted}");
+            Err(Problem::new(path, message).help("a group without `nodes` gets the remaining nodes"))
+        }
+        _ => check_workload(scenario, &settings),
+    }
+}
+
+/// Checks that the client can execute every kind of operation.
+fn check_workload(scenario: &Scenario, settings: &Settings) -> Result<(), Problem> {
+    let Some(Workload::Kv(kv)) = &scenario.workload else { return Ok(()) };
+    let Some(client) = &settings.client else {
+        return Err(Problem::new("workload", "no client executes these operations")
+            .help("add [client] with a `command` or a `protocol`"));
+    };
+    // Every run ends with reads.
+    let kinds =
+        [("read", 1, &client.read), ("write", kv.mix.write, &client.write), ("cas", kv.mix.cas, &client.cas)];
+    match kinds.into_iter().find(|(_, share, request)| *share > 0 && request.is_none()) {
+        Some((kind, ..)) if client.protocol == Some(Protocol::Http) => {
+            let problem = Problem::new("params.client", format!("the client has no request for `{kind}`"));
+            Err(match kind {
+                "read" => problem.help("add [client.read]"),
+                _ => problem.help(format!("add [client.{kind}], or set `mix.{kind} = 0` in the workload")),
+            })
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks the names of the groups, and that no node is in two of them.
+pub(super) fn check_groups(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
+    if groups.is_empty() {
+        return Err(Problem::new("system", "the scenario has no program")
+            .help("add a table such as [program.server] with a `command`"));
+    }
+    let (mut rest, mut named) = (None, BTreeMap::new());
+    for (name, group) in groups {
+        let is_allowed = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '-' | '_');
+        if !name.starts_with(|first: char| first.is_ascii_lowercase()) || !name.chars().all(is_allowed) {
+            let problem =
+                Problem::new(format!("params.program.\"{name}\""), "this is not a valid name for a group")
+                    .expected("a lower-case letter, followed by such letters, digits, `-` and `_`");
+            return Err(Problem { part: Part::Key, ..problem });
+        }
+        let path = format!("params.program.{name}.nodes");
+        match &group.nodes {
+            None => {
+                if let Some(other) = rest.replace(name) {
+                    let message = format!("both `{other}` and `{name}` leave out `nodes`");
+                    return Err(
+                        Problem::new(path, message).help("only one group can get the remaining nodes")
+                    );
+                }
+            }
+            Some(nodes) if nodes.count() == 0 => {
+                return Err(Problem::new(path, "the group has no nodes").expected("at least one node"));
+            }
+            Some(Nodes::Named(nodes)) => {
+                for (index, node) in nodes.iter().enumerate() {
+                    if let Some(other) = named.insert(node, name) {
+                        let message = format!("{node} is already in the group `{other}`");
+                        return Err(Problem::new(format!("{path}[{index}]"), message));
+                    }
+                }
+            }
+            Some(Nodes::Count(_)) => {}
+        }
+    }
+    Ok(())
+}
