@@ -11,7 +11,7 @@ pub use owned::OwnedContext;
 mod owned;
 
 use crate::clock::LocalClock;
-use crate::disk::{Disk, DiskError, FileId, SyncId, SyncTarget, WriteMark};
+use crate::disk::{Action, Disk, DiskError, FileId, SyncId, SyncTarget, WriteMark};
 use crate::history::Outcome;
 use crate::id::Address;
 use crate::random::Draws;
@@ -134,6 +134,20 @@ impl<'a, S: System> Context<'a, S> {
     #[inline]
     pub fn disk(&mut self) -> DiskHandle<'_, S> {
         DiskHandle { disk: self.disk, effects: self.effects }
+    }
+
+    /// Calls `f` with the local disk itself, for code that does not know the system's types. Its changes and the syncs that it
+    /// begins become effects of this step, in their order. It must leave crashes, faults and the ends of syncs to the engine.
+    pub fn change_disk<T>(&mut self, f: impl FnOnce(&mut Disk) -> T) -> T {
+        let before = self.disk.progress();
+        let result = f(self.disk);
+        self.disk.actions_since(before, &mut |action| {
+            self.effects.push(match action {
+                Action::Write(mark) => Effect::Write { mark },
+                Action::Sync(sync) => Effect::Sync { sync },
+            });
+        });
+        result
     }
 
     /// Reports an event to monitors and timelines. Other nodes do not receive it.

@@ -14,6 +14,8 @@
 //!
 //! A host can have several drives instead of one disk: see `disk/drives.rs`.
 //!
+//! A sparse file takes memory only for the pages that were written: see `disk/sparse.rs`.
+//!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
 
 use std::collections::BTreeMap;
@@ -21,30 +23,39 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use content::units;
 use crash::Undo;
 use drives::Drives;
 use file::File;
+use names::{Metadata, NameChange};
 
 mod bit_rot;
 mod content;
+mod dense;
 mod disk_fault;
 mod crash;
 mod describe;
 mod drives;
 mod failed_sync;
 mod file;
+mod names;
+mod pages;
 mod power_loss;
+mod sparse;
 mod syncs;
 
 pub use crate::compat::disk::*;
 #[cfg(test)]
 mod model_tests;
 #[cfg(test)]
+mod sparse_tests;
+#[cfg(test)]
 mod tests;
 
 pub use crash::{CrashDamage, CrashLoss};
 pub use disk_fault::{DiskFault, DiskFaultKind};
 pub use power_loss::SECTOR;
+pub(crate) use syncs::Action;
 
 /// A file of one disk. The id stays valid across restarts and renames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -63,7 +74,7 @@ pub struct WriteMark(u64);
 pub enum SyncTarget {
     /// The content of one file.
     File(FileId),
-    /// The names of all files.
+    /// The names of all files, and the metadata.
     Directory,
 }
 
@@ -111,6 +122,7 @@ pub struct Disk {
     names: BTreeMap<String, FileId>,
     durable_names: BTreeMap<String, FileId>,
     pending_names: Vec<(WriteMark, NameChange)>,
+    metadata: Option<Box<Metadata>>,
     syncs: Vec<Sync>,
     changes: u64,
     syncs_begun: u64,
@@ -121,13 +133,6 @@ pub struct Disk {
     drives: Option<Box<Drives>>,
     /// Whether faults behave as in plans of format 1.
     pub(crate) format_1: bool,
-}
-
-#[derive(Clone, Debug)]
-enum NameChange {
-    Create(String, FileId),
-    Rename(String, String),
-    Remove(String),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -162,13 +167,16 @@ impl Disk {
         if let Some(&file) = self.names.get(name) {
             return Ok((file, None));
         }
+        self.create(name, File::default()).map(|(file, mark)| (file, Some(mark)))
+    }
+
+    fn create(&mut self, name: &str, empty: File) -> Result<(FileId, WriteMark), DiskError> {
         if self.is_full() {
             return Err(DiskError::Full);
         }
         let file = FileId(u32::try_from(self.files.len()).map_err(|_| DiskError::Full)?);
-        self.files.push(File::default());
-        let mark = self.change_names(NameChange::Create(name.to_owned(), file));
-        Ok((file, Some(mark)))
+        self.files.push(empty);
+        Ok((file, self.change_names(NameChange::Create(name.to_owned(), file))))
     }
 
     /// Whether a file with this name exists. The name may not be durable.
@@ -183,7 +191,16 @@ impl Disk {
     }
 
     /// The cached content of a file.
+    ///
+    /// # Panics
+    /// If the file is sparse.
     pub fn read(&mut self, file: FileId) -> Result<&[u8], DiskError> {
+        self.check_read()?;
+        Ok(self.files[file.0 as usize].cached.whole().expect("a sparse file is read with `read_at`"))
+    }
+
+    /// Fails if a fault affects this read.
+    fn check_read(&mut self) -> Result<(), DiskError> {
         let fails = |kind: &DiskFaultKind| match kind {
             DiskFaultKind::Unreadable(rate) => Some(*rate),
             _ => None,
@@ -191,7 +208,7 @@ impl Disk {
         if !self.disk_faults.is_empty() && self.triggers(fails).is_some() {
             return Err(DiskError::Io);
         }
-        Ok(&self.files[file.0 as usize].cached)
+        Ok(())
     }
 
     /// The cached length of a file, in bytes.
@@ -200,16 +217,16 @@ impl Disk {
         self.files[file.0 as usize].cached.len() as u64
     }
 
-    /// The durable content of a file. `None` if there is no durable file with this name.
+    /// The durable content of a file. `None` if there is no durable file with this name, or if it is sparse.
     #[must_use]
     pub fn durable(&self, name: &str) -> Option<&[u8]> {
-        self.durable_names.get(name).map(|file| &self.files[file.0 as usize].durable[..])
+        self.durable_names.get(name).and_then(|file| self.files[file.0 as usize].durable.whole())
     }
 
-    /// The cached content of a file, by name. `None` if there is no file with this name.
+    /// The cached content of a file, by name. `None` if there is no file with this name, or if it is sparse.
     #[must_use]
     pub fn cached(&self, name: &str) -> Option<&[u8]> {
-        self.names.get(name).map(|file| &self.files[file.0 as usize].cached[..])
+        self.names.get(name).and_then(|file| self.files[file.0 as usize].cached.whole())
     }
 
     /// Writes `bytes` at `offset` of the cached content.
@@ -227,9 +244,9 @@ impl Disk {
         if self.disk_faults.is_empty() {
             return Ok(offset);
         }
-        let cached = &self.files[file.0 as usize].cached;
-        let fills_hole = !self.format_1 && cached.has_hole(&(offset..offset + len));
-        if (offset + len > cached.len() || fills_hole) && self.is_full() {
+        let content = &self.files[file.0 as usize];
+        let fills_hole = || !self.format_1 && content.lacks_space(units(&(offset..offset + len), SECTOR));
+        if (offset + len > content.cached.len() || fills_hole()) && self.is_full() {
             return Err(DiskError::Full);
         }
         let has_data = self.format_1 || (len > 0 && self.is_live(file));
@@ -282,37 +299,9 @@ impl Disk {
         Ok(self.change_names(NameChange::Remove(name.to_owned())))
     }
 
-    /// Whether a file has a name. A node cannot find the others after a restart.
-    fn is_live(&self, file: FileId) -> bool {
-        self.names.values().any(|&named| named == file)
-    }
-
     fn next_mark(&mut self) -> WriteMark {
         let mark = WriteMark(self.changes);
         self.changes += 1;
         mark
-    }
-
-    fn change_names(&mut self, change: NameChange) -> WriteMark {
-        let mark = self.next_mark();
-        apply_name(&mut self.names, &change);
-        self.pending_names.push((mark, change));
-        mark
-    }
-}
-
-fn apply_name(names: &mut BTreeMap<String, FileId>, change: &NameChange) {
-    match change {
-        NameChange::Create(name, file) => {
-            names.insert(name.clone(), *file);
-        }
-        NameChange::Rename(from, to) => {
-            if let Some(file) = names.remove(from) {
-                names.insert(to.clone(), file);
-            }
-        }
-        NameChange::Remove(name) => {
-            names.remove(name);
-        }
     }
 }

@@ -14,9 +14,9 @@ impl Disk {
             Some(drive) => vec![drive],
             None => (0..self.files.len() as u32).map(FileId).collect(),
         };
-        let size = |file: FileId| match self.format_1 {
-            true => self.files[file.0 as usize].durable.len() as u64 * 8,
-            false => self.live_bits(file),
+        let size = |file: FileId| match &self.files[file.0 as usize].durable {
+            durable if self.format_1 => durable.stored(durable.len()) as u64 * 8,
+            _ => self.live_bits(file),
         };
         let sizes: Vec<u64> = files.iter().map(|&file| size(file)).collect();
         let whole = sizes.iter().sum();
@@ -39,11 +39,12 @@ impl Disk {
         hits
     }
 
-    /// The number of durable bits at the start of a file that the node has neither deleted nor cut off.
+    /// The number of durable bits at the start of a file that the node has neither deleted nor cut off. The holes of a sparse file
+    /// do not count.
     fn live_bits(&self, file: FileId) -> u64 {
         let File { durable, pending, .. } = &self.files[file.0 as usize];
         let len = untruncated(durable.len(), pending);
-        if len > 0 && self.is_live(file) { len as u64 * 8 } else { 0 }
+        if len > 0 && self.is_live(file) { durable.stored(len) as u64 * 8 } else { 0 }
     }
 }
 

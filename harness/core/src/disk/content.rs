@@ -1,105 +1,130 @@
-//! The bytes of a file and its holes: sectors that read as zeros, but have no space on the disk because nothing was written to them.
+//! The cached or the durable content of a file, in one of two representations.
 
-use std::ops::{Deref, Range};
+use std::ops::Range;
 
-use super::SECTOR;
+use super::dense::{Dense, ReplacedBytes};
+use super::pages::{Pages, ReplacedPages};
 
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Content {
-    bytes: Vec<u8>,
-    /// Ranges of sectors, in ascending order. None is empty.
-    holes: Vec<Range<usize>>,
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Content {
+    /// All bytes in one piece, so that a reader can borrow them.
+    Dense(Dense),
+    /// Only the pages that were written.
+    Sparse(Pages),
 }
 
 /// What one change replaced.
 #[derive(Clone, Debug)]
-pub(super) struct Replaced {
-    len: usize,
-    offset: usize,
-    bytes: Vec<u8>,
-    holes: Vec<Range<usize>>,
+pub(super) enum Replaced {
+    Dense(ReplacedBytes),
+    Sparse(ReplacedPages),
 }
 
-impl Deref for Content {
-    type Target = [u8];
-
-    #[inline]
-    fn deref(&self) -> &[u8] {
-        &self.bytes
+impl Default for Content {
+    fn default() -> Content {
+        Content::Dense(Dense::default())
     }
 }
 
 impl Content {
-    /// Writes `bytes` at `offset`. A gap before them becomes a hole.
-    pub(super) fn put(&mut self, offset: usize, bytes: &[u8]) {
-        if offset > self.bytes.len() {
-            self.resize(offset);
+    #[inline]
+    pub(super) fn len(&self) -> usize {
+        match self {
+            Content::Dense(bytes) => bytes.len(),
+            Content::Sparse(pages) => pages.len(),
         }
-        let (replacing, appended) = bytes.split_at(bytes.len().min(self.bytes.len() - offset));
-        self.bytes[offset..offset + replacing.len()].copy_from_slice(replacing);
-        self.bytes.extend_from_slice(appended);
-        if !self.holes.is_empty() {
-            self.remove_holes(&units(&(offset..offset + bytes.len()), SECTOR));
+    }
+
+    /// All bytes. `None` if the file is sparse.
+    #[inline]
+    pub(super) fn whole(&self) -> Option<&[u8]> {
+        match self {
+            Content::Dense(bytes) => Some(bytes),
+            Content::Sparse(_) => None,
+        }
+    }
+
+    /// Fills `buffer` with the bytes from `offset` on, which must exist.
+    pub(super) fn get(&self, offset: usize, buffer: &mut [u8]) {
+        match self {
+            Content::Dense(bytes) => buffer.copy_from_slice(&bytes[offset..offset + buffer.len()]),
+            Content::Sparse(pages) => pages.get(offset, buffer),
+        }
+    }
+
+    /// Writes `bytes` at `offset`. A gap before them becomes a hole.
+    #[inline]
+    pub(super) fn put(&mut self, offset: usize, bytes: &[u8]) {
+        match self {
+            Content::Dense(dense) => dense.put(offset, bytes),
+            Content::Sparse(pages) => pages.put(offset, bytes),
         }
     }
 
     /// Truncates the content, or extends it with a hole.
     pub(super) fn resize(&mut self, len: usize) {
-        let (before, after) = (self.bytes.len().div_ceil(SECTOR), len.div_ceil(SECTOR));
-        if after > before {
-            self.holes.push(before..after);
-        } else {
-            self.remove_holes(&(after..before));
+        match self {
+            Content::Dense(bytes) => bytes.resize(len),
+            Content::Sparse(pages) => pages.resize(len),
         }
-        self.bytes.resize(len, 0);
     }
 
-    /// Makes this content equal to `other`, and keeps its allocation.
+    /// Makes this content equal to `other`.
     pub(super) fn copy_from(&mut self, other: &Content) {
-        self.bytes.clone_from(&other.bytes);
-        self.holes.clone_from(&other.holes);
+        match (self, other) {
+            (Content::Dense(bytes), Content::Dense(other)) => bytes.copy_from(other),
+            (content, _) => *content = other.clone(),
+        }
     }
 
+    /// Whether this sector is in a hole.
+    pub(super) fn is_hole(&self, sector: usize) -> bool {
+        match self {
+            Content::Dense(bytes) => bytes.is_hole(sector),
+            Content::Sparse(pages) => pages.is_hole(sector),
+        }
+    }
+
+    /// The bytes outside of holes, in ascending order. No two ranges touch.
+    pub(super) fn extents(&self) -> Vec<Range<usize>> {
+        match self {
+            Content::Dense(bytes) => bytes.extents(),
+            Content::Sparse(pages) => pages.extents(),
+        }
+    }
+
+    /// How many of the first `len` bytes are stored. A sparse file does not store its holes.
+    pub(super) fn stored(&self, len: usize) -> usize {
+        match self {
+            Content::Dense(_) => len,
+            Content::Sparse(pages) => {
+                pages.extents().iter().map(|extent| extent.end.min(len).saturating_sub(extent.start)).sum()
+            }
+        }
+    }
+
+    /// Flips one bit of the [stored](Content::stored) bytes.
     pub(super) fn flip(&mut self, bit: u64) {
-        self.bytes[(bit / 8) as usize] ^= 1 << (bit % 8);
+        match self {
+            Content::Dense(bytes) => bytes.flip(bit),
+            Content::Sparse(pages) => pages.flip(bit),
+        }
     }
 
-    /// Whether some of these bytes are in a hole.
-    pub(super) fn has_hole(&self, bytes: &Range<usize>) -> bool {
-        !self.holes_in(&units(bytes, SECTOR)).is_empty()
-    }
-
-    /// The bytes between two offsets, the length and the holes: enough to undo a change of this range or of the length.
+    /// Enough to undo a change of the bytes between two offsets, or of the length.
     pub(super) fn replaced(&self, from: usize, to: usize) -> Replaced {
-        let len = self.bytes.len();
-        let offset = from.min(len);
-        let bytes = self.bytes[offset..to.clamp(offset, len)].to_vec();
-        Replaced { len, offset, bytes, holes: self.holes.clone() }
+        match self {
+            Content::Dense(bytes) => Replaced::Dense(bytes.replaced(from, to)),
+            Content::Sparse(pages) => Replaced::Sparse(pages.replaced(from, to)),
+        }
     }
 
     /// Undoes the latest change.
-    pub(super) fn restore(&mut self, replaced: &Replaced) {
-        let Replaced { len, offset, bytes, holes } = replaced;
-        self.bytes.resize(*len, 0);
-        self.bytes[*offset..*offset + bytes.len()].copy_from_slice(bytes);
-        self.holes.clone_from(holes);
-    }
-
-    /// The indexes of the holes that overlap these sectors.
-    fn holes_in(&self, sectors: &Range<usize>) -> Range<usize> {
-        if sectors.is_empty() {
-            return 0..0;
-        }
-        self.holes.partition_point(|hole| hole.end <= sectors.start)
-            ..self.holes.partition_point(|hole| hole.start < sectors.end)
-    }
-
-    fn remove_holes(&mut self, sectors: &Range<usize>) {
-        let indexes = self.holes_in(sectors);
-        if !indexes.is_empty() {
-            let (first, last) = (&self.holes[indexes.start], &self.holes[indexes.end - 1]);
-            let rest = [first.start..sectors.start, sectors.end..last.end];
-            self.holes.splice(indexes, rest.into_iter().filter(|hole| !hole.is_empty()));
+    pub(super) fn restore(&mut self, replaced: Replaced) {
+        match (self, replaced) {
+            (Content::Dense(bytes), Replaced::Dense(replaced)) => bytes.restore(&replaced),
+            (Content::Sparse(pages), Replaced::Sparse(replaced)) => pages.restore(replaced),
+            _ => unreachable!("a file keeps its representation"),
         }
     }
 }

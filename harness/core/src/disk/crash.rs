@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::content::Replaced;
 use super::file::File;
 use super::power_loss::Written;
-use super::{Disk, FileId, WriteMark, apply_name};
+use super::sparse::Reserved;
+use super::{Disk, FileId, WriteMark};
 use crate::random::{Draws, Ratio};
 
 /// What a crash does to changes that no sync has covered.
@@ -48,6 +49,7 @@ pub(super) struct Undo {
     mark: WriteMark,
     file: FileId,
     replaced: Replaced,
+    reserved: Reserved,
 }
 
 impl Disk {
@@ -63,8 +65,8 @@ impl Disk {
     #[inline]
     pub(super) fn remember(&mut self, mark: WriteMark, file: FileId, from: usize, to: usize) {
         if let Some(undo) = &mut self.undo {
-            let replaced = self.files[file.0 as usize].cached.replaced(from, to);
-            undo.push(Undo { mark, file, replaced });
+            let File { cached, reserved, .. } = &self.files[file.0 as usize];
+            undo.push(Undo { mark, file, replaced: cached.replaced(from, to), reserved: reserved.clone() });
         }
     }
 
@@ -74,14 +76,11 @@ impl Disk {
     /// If the step did not begin with [`Disk::keep_undo`].
     pub fn undo_from(&mut self, mark: WriteMark) {
         let undo = self.undo.as_mut().expect("keep_undo was called at the beginning of the step");
-        while let Some(Undo { mark, file, replaced }) = undo.pop_if(|undo| undo.mark >= mark) {
-            self.files[file.0 as usize].undo(mark, &replaced);
+        while let Some(Undo { mark, file, replaced, reserved }) = undo.pop_if(|undo| undo.mark >= mark) {
+            self.files[file.0 as usize].undo(mark, replaced, reserved);
         }
         self.pending_names.truncate(self.pending_names.partition_point(|(at, _)| *at < mark));
-        self.names.clone_from(&self.durable_names);
-        for (_, change) in &self.pending_names {
-            apply_name(&mut self.names, change);
-        }
+        self.replay_names();
     }
 
     /// The process dies or the host loses power, depending on `loss`. Syncs in progress are aborted: their changes stay unsynced, and
@@ -110,19 +109,22 @@ impl Disk {
             CrashLoss::Everything => 0,
             _ => draws.between(0, self.pending_names.len() as u64) as usize,
         };
-        for (_, change) in self.pending_names.drain(..).take(kept) {
-            apply_name(&mut self.durable_names, &change);
-        }
-        self.names.clone_from(&self.durable_names);
+        self.commit_names(kept);
+        self.pending_names.clear();
+        self.replay_names();
+        self.files.iter_mut().filter(|file| !file.has_name).for_each(File::free_if_sparse);
         damage
     }
 
-    /// Deletes all files permanently, or the content of one drive. The host must be down. Returns the number of durable bytes that were deleted.
+    /// Deletes all files and the metadata permanently, or the content of one drive. The host must be down. Returns the number of durable bytes that were deleted.
     pub fn wipe(&mut self) -> u64 {
         if let Some(drive) = self.damage_drive() {
-            return std::mem::take(&mut self.files[drive.0 as usize]).durable.len() as u64;
+            let empty = File { has_name: self.is_live(drive), ..File::default() };
+            return std::mem::replace(&mut self.files[drive.0 as usize], empty).durable.len() as u64;
         }
-        let bytes = self.names.values().map(|file| self.files[file.0 as usize].durable.len() as u64).sum();
+        let contents = self.names.values().map(|file| &self.files[file.0 as usize].durable);
+        let bytes = contents.map(|durable| durable.stored(durable.len()) as u64).sum();
+        self.metadata = None;
         self.names.clear();
         self.durable_names.clear();
         self.pending_names.clear();

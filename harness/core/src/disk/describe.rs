@@ -7,15 +7,17 @@ impl Disk {
     /// Describes a change. `None` if it is already durable or lost.
     #[must_use]
     pub fn describe(&self, mark: WriteMark) -> Option<String> {
-        if let Some((_, change)) = self.pending_names.iter().rfind(|(at, _)| *at == mark) {
-            return Some(match change {
+        if let Ok(index) = self.pending_names.binary_search_by_key(&mark, |(at, _)| *at) {
+            return Some(match &self.pending_names[index].1 {
                 NameChange::Create(name, _) => format!("create {name}"),
                 NameChange::Rename(from, to) => format!("rename {from} to {to}"),
                 NameChange::Remove(name) => format!("remove {name}"),
+                NameChange::Metadata(_) => "change the folder entries".to_owned(),
             });
         }
         (0..).zip(&self.files).find_map(|(index, file)| {
-            let change = file.pending.iter().rfind(|change| change.mark == mark)?;
+            let earlier = &file.pending[..file.pending.partition_point(|change| change.mark <= mark)];
+            let change = earlier.last().filter(|change| change.mark == mark)?;
             let name =
                 self.names.iter().find(|(_, id)| id.0 == index).map_or("a removed file", |(name, _)| name);
             Some(match change.kind {

@@ -24,7 +24,7 @@ impl Disk {
             return file;
         }
         let file = FileId(self.files.len() as u32);
-        self.files.push(File::default());
+        self.files.push(File { has_name: true, ..File::default() });
         self.names.insert(name.to_owned(), file);
         self.durable_names.insert(name.to_owned(), file);
         self.drives.get_or_insert_default().files.push(file);
@@ -32,9 +32,12 @@ impl Disk {
     }
 
     /// Reads the durable content of a file, past the page cache.
+    ///
+    /// # Panics
+    /// If the file is sparse.
     pub fn read_direct(&mut self, file: FileId) -> Result<&[u8], DiskError> {
         self.read(file)?;
-        Ok(&self.files[file.0 as usize].durable)
+        Ok(self.files[file.0 as usize].durable.whole().expect("`read` refuses sparse files"))
     }
 
     /// The node has found its drives intact. If one had been damaged, faults now turn to the next one. They stay with a drive that has

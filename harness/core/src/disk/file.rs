@@ -5,6 +5,8 @@ use std::ops::Range;
 use super::WriteMark;
 use super::content::{Content, Replaced};
 use super::failed_sync::FailedPages;
+use super::pages::Pages;
+use super::sparse::Reserved;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct File {
@@ -16,6 +18,9 @@ pub(super) struct File {
     pub(super) pending_bytes: Vec<u8>,
     /// `None` if no sync has failed since the cache was last empty.
     pub(super) failed: Option<Box<FailedPages>>,
+    pub(super) reserved: Reserved,
+    /// Whether one of the cached names refers to this file.
+    pub(super) has_name: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -41,25 +46,52 @@ impl Change {
 }
 
 impl File {
+    /// An empty sparse file.
+    pub(super) fn sparse() -> File {
+        let empty = || Content::Sparse(Pages::default());
+        File { cached: empty(), durable: empty(), ..File::default() }
+    }
+
+    /// Drops the content of a deleted file. An ordinary file keeps it, because a node may still use it.
+    pub(super) fn free_if_sparse(&mut self) {
+        if matches!(self.cached, Content::Sparse(_)) {
+            *self = File::sparse();
+        }
+    }
+
+    /// Whether one of these sectors is a hole that is not reserved.
+    pub(super) fn lacks_space(&self, sectors: Range<usize>) -> bool {
+        let mut sector = self.reserved.skip(sectors.start);
+        while sector < sectors.end && !self.cached.is_hole(sector) {
+            sector = self.reserved.skip(sector + 1);
+        }
+        sector < sectors.end
+    }
+
     /// Writes to the cached content at `offset`. A sync will write the same bytes to the disk at `disk_offset`.
     pub(super) fn write(&mut self, mark: WriteMark, offset: usize, disk_offset: usize, bytes: &[u8]) {
         self.cached.put(offset, bytes);
-        let (disk_offset, bytes) = match &self.failed {
+        let start = self.pending_bytes.len();
+        let disk_offset = match &self.failed {
             Some(failed) if disk_offset == offset => {
                 let dirty = failed.dirtied_by(offset..offset + bytes.len(), self.cached.len());
-                (dirty.start, &self.cached[dirty])
+                self.pending_bytes.resize(start + dirty.len(), 0);
+                self.cached.get(dirty.start, &mut self.pending_bytes[start..]);
+                dirty.start
             }
-            _ => (disk_offset, bytes),
+            _ => {
+                self.pending_bytes.extend_from_slice(bytes);
+                disk_offset
+            }
         };
-        let start = self.pending_bytes.len();
-        self.pending_bytes.extend_from_slice(bytes);
-        let kind = ChangeKind::Write { offset: disk_offset, start, len: bytes.len() };
+        let kind = ChangeKind::Write { offset: disk_offset, start, len: self.pending_bytes.len() - start };
         self.pending.push(Change { mark, kind });
     }
 
     pub(super) fn set_len(&mut self, mark: WriteMark, len: usize) {
         self.pending.push(Change { mark, kind: ChangeKind::SetLen { len } });
         self.cached.resize(len);
+        self.reserved.truncate(len);
     }
 
     /// Applies the pending changes before `before` to the durable content.
@@ -76,6 +108,16 @@ impl File {
                 ChangeKind::SetLen { len } => self.durable.resize(len),
             }
         }
+        if let (Content::Sparse(durable), Content::Sparse(cached)) = (&mut self.durable, &self.cached) {
+            for change in &self.pending[..count] {
+                durable.share(cached, &change.range());
+            }
+            // With thousands of files, buffers that are kept for later writes would double the memory.
+            if count == self.pending.len() {
+                (self.pending, self.pending_bytes) = (Vec::new(), Vec::new());
+                return;
+            }
+        }
         self.pending.drain(..count);
         self.drop_old_bytes();
     }
@@ -88,7 +130,8 @@ impl File {
     }
 
     /// Undoes the latest change, whose position is `mark`.
-    pub(super) fn undo(&mut self, mark: WriteMark, replaced: &Replaced) {
+    pub(super) fn undo(&mut self, mark: WriteMark, replaced: Replaced, reserved: Reserved) {
+        self.reserved = reserved;
         self.cached.restore(replaced);
         self.pending.truncate(self.pending.partition_point(|change| change.mark < mark));
     }
@@ -99,6 +142,7 @@ impl File {
         self.pending_bytes.clear();
         self.failed = None;
         self.cached.copy_from(&self.durable);
+        self.reserved.truncate(self.durable.len());
     }
 
     /// The number of bytes in pending writes.
@@ -148,6 +192,13 @@ mod tests {
         }
         file.make_durable(WriteMark(10_000));
         assert_eq!(file.durable, file.cached);
-        assert!(file.durable.chunks(8).zip(0u64..).all(|(bytes, round)| bytes == round.to_le_bytes()));
+        assert!(
+            file.durable
+                .whole()
+                .unwrap()
+                .chunks(8)
+                .zip(0u64..)
+                .all(|(bytes, round)| bytes == round.to_le_bytes())
+        );
     }
 }

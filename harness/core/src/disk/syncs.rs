@@ -1,7 +1,14 @@
 //! The beginning and the end of a sync.
 
-use super::{Disk, DiskError, SECTOR, Sync, SyncFate, SyncId, SyncTarget, WriteMark, apply_name};
+use super::{Disk, DiskError, SECTOR, Sync, SyncFate, SyncId, SyncTarget, WriteMark};
 use crate::random::Draws;
+
+/// A change, or the beginning of a sync.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Action {
+    Write(WriteMark),
+    Sync(SyncId),
+}
 
 impl Disk {
     /// Starts a sync of all changes made so far in `target`. [`Disk::finish_sync`] completes it.
@@ -56,6 +63,22 @@ impl Disk {
         self.end_sync(id, SyncFate::Failed, atomic, Some(draws))
     }
 
+    /// The next change, and the latest sync.
+    pub(crate) const fn progress(&self) -> (WriteMark, SyncId) {
+        (WriteMark(self.changes), SyncId(self.syncs_begun))
+    }
+
+    /// Visits the changes since an earlier [`Disk::progress`] and the syncs that have begun since then, in their order.
+    pub(crate) fn actions_since(&self, progress: (WriteMark, SyncId), visit: &mut dyn FnMut(Action)) {
+        let (WriteMark(mut next), latest) = progress;
+        for sync in &self.syncs[self.syncs.partition_point(|sync| sync.id <= latest)..] {
+            (next..sync.before.0).for_each(|mark| visit(Action::Write(WriteMark(mark))));
+            visit(Action::Sync(sync.id));
+            next = sync.before.0;
+        }
+        (next..self.changes).for_each(|mark| visit(Action::Write(WriteMark(mark))));
+    }
+
     fn end_sync(
         &mut self,
         id: SyncId,
@@ -83,9 +106,7 @@ impl Disk {
                     }
                     _ => 0,
                 };
-                for (_, change) in self.pending_names.drain(..written) {
-                    apply_name(&mut self.durable_names, &change);
-                }
+                self.commit_names(written);
             }
         }
         Some(match fate {

@@ -158,8 +158,8 @@ fn by_arrival(mut messages: Vec<(Key, String)>) -> Vec<(Time, String)> {
 fn files(disk: &Disk) -> Vec<FileSnapshot> {
     let file = |name: &str| FileSnapshot {
         name: name.to_owned(),
-        cached: disk.cached(name).map_or(0, <[u8]>::len),
-        durable: disk.durable(name).map(<[u8]>::len),
+        cached: disk.file(name).map_or(0, |file| disk.len(file) as usize),
+        durable: disk.durable_len(name).map(|len| len as usize),
     };
     disk.names().map(file).collect()
 }
