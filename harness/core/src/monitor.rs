@@ -8,7 +8,7 @@ use crate::coverage::Coverage;
 use crate::disk::Disk;
 use crate::figure::Figure;
 use crate::history::Retractions;
-use crate::id::NodeId;
+use crate::id::{ClientId, NodeId};
 use crate::system::System;
 use crate::time::Time;
 use crate::tolerance::Impact;
@@ -54,6 +54,10 @@ pub struct KnownFault {
 ///
 /// The engine stops calling a monitor after its first verdict that is not ok. Monitors must implement [`Clone`], because a run can
 /// be copied and continued in several ways.
+///
+/// The verdict `Verdict::unknown("limits", …)` stops the run at once, and no other check judges the unfinished run. A monitor with
+/// the name `limits` cannot be turned off. Neither can this verdict of any monitor in a system with an
+/// [operating system](System::OPERATING_SYSTEM).
 pub trait Monitor<S: System>: CloneMonitor<S> {
     /// The name of the check: `one-leader-per-term`.
     fn name(&self) -> &'static str;
@@ -65,6 +69,17 @@ pub trait Monitor<S: System>: CloneMonitor<S> {
 
     /// A node has reported an event with [`Context::emit`](crate::context::Context::emit). Its step has ended.
     fn on_event(&mut self, at: Time, node: NodeId, event: &S::Event, world: &dyn View<S>) -> Verdict;
+
+    /// A client has reported an event. Its step has ended.
+    fn on_client_event(
+        &mut self,
+        _at: Time,
+        _client: ClientId,
+        _event: &S::Event,
+        _world: &dyn View<S>,
+    ) -> Verdict {
+        Verdict::Ok
+    }
 
     /// A node has crashed. Its disk already has the content that the node will find after a restart.
     fn on_crash(&mut self, _at: Time, _node: NodeId, _world: &dyn View<S>) -> Verdict {

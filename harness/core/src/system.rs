@@ -33,6 +33,20 @@ pub trait System: Clone + Send + Sync + 'static {
     /// instead of continuing from a copy.
     const COPIES: bool = true;
 
+    /// Whether a node stands for a whole host, whose operating system keeps running when its process is killed or paused. Only the
+    /// kernel supports this.
+    ///
+    /// - After a crash without a power loss, the node gets [`HostEvent::Killed`]. It counts as down, but it still gets messages and
+    ///   the timers that it sets from then on. At the restart, the same value gets [`Node::on_start`] again.
+    /// - Such a crash never cuts a step short. It happens at the end of the step.
+    /// - A paused node still gets its inputs.
+    /// - Nodes and clients get [`HostEvent`]s, and their [digests](Node::digest) count.
+    const OPERATING_SYSTEM: bool = false;
+
+    /// Whether a run takes so long that only about a hundred are affordable. Failures are then minimized with a budget of runs, and
+    /// blame runs only on request.
+    const COSTLY: bool = false;
+
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
     /// The state machine of a client.
@@ -58,7 +72,7 @@ pub trait System: Clone + Send + Sync + 'static {
         + 'static;
 
     /// Creates a node. The engine calls this before the first boot and before every restart, so state in memory never survives a
-    /// crash. The node reads its durable state from disk in [`Node::on_start`].
+    /// crash, except in an [operating system](System::OPERATING_SYSTEM). The node reads its durable state from disk in [`Node::on_start`].
     fn node(&self, id: NodeId, cluster: &Cluster) -> Self::Node;
 
     /// Creates a client.
@@ -113,6 +127,17 @@ pub trait System: Clone + Send + Sync + 'static {
         &[]
     }
 
+    /// The roles that [`Node::role`] can return with these settings. Implement it if the settings define roles.
+    fn configured_roles(&self) -> Vec<Role> {
+        Self::roles().to_vec()
+    }
+
+    /// Whether a message carries data of the application. Acknowledgements and handshakes of a transport do not, so they do not count as
+    /// answers when a fault waits for the answer to an operation.
+    fn has_payload(_message: &Self::Message) -> bool {
+        true
+    }
+
     /// The planted bugs of this system, in the order in which `list bugs` shows them.
     fn bugs() -> &'static [Bug] {
         &[]
@@ -156,6 +181,16 @@ pub trait Node<S: System> {
     fn metrics(&self) -> Vec<Metric> {
         Vec::new()
     }
+
+    /// A fault has done something to the host. Only for systems with an [operating system](System::OPERATING_SYSTEM). The event can
+    /// come before [`Node::on_start`].
+    fn on_host_event(&mut self, _event: HostEvent, _cx: &mut Context<'_, S>) {}
+
+    /// A hash of what has happened inside the node. With an [operating system](System::OPERATING_SYSTEM), it is added to the digest of
+    /// the run after each step.
+    fn digest(&self) -> u64 {
+        0
+    }
 }
 
 /// The state machine of one client. It executes one operation at a time: [`Client::on_invoke`] begins it, and
@@ -175,6 +210,30 @@ pub trait Client<S: System> {
 
     /// A timer fires that was set with [`Context::set_timer`].
     fn on_timer(&mut self, _timer: S::Timer, _cx: &mut Context<'_, S>) {}
+
+    /// As [`Node::on_host_event`]. A client gets only [`HostEvent::Reset`] and [`HostEvent::ClockChanged`].
+    fn on_host_event(&mut self, _event: HostEvent, _cx: &mut Context<'_, S>) {}
+
+    /// As [`Node::digest`].
+    fn digest(&self) -> u64 {
+        0
+    }
+}
+
+/// What a fault has done to a host that has an [operating system](System::OPERATING_SYSTEM).
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum HostEvent {
+    /// The process was killed. All timers are cleared, and syncs in progress never complete.
+    Killed,
+    /// The process is paused. A node that restarts during the pause gets this event again, before [`Node::on_start`].
+    Paused,
+    /// The last pause has ended.
+    Resumed,
+    /// The connections with these hosts are broken.
+    Reset(Vec<Address>),
+    /// A clock has jumped or changed its pace.
+    ClockChanged,
 }
 
 /// What a node waits for.

@@ -4,7 +4,7 @@ use stormglass_availability::Measures;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Operation;
 use stormglass_core::verdict::{Undecided, Verdict};
-use stormglass_plan::engine::BudgetExceeded;
+use stormglass_plan::engine::{BudgetExceeded, Digest};
 use stormglass_plan::plan::Plan;
 use stormglass_subject::FinishedRun;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
@@ -29,6 +29,15 @@ impl PreparedCase {
     /// Judges a run of a plan.
     pub(crate) fn judge_run(&self, plan: &Plan, mut run: FinishedRun) -> JudgedRun {
         let outline = run.history.outline();
+        if let Some(limit) = reported_limit(run.digest, &run.verdicts) {
+            // Other checks would accuse the system for the missing rest of the run.
+            let measures = self.measures.then(|| Err(limit.clone()));
+            let mut verdicts = std::mem::take(&mut run.verdicts);
+            verdicts.retain(|verdict| self.is_enabled(verdict.check()));
+            let expected_loss =
+                run.beyond_budget.as_ref().and_then(|beyond| remove_expected_losses(beyond, &mut verdicts));
+            return JudgedRun { run, outline, verdicts, measures, expected_loss };
+        }
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
@@ -75,6 +84,14 @@ impl PreparedCase {
             coverage.add_to(judge, &mut run.figures);
         }
     }
+}
+
+/// The limit at which a monitor has stopped the run with this digest and these verdicts.
+pub(crate) fn reported_limit(digest: Digest, verdicts: &[Verdict]) -> Option<&Undecided> {
+    verdicts.iter().find_map(|verdict| match verdict {
+        Verdict::Unknown(limit) if limit.check == "limits" && digest == Digest::NONE => Some(limit),
+        _ => None,
+    })
 }
 
 /// Removes the violations that are expected, because faults damaged more copies than the system promises to survive.

@@ -15,6 +15,7 @@ use stormglass_plan::engine::Tracing;
 use stormglass_plan::problem::Problem;
 
 use crate::case::Case;
+use crate::judging::reported_limit;
 use crate::minimized::PANIC;
 use crate::panics::catch_panic;
 use crate::report::Report;
@@ -153,6 +154,11 @@ fn audited_with(
     let hung = |report: &Report| report.verdicts.iter().any(|verdict| verdict.check() == HANG);
     if hung(&report) || hung(&again) {
         return Ok(report);
+    }
+    // Neither can a run that a monitor has stopped at a limit. The second run only adds its timeline.
+    let is_at_limit = |report: &Report| reported_limit(report.digest, &report.verdicts).is_some();
+    if is_at_limit(&report) || is_at_limit(&again) {
+        return Ok(if again.verdict == report.verdict { Report { trace: None, ..again } } else { report });
     }
     if again.digest != report.digest {
         return nondeterministic(case, seed, &report);

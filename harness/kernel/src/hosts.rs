@@ -16,6 +16,7 @@ use crate::queue::Key;
 use crate::single_thread;
 use crate::timers::{Popped, Timers};
 use crate::user_values::UserValues;
+use operating_system::OperatingSystem;
 
 pub(crate) use client::ClientState;
 pub(crate) use clock::HostClock;
@@ -28,6 +29,7 @@ mod client;
 mod clock;
 mod disk_faults;
 mod inbox;
+mod operating_system;
 mod pending_crash;
 mod repeated_crash;
 
@@ -39,6 +41,8 @@ pub(crate) struct Hosts<S: System> {
     nodes: UserValues<Option<S::Node>>,
     clients: UserValues<ClientState<S>>,
     machines: Vec<Machine<S>>,
+    /// Empty if the system has none.
+    operating_systems: UserValues<OperatingSystem<S>>,
     /// Whether any clock has ever changed its pace. Before that, timers need no conversion to true time.
     clocks_changed: bool,
     /// Whether a fault has ever slowed down any host. Before that, work takes as long as the host reports.
@@ -108,7 +112,12 @@ impl<S: System> Hosts<S> {
                 clients.push(ClientState::new(id, system.client(id, cluster)));
             });
         }
+        let mut operating_systems = UserValues(Vec::new());
+        if S::OPERATING_SYSTEM {
+            operating_systems.resize_with(nodes.len(), OperatingSystem::new);
+        }
         Hosts {
+            operating_systems,
             activity: vec![Activity { gate: Gate::Open, busy_until: Time::ZERO }; hosts],
             timers: (0..hosts).map(|_| Timers::new()).collect(),
             nodes,
@@ -125,6 +134,7 @@ impl<S: System> Hosts<S> {
     pub(crate) fn end(&mut self) {
         self.nodes.end();
         self.clients.end();
+        self.operating_systems.end();
     }
 
     pub(crate) const fn run_applications(&mut self) {
@@ -188,7 +198,7 @@ impl<S: System> Hosts<S> {
         (&mut machine.disk, &mut machine.disk_faults)
     }
 
-    /// Lets a node execute a step. Does nothing if it is down.
+    /// Lets a node execute a step. Does nothing if it is down, unless it has outlived its process.
     #[inline(always)]
     pub(crate) fn step_node(
         &mut self,
@@ -198,7 +208,11 @@ impl<S: System> Hosts<S> {
         effects: &mut Vec<Effect<S>>,
         step: impl FnOnce(&mut S::Node, &mut Context<'_, S>),
     ) {
-        if let Some(node) = &mut self.nodes[host as usize] {
+        let mut node = &mut self.nodes[host as usize];
+        if S::OPERATING_SYSTEM && node.is_none() {
+            node = &mut self.operating_systems[host as usize].killed;
+        }
+        if let Some(node) = node {
             let machine = &mut self.machines[host as usize];
             let draws = Draws::new(id, Purpose::Node);
             let mut cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);

@@ -47,6 +47,11 @@ impl<S: System> Ledger<S> {
         self.digest.add_event(host, id, now);
     }
 
+    /// Adds the digest of a node or client to that of the run.
+    pub(crate) fn add_digest(&mut self, digest: u64) {
+        self.digest.add(&digest);
+    }
+
     #[inline(always)]
     pub(crate) const fn stats(&self) -> &Stats {
         &self.stats

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::engine::{Recovery, Run, Tracing};
+use stormglass_plan::engine::{Digest, Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
 use stormglass_threads::StepCounter;
 
-use crate::monitors::Monitors;
+use crate::monitors::{LIMITS, Monitors};
 use crate::single_thread;
 use crate::world::{Observation, World};
 
@@ -21,7 +21,7 @@ pub struct MonitoredRun<S: System> {
     /// When the system must have recovered. `None` after this was checked.
     recovers_by: Option<Time>,
     recovery: Option<Recovery>,
-    /// Whether the run has reached its limit of events.
+    /// Whether the run has reached its limit of events, or a monitor has reported a limit.
     stopped: bool,
 }
 
@@ -50,13 +50,12 @@ impl<S: System> MonitoredRun<S> {
         &mut self.world
     }
 
-    /// Processes the next event if it is due by `limit`. Returns `false` if there is none, or if the run has reached its limit of
-    /// events.
+    /// Processes the next event if it is due by `limit`. Returns `false` if there is none, or if the run has reached a limit.
     pub fn step(&mut self, limit: Time) -> bool {
         self.run(limit, 0)
     }
 
-    /// Processes all events that are due by `limit`. Returns `false` if the run has reached its limit of events.
+    /// Processes all events that are due by `limit`. Returns `false` if the run has reached a limit.
     pub fn run_until(&mut self, limit: Time) -> bool {
         self.run(limit, usize::MAX);
         !self.stopped
@@ -82,9 +81,13 @@ impl<S: System> MonitoredRun<S> {
     }
 
     fn into_run(self, has_ended: bool) -> Run<S::Op, S::Ret> {
+        let is_at_limit = self.monitors.is_at_limit();
         let (verdicts, figures, retractions) = self.monitors.finish(self.world.plan(), has_ended);
         let mut run = Run { figures, ..self.world.into_run(verdicts, self.recovery) };
         retractions.iter().for_each(|retractions| run.history.retract(retractions));
+        if is_at_limit {
+            run.digest = Digest::NONE;
+        }
         run
     }
 
@@ -95,18 +98,23 @@ impl<S: System> MonitoredRun<S> {
         self.end()
     }
 
-    /// Ends a run without remaining events, or one that has reached its limit of events.
+    /// Ends a run without remaining events, or one that has reached a limit.
     pub(crate) fn end(mut self) -> Run<S::Op, S::Ret> {
         let now = self.world.now();
-        if self.stopped {
+        let is_at_limit = self.monitors.is_at_limit();
+        if self.stopped && !is_at_limit {
             let reason = format!(
                 "the run was stopped at {now} after {} events, its limit; it would have ended at {}",
                 self.world.plan().limits.events,
                 self.end_time()
             );
-            self.monitors.report(Verdict::unknown("limits", reason));
+            self.monitors.report(Verdict::unknown(LIMITS, reason));
         }
-        self.monitors.check(|monitor| monitor.on_end(now, &self.world));
+        self.monitors.check(|monitor| match monitor.on_end(now, &self.world) {
+            // The system is not to blame for the missing rest of the run.
+            _ if is_at_limit => Verdict::Ok,
+            verdict => verdict,
+        });
         self.into_run(true)
     }
 
@@ -150,7 +158,7 @@ impl<S: System> MonitoredRun<S> {
         if !self.world.observations().is_empty() {
             self.notify_monitors();
         }
-        self.stopped = self.world.events() >= self.world.plan().limits.events;
+        self.stopped = self.world.events() >= self.world.plan().limits.events || self.monitors.is_at_limit();
     }
 
     fn notify_monitors(&mut self) {
@@ -164,6 +172,9 @@ impl<S: System> MonitoredRun<S> {
                 Observation::Emitted(node, event) => {
                     monitors.observe(|monitor| monitor.on_event(now, *node, event, world));
                 }
+                Observation::ClientEmitted(client, event) => {
+                    monitors.check(|monitor| monitor.on_client_event(now, *client, event, world));
+                }
                 Observation::Crashed(node) => monitors.observe(|monitor| monitor.on_crash(now, *node, world)),
                 Observation::Reset(_) => {}
             }
@@ -175,7 +186,7 @@ impl<S: System> MonitoredRun<S> {
         self.monitors.report(verdict);
     }
 
-    /// Whether the run has reached its limit of events.
+    /// Whether the run has reached a limit.
     pub(crate) const fn is_stopped(&self) -> bool {
         self.stopped
     }

@@ -10,6 +10,9 @@ use stormglass_plan::plan::Plan;
 
 use crate::user_values::UserValues;
 
+/// The check of the verdict that a run has reached a limit.
+pub(crate) const LIMITS: &str = "limits";
+
 #[derive(Clone)]
 pub(crate) struct Monitors<S: System> {
     /// Those that are still called.
@@ -23,7 +26,9 @@ pub(crate) struct Monitors<S: System> {
 #[derive(Clone, Default)]
 struct Findings {
     verdicts: Vec<Verdict>,
-    /// The monitors that run only to report lost writes, because their check is off or has reported a verdict.
+    /// Whether a monitor has reported a limit, which stops the run.
+    is_at_limit: bool,
+    /// The monitors that run only to report lost writes or a limit, because their check is off or has reported a verdict.
     muted: Vec<&'static str>,
     /// How many events and crashes the monitors have seen.
     events: u64,
@@ -37,7 +42,7 @@ impl<S: System> Monitors<S> {
         running.retain(|monitor| {
             let counts = plan.counts(monitor.name());
             findings.muted.extend((!counts).then(|| monitor.name()));
-            counts || monitor.retractions().is_some()
+            counts || S::OPERATING_SYSTEM || monitor.name() == LIMITS || monitor.retractions().is_some()
         });
         Monitors { running, stopped: UserValues(Vec::new()), findings }
     }
@@ -45,6 +50,12 @@ impl<S: System> Monitors<S> {
     /// The verdicts so far, in order.
     pub(crate) fn verdicts(&self) -> &[Verdict] {
         &self.findings.verdicts
+    }
+
+    /// Whether a monitor has reported a limit.
+    #[inline]
+    pub(crate) const fn is_at_limit(&self) -> bool {
+        self.findings.is_at_limit
     }
 
     /// Adds a verdict that does not come from a monitor.
@@ -72,7 +83,10 @@ impl<S: System> Monitors<S> {
     #[cold]
     fn continues_after(&mut self, index: usize, verdict: Verdict) -> bool {
         let name = self.running[index].name();
-        if self.running[index].retractions().is_none() {
+        let is_limit = matches!(&verdict, Verdict::Unknown(undecided) if undecided.check == LIMITS);
+        self.findings.is_at_limit |= is_limit;
+        let only_watches_limits = S::OPERATING_SYSTEM && self.findings.muted.contains(&name);
+        if is_limit || (!only_watches_limits && self.running[index].retractions().is_none()) {
             self.findings.verdicts.push(verdict);
             self.stopped.push(self.running.remove(index));
             return false;

@@ -17,7 +17,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Effect;
 use stormglass_core::disk::Disk;
 use stormglass_core::history::History;
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{KnownFault, View};
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
@@ -43,6 +43,7 @@ mod effects;
 mod messages;
 mod operations;
 mod faults;
+mod host_events;
 mod roles;
 mod records;
 mod snapshot;
@@ -74,6 +75,8 @@ pub struct World<S: System> {
 pub(crate) enum Observation<S: System> {
     /// A node has emitted an event.
     Emitted(NodeId, S::Event),
+    /// A client has emitted an event.
+    ClientEmitted(ClientId, S::Event),
     /// A node has crashed.
     Crashed(NodeId),
     /// A fault has reset connections.

@@ -44,7 +44,7 @@ pub fn plan_for<S: System>(system: &S, scenario: &Scenario, seed: Seed) -> Resul
 where
     S::Op: Operations,
 {
-    let roles = S::roles();
+    let roles = system.configured_roles();
     let leaders = roles.is_empty() || roles.contains(&Role::LEADER);
     let declared =
         Declared { settings: system.drawn_settings(), leaders, checksums: system.checksum().is_some() };

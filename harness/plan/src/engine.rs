@@ -150,6 +150,12 @@ pub struct Recovery {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Digest(pub u64);
 
+impl Digest {
+    /// The digest of a run that has panicked, or that a monitor has stopped at a limit. The moment of such a stop may depend on real time,
+    /// so these runs cannot be compared.
+    pub const NONE: Digest = Digest(0);
+}
+
 impl std::fmt::Display for Digest {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{:016x}", self.0)

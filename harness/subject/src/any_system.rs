@@ -105,6 +105,16 @@ pub trait ConfiguredSystem: Send + Sync {
     /// Whether its simulations can be copied. Simulations of async functions cannot.
     fn copies(&self) -> bool;
 
+    /// Whether its runs are [costly](stormglass_core::system::System::COSTLY).
+    fn is_costly(&self) -> bool {
+        false
+    }
+
+    /// The roles that its nodes can have with these settings; `None` if it does not tell.
+    fn roles(&self) -> Option<Vec<Role>> {
+        None
+    }
+
     /// Whether it promises to recover after faults while `stopped` of `nodes` nodes have stopped permanently.
     fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool;
 

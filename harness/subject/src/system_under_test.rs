@@ -342,6 +342,14 @@ where
         S::COPIES
     }
 
+    fn is_costly(&self) -> bool {
+        S::COSTLY
+    }
+
+    fn roles(&self) -> Option<Vec<Role>> {
+        Some(self.system.configured_roles())
+    }
+
     fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool {
         self.system.recovers_within(nodes, stopped).is_some()
     }

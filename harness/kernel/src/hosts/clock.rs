@@ -58,14 +58,9 @@ impl HostClock {
 
     /// Ends a fault. Returns whether the pace has changed.
     pub(crate) fn end_fault(&mut self, index: usize, fault: &Fault, now: Time) -> bool {
-        match fault {
-            // The effect of a jump is permanent.
-            Fault::ClockJump(_) => return false,
-            Fault::ClockOffset(ClockOffset { by, .. }) => {
-                self.local.jump(opposite(*by));
-                return false;
-            }
-            _ => {}
+        if let Fault::ClockOffset(ClockOffset { by, .. }) = fault {
+            self.local.jump(opposite(*by));
+            return false;
         }
         self.frozen_by.retain(|&other| other != index);
         if self.frozen_by.is_empty() {

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
-use stormglass_core::system::System;
+use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::{Duration, Time};
 
 use super::{Gate, Hosts};
@@ -23,6 +23,7 @@ pub(crate) enum Input<S: System> {
     Timer(S::Timer, Key),
     Synced(SyncId, Result<(), DiskError>),
     Invoke(S::Op),
+    Host(HostEvent),
 }
 
 #[derive(Clone)]
@@ -96,6 +97,10 @@ impl<S: System> Inbox<S> {
 
     pub(super) fn clear(&mut self) {
         self.inputs.clear();
+    }
+
+    pub(super) fn take_all(&mut self) -> Vec<(CausalId, Input<S>)> {
+        self.inputs.drain(..).map(|waiting| (waiting.id, waiting.input)).collect()
     }
 
     pub(super) const fn reset_delay(&mut self) {

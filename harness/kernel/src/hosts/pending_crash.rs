@@ -19,7 +19,8 @@ pub(crate) struct PendingCrash {
 /// Where a pending crash happens.
 #[derive(Clone, Debug)]
 pub(crate) enum CrashTrigger {
-    /// After this number of effects of the next step that has any. For applications, the effects of all steps count.
+    /// After this number of effects of the next step that has any. For applications and with an operating system, the effects of
+    /// all steps count.
     StepEffects(u32),
     /// At the n-th visit of a crash point. `None` means any point.
     Point(Option<String>, u32),
@@ -59,19 +60,42 @@ impl<S: System> Hosts<S> {
 
     /// The number of effects of this step after which the pending crash of the host happens. `None` if it does not happen in this step.
     pub(crate) fn crash_position(&mut self, host: u32, effects: &[Effect<S>]) -> Option<usize> {
-        let applications = self.applications;
+        if !S::OPERATING_SYSTEM {
+            return self.count_effects(host, effects, effects.len());
+        }
+        let crash = self.pending_crash(host).filter(|_| !self.is_down(host))?;
+        let is_power_loss = crash.unsynced.is_power_loss();
+        let counts_effects =
+            matches!(crash.trigger, CrashTrigger::StepEffects(_) | CrashTrigger::RecoveryEffects(_));
+        // Timers and events are the model's own work, not that of the process.
+        let is_internal = |index: &usize| {
+            matches!(effects[*index], Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Emit(_))
+        };
+        let counted: Vec<usize> = (0..effects.len()).filter(|index| !is_internal(index)).collect();
+        let position = self.count_effects(host, effects, counted.len())?;
+        // The network of a host would send again what the crash of a process has cut off.
+        Some(match (is_power_loss, counts_effects) {
+            (false, _) => effects.len(),
+            (true, true) => counted.get(position).copied().unwrap_or(effects.len()),
+            (true, false) => position,
+        })
+    }
+
+    /// Advances the trigger of a pending crash by one step, of whose effects `counted` count. Returns the position of the crash.
+    fn count_effects(&mut self, host: u32, effects: &[Effect<S>], counted: usize) -> Option<usize> {
+        let applications = self.applications || S::OPERATING_SYSTEM;
         let crash = self.machines[host as usize].pending_crash.as_mut()?;
         let crashes_at_end = match &mut crash.trigger {
             CrashTrigger::StepEffects(count) if !applications => {
                 return Some(effects.len().min(*count as usize));
             }
             CrashTrigger::StepEffects(left) | CrashTrigger::RecoveryEffects(left)
-                if effects.len() >= *left as usize =>
+                if counted >= (*left as usize).max(usize::from(S::OPERATING_SYSTEM)) =>
             {
                 return Some(*left as usize);
             }
             CrashTrigger::StepEffects(left) => {
-                *left -= effects.len() as u32;
+                *left -= counted as u32;
                 return None;
             }
             CrashTrigger::Point(wanted, left) => {
@@ -82,7 +106,7 @@ impl<S: System> Hosts<S> {
                 return count_down(left, effects, is_visit);
             }
             CrashTrigger::RecoveryEffects(left) => {
-                *left -= effects.len() as u32;
+                *left -= counted as u32;
                 true
             }
             CrashTrigger::RecoveryDiskOps(left) => {

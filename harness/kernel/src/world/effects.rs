@@ -113,11 +113,10 @@ impl<S: System> World<S> {
                 let delay = disk_faults.sync_delay(id, &self.plan.disk.sync, &mut self.faults);
                 self.schedule.push_control(self.now() + delay, id, ControlEvent::EndSync { host, sync });
             }
-            Effect::Emit(event) => {
-                if let Address::Node(node) = step.address {
-                    self.observations.push(Observation::Emitted(node, event));
-                }
-            }
+            Effect::Emit(event) => self.observations.push(match step.address {
+                Address::Node(node) => Observation::Emitted(node, event),
+                Address::Client(client) => Observation::ClientEmitted(client, event),
+            }),
             Effect::Complete(outcome) => self.complete_operation(step, id, outcome),
             Effect::Point(label) => {
                 if !self.held.is_empty() {

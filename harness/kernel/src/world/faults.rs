@@ -5,7 +5,7 @@
 
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::random::{CausalId, Draws, Purpose};
-use stormglass_core::system::{Node as _, System};
+use stormglass_core::system::{HostEvent, Node as _, System};
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
 use stormglass_plan::kind::Family;
@@ -100,7 +100,7 @@ impl<S: System> World<S> {
             Family::Clock => {
                 self.faults.effect(index).clocks += 1;
                 let now = self.now();
-                self.change_clock(host, |clock| clock.begin_fault(index, &fault.inject, now));
+                self.change_clock(host, id, |clock| clock.begin_fault(index, &fault.inject, now));
             }
             Family::Network | Family::Region | Family::Load => {
                 unreachable!("{} is not a fault of single hosts", fault.inject.name())
@@ -126,7 +126,9 @@ impl<S: System> World<S> {
                     match family {
                         Family::Process => self.end_process_fault(index, id, fault, host),
                         Family::Disk => self.end_disk_fault(index, host),
-                        _ => self.change_clock(host, |clock| clock.end_fault(index, fault, now)),
+                        // The effect of a jump is permanent.
+                        _ if matches!(fault, Fault::ClockJump(_)) => {}
+                        _ => self.change_clock(host, id, |clock| clock.end_fault(index, fault, now)),
                     }
                 }
             }
@@ -145,9 +147,12 @@ impl<S: System> World<S> {
     }
 
     /// Changes the clock of a host. Its timers follow the clock, so some of them are scheduled again.
-    fn change_clock(&mut self, host: u32, change: impl FnOnce(&mut HostClock) -> bool) {
+    fn change_clock(&mut self, host: u32, id: CausalId, change: impl FnOnce(&mut HostClock) -> bool) {
         for (timer, key) in self.hosts.change_clock(host, change) {
             self.schedule.push_rare(key, Event::Timer { host, timer });
+        }
+        if S::OPERATING_SYSTEM {
+            self.notify(host, id, HostEvent::ClockChanged);
         }
     }
 
@@ -197,7 +202,7 @@ impl<S: System> World<S> {
 
     /// The cause of what a fault does to one of its hosts. It depends on the name of the host and not on its index, so it does not
     /// change if another host is removed.
-    fn child_for(&self, id: CausalId, host: usize) -> CausalId {
+    pub(super) fn child_for(&self, id: CausalId, host: usize) -> CausalId {
         id.child(key_of(self.address(host as u32)))
     }
 }

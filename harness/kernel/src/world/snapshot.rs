@@ -75,7 +75,9 @@ impl<S: System> World<S> {
         });
         let status = if self.hosts.is_down(host as u32) {
             HostStatus::Down
-        } else if self.hosts.is_free(host as u32, self.now()) {
+        } else if self.hosts.is_free(host as u32, self.now())
+            && self.hosts.process_paused_by(host as u32).is_none()
+        {
             HostStatus::Ready
         } else {
             HostStatus::Waiting
@@ -142,6 +144,7 @@ fn describe<S: System>(input: &Input<S>) -> String {
         Input::Message { from, message } => describe_message(*from, message),
         Input::Timer(timer, _) => panics::format(format_args!("timer {timer:?}")),
         Input::Synced(_, result) => format!("completed sync: {result:?}"),
+        Input::Host(event) => format!("{event:?}"),
         Input::Invoke(op) => panics::format(format_args!("operation {op}")),
     }
 }

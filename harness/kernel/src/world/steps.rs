@@ -13,7 +13,7 @@ use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_threads::panics;
 
-use super::World;
+use super::{Observation, World};
 use crate::hosts::{Input, NextInput};
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event};
@@ -33,7 +33,8 @@ impl<S: System> World<S> {
     /// An input arrives at a host.
     #[inline(never)]
     pub(super) fn accept(&mut self, host: u32, id: CausalId, input: Input<S>) {
-        if self.hosts.is_free(host, self.now()) {
+        let is_killed = S::OPERATING_SYSTEM && self.hosts.is_killed(host) && !matches!(input, Input::Start);
+        if is_killed || self.hosts.is_free(host, self.now()) {
             self.process_input(host, id, input);
         } else if self.hosts.is_down(host) {
             self.lose_input(host, id, &input);
@@ -64,6 +65,9 @@ impl<S: System> World<S> {
             Input::Synced(sync, result) => {
                 let cause = self.causes.take(id);
                 self.record(|world| world.host_record(host, Kind::Sync, id, cause, format!("{result:?}")));
+                if S::OPERATING_SYSTEM {
+                    self.count_paused_input(host);
+                }
                 self.step_node(host, id, |node, cx| node.on_synced(sync, result, cx));
             }
             Input::Start => {
@@ -78,12 +82,20 @@ impl<S: System> World<S> {
                 self.record_step(host, id);
                 self.step_client(host, id, |client, cx| client.on_invoke(op, cx));
             }
+            Input::Host(event) => {
+                if S::OPERATING_SYSTEM {
+                    self.process_host_event(host, id, event);
+                }
+            }
         }
     }
 
     #[inline(always)]
     fn process_message(&mut self, host: u32, from: Address, message: S::Message, id: CausalId) {
         if self.hosts.is_node(host) {
+            if S::OPERATING_SYSTEM {
+                self.count_paused_input(host);
+            }
             self.step_node(host, id, |node, cx| node.on_message(from, message, cx));
         } else {
             self.process_client_message(host, from, message, id);
@@ -118,6 +130,9 @@ impl<S: System> World<S> {
                     world.host_record(host, Kind::Timer, id, cause, panics::format(format_args!("{timer:?}")))
                 });
                 if self.hosts.is_node(host) {
+                    if S::OPERATING_SYSTEM {
+                        self.count_paused_input(host);
+                    }
                     self.step_node(host, id, |node, cx| node.on_timer(timer, cx));
                 } else {
                     self.step_client(host, id, |client, cx| client.on_timer(timer, cx));
@@ -139,6 +154,9 @@ impl<S: System> World<S> {
         let now = self.schedule.now();
         self.ledger.add_event(host, id, now);
         self.hosts.step_node(host, now, id, &mut self.effects, step);
+        if S::OPERATING_SYSTEM {
+            self.ledger.add_digest(self.hosts.digest(host));
+        }
         if !self.effects.is_empty() {
             self.execute_effects(host, id);
         }
@@ -154,6 +172,9 @@ impl<S: System> World<S> {
         let now = self.schedule.now();
         self.ledger.add_event(host, id, now);
         self.hosts.step_client(host, now, id, &mut self.effects, step);
+        if S::OPERATING_SYSTEM {
+            self.ledger.add_digest(self.hosts.digest(host));
+        }
         if !self.effects.is_empty() {
             self.execute_effects(host, id);
         }
@@ -169,7 +190,7 @@ impl<S: System> World<S> {
                 NextInput::Busy(Some(free_at)) => {
                     return self.schedule.push_control(free_at, id, ControlEvent::Wake { host });
                 }
-                NextInput::Ready if !self.observations.is_empty() => {
+                NextInput::Ready if self.observations.iter().any(concerns_nodes) => {
                     return self.schedule.push_control(now, id, ControlEvent::Wake { host });
                 }
                 NextInput::Ready => {}
@@ -204,4 +225,8 @@ impl<S: System> World<S> {
         }
         self.accept(host, id, Input::Synced(sync, result));
     }
+}
+
+const fn concerns_nodes<S: System>(observation: &Observation<S>) -> bool {
+    !matches!(observation, Observation::ClientEmitted(..))
 }

@@ -52,6 +52,10 @@ impl<S: System> World<S> {
             return;
         }
         self.hosts.stop(host, index);
+        if S::OPERATING_SYSTEM {
+            // The processes of the client must end now, and not when it is replaced.
+            self.renew_client(host);
+        }
         // The next client runs on a new machine.
         *self.hosts.disk_mut(host) = empty_disk(&self.plan);
         let now = self.now();
@@ -81,12 +85,16 @@ impl<S: System> World<S> {
         if self.hosts.restart(host, now).is_none() {
             return;
         }
+        self.renew_client(host);
+        self.accept(host, id, Input::Start);
+        self.schedule.push_control(now, id.child(FOLLOW_UP), ControlEvent::NextOperation { host });
+    }
+
+    fn renew_client(&mut self, host: u32) {
         let Address::Client(client) = self.address(host) else { unreachable!("only clients are replaced") };
         let client = self.system.client(client, &self.plan.cluster);
         if let Some(state) = self.hosts.client_mut(host as usize) {
             state.client = client;
         }
-        self.accept(host, id, Input::Start);
-        self.schedule.push_control(now, id.child(FOLLOW_UP), ControlEvent::NextOperation { host });
     }
 }

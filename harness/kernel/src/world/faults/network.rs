@@ -19,7 +19,7 @@ impl<S: System> World<S> {
         let (on, reset) = (links.begin(draws), links.reset);
         self.record_begin(index, id, &on);
         if let Some(reset) = reset {
-            self.reset(reset);
+            self.reset(reset, id);
         }
         if let Fault::Flap(_) = fault {
             self.flap(index, 0);
@@ -68,12 +68,15 @@ impl<S: System> World<S> {
     }
 
     /// Loses all messages in flight between the two groups of hosts.
-    fn reset(&mut self, reset: Reset) {
+    fn reset(&mut self, reset: Reset, id: CausalId) {
         let cluster = &self.plan.cluster;
         let is_lost =
             |from, to: u32| cluster.index_of(from).is_some_and(|from| reset.affects(from, to as usize));
         let dropped = self.schedule.remove_messages(is_lost);
         self.count_dropped(reset.fault, dropped);
+        if S::OPERATING_SYSTEM {
+            self.notify_reset(&reset, id);
+        }
         self.observations.push(Observation::Reset(reset));
     }
 }

@@ -2,7 +2,7 @@
 
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::random::{CausalId, Draws, Purpose};
-use stormglass_core::system::System;
+use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, Fault, RollingRestart, Slow};
@@ -15,6 +15,11 @@ use crate::world::{Observation, World};
 impl<S: System> World<S> {
     pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
         match fault {
+            Fault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
+                if self.hosts.pause_process(host, index) {
+                    self.notify(host, id, HostEvent::Paused);
+                }
+            }
             Fault::Pause(_) => self.hosts.begin_pause(host, index),
             Fault::Slow(Slow { factor, step, .. }) => {
                 self.hosts.begin_slowdown(host, index, *factor, *step);
@@ -71,6 +76,11 @@ impl<S: System> World<S> {
 
     pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
         match fault {
+            Fault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
+                if self.hosts.resume_process(host, index) {
+                    self.notify(host, id, HostEvent::Resumed);
+                }
+            }
             Fault::Pause(_) => {
                 let now = self.now();
                 let began = self.faults.began_at(index);
@@ -109,11 +119,19 @@ impl<S: System> World<S> {
         self.hosts.begin_downtime(host, index);
         if self.hosts.is_down(host) {
             if unsynced.is_power_loss() {
+                if S::OPERATING_SYSTEM {
+                    self.hosts.cut_power(host);
+                }
                 self.lose_unsynced(index, host, unsynced, id);
             }
             return;
         }
-        self.hosts.stop(host, index);
+        let waiting = if S::OPERATING_SYSTEM && !unsynced.is_power_loss() {
+            Some(self.hosts.kill(host, index))
+        } else {
+            self.hosts.stop(host, index);
+            None
+        };
         self.faults.effect(index).downs += 1;
         let bytes = self.lose_unsynced(index, host, unsynced, id);
         let (now, node) = (self.now(), self.plan.cluster.nodes()[host as usize]);
@@ -127,6 +145,11 @@ impl<S: System> World<S> {
             };
             world.host_record(host, Kind::Crash, id, id, loss)
         });
+        if S::OPERATING_SYSTEM
+            && let Some(waiting) = waiting
+        {
+            self.notify_killed(host, id, waiting);
+        }
     }
 
     /// Destroys the part of the disk that `unsynced` names. Returns the number of lost bytes.
@@ -192,10 +215,14 @@ impl<S: System> World<S> {
         let Some(stopped_by) = self.hosts.restart(host, now) else { return };
         let node = self.plan.cluster.nodes()[host as usize];
         self.faults.effect(stopped_by).down += self.ledger.node_restarted(node, now);
-        self.hosts.replace_node(host, self.system.node(node, &self.plan.cluster));
+        let killed = if S::OPERATING_SYSTEM { self.hosts.take_killed(host) } else { None };
+        self.hosts.replace_node(host, killed.unwrap_or_else(|| self.system.node(node, &self.plan.cluster)));
         if self.hosts.pending_crash(host).is_some() {
             // Another fault may have reset the disk while the node was down.
             self.hosts.disk_mut(host).keep_undo(true);
+        }
+        if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
+            self.notify(host, id, HostEvent::Paused);
         }
         self.accept(host, id, Input::Start);
     }

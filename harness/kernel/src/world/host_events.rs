@@ -1,0 +1,63 @@
+//! What faults do to hosts that have an [operating system](System::OPERATING_SYSTEM). Other systems never call this code.
+//!
+//! ```text
+//!  up ──── crash of the process ────▶ killed ── restart ──▶ up, with the same node
+//!   └───── power loss ──▶ down ◀── power loss ──┘
+//!                          └───────── restart ──▶ up, with a new node
+//! ```
+
+use stormglass_core::id::Address;
+use stormglass_core::random::CausalId;
+use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
+
+use super::World;
+use crate::hosts::Input;
+use crate::network::Reset;
+
+/// Derives the id of a host event from the id of its cause. No step has this many effects.
+const HOST_EVENT: u64 = 1 << 40;
+
+impl<S: System> World<S> {
+    /// Tells a host what a fault has done to it. The event waits in the inbox like any other input.
+    pub(super) fn notify(&mut self, host: u32, cause: CausalId, event: HostEvent) {
+        self.accept(host, cause.child(HOST_EVENT), Input::Host(event));
+    }
+
+    pub(super) fn process_host_event(&mut self, host: u32, id: CausalId, event: HostEvent) {
+        self.record_step(host, id);
+        if self.hosts.is_node(host) {
+            self.step_node(host, id, |node, cx| node.on_host_event(event, cx));
+        } else {
+            self.step_client(host, id, |client, cx| client.on_host_event(event, cx));
+        }
+    }
+
+    /// Tells a node that its process was killed. Then it gets the inputs in its inbox that were not meant for the process.
+    pub(super) fn notify_killed(&mut self, host: u32, cause: CausalId, waiting: Vec<(CausalId, Input<S>)>) {
+        self.notify(host, cause, HostEvent::Killed);
+        for (id, input) in waiting {
+            if matches!(input, Input::Message { .. } | Input::Host(_)) {
+                self.accept(host, self.schedule.salted(id), input);
+            }
+        }
+    }
+
+    /// Tells each host which of its connections a fault has broken.
+    pub(super) fn notify_reset(&mut self, reset: &Reset, cause: CausalId) {
+        let hosts = self.plan.cluster.len();
+        for host in 0..hosts {
+            let peers = (0..hosts).filter(|&peer| reset.affects(host, peer));
+            let peers: Vec<Address> = peers.map(|peer| self.address(peer as u32)).collect();
+            if !peers.is_empty() {
+                self.notify(host as u32, self.child_for(cause, host), HostEvent::Reset(peers));
+            }
+        }
+    }
+
+    /// An input reaches a node. If its process is paused, this counts as an effect of the pause.
+    pub(super) fn count_paused_input(&mut self, host: u32) {
+        if let Some(fault) = self.hosts.process_paused_by(host).filter(|_| !self.hosts.is_down(host)) {
+            self.faults.effect(fault).inputs += 1;
+        }
+    }
+}
