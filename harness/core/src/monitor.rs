@@ -33,6 +33,11 @@ pub trait View<S: System> {
         vec![Impact::Other; self.faults().len()]
     }
 
+    /// Whether a fault has destroyed data on the disk of this node, or has let it confirm a sync that it did not do.
+    fn is_damaged(&self, _id: NodeId) -> bool {
+        false
+    }
+
     /// When the last fault ended; `None` while one is active.
     fn calm_since(&self) -> Option<Time>;
 }

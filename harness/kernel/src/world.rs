@@ -300,6 +300,10 @@ impl<S: System> View<S> for World<S> {
         self.faults.impacts(&self.plan)
     }
 
+    fn is_damaged(&self, id: NodeId) -> bool {
+        self.faults.damaged().contains(&(self.index_of(id.into()) as usize))
+    }
+
     fn calm_since(&self) -> Option<Time> {
         self.faults.calm_since()
     }
