@@ -9,6 +9,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::operation::Op;
@@ -82,6 +83,36 @@ pub trait AnySystem: Send + Sync {
 
     /// The acknowledged writes that were lost, according to reads after `settled`.
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId>;
+
+    /// How timelines and pages show a record of its trace.
+    fn detail<'r>(&self, _record: &'r Record) -> Detail<'r> {
+        Detail::Usual
+    }
+
+    /// Before a plan is saved, adds to its `params` what its run reads from outside the simulation. This may run the plan.
+    ///
+    /// # Errors
+    /// If the settings of the plan are invalid.
+    fn record_inputs(&self, _plan: &mut Plan) -> Result<(), Problem> {
+        Ok(())
+    }
+
+    /// A warning if the [recorded inputs](AnySystem::record_inputs) of a saved plan have changed.
+    fn changed_inputs(&self, _plan: &Plan) -> Option<String> {
+        None
+    }
+}
+
+/// How timelines and pages show a record of a trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Detail<'r> {
+    /// As it is.
+    Usual,
+    /// Not at all, because it explains nothing: an acknowledgement, or a timer that only lets time pass.
+    Routine,
+    /// As this line of a program's log.
+    Output(&'r str),
 }
 
 /// A system with its settings, ready to run.

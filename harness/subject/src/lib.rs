@@ -28,7 +28,7 @@ mod migrations;
 mod recovery_objective;
 mod compat;
 
-pub use any_system::{AnySystem, ConfiguredSystem};
+pub use any_system::{AnySystem, ConfiguredSystem, Detail};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
 pub use fault_model::{FaultModel, Window};
 pub use history::ClientHistory;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
 use stormglass_core::clock::LocalClock;
+use stormglass_core::disk::Disk;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
@@ -94,6 +95,11 @@ pub trait Simulation {
     /// The points that hosts have passed since the trace began.
     fn points(&self) -> &[&'static str] {
         &[]
+    }
+
+    /// The disk of a node, also while it is down; `None` if there is no such node.
+    fn disk(&self, _node: NodeId) -> Option<&Disk> {
+        None
     }
 }
 
@@ -197,6 +203,10 @@ where
 
     fn points(&self) -> &[&'static str] {
         self.world().points()
+    }
+
+    fn disk(&self, node: NodeId) -> Option<&Disk> {
+        View::cluster(self.world()).index_of(node.into()).map(|_| View::disk(self.world(), node))
     }
 }
 
