@@ -168,13 +168,17 @@ impl Case for PreparedCase {
         let timeline = match (&run.trace, verdict.violation()) {
             (Some(trace), Some(violation)) => {
                 let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
-                timeline::of_violation(
+                timeline::of_system(
+                    &*self.subject,
                     violation,
                     &TracedRun { plan: &plan, history, outline: &outline, injected_faults, trace },
                 )
             }
             _ => Vec::new(),
         };
+        for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
+            timeline::output_as_log(&*self.subject, record);
+        }
         if let Some(Ok(measures)) = &measures {
             figures::add_measured(&plan, measures, &mut run.figures);
         }
@@ -251,7 +255,8 @@ impl Case for PreparedCase {
     }
 
     fn file(&self, seed: Seed) -> Result<String, Problem> {
-        let plan = self.plan_of(seed)?;
+        let mut plan = Arc::unwrap_or_clone(self.plan_of(seed)?);
+        self.subject.record_inputs(&mut plan)?;
         stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
     }
 

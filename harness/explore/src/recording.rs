@@ -21,6 +21,7 @@ use crate::panics::catch_panic;
 use crate::prepared::{PlanSource, PreparedCase};
 use crate::report::Report;
 use crate::sweep::run_catching_panics;
+use crate::timeline::Tidier;
 
 pub use crate::compat::recording::*;
 
@@ -146,7 +147,7 @@ impl PreparedCase {
     pub(crate) fn recorded(&self, plan: &Arc<Plan>) -> Result<Recording, stormglass_plan::problem::Problem> {
         let case = PreparedCase { measures: true, source: PlanSource::Plan(plan.clone()), ..self.clone() };
         let report = run_catching_panics(&case, plan.seed, Tracing::On)?;
-        let mut recorder = Recorder::new(plan, &report);
+        let mut recorder = Recorder::new(plan, &report, Tidier::new(&*self.subject));
         // The report already contains the panic of a constructor.
         let start = || catch_panic(|| self.system.start(plan, Tracing::On)).ok();
         let simulation = match self.logs.as_ref().map(Listener::new) {
@@ -216,7 +217,8 @@ fn recorded_operations(
 }
 
 /// Records a run while it happens.
-struct Recorder {
+struct Recorder<'s> {
+    tidier: Tidier<'s>,
     records: Vec<Record>,
     role_changes: Vec<RoleChange>,
     clocks: Vec<ClockReading>,
@@ -237,8 +239,8 @@ struct Recorder {
     between_readings: Duration,
 }
 
-impl Recorder {
-    fn new(plan: &Plan, report: &Report) -> Recorder {
+impl<'s> Recorder<'s> {
+    fn new(plan: &Plan, report: &Report, tidier: Tidier<'s>) -> Recorder<'s> {
         let conflicting = report.timeline.iter().filter(|line| line.conflicting).map(|line| line.at);
         let violated_at = conflicting.chain(report.verdict.violation().and_then(|violation| violation.at));
         let close =
@@ -247,6 +249,7 @@ impl Recorder {
             });
         let end = plan.timeline.end.since(Time::ZERO);
         Recorder {
+            tidier,
             records: Vec::new(),
             role_changes: Vec::new(),
             clocks: Vec::new(),
@@ -271,7 +274,7 @@ impl Recorder {
             let stepped = catch_panic(|| simulation.step(plan.timeline.end));
             let records = simulation.take_records();
             let Ok(true) = stepped else {
-                self.records.extend(records);
+                self.add(records);
                 return simulation;
             };
             self.record_step(&*simulation, plan, records);
@@ -290,7 +293,7 @@ impl Recorder {
         };
         let touched: BTreeSet<Address> = records.iter().filter_map(stepped).collect();
         let turned = records.iter().any(|record| matches!(record.kind, Kind::Fault | Kind::Phase));
-        self.records.extend(records);
+        self.add(records);
         for address in touched {
             self.record_role(simulation, address);
             self.steps += 1;
@@ -304,6 +307,10 @@ impl Recorder {
                 self.read_clocks(simulation, node.into());
             }
         }
+    }
+
+    fn add(&mut self, records: Vec<Record>) {
+        self.records.extend(records.into_iter().filter_map(|record| self.tidier.shown(record)));
     }
 
     fn record_role(&mut self, simulation: &dyn Simulation, address: Address) {

@@ -9,14 +9,14 @@ use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
 use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
-use stormglass_core::system::System;
+use stormglass_core::system::{Role, System};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::configure::known_roles;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_plan::workload::Operations;
-use stormglass_subject::{AnySystem, CheckInfo, Migrations};
+use stormglass_subject::{AnySystem, CheckInfo, ConfiguredSystem, Migrations};
 
 use crate::case::Case;
 use crate::minimized::PANIC;
@@ -174,13 +174,11 @@ impl SystemSubject {
         let mut warnings = migrations.apply_to_scenario(scenario);
         let system = self.0.configure(&scenario.params, scenario.bug.as_deref())?;
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
-        known_roles(self.name(), self.0.roles(), faults, |index| format!("fault[{index}].inject"))?;
+        let roles = self.roles_of(&*system);
+        known_roles(self.name(), &roles, faults, |index| format!("fault[{index}].inject"))?;
         let mut checks = self.checks();
         warnings.extend(no_effect::reserved_checks(&checks));
-        warnings.extend(no_effect::missing_leader(
-            self.0.roles(),
-            scenario.faults.iter().map(|fault| &fault.inject),
-        ));
+        warnings.extend(no_effect::missing_leader(&roles, scenario.faults.iter().map(|fault| &fault.inject)));
         if scenario.alerts.is_some() {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }
@@ -219,6 +217,10 @@ impl SystemSubject {
         Ok(Box::new(case))
     }
 
+    fn roles_of(&self, system: &dyn ConfiguredSystem) -> Vec<Role> {
+        system.roles().unwrap_or_else(|| self.0.roles().to_vec())
+    }
+
     /// For a system without the kernel: removes the kinds of faults that its engine lacks from the nemesis. Otherwise
     /// half of the seeds would be rejected. Faults that the scenario names stay, and are rejected with an error.
     fn without_unsupported_faults(&self, scenario: &Scenario) -> Scenario {
@@ -244,14 +246,15 @@ impl SystemSubject {
     fn prepare_saved(&self, source: &Source) -> Result<(PreparedCase, Arc<Plan>), Diagnostics> {
         let mut plan = source.plan_with(&[self.name()], &|op, path| self.0.read_operation(op, path))?;
         let migrations = self.migrations();
-        let warnings = migrations.apply_to_plan(&mut plan);
+        let mut warnings = migrations.apply_to_plan(&mut plan);
+        warnings.extend(self.0.changed_inputs(&plan));
         let plan = Arc::new(plan);
         let configure =
             |bug| self.0.configure(&plan.params, bug).map_err(|problem| source.diagnose(&problem));
         let system = configure(plan.bug.as_deref())?;
         system.check_cluster(&plan).map_err(|problem| source.diagnose(&problem))?;
         let faults = plan.faults.iter().map(|fault| &fault.inject);
-        known_roles(self.name(), self.0.roles(), faults, |index| format!("faults[{index}].inject"))
+        known_roles(self.name(), &self.roles_of(&*system), faults, |index| format!("faults[{index}].inject"))
             .map_err(|problem| source.diagnose(&problem))?;
         let correct_version = plan.bug.as_ref().map(|_| configure(None)).transpose()?;
         known_checks(&self.checks(), &migrations, plan.checks.as_deref(), plan.expect.as_ref())

@@ -13,7 +13,9 @@ mod fault;
 mod fold;
 mod gather;
 mod item;
+mod output;
 mod path;
+mod tidy;
 mod wording;
 
 use std::sync::Arc;
@@ -24,12 +26,15 @@ use stormglass_core::trace::{Kind, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::{InjectedFault, Tracing};
 use stormglass_plan::plan::Plan;
-use stormglass_subject::{ClientHistory, ConfiguredSystem};
+use stormglass_subject::{AnySystem, ClientHistory, ConfiguredSystem, Detail};
 
 use crate::minimized::PANIC;
 use crate::panics::catch_panic;
 use crate::prepared::Outline;
 use crate::report::Line;
+use output::Output;
+
+pub(crate) use tidy::{Tidier, output_as_log};
 
 /// The largest number of lines.
 const LINES: usize = 24;
@@ -56,8 +61,27 @@ pub(crate) const fn tracing(events: u64, violated_at: Option<Time>) -> Tracing {
     }
 }
 
+/// The timeline of a violation without the routine records of its system, and with some output of its programs.
+pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
+    let records = &run.trace.records;
+    if records.iter().all(|record| system.detail(record) == Detail::Usual) {
+        return of_violation(violation, run);
+    }
+    let (mut tidier, mut trace, mut output) = (Tidier::new(system), Trace::default(), Vec::new());
+    for record in records {
+        match (system.detail(record), record.address) {
+            (Detail::Output(text), Some(host)) => output.push(Output { at: record.at, host, text }),
+            _ => trace.records.extend(tidier.shown(record.clone())),
+        }
+    }
+    let mut timeline = of_violation(violation, &TracedRun { trace: &trace, ..*run });
+    let first_fault = timeline.iter().find(|line| line.text.starts_with("fault ")).map(|line| line.at);
+    output::add_to(&mut timeline, &output, first_fault);
+    timeline
+}
+
 /// The timeline of a violation, in order of time.
-pub(crate) fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
+fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
     let lines = if violation.operations.is_empty() { LINES } else { LINES_WITH_OPERATIONS };
     let items = fold::fit(gather::gather(violation, run), lines);
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()

@@ -5,7 +5,8 @@
 
 use std::sync::Arc;
 
-use stormglass_core::id::Address;
+use stormglass_core::disk::Disk;
+use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
@@ -50,6 +51,11 @@ pub trait Walk {
 
     /// The message of the panic, if the last event has ended the run with one.
     fn panic(&self) -> Option<&str> {
+        None
+    }
+
+    /// The disk of a node; `None` if there is no such node.
+    fn disk(&self, _node: NodeId) -> Option<&Disk> {
         None
     }
 }
@@ -172,5 +178,9 @@ impl Walk for Walker {
 
     fn panic(&self) -> Option<&str> {
         self.panic.as_deref()
+    }
+
+    fn disk(&self, node: NodeId) -> Option<&Disk> {
+        self.simulation.disk(node)
     }
 }

@@ -1,0 +1,62 @@
+//! Prepares a trace for readers, as the system asks: routine records are left out, and the output of programs becomes log lines.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::id::Address;
+use stormglass_core::random::CausalId;
+use stormglass_core::trace::{Kind, Record};
+use stormglass_subject::{AnySystem, Detail};
+
+/// Takes the records of one run in order.
+pub(crate) struct Tidier<'s> {
+    system: &'s dyn AnySystem,
+    /// The last step of each host that is shown.
+    last_steps: BTreeMap<Address, CausalId>,
+    /// For each step that is left out, the step that takes over its effects.
+    replaced: BTreeMap<CausalId, CausalId>,
+    hidden_messages: BTreeSet<CausalId>,
+}
+
+impl<'s> Tidier<'s> {
+    pub(crate) fn new(system: &'s dyn AnySystem) -> Tidier<'s> {
+        Tidier {
+            system,
+            last_steps: BTreeMap::new(),
+            replaced: BTreeMap::new(),
+            hidden_messages: BTreeSet::new(),
+        }
+    }
+
+    /// The record as it is shown; `None` if it is left out. The effects of a hidden step count as those of the host's step before it, so
+    /// that chains of causes stay whole.
+    pub(crate) fn shown(&mut self, mut record: Record) -> Option<Record> {
+        let is_step =
+            matches!(record.kind, Kind::Start | Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Invoke);
+        let stepping = record.address.filter(|_| is_step);
+        if self.system.detail(&record) == Detail::Routine {
+            match stepping.and_then(|host| self.last_steps.get(&host)) {
+                Some(&earlier) => _ = self.replaced.insert(record.id, earlier),
+                None => _ = self.hidden_messages.insert(record.id),
+            }
+            return None;
+        }
+        if record.kind == Kind::Drop
+            && [record.id, record.cause].iter().any(|id| self.hidden_messages.contains(id))
+        {
+            return None;
+        }
+        self.last_steps.extend(stepping.map(|host| (host, record.id)));
+        if !matches!(record.kind, Kind::Deliver | Kind::Drop) {
+            record.cause = self.replaced.get(&record.cause).copied().unwrap_or(record.cause);
+        }
+        output_as_log(self.system, &mut record);
+        Some(record)
+    }
+}
+
+/// Turns a record into a log line if it is the output of a program.
+pub(crate) fn output_as_log(system: &dyn AnySystem, record: &mut Record) {
+    if let Detail::Output(line) = system.detail(record) {
+        (record.kind, record.text) = (Kind::Log, line.to_owned());
+    }
+}
