@@ -40,7 +40,7 @@ pub fn registry() -> Registry {
 }
 
 /// Every shipped system, on the kernel and on these engines. The availability model runs on no engine, because it has
-/// no nodes.
+/// no nodes, and programs run only on the kernel.
 ///
 /// Each engine compiles every system again, so callers should add only one.
 #[must_use]
@@ -49,7 +49,8 @@ pub fn registry_on(engines: &impl AddEngines) -> Registry {
 }
 
 fn registry_of(systems: Vec<Arc<dyn AnySystem>>) -> Registry {
-    systems.into_iter().fold(Registry::new().with(AvailabilityModel), Registry::with)
+    let registry = systems.into_iter().fold(Registry::new().with(AvailabilityModel), Registry::with);
+    registry.with(stormglass::programs::subject())
 }
 
 /// The shipped scenarios. Cargo finds them next to the manifest, and the command in the folder `scenarios` of the

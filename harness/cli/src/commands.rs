@@ -19,6 +19,8 @@ mod compare;
 #[cfg(feature = "setup")]
 mod completions;
 mod copy;
+#[cfg(feature = "programs")]
+mod doctor;
 mod explain;
 #[cfg(feature = "fleet")]
 mod fleet;
@@ -112,6 +114,7 @@ commands! {
     copy::Copy,
     schema::Schema,
     list::List,
+    doctor::Doctor if "programs",
     completions::Completions if "setup",
 }
 

@@ -102,7 +102,7 @@ fn saved_run(app: &App, name: &str, source: &Source) -> Result<SingleRun, UsageE
     let subject = app.registry.get(&head.system).expect("the header contains a known system");
     let saved = subject.regression(source)?;
     warn_about(name, saved.case.warnings());
-    let scenario = Scenario::named(&head.scenario)
+    let scenario = Scenario { system: head.system, ..Scenario::named(&head.scenario) }
         .about(format!("The plan saved in {name}."))
         .expect(saved.expect.unwrap_or(Expect::Ok));
     let replay = app.line(&format!("replay {}", quoted(name)));

@@ -28,7 +28,8 @@ impl Source {
         let mut scenario =
             Scenario::deserialize(Deserializer::from(document)).map_err(|error| self.parse_error(&error))?;
         self.check_system(&scenario.system, systems)?;
-        if has_programs {
+        // Without these tables, the name can be that of a user's own system.
+        if has_programs && programs::TABLES.iter().any(|&table| scenario.params.contains_key(table)) {
             programs::complete(&mut scenario, counts_nodes).map_err(|problem| self.diagnose(&problem))?;
         }
         let mut problems = scenario.problems();

@@ -20,6 +20,7 @@
 //! |---|---|
 //! | write nodes as state machines | [`core::system`], [`core::context`] |
 //! | write nodes as async functions or blocking code | [`async_nodes`] |
+//! | run unmodified Linux programs as nodes | the module `programs` |
 //! | check invariants during a run | [`core::monitor`] |
 //! | check what clients saw | [`SystemUnderTest`], [`check`] |
 //! | choose the cluster, the workload and the faults | [`Scenario`] |
@@ -37,6 +38,7 @@
 //! | `isolation` | the checker of isolation levels |
 //! | `fleet` | the command `fleet`: sweeps on many machines |
 //! | `setup` | the commands `init` and `completions` |
+//! | `programs` | the system `programs`, whose nodes are unmodified Linux programs, and the command `doctor` |
 //! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
 //! | `proptest` | strategies that generate plans and histories |
 
@@ -48,6 +50,8 @@ pub use stormglass_files as files;
 pub use stormglass_kernel as kernel;
 pub use stormglass_kit as kit;
 pub use stormglass_logging as logging;
+#[cfg(feature = "programs")]
+pub use stormglass_programs as programs;
 pub use stormglass_report as report;
 #[cfg(feature = "proptest")]
 pub use stormglass_strategies as strategies;

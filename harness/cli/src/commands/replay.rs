@@ -1,5 +1,6 @@
 //! `replay`: one run, looked at closely.
 
+mod saved_files;
 mod walk;
 
 use std::io::Write;
@@ -13,6 +14,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Minimized, Report, traced};
+use stormglass_files::programs;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_report::figures::{all_figures, figures_table};
@@ -51,6 +53,9 @@ pub(crate) struct Replay {
     /// Show the full state of this node or client, such as n1 or c0. Can be repeated
     #[arg(long, value_name = "HOST", requires = "at")]
     node: Vec<Address>,
+    /// Save the files on the disks of programs at that time into this new folder: those of all nodes, or of each --node
+    #[arg(long, value_name = "FOLDER", requires = "at")]
+    save_files: Option<PathBuf>,
     /// Step through the run event by event, forward and backward. Commands come from standard input
     #[arg(long, conflicts_with_all = ["trace", "availability", "format"])]
     step: bool,
@@ -64,7 +69,7 @@ pub(crate) struct Replay {
     #[arg(long)]
     trace: bool,
     /// Print the log lines of systems and libraries with their time and node. The filter is that of RUST_LOG: info, raft=debug,warn.
-    /// `disk` shows every change of a file
+    /// `disk` shows every change of a file, and `calls` every system call of programs. Their output is printed with any filter
     #[arg(long, value_name = "FILTER", conflicts_with_all = ["at", "step"])]
     log: Option<Directives>,
     /// Measure and print the availability of the system: outages, failovers, and latencies by region
@@ -100,6 +105,12 @@ impl Replay {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
         let mut run = SingleRun::find(app, &self.run)?.on(self.engine.as_deref())?;
+        if self.save_files.is_some() && run.scenario.system != programs::SYSTEM {
+            let system = &run.scenario.system;
+            return Err(UsageError::new(format!(
+                "only programs have files to save; for `{system}`, --node shows what is on a disk"
+            )));
+        }
         let minimized = if self.shrink { self.minimize(app, &mut run)? } else { None };
         let minimized = minimized.as_ref();
         if let Some(filter) = &self.log {
@@ -107,10 +118,14 @@ impl Replay {
         }
         if self.at.is_some() || self.step {
             let mut steps = run.case.walk(run.seed).map_err(|problem| run.error(&problem))?;
-            return match self.at {
-                Some(time) => walk::show_state_at(&mut *steps, time, &self.node, out),
-                None => walk::step(&mut *steps, &mut std::io::stdin().lock(), out),
+            let Some(time) = self.at else {
+                return walk::step(&mut *steps, &mut std::io::stdin().lock(), out);
             };
+            let status = walk::show_state_at(&mut *steps, time, &self.node, out)?;
+            if let Some(folder) = &self.save_files {
+                saved_files::save(&*steps, &self.node, folder, out)?;
+            }
+            return Ok(status);
         }
         match (self.format, &self.output) {
             (ReplayFormat::Text, _) => self.print_page(run, minimized, out),
@@ -128,6 +143,7 @@ impl Replay {
 
     /// Rejects options that would have no effect, and a file that must not be overwritten.
     fn check_options(&self) -> Result<(), UsageError> {
+        self.save_files.as_deref().map_or(Ok(()), saved_files::check_target)?;
         let text_only = [("--trace", self.trace), ("--availability", self.availability)];
         let text_only = text_only.iter().find(|(_, given)| *given).map(|(option, _)| option);
         match (self.format, text_only, &self.output) {

@@ -1,0 +1,23 @@
+//! The system on Linux.
+//!
+//! ```text
+//!  settings ──▶ Programs ──▶ ProgramNode, AnyClient ──▶ Computer ──▶ the model of Linux
+//!               groups, launches, templates, patterns
+//! ```
+
+mod subject;
+mod programs;
+mod group;
+mod launch;
+mod lookup;
+mod template;
+mod pattern;
+mod layout;
+mod event;
+mod computer;
+mod node;
+mod clients;
+mod monitors;
+mod inputs;
+
+pub use subject::{requirements, save_files, subject};

@@ -1,0 +1,195 @@
+//! Clients. Each waits until the nodes are ready, and then passes its operations to a program or a built-in protocol.
+
+mod program;
+mod built_in;
+mod protocol;
+mod http;
+mod http_answer;
+mod redis;
+
+use std::fmt;
+
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::op::kv::KvOp;
+use stormglass_core::system::{Client, HostEvent};
+use stormglass_core::time::{Duration, Time};
+use stormglass_files::programs;
+use stormglass_plan::problem::Problem;
+
+use super::event::{Event, Message, Timer};
+use super::launch::{Launch, Written};
+use super::layout::{Member, ip_of};
+use super::programs::{Cx, Programs};
+use super::template::Scope;
+use built_in::{BuiltIn, BuiltInSettings};
+use program::ClientProgram;
+
+/// The question whether a node is ready can be lost, so it is repeated this often.
+const ASK_EVERY: Duration = Duration::from_millis(100);
+
+/// The table `[client]`, checked and ready for use.
+pub(super) struct ClientSettings {
+    timeout: Duration,
+    wait: Duration,
+    kind: Kind,
+}
+
+enum Kind {
+    Program(Box<Launch>),
+    BuiltIn(BuiltInSettings),
+}
+
+impl ClientSettings {
+    pub(super) fn new(settings: &programs::Client, scope: &Scope<'_>) -> Result<ClientSettings, Problem> {
+        let kind = match &settings.command {
+            Some(command) => {
+                let programs::Client { env, files, may_exit, cores, limits, .. } = settings;
+                let written = Written { command, setup: &[], env, files, may_exit, cores: *cores, limits };
+                Kind::Program(Box::new(Launch::new(&written, scope, "params.client")?))
+            }
+            None => Kind::BuiltIn(BuiltInSettings::new(settings, scope)?),
+        };
+        Ok(ClientSettings { timeout: settings.timeout, wait: settings.wait, kind })
+    }
+
+    /// How its program starts, if it has one.
+    pub(super) const fn launch(&self) -> Option<&Launch> {
+        match &self.kind {
+            Kind::Program(launch) => Some(launch),
+            Kind::BuiltIn(_) => None,
+        }
+    }
+}
+
+/// What happens to a client after it has begun.
+enum Stimulus {
+    Invoke(KvOp),
+    Packet(std::net::Ipv4Addr, stormglass_linux::net::Packet),
+    Reset(Vec<std::net::Ipv4Addr>),
+    Timeout,
+    /// Only time has passed.
+    Wake,
+}
+
+/// A client of any kind.
+pub(super) struct AnyClient {
+    member: Member,
+    /// The nodes for which it still waits, and the operation that it holds back until then.
+    unready: Vec<NodeId>,
+    held: Option<KvOp>,
+    /// It is created for the first operation.
+    driver: Option<Driver>,
+}
+
+enum Driver {
+    Program(Box<ClientProgram>),
+    BuiltIn(Box<BuiltIn>),
+}
+
+impl AnyClient {
+    pub(super) fn new(member: Member) -> AnyClient {
+        let unready = if member.programs.client.is_some() { member.layout.cluster.nodes() } else { &[] };
+        AnyClient { unready: unready.to_vec(), member, held: None, driver: None }
+    }
+
+    /// Asks the nodes again, or stops waiting.
+    fn ask(&mut self, cx: &mut Cx<'_>) {
+        let wait = self.member.programs.client.as_ref().map_or(Duration::ZERO, |client| client.wait);
+        let left = wait.saturating_sub(cx.elapsed().since(Time::ZERO));
+        if left.is_zero() || self.unready.is_empty() {
+            self.unready.clear();
+            cx.cancel_timer(Timer::Proceed);
+            return self.held.take().into_iter().for_each(|op| self.pass(Stimulus::Invoke(op), cx));
+        }
+        self.unready.iter().for_each(|&node| cx.send(node, Message::Waiting));
+        cx.set_timer(Timer::Proceed, left.min(ASK_EVERY));
+    }
+
+    fn pass(&mut self, stimulus: Stimulus, cx: &mut Cx<'_>) {
+        let member = &self.member;
+        let Some(settings) = &member.programs.client else {
+            if let Stimulus::Invoke(_) = stimulus {
+                cx.emit(Event::Error("no client executes operations; add the table [client]".to_owned()));
+            }
+            return;
+        };
+        if let Stimulus::Invoke(_) = stimulus {
+            cx.set_timer(Timer::Timeout, settings.timeout);
+        }
+        let driver = self.driver.get_or_insert_with(|| match &settings.kind {
+            Kind::Program(_) => Driver::Program(Box::default()),
+            Kind::BuiltIn(settings) => Driver::BuiltIn(Box::new(BuiltIn::new(settings, member))),
+        });
+        match (driver, &settings.kind) {
+            (Driver::Program(program), Kind::Program(launch)) => program.step(stimulus, launch, member, cx),
+            (Driver::BuiltIn(client), Kind::BuiltIn(settings)) => client.step(stimulus, settings, member, cx),
+            _ => unreachable!("the driver was created from these settings"),
+        }
+    }
+}
+
+impl Client<Programs> for AnyClient {
+    fn on_start(&mut self, cx: &mut Cx<'_>) {
+        self.ask(cx);
+    }
+
+    fn on_invoke(&mut self, op: KvOp, cx: &mut Cx<'_>) {
+        match self.unready.is_empty() {
+            true => self.pass(Stimulus::Invoke(op), cx),
+            false => self.held = Some(op),
+        }
+    }
+
+    fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Packet(packet) => self.pass(Stimulus::Packet(ip_of(from), packet), cx),
+            Message::Ready => {
+                self.unready.retain(|&node| Address::from(node) != from);
+                if self.unready.is_empty() {
+                    self.ask(cx);
+                }
+            }
+            Message::Waiting => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Cx<'_>) {
+        match timer {
+            Timer::Proceed => self.ask(cx),
+            Timer::Timeout => self.pass(Stimulus::Timeout, cx),
+            Timer::Wake | Timer::Clean => self.pass(Stimulus::Wake, cx),
+        }
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
+        match event {
+            _ if self.driver.is_none() => {}
+            HostEvent::Reset(peers) => self.pass(Stimulus::Reset(peers.into_iter().map(ip_of).collect()), cx),
+            _ => self.pass(Stimulus::Wake, cx),
+        }
+    }
+
+    fn digest(&self) -> u64 {
+        match &self.driver {
+            Some(Driver::Program(program)) => program.digest(),
+            _ => 0,
+        }
+    }
+}
+
+impl Clone for AnyClient {
+    fn clone(&self) -> AnyClient {
+        unreachable!("the system declares that its clients cannot be copied")
+    }
+}
+
+impl fmt::Debug for AnyClient {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut fields = f.debug_struct("Client");
+        fields.field("ip", &ip_of(self.member.address)).field("waits_for", &self.unready);
+        if let Some(Driver::BuiltIn(client)) = &self.driver {
+            fields.field("connected_to", &client.peer());
+        }
+        fields.finish()
+    }
+}

@@ -1,0 +1,103 @@
+//! Finds the end of an HTTP answer, and takes it apart.
+
+use httparse::Status;
+
+const HEADERS_MAX: usize = 100;
+
+/// A complete answer.
+#[derive(Debug, PartialEq)]
+pub(super) struct Answer {
+    pub(super) status: u16,
+    pub(super) location: Option<String>,
+    pub(super) body: Vec<u8>,
+    /// Whether the connection can take another request.
+    pub(super) is_reusable: bool,
+}
+
+/// The bytes are not HTTP.
+#[derive(Debug, PartialEq)]
+pub(super) struct Malformed;
+
+/// The answer in these bytes; `None` while it is incomplete. `has_ended` says whether the server has closed the connection.
+pub(super) fn parse(mut bytes: &[u8], has_ended: bool) -> Result<Option<Answer>, Malformed> {
+    loop {
+        let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
+        let mut head = httparse::Response::new(&mut headers);
+        let Status::Complete(length) = head.parse(bytes).map_err(|_| Malformed)? else { return Ok(None) };
+        let (status, rest) = (head.code.ok_or(Malformed)?, &bytes[length..]);
+        if status < 200 {
+            bytes = rest;
+            continue;
+        }
+        let header = |name: &str| {
+            let found = head.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
+            found.map(|header| String::from_utf8_lossy(header.value).trim().to_owned())
+        };
+        let has =
+            |name: &str, word: &str| header(name).is_some_and(|value| value.to_lowercase().contains(word));
+        let body = match header("content-length") {
+            _ if status == 204 || status == 304 => Some(Vec::new()),
+            _ if has("transfer-encoding", "chunked") => chunks(rest)?,
+            Some(length) => rest.get(..length.parse().map_err(|_| Malformed)?).map(<[u8]>::to_vec),
+            None => has_ended.then(|| rest.to_vec()),
+        };
+        let is_reusable = if head.version == Some(1) {
+            !has("connection", "close")
+        } else {
+            has("connection", "keep-alive")
+        };
+        return Ok(body.map(|body| Answer { status, location: header("location"), body, is_reusable }));
+    }
+}
+
+/// The body in chunked encoding; `None` until its trailers have ended.
+fn chunks(mut bytes: &[u8]) -> Result<Option<Vec<u8>>, Malformed> {
+    let mut body = Vec::new();
+    loop {
+        let Status::Complete((start, size)) = httparse::parse_chunk_size(bytes).map_err(|_| Malformed)?
+        else {
+            return Ok(None);
+        };
+        let rest = &bytes[start..];
+        if size == 0 {
+            let trailers = httparse::parse_headers(rest, &mut [httparse::EMPTY_HEADER; HEADERS_MAX])
+                .map(|it| it.is_complete());
+            return Ok(trailers.map_err(|_| Malformed)?.then_some(body));
+        }
+        let chunk = usize::try_from(size).ok().and_then(|size| rest.split_at_checked(size));
+        let Some((chunk, rest)) = chunk.filter(|(_, rest)| rest.len() >= 2) else { return Ok(None) };
+        body.extend(chunk);
+        bytes = rest.strip_prefix(b"\r\n").ok_or(Malformed)?;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_is_complete_only_with_its_last_byte() {
+        for (text, is_reusable) in [
+            ("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\n123", true),
+            ("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.0 200 OK\r\ncontent-length: 3\r\n\r\n123", false),
+            (
+                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n12\r\n1\r\n3\r\n0\r\nSum: 6\r\n\r\n",
+                true,
+            ),
+        ] {
+            for length in 0..text.len() {
+                assert_eq!(parse(&text.as_bytes()[..length], true), Ok(None), "{}", &text[..length]);
+            }
+            let answer = Answer { status: 200, location: None, body: b"123".to_vec(), is_reusable };
+            assert_eq!(parse(text.as_bytes(), false), Ok(Some(answer)));
+        }
+    }
+
+    #[test]
+    fn an_answer_without_a_length_ends_with_its_connection() {
+        let text = b"HTTP/1.0 200 OK\r\n\r\n12";
+        assert_eq!(parse(text, false), Ok(None));
+        assert_eq!(parse(text, true).unwrap().unwrap().body, b"12");
+        assert_eq!(parse(b"-ERR unknown command\r\n", false), Err(Malformed));
+    }
+}

@@ -1,0 +1,82 @@
+//! What the protocols of built-in clients have in common: they turn an operation into requests, and bytes into replies.
+
+use std::net::SocketAddrV4;
+
+use stormglass_core::history::Outcome;
+use stormglass_core::op::kv::KvRet;
+
+use crate::system::event::Timer;
+use crate::system::layout::Member;
+use crate::system::programs::Cx;
+
+/// Why the answer to a read is unreadable.
+pub(super) const NOT_A_NUMBER: &str = "has a value that is not a number";
+/// Reasons quote at most this many characters.
+const EXCERPT: usize = 160;
+
+/// Bytes for a server, which answers them with one reply.
+#[derive(Debug, PartialEq)]
+pub(super) struct Request {
+    pub(super) to: SocketAddrV4,
+    pub(super) bytes: Vec<u8>,
+    pub(super) purpose: Purpose,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// The request is the operation itself.
+    Operation,
+    /// It asks a Sentinel for the primary.
+    Discovery,
+    /// It asks a server whether it is the primary.
+    Verification,
+}
+
+/// What an answer means for the operation.
+#[derive(Debug, PartialEq)]
+pub(super) enum Reply {
+    Done(KvRet),
+    /// The operation has not happened, and continues with this request.
+    Next(Request),
+    /// The operation has not happened, and never will.
+    Refused(String),
+    /// The operation may or may not happen.
+    Unknown(String),
+    /// The answer makes no sense. The text completes `an answer that …`.
+    Unreadable(&'static str),
+}
+
+/// The reply in a complete answer, and whether the connection can take another request.
+pub(super) type Parsed = (Reply, bool);
+
+/// Completes the open operation.
+pub(super) fn complete(outcome: Outcome<KvRet>, cx: &mut Cx<'_>) {
+    cx.cancel_timer(Timer::Timeout);
+    cx.complete(outcome);
+}
+
+/// The address of a host that a server names by its IP address or its name.
+pub(super) fn resolve(host: &str, port: u16, member: &Member) -> Option<SocketAddrV4> {
+    let named = || member.layout.hosts().into_iter().find(|(_, name)| name == host).map(|(ip, _)| ip);
+    Some(SocketAddrV4::new(host.parse().ok().or_else(named)?, port))
+}
+
+/// The reply to a read that has returned these bytes.
+pub(super) fn value(bytes: &[u8]) -> Reply {
+    let number = str::from_utf8(bytes).ok().and_then(|text| text.parse().ok());
+    number.map_or(Reply::Unreadable(NOT_A_NUMBER), |number| Reply::Done(KvRet::Value(Some(number))))
+}
+
+/// The beginning of a text, on one line and without control characters.
+pub(super) fn excerpt(bytes: impl AsRef<[u8]>) -> String {
+    let text = String::from_utf8_lossy(bytes.as_ref());
+    let mut line = String::new();
+    for (count, letter) in text.trim().chars().enumerate() {
+        match letter {
+            _ if count == EXCERPT => return line + "…",
+            _ if letter.is_control() => line.extend(letter.escape_default()),
+            _ => line.push(letter),
+        }
+    }
+    line
+}

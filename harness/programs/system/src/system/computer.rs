@@ -1,0 +1,240 @@
+//! Runs the machine of a node or client in the steps of the kernel, and cuts its output into lines.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::net::Ipv4Addr;
+use std::sync::PoisonError;
+
+use stormglass_linux::net::Packet;
+use stormglass_linux::{Exit, Failure, Host, Job, Machine, Notice, Stream};
+
+use super::event::{Event, Message, Timer};
+use super::launch::{CommandLine, GivenFile, HOME, Launch};
+use super::layout::Member;
+use super::programs::Cx;
+
+/// A longer line is cut into several.
+const LINE_MAX: usize = 16 << 10;
+/// This many log lines are the evidence of an exit.
+const LAST_LINES: usize = 10;
+
+/// What the owner of a computer must know.
+pub(super) enum Happening {
+    Line(Job, Stream, String),
+    Exited(Job, Exit),
+    Ended(Job),
+    Listening,
+    DiskFailed,
+    Synced(bool),
+}
+
+/// A machine that boots in its first step.
+#[derive(Default)]
+pub(super) struct Computer {
+    machine: Option<Machine>,
+    has_failed: bool,
+    /// The output after the last complete line.
+    unfinished: BTreeMap<(Job, Stream), Vec<u8>>,
+    last_lines: VecDeque<String>,
+}
+
+/// The machine while it takes the inputs of a step.
+pub(super) struct Input<'i, 'h> {
+    pub(super) machine: &'i mut Machine,
+    pub(super) host: &'i mut Host<'h>,
+    member: &'i Member,
+    launch: &'i Launch,
+}
+
+impl Input<'_, '_> {
+    pub(super) fn spawn(&mut self, line: &CommandLine) -> Result<Job, String> {
+        let spawned = self.machine.spawn(&self.launch.command_for(line, self.member), self.host);
+        spawned
+            .map_err(|failure| format!("`{}` cannot start: {}", line.name, with_cure(&failure, self.launch)))
+    }
+
+    /// Writes the files of the scenario that are `wanted`.
+    pub(super) fn write_files(
+        &mut self,
+        wanted: impl Fn(&GivenFile) -> bool,
+    ) -> Result<(), (String, std::io::Error)> {
+        for file in self.launch.files.iter().filter(|file| wanted(file)) {
+            let written =
+                self.machine.write_file(&file.path, &file.bytes(self.member), file.is_executable, self.host);
+            written.map_err(|error| (file.path.clone(), error))?;
+        }
+        Ok(())
+    }
+
+    /// Writes the files in memory.
+    fn boot(&mut self) -> Result<(), String> {
+        let has_disk = self.member.address.node().is_some();
+        let home = if has_disk { Ok(()) } else { self.machine.create_folder(HOME, self.host) };
+        let written = home.map_err(|error| (HOME.to_owned(), error));
+        let written = written.and_then(|()| self.write_files(|file| !has_disk || !file.is_on_disk()));
+        written.map_err(|(path, error)| format!("`{path}` cannot be written: {error}"))
+    }
+}
+
+impl Computer {
+    /// Passes the inputs of a step to the machine, and runs it. An error ends the run.
+    pub(super) fn step(
+        &mut self,
+        member: &Member,
+        launch: &Launch,
+        cx: &mut Cx<'_>,
+        inputs: impl FnOnce(&mut Input<'_, '_>) -> Result<(), String>,
+    ) -> Vec<Happening> {
+        if self.has_failed {
+            return Vec::new();
+        }
+        let (elapsed, wall, draws) = (cx.elapsed(), cx.wall_clock(), cx.rng().clone());
+        let step = cx.change_disk(|disk| {
+            let host = &mut Host { elapsed, wall, draws, disk };
+            let boots = self.machine.is_none();
+            let machine = match &mut self.machine {
+                Some(machine) => machine,
+                empty => {
+                    let booted = Machine::boot(launch.config(member), host);
+                    empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
+                }
+            };
+            let input = &mut Input { machine, host, member, launch };
+            if boots {
+                input.boot()?;
+            }
+            inputs(input)?;
+            Ok(machine.run(host))
+        });
+        let step = step.unwrap_or_else(|error| {
+            self.fail(error, cx);
+            Default::default()
+        });
+        cx.work(step.work);
+        let mut happenings = Vec::new();
+        for notice in step.notices {
+            self.notice(notice, member, launch, cx, &mut happenings);
+        }
+        match step.wake_after {
+            Some(after) => cx.set_timer(Timer::Wake, after),
+            None => cx.cancel_timer(Timer::Wake),
+        }
+        happenings
+    }
+
+    /// Ends the run with an error.
+    pub(super) fn fail(&mut self, error: String, cx: &mut Cx<'_>) {
+        (self.machine, self.has_failed) = (None, true);
+        cx.emit(Event::Error(error));
+    }
+
+    /// Reports a line of the log.
+    pub(super) fn log(&mut self, line: String, cx: &mut Cx<'_>) {
+        if self.last_lines.len() == LAST_LINES {
+            self.last_lines.pop_front();
+        }
+        self.last_lines.push_back(line.clone());
+        cx.emit(Event::Output(line));
+    }
+
+    /// The last lines of the log since the previous call.
+    pub(super) fn take_last_lines(&mut self) -> Vec<String> {
+        self.unfinished.clear();
+        self.last_lines.drain(..).collect()
+    }
+
+    pub(super) fn digest(&self) -> u64 {
+        self.machine.as_ref().map_or(0, Machine::digest)
+    }
+
+    fn notice(
+        &mut self,
+        notice: Notice,
+        member: &Member,
+        launch: &Launch,
+        cx: &mut Cx<'_>,
+        out: &mut Vec<Happening>,
+    ) {
+        match notice {
+            Notice::Send(to, packet) => send(to, packet, member, cx),
+            Notice::Output(job, stream, bytes) => self.add_output(job, stream, &bytes, out),
+            Notice::Exited(job, exit) => {
+                self.finish_lines(job, out);
+                out.push(Happening::Exited(job, exit));
+            }
+            Notice::Ended(job) => {
+                self.finish_lines(job, out);
+                out.push(Happening::Ended(job));
+            }
+            Notice::Listening(_) => out.push(Happening::Listening),
+            Notice::DiskFailed => out.push(Happening::DiskFailed),
+            Notice::Synced(is_durable) => out.push(Happening::Synced(is_durable)),
+            Notice::Refused(call) => cx.emit(Event::Refused(call)),
+            Notice::Opened(path, real) => {
+                if let Some(opened) = &member.programs.opened {
+                    opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
+                }
+            }
+            Notice::Call(call) => tracing::trace!(target: "calls", "{call}"),
+            Notice::Failed(failure) => self.fail(with_cure(&failure, launch), cx),
+            _ => {}
+        }
+    }
+
+    fn add_output(&mut self, job: Job, stream: Stream, bytes: &[u8], out: &mut Vec<Happening>) {
+        let line = self.unfinished.entry((job, stream)).or_default();
+        for piece in bytes.split_inclusive(|&byte| byte == b'\n').flat_map(|piece| piece.chunks(LINE_MAX)) {
+            line.extend_from_slice(piece);
+            if line.ends_with(b"\n") || line.len() >= LINE_MAX {
+                out.push(Happening::Line(job, stream, printable(line)));
+                line.clear();
+            }
+        }
+    }
+
+    fn finish_lines(&mut self, job: Job, out: &mut Vec<Happening>) {
+        for stream in [Stream::Out, Stream::Error] {
+            let line = self.unfinished.remove(&(job, stream)).filter(|line| !line.is_empty());
+            out.extend(line.map(|line| Happening::Line(job, stream, printable(&line))));
+        }
+    }
+}
+
+/// Sends a packet. It vanishes if no host has this address.
+pub(super) fn send(to: Ipv4Addr, packet: Packet, member: &Member, cx: &mut Cx<'_>) {
+    if let Some(host) = member.layout.host_at(to) {
+        cx.send(host, Message::Packet(packet));
+    }
+}
+
+fn with_cure(failure: &Failure, launch: &Launch) -> String {
+    match failure.limit {
+        Some(limit) => format!("{failure}; to allow more, raise `limits.{limit}` in [{}]", launch.table),
+        None => failure.to_string(),
+    }
+}
+
+/// The text of a line without colours and other control characters, which would act on the user's terminal.
+fn printable(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(bytes);
+    let (mut line, mut letters) = (String::new(), text.trim_end_matches(['\n', '\r']).chars().peekable());
+    while let Some(letter) = letters.next() {
+        if letter == '\x1b' && letters.next_if_eq(&'[').is_some() {
+            letters.find(|last| ('@'..='~').contains(last));
+        } else if letter.is_control() && letter != '\t' {
+            line.extend(letter.escape_default());
+        } else {
+            line.push(letter);
+        }
+    }
+    line
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_have_no_control_characters() {
+        assert_eq!(printable(b"\x1b[1;32mINFO\x1b[0m\tup\x07 \xff\r\n"), "INFO\tup\\u{7} \u{fffd}");
+    }
+}

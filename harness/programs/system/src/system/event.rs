@@ -1,0 +1,101 @@
+//! The messages, timers and events of the system, and how reports show their records.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::trace::{Kind, Record};
+use stormglass_linux::net::Packet;
+use stormglass_subject::Detail;
+
+/// The text of an event begins with this if it is a line of output.
+const OUTPUT: &str = "| ";
+/// The text of a message begins with this if it carries nothing.
+const ROUTINE: &str = "(";
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) enum Message {
+    Packet(Packet),
+    /// A client asks a node to tell it when its program is ready.
+    Waiting,
+    /// The answer to this.
+    Ready,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Timer {
+    /// The machine or the network has something to do.
+    Wake,
+    /// A node takes the next step of its start, or a client asks again whether the nodes are ready.
+    Proceed,
+    /// A command has exited, so the processes that it has left are killed.
+    Clean,
+    /// An operation has taken too long.
+    Timeout,
+}
+
+#[derive(Clone, Serialize)]
+pub(super) enum Event {
+    /// A line of a log.
+    Output(String),
+    Ready,
+    Role(&'static str),
+    /// A system call that the model does not support.
+    Refused(String),
+    /// A command has ended. `what` says which one and how.
+    Exited {
+        what: String,
+        is_explained: bool,
+        last_lines: Vec<String>,
+    },
+    /// The program keeps exiting, so it is not started again.
+    Stopped,
+    Forbidden {
+        pattern: String,
+        line: String,
+        is_explained: bool,
+    },
+    /// A client has received something that is no answer to its request.
+    Unreadable {
+        why: String,
+        evidence: String,
+    },
+    /// The run cannot continue. This is no verdict on the programs.
+    Error(String),
+}
+
+/// How reports show a record of this system.
+pub(super) fn detail(record: &Record) -> Detail<'_> {
+    match record.kind {
+        Kind::Timer if record.text != "Timeout" => Detail::Routine,
+        Kind::Send | Kind::Deliver if record.text.starts_with(ROUTINE) => Detail::Routine,
+        Kind::Event => record.text.strip_prefix(OUTPUT).map_or(Detail::Usual, Detail::Output),
+        _ => Detail::Usual,
+    }
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Message::Packet(packet) if packet.is_acknowledgement() => write!(f, "{ROUTINE}{packet:?})"),
+            Message::Packet(packet) => packet.fmt(f),
+            Message::Waiting => write!(f, "{ROUTINE}is the program ready?)"),
+            Message::Ready => write!(f, "{ROUTINE}the program is ready)"),
+        }
+    }
+}
+
+impl fmt::Debug for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Event::Output(line) => write!(f, "{OUTPUT}{line}"),
+            Event::Ready => f.write_str("is ready"),
+            Event::Role(role) => write!(f, "became {role}"),
+            Event::Refused(call) => write!(f, "made the unsupported call {call}"),
+            Event::Exited { what, .. } => f.write_str(what),
+            Event::Stopped => f.write_str("stopped, because its program keeps exiting"),
+            Event::Forbidden { pattern, .. } => write!(f, "logged a line that matches `{pattern}`"),
+            Event::Unreadable { why, .. } => write!(f, "received an answer that {why}"),
+            Event::Error(error) => write!(f, "cannot continue: {error}"),
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The real files that a run reads. A saved plan lists them, because it repeats only while they stay the same.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_kernel::MonitoredRun;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+
+use super::launch::Launch;
+use super::programs::{Programs, RealFiles};
+
+/// The key in the `params` of a plan.
+const INPUTS: &str = "inputs";
+/// A warning names at most this many files.
+const NAMED_MAX: usize = 8;
+
+/// Runs the plan, and adds the files that it has read to its `params`.
+pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
+    let copied: RealFiles = launches(&programs).flat_map(|launch| launch.copied.clone()).collect();
+    let opened = Arc::new(Mutex::new(copied));
+    programs.opened = Some(opened.clone());
+    drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
+    let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
+    let inputs =
+        opened.iter().filter_map(|(path, real)| Some((path.clone(), fingerprint(real).ok()?.into())));
+    plan.params.insert(INPUTS.to_owned(), toml::Value::Table(inputs.collect()));
+}
+
+/// A warning that names the inputs of a plan that differ on this computer; `None` if all are equal.
+pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
+    let mut differences = Vec::new();
+    for (path, recorded) in plan.params.get(INPUTS)?.as_table()? {
+        // Groups can see different files at one path.
+        let real =
+            |launch: &Launch| launch.copied.get(path).cloned().unwrap_or_else(|| launch.mounts.real(path));
+        let mut candidates: Vec<PathBuf> = launches(programs).map(real).collect();
+        candidates.sort();
+        candidates.dedup();
+        let found: Vec<_> =
+            candidates.iter().filter_map(|real| Some((real, fingerprint(real).ok()?))).collect();
+        let recorded = recorded.as_str().unwrap_or_default();
+        match found.first() {
+            None => differences.push(format!("{path} is missing")),
+            Some(_) if found.iter().any(|(_, now)| now == recorded) => {}
+            Some((real, now)) => {
+                differences.push(format!("{} had {recorded}, and now has {now}", real.display()));
+            }
+        }
+    }
+    if differences.len() > NAMED_MAX {
+        let more = differences.split_off(NAMED_MAX).len();
+        differences.push(format!("and {more} more"));
+    }
+    let heading = "the plan was saved with other files, so this run can differ from the saved one:";
+    (!differences.is_empty()).then(|| format!("{heading}\n  {}", differences.join("\n  ")))
+}
+
+fn launches(programs: &Programs) -> impl Iterator<Item = &Launch> {
+    let of_client = programs.client.as_ref().and_then(|client| client.launch());
+    programs.groups.iter().map(|group| &group.launch).chain(of_client)
+}
+
+/// The size and checksum of an ordinary file: `1024 bytes, CRC-32 0a1b2c3d`.
+fn fingerprint(path: &Path) -> io::Result<String> {
+    if !path.is_file() {
+        return Err(io::ErrorKind::NotFound.into());
+    }
+    let (mut file, mut hasher) = (File::open(path)?, crc32fast::Hasher::new());
+    let (mut buffer, mut size) = (vec![0; 1 << 16], 0);
+    loop {
+        match file.read(&mut buffer)? {
+            0 => return Ok(format!("{size} bytes, CRC-32 {:08x}", hasher.finalize())),
+            count => {
+                hasher.update(&buffer[..count]);
+                size += count;
+            }
+        }
+    }
+}

@@ -1,0 +1,324 @@
+//! What a node or a client program needs to start: commands, environment, files and limits.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Component, Path, PathBuf};
+
+use stormglass_files::programs::{File, Limits, MayExit, TextOr};
+use stormglass_linux::{Command, Config, Exit};
+use stormglass_plan::problem::{Part, Problem};
+
+use super::layout::{Member, ip_of};
+use super::lookup::{Mounts, is_executable};
+use super::pattern::Pattern;
+use super::programs::RealFiles;
+use super::template::{Scope, Template};
+
+/// The folder in which programs start.
+pub(super) const HOME: &str = "/data";
+/// The folders on the disk of a node.
+const ON_DISK: [&str; 2] = [HOME, "/var"];
+const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const CORES_MAX: u32 = 64;
+
+/// The settings that groups and client programs have in common, as the scenario has them.
+pub(super) struct Written<'w> {
+    pub(super) command: &'w [String],
+    pub(super) setup: &'w [Vec<String>],
+    pub(super) env: &'w BTreeMap<String, String>,
+    pub(super) files: &'w BTreeMap<String, TextOr<File>>,
+    pub(super) may_exit: &'w MayExit,
+    pub(super) cores: u32,
+    pub(super) limits: &'w Limits,
+}
+
+/// The same settings, checked, with all programs and files found.
+pub(super) struct Launch {
+    /// The table in the scenario: `program.etcd`.
+    pub(super) table: String,
+    pub(super) command: CommandLine,
+    pub(super) setup: Vec<CommandLine>,
+    pub(super) files: Vec<GivenFile>,
+    pub(super) mounts: Mounts,
+    /// The real files that were copied.
+    pub(super) copied: RealFiles,
+    env: BTreeMap<String, Template>,
+    exit_lines: Vec<Pattern>,
+    exit_statuses: Vec<u8>,
+    cores: u32,
+    limits: stormglass_linux::Limits,
+}
+
+/// A program with its arguments.
+#[derive(Default)]
+pub(super) struct CommandLine {
+    /// The program as the scenario names it.
+    pub(super) name: String,
+    path: String,
+    arguments: Vec<Template>,
+}
+
+/// A file of the scenario.
+pub(super) struct GivenFile {
+    pub(super) path: String,
+    pub(super) is_executable: bool,
+    content: Content,
+}
+
+enum Content {
+    Bytes(Vec<u8>),
+    Text(Template),
+}
+
+impl GivenFile {
+    pub(super) fn is_on_disk(&self) -> bool {
+        is_on_disk(&self.path)
+    }
+
+    pub(super) fn bytes(&self, member: &Member) -> Vec<u8> {
+        match &self.content {
+            Content::Bytes(bytes) => bytes.clone(),
+            Content::Text(template) => template.text(member).into_bytes(),
+        }
+    }
+}
+
+fn is_on_disk(path: &str) -> bool {
+    ON_DISK.iter().any(|folder| Path::new(path).starts_with(folder))
+}
+
+impl Launch {
+    /// Checks the settings in the table at `path`.
+    pub(super) fn new(written: &Written<'_>, scope: &Scope<'_>, path: &str) -> Result<Launch, Problem> {
+        if !(1..=CORES_MAX).contains(&written.cores) {
+            let problem =
+                Problem::new(format!("{path}.cores"), format!("a host cannot have {} cores", written.cores));
+            return Err(problem.expected(format!("from 1 to {CORES_MAX}")));
+        }
+        let unreadable = |error| Problem::new(path, format!("the working directory cannot be read: {error}"));
+        let mut launch = Launch {
+            table: path.trim_start_matches("params.").to_owned(),
+            command: CommandLine::default(),
+            setup: Vec::new(),
+            files: Vec::new(),
+            mounts: Mounts::of_project().map_err(unreadable)?,
+            copied: RealFiles::new(),
+            env: environment(written.env, scope, path)?,
+            exit_lines: Pattern::all(&written.may_exit.lines, &format!("{path}.may-exit.lines"))?,
+            exit_statuses: written.may_exit.statuses.clone(),
+            cores: written.cores,
+            limits: limits(written.limits),
+        };
+        for (name, file) in written.files {
+            launch.add_file(name, file, scope, &format!("{path}.files.\"{name}\""))?;
+        }
+        for (index, words) in written.setup.iter().enumerate() {
+            let command = launch.command_line(words, scope, &format!("{path}.setup[{index}]"))?;
+            launch.setup.push(command);
+        }
+        launch.command = launch.command_line(written.command, scope, &format!("{path}.command"))?;
+        let default_path = Template::literal(launch.default_path());
+        launch.env.entry("PATH".to_owned()).or_insert(default_path);
+        Ok(launch)
+    }
+
+    /// The settings of the machine of a node or client.
+    pub(super) fn config(&self, member: &Member) -> Config {
+        let mut config = Config::new(&member.address.to_string(), ip_of(member.address));
+        config.hosts = member.layout.hosts();
+        config.cores = self.cores;
+        config.has_disk = member.address.node().is_some();
+        config.mounts.clone_from(&self.mounts.0);
+        config.limits = self.limits;
+        config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
+        config
+    }
+
+    /// One of its commands, for a node or client. Only clients have an input.
+    pub(super) fn command_for(&self, line: &CommandLine, member: &Member) -> Command {
+        let arguments = line.arguments.iter().map(|argument| argument.text(member));
+        let mut command = Command::default();
+        command.path.clone_from(&line.path);
+        // Interpreters find their libraries by the first argument.
+        command.arguments = [line.path.clone()].into_iter().chain(arguments).collect();
+        command.environment =
+            self.env.iter().map(|(name, value)| (name.clone(), value.text(member))).collect();
+        command.folder = HOME.to_owned();
+        command.has_input = member.address.client().is_some();
+        command
+    }
+
+    /// Whether this log line explains the next exit.
+    pub(super) fn announces_exit(&self, line: &str) -> bool {
+        self.exit_lines.iter().any(|pattern| pattern.matches(line))
+    }
+
+    pub(super) fn allows(&self, exit: Exit) -> bool {
+        matches!(exit, Exit::Status(status) if self.exit_statuses.contains(&status))
+    }
+
+    /// The folders of its commands, so that they find their own tools, and those of the system.
+    fn default_path(&self) -> String {
+        let mut folders: Vec<&str> = Vec::new();
+        for command in [&self.command].into_iter().chain(&self.setup) {
+            let folder = command.path.rsplit_once('/').map_or("", |(folder, _)| folder);
+            if !folder.is_empty()
+                && !folders.contains(&folder)
+                && PATH.split(':').all(|usual| usual != folder)
+            {
+                folders.push(folder);
+            }
+        }
+        folders.push(PATH);
+        folders.join(":")
+    }
+
+    fn command_line(
+        &mut self,
+        words: &[String],
+        scope: &Scope<'_>,
+        path: &str,
+    ) -> Result<CommandLine, Problem> {
+        let mut templates = Vec::new();
+        for (index, word) in words.iter().enumerate() {
+            templates.push(without_nul(word, scope, &format!("{path}[{index}]"))?);
+        }
+        let Some(first) = templates.first() else {
+            return Err(Problem::new(path, "the command is empty").expected("a program and its arguments"));
+        };
+        let path = format!("{path}[0]");
+        let Some(name) = first.as_literal().map(str::to_owned) else {
+            return Err(Problem::new(path, "the name of a program cannot have placeholders")
+                .help("give each program a group of its own"));
+        };
+        let given = self.files.iter().find(|file| absolute(&name).is_some_and(|path| path == file.path));
+        let found = match given {
+            Some(file) if file.is_executable => Ok(file.path.clone()),
+            Some(file) => Err(format!(
+                "the file `{}` is not executable, because it does not begin with `#!`",
+                file.path
+            )),
+            // An earlier command may write the program.
+            None if !self.setup.is_empty() && is_on_disk(&name) && !is_executable(Path::new(&name)) => {
+                Ok(name.clone())
+            }
+            None => self.mounts.find(&name, self.env.get("PATH").and_then(Template::as_literal)),
+        };
+        let help = match name.contains(' ') {
+            true => "each argument is an item of the list; for a shell, write [\"sh\", \"-c\", \"…\"]",
+            false => "install or build the program, or write its path",
+        };
+        let path = found.map_err(|message| Problem::new(path, message).help(help))?;
+        Ok(CommandLine { name, path, arguments: templates.split_off(1) })
+    }
+
+    fn add_file(
+        &mut self,
+        name: &str,
+        file: &TextOr<File>,
+        scope: &Scope<'_>,
+        at: &str,
+    ) -> Result<(), Problem> {
+        let wrong_path = |message: String| Problem { part: Part::Key, ..Problem::new(at, message) };
+        let path = absolute(name).ok_or_else(|| wrong_path(format!("`{name}` is not the path of a file")))?;
+        if Template::new(name, scope, at)?.as_literal() != Some(name) {
+            return Err(wrong_path("the path of a file cannot have placeholders".to_owned()));
+        }
+        if self.files.iter().any(|other| other.path == path) {
+            return Err(wrong_path(format!("the file `{path}` is given twice")));
+        }
+        let (from, text, placeholders) = match file {
+            TextOr::Text(text) => (None, Some(text), None),
+            TextOr::Table(file) => (file.from.as_ref(), file.text.as_ref(), file.placeholders),
+        };
+        let (bytes, is_executable) = match (from, text) {
+            (None, Some(text)) => (text.clone().into_bytes(), false),
+            (Some(from), None) => {
+                let unreadable =
+                    |error| Problem::new(format!("{at}.from"), format!("`{from}` cannot be read: {error}"));
+                let real = fs::canonicalize(from).map_err(unreadable)?;
+                if real.is_dir() {
+                    return self.add_folder(path, real, placeholders.is_some(), at);
+                }
+                let read = (fs::read(&real).map_err(unreadable)?, is_executable(&real));
+                self.copied.insert(from.clone(), real);
+                read
+            }
+            _ => return Err(Problem::new(at, "a file needs either `from` or `text`")),
+        };
+        let is_executable = is_executable || bytes.starts_with(b"#!");
+        let content = match placeholders.unwrap_or(from.is_none()) {
+            false => Content::Bytes(bytes),
+            true => {
+                let not_text = |_| Problem::new(at, "the file is not UTF-8, so it cannot have placeholders");
+                Content::Text(Template::new(str::from_utf8(&bytes).map_err(not_text)?, scope, at)?)
+            }
+        };
+        self.files.push(GivenFile { path, is_executable, content });
+        Ok(())
+    }
+
+    fn add_folder(
+        &mut self,
+        path: String,
+        real: PathBuf,
+        has_placeholders: bool,
+        at: &str,
+    ) -> Result<(), Problem> {
+        if has_placeholders {
+            return Err(
+                Problem::new(format!("{at}.placeholders"), "a folder is shown as it is").help("remove it")
+            );
+        }
+        if is_on_disk(&path) {
+            return Err(Problem::new(at, "a real folder is read-only, so it cannot be on the disk")
+                .help("choose a path outside of /data and /var, and copy it with a command in `setup`"));
+        }
+        self.mounts.0.push((path, real));
+        Ok(())
+    }
+}
+
+/// The absolute path of a file; `None` if it has `..` or no name.
+fn absolute(name: &str) -> Option<String> {
+    let path: PathBuf = Path::new(HOME).join(name).components().collect();
+    let is_plain = path.components().all(|part| part != Component::ParentDir) && !name.contains('\0');
+    let has_name = !name.ends_with('/') && Path::new(name).file_name().is_some();
+    (is_plain && has_name).then(|| path.display().to_string())
+}
+
+fn without_nul(text: &str, scope: &Scope<'_>, path: &str) -> Result<Template, Problem> {
+    match text.contains('\0') {
+        true => Err(Problem::new(path, "a program cannot be given the character U+0000")),
+        false => Template::new(text, scope, path),
+    }
+}
+
+fn environment(
+    written: &BTreeMap<String, String>,
+    scope: &Scope<'_>,
+    table: &str,
+) -> Result<BTreeMap<String, Template>, Problem> {
+    let defaults = [("HOME", HOME), ("TZ", "UTC")];
+    let mut all = BTreeMap::from(defaults.map(|(name, value)| (name.to_owned(), Template::literal(value))));
+    for (name, value) in written {
+        let path = format!("{table}.env.\"{name}\"");
+        if name.is_empty() || name.contains(['=', '\0']) {
+            let problem = Problem::new(path, "this is not a valid name for a variable");
+            return Err(Problem { part: Part::Key, ..problem });
+        }
+        all.insert(name.clone(), without_nul(value, scope, &path)?);
+    }
+    Ok(all)
+}
+
+fn limits(written: &Limits) -> stormglass_linux::Limits {
+    let mut limits = stormglass_linux::Limits::default();
+    let bytes = |mebibytes: Option<u32>, default| mebibytes.map_or(default, |count| u64::from(count) << 20);
+    limits.threads = written.threads.unwrap_or(limits.threads);
+    limits.memory = bytes(written.memory, limits.memory);
+    limits.output = bytes(written.output, limits.output);
+    limits.files = bytes(written.files, limits.files);
+    limits.computing = written.computing.unwrap_or(limits.computing);
+    limits
+}

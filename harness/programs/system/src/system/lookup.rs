@@ -1,0 +1,166 @@
+//! Finds the program of a command, and a path for it that does not depend on where the user keeps it.
+//!
+//! The path is on the stack of the program, so it influences the run.
+
+use std::env;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Component, Path, PathBuf};
+
+/// Where programs see the working directory.
+pub(super) const PROJECT: &str = "/project";
+/// Where programs see the folders of commands that are not part of the system.
+const PROGRAMS: &str = "/programs";
+/// Programs in these folders keep their paths.
+const SYSTEM_FOLDERS: [&str; 3] = ["/usr", "/bin", "/sbin"];
+
+/// The real files and folders that programs see in addition to those of the computer, each with its path for programs.
+#[derive(Clone)]
+pub(super) struct Mounts(pub(super) Vec<(String, PathBuf)>);
+
+impl Mounts {
+    /// Only the working directory.
+    pub(super) fn of_project() -> std::io::Result<Mounts> {
+        Ok(Mounts(vec![(PROJECT.to_owned(), env::current_dir()?)]))
+    }
+
+    /// The real path of what programs see at `path`.
+    pub(super) fn real(&self, path: &str) -> PathBuf {
+        let inside = |(at, real): &(String, PathBuf)| {
+            Some((at.len(), real.join(Path::new(path).strip_prefix(at).ok()?)))
+        };
+        let real = self.0.iter().filter_map(inside).max().map_or_else(|| path.into(), |(_, real)| real);
+        real.components().collect()
+    }
+
+    /// Finds a program, and returns its path for programs. `search` is the `PATH` of the scenario, if it has one.
+    pub(super) fn find(&mut self, name: &str, search: Option<&str>) -> Result<String, String> {
+        if name.contains('/') {
+            let path = if name.starts_with('/') { name.to_owned() } else { format!("{PROJECT}/{name}") };
+            let real = self.real(&path);
+            return match (is_executable(&real), real.is_file()) {
+                (true, _) => Ok(self.keep_or_mount(&path, &real)),
+                (false, true) => Err(format!("`{}` is not executable", real.display())),
+                (false, false) => Err(format!("there is no program `{}`", real.display())),
+            };
+        }
+        let in_folders = |folders: Vec<PathBuf>| {
+            folders.into_iter().map(|folder| folder.join(name)).find(|real| is_executable(real))
+        };
+        if let Some(real) = in_folders(own_folders()) {
+            return Ok(self.mount(&real));
+        }
+        let found = match search {
+            Some(search) => {
+                let folders = search.split(':').filter(|folder| folder.starts_with('/'));
+                let mut paths = folders.map(|folder| format!("{}/{name}", folder.trim_end_matches('/')));
+                let path = paths.find(|path| is_executable(&self.real(path)));
+                path.map(|path| self.keep_or_mount(&path, &self.real(&path)))
+            }
+            None => {
+                let folders = env::split_paths(&env::var_os("PATH").unwrap_or_default()).collect();
+                in_folders(folders).map(|real| self.mount(&real))
+            }
+        };
+        let searched = if search.is_some() { "`env.PATH`" } else { "PATH" };
+        found.ok_or_else(|| {
+            format!("the program `{name}` is neither next to this executable nor in {searched}")
+        })
+    }
+
+    /// The path itself if programs find the file there.
+    fn keep_or_mount(&mut self, path: &str, real: &Path) -> String {
+        let is_mounted = self.0.iter().any(|(at, _)| Path::new(path).starts_with(at));
+        let leaves_mount = Path::new(path).components().any(|part| part == Component::ParentDir);
+        match (is_mounted || stormglass_linux::is_visible(real)) && !leaves_mount {
+            true => Path::new(path).components().collect::<PathBuf>().display().to_string(),
+            false => self.mount(real),
+        }
+    }
+
+    /// Shows a program as `/programs/NAME/bin/NAME`. What is next to its folder `bin` is shown too, because it may load libraries from there.
+    fn mount(&mut self, real: &Path) -> String {
+        let name = real.file_name().unwrap_or_default().display();
+        let folder = real.parent().and_then(|folder| folder.canonicalize().ok()).unwrap_or_default();
+        if is_of_system(&folder) {
+            return format!("{}/{name}", folder.display());
+        }
+        // A link can lead out of the folder, to where the libraries are.
+        let target = real.canonicalize().ok().filter(|target| target.file_name() == real.file_name());
+        let target = target.as_deref().and_then(Path::parent).filter(|target| !is_of_system(target));
+        let folder = target.unwrap_or(&folder);
+        let prefix = ["bin", "sbin"].into_iter().find(|bin| folder.ends_with(bin)).zip(folder.parent());
+        let (inside, below, shown) = match prefix {
+            Some((bin, prefix)) => (bin, "", prefix),
+            None => ("bin", "/bin", folder),
+        };
+        // Two commands can name different programs with the same name.
+        let mut root = format!("{PROGRAMS}/{name}");
+        while self.0.iter().any(|(at, other)| Path::new(at).starts_with(&root) && other != shown) {
+            root.push('+');
+        }
+        let mount = (format!("{root}{below}"), shown.to_owned());
+        if !self.0.contains(&mount) {
+            self.0.push(mount);
+        }
+        format!("{root}/{inside}/{name}")
+    }
+}
+
+/// Whether a folder is part of the operating system. A checkout below `/usr/src` or `/usr/local/src` is not.
+fn is_of_system(folder: &Path) -> bool {
+    SYSTEM_FOLDERS.iter().any(|system| folder.starts_with(system)) && folder.iter().all(|part| part != "src")
+}
+
+/// The folder of the running executable. For a test or an example of Cargo, also the folder with the binaries of its package.
+fn own_folders() -> Vec<PathBuf> {
+    let executable = env::current_exe().unwrap_or_default();
+    let Some(folder) = executable.parent() else { return Vec::new() };
+    let above = folder.parent().filter(|_| folder.ends_with("deps") || folder.ends_with("examples"));
+    [folder].into_iter().chain(above).map(Path::to_owned).collect()
+}
+
+pub(super) fn is_executable(path: &Path) -> bool {
+    path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn program(root: &Path, path: &str) -> String {
+        let file = root.join(path);
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+        std::fs::copy("/bin/true", &file).unwrap();
+        file.display().to_string()
+    }
+
+    #[test]
+    fn the_path_of_a_program_does_not_depend_on_its_folder() {
+        let root = tempfile::tempdir_in("/tmp").unwrap();
+        for (path, shown) in [("debug/server", "debug"), ("env/bin/server", "env")] {
+            let (mut mounts, real) = (Mounts(Vec::new()), program(root.path(), path));
+            assert_eq!(mounts.find(&real, None).unwrap(), "/programs/server/bin/server");
+            assert_eq!(mounts.real("/programs/server/bin/server"), Path::new(&real));
+            assert_eq!(mounts.0[0].1, root.path().join(shown));
+        }
+    }
+
+    #[test]
+    fn two_programs_with_one_name_get_different_paths() {
+        let (root, mut mounts) = (tempfile::tempdir_in("/tmp").unwrap(), Mounts(Vec::new()));
+        for real in ["old/bin/server", "new/server"].map(|path| program(root.path(), path)) {
+            let path = mounts.find(&real, None).unwrap();
+            assert_eq!(mounts.real(&path), Path::new(&real));
+        }
+    }
+
+    #[test]
+    fn the_path_of_a_scenario_is_that_of_programs() {
+        let root = tempfile::tempdir().unwrap();
+        program(root.path(), "tools/server");
+        let mut mounts = Mounts(vec![(PROJECT.to_owned(), root.path().to_owned())]);
+        assert_eq!(mounts.find("server", Some("/usr/bin:/project/tools/")).unwrap(), "/project/tools/server");
+        assert_eq!(mounts.find("./tools/server", None).unwrap(), "/project/tools/server");
+        assert!(mounts.find("server", Some("/usr/bin")).unwrap_err().ends_with("nor in `env.PATH`"));
+    }
+}

@@ -1,0 +1,165 @@
+//! The checks of what programs do: exits, forbidden lines, unreadable answers, and limits.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::figure::Figure;
+use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation};
+
+use super::event::Event;
+use super::programs::Programs;
+
+/// The monitors that have something to judge with these settings; all of them without settings.
+pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
+    let mut monitors: Vec<Box<dyn Monitor<Programs>>> =
+        vec![Box::new(KeepsRunning), Box::new(Limits::default())];
+    let is_listed = programs.groups.is_empty();
+    if is_listed || programs.groups.iter().any(|group| !group.never.is_empty()) {
+        monitors.push(Box::new(NoForbiddenLines));
+    }
+    if is_listed || programs.client.is_some() {
+        monitors.push(Box::new(ReadableAnswers));
+    }
+    monitors
+}
+
+fn violation(check: &str, at: Time, summary: String, evidence: Vec<String>) -> Verdict {
+    Violation { at: Some(at), evidence, ..Violation::new(check, summary) }.into()
+}
+
+/// The last lines of a log as evidence.
+pub(super) fn quoted(lines: &[String]) -> Vec<String> {
+    let heading = if lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
+    [heading.to_owned()].into_iter().chain(lines.iter().map(|line| format!("  {line}"))).collect()
+}
+
+#[derive(Clone)]
+struct KeepsRunning;
+
+impl Monitor<Programs> for KeepsRunning {
+    fn name(&self) -> &'static str {
+        "keeps-running"
+    }
+
+    fn about(&self) -> &'static str {
+        "a program exits only after a fault of its disk, or as `may-exit` allows"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
+        match event {
+            Event::Exited { what, is_explained: false, last_lines } if !world.is_damaged(node) => violation(
+                self.name(),
+                at,
+                format!("on {node}, {what}, and no fault explains it"),
+                quoted(last_lines),
+            ),
+            _ => Verdict::Ok,
+        }
+    }
+}
+
+#[derive(Clone)]
+struct NoForbiddenLines;
+
+impl Monitor<Programs> for NoForbiddenLines {
+    fn name(&self) -> &'static str {
+        "no-forbidden-lines"
+    }
+
+    fn about(&self) -> &'static str {
+        "a program logs a line that matches `never` only after a fault of its disk"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
+        match event {
+            Event::Forbidden { line, is_explained: false, .. } if !world.is_damaged(node) => {
+                violation(self.name(), at, format!("{node} {event:?}"), vec![format!("  {line}")])
+            }
+            _ => Verdict::Ok,
+        }
+    }
+}
+
+#[derive(Clone)]
+struct ReadableAnswers;
+
+impl Monitor<Programs> for ReadableAnswers {
+    fn name(&self) -> &'static str {
+        "readable-answers"
+    }
+
+    fn about(&self) -> &'static str {
+        "answers follow their protocol, and a read returns a number or nothing"
+    }
+
+    fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn View<Programs>) -> Verdict {
+        Verdict::Ok
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &Event,
+        _: &dyn View<Programs>,
+    ) -> Verdict {
+        match event {
+            Event::Unreadable { evidence, .. } => {
+                violation(self.name(), at, format!("{client} {event:?}"), vec![format!("  {evidence}")])
+            }
+            _ => Verdict::Ok,
+        }
+    }
+}
+
+/// Ends a run that cannot continue, and counts the calls that were refused.
+#[derive(Clone, Default)]
+struct Limits {
+    /// How many boots of hosts have made each call.
+    refused: BTreeMap<String, u32>,
+}
+
+impl Limits {
+    fn observe(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
+        match event {
+            Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
+            Event::Error(error) => return Verdict::unknown(self.name(), format!("{host} at {at}: {error}")),
+            _ => {}
+        }
+        Verdict::Ok
+    }
+}
+
+impl Monitor<Programs> for Limits {
+    fn name(&self) -> &'static str {
+        "limits"
+    }
+
+    fn about(&self) -> &'static str {
+        "programs can start and stay within their limits; otherwise the run is undecided"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _: &dyn View<Programs>) -> Verdict {
+        self.observe(at, node.into(), event)
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &Event,
+        _: &dyn View<Programs>,
+    ) -> Verdict {
+        self.observe(at, client.into(), event)
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        let figure = |(call, &boots): (&String, &u32)| {
+            Figure::count(&format!("unsupported call {call}"), boots.into())
+                .about("refused; counted once per boot of a host")
+        };
+        self.refused.iter().map(figure).collect()
+    }
+}

@@ -1,0 +1,373 @@
+//! A node: it sets up its disk once, starts its program, reads its log, and starts it again after an exit.
+//!
+//! ```text
+//!  boot ──▶ erase, write files ──▶ setup ──▶ sync ──▶ write marker, sync ──▶ command ──exit──▶ delay ──▶ boot
+//!    └────────────────── the disk has the marker ─────────────────────────────▲
+//! ```
+
+use std::{fmt, io};
+
+use stormglass_core::disk::{DiskError, SyncId};
+use stormglass_core::id::Address;
+use stormglass_core::system::{Awaited, HostEvent, Node, Role};
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::net::Errno;
+use stormglass_linux::{Exit, Job};
+
+use super::computer::{Computer, Happening, Input};
+use super::event::{Event, Message, Timer};
+use super::group::Group;
+use super::launch::GivenFile;
+use super::layout::{Member, ip_of};
+use super::programs::{Cx, Programs};
+
+/// This file exists once the set-up of the disk is durable.
+const MARKER: &str = "/var/.stormglass-setup-done";
+/// After this many exits in a row that nothing explains, the program is not started again.
+const EXITS_MAX: u32 = 3;
+/// An exit after this long begins a new row.
+const STABLE: Duration = Duration::from_secs(10);
+/// The delay of a restart grows to this multiple of the setting.
+const BACKOFF_MAX: u64 = 4;
+
+/// A host that runs the command of its group.
+pub(super) struct ProgramNode {
+    member: Member,
+    group: usize,
+    computer: Computer,
+    service: Service,
+    /// The clients that wait until the program is ready.
+    waiting: Vec<Address>,
+}
+
+/// What a service manager would know.
+#[derive(Debug)]
+struct Service {
+    stage: Stage,
+    /// Whether the set-up is durable, but its marker may not be.
+    needs_marker: bool,
+    life: Life,
+    /// The exits in a row, and those of them that nothing explains.
+    exits: (u32, u32),
+}
+
+/// What has happened since the last start.
+#[derive(Debug)]
+struct Life {
+    began: Time,
+    role: Role,
+    is_ready: bool,
+    has_disk_failed: bool,
+    has_announced_exit: bool,
+    /// Whether the first process has ended successfully, and has left others in the background.
+    is_detached: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    Killed,
+    /// This action follows when the timer fires.
+    Before(Action),
+    /// The command with this index in `setup` runs.
+    SettingUp(usize, Job),
+    SyncingSetup,
+    SyncingMarker,
+    Running(Job),
+    Stopped,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Action {
+    Boot,
+    SetUp(usize),
+    Mark,
+    Launch,
+}
+
+impl Life {
+    const fn new(began: Time, group: &Group) -> Life {
+        let role = Role(group.name);
+        Life {
+            began,
+            role,
+            is_ready: false,
+            has_disk_failed: false,
+            has_announced_exit: false,
+            is_detached: false,
+        }
+    }
+}
+
+impl Service {
+    /// Takes an action, and returns the next stage. `Stage::Before` means that the disk has failed.
+    fn act(&mut self, action: Action, group: &Group, input: &mut Input<'_, '_>) -> Result<Stage, String> {
+        let launch = &group.launch;
+        let has_setup = !launch.setup.is_empty() || launch.files.iter().any(GivenFile::is_on_disk);
+        match action {
+            Action::Boot if self.needs_marker => self.act(Action::Mark, group, input),
+            Action::Boot if has_setup && !input.machine.is_on_disk(MARKER) => {
+                input.machine.erase_disk(input.host);
+                match input.write_files(GivenFile::is_on_disk) {
+                    Ok(()) => self.act(Action::SetUp(0), group, input),
+                    Err((path, error)) => again_or_error(&path, &error),
+                }
+            }
+            Action::Boot | Action::Launch => Ok(Stage::Running(input.spawn(&launch.command)?)),
+            Action::SetUp(index) => match launch.setup.get(index) {
+                Some(command) => Ok(Stage::SettingUp(index, input.spawn(command)?)),
+                None => {
+                    input.machine.kill(None, input.host);
+                    input.machine.sync_all(input.host);
+                    Ok(Stage::SyncingSetup)
+                }
+            },
+            Action::Mark => match input.machine.write_file(MARKER, &[], false, input.host) {
+                Ok(()) => {
+                    input.machine.sync_all(input.host);
+                    Ok(Stage::SyncingMarker)
+                }
+                Err(error) => again_or_error(MARKER, &error),
+            },
+        }
+    }
+}
+
+/// A fault of the disk ends, so the boot is repeated. Any other error comes from the scenario.
+fn again_or_error(path: &str, error: &io::Error) -> Result<Stage, String> {
+    match error.raw_os_error().map(Errno::from_raw) {
+        Some(Errno::ENOSPC | Errno::EIO) => Ok(Stage::Before(Action::Boot)),
+        _ => Err(format!("`{path}` cannot be written: {error}")),
+    }
+}
+
+impl ProgramNode {
+    pub(super) fn new(member: Member) -> ProgramNode {
+        let (group, _) = member.layout.position(member.address.node().expect("this is a node"));
+        let life = Life::new(Time::ZERO, &member.programs.groups[group]);
+        let service = Service { stage: Stage::Killed, needs_marker: false, life, exits: (0, 0) };
+        ProgramNode { member, group, computer: Computer::default(), service, waiting: Vec::new() }
+    }
+
+    fn group(&self) -> &Group {
+        &self.member.programs.groups[self.group]
+    }
+
+    fn step(&mut self, cx: &mut Cx<'_>, inputs: impl FnOnce(&mut Input<'_, '_>)) {
+        let launch = &self.member.programs.groups[self.group].launch;
+        let happenings = self.computer.step(&self.member, launch, cx, |input| {
+            inputs(input);
+            Ok(())
+        });
+        self.handle(happenings, cx);
+    }
+
+    fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
+        let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
+        if action == Action::Boot {
+            service.life = Life::new(cx.elapsed(), group);
+            self.computer.take_last_lines();
+        }
+        let happenings = self.computer.step(&self.member, &group.launch, cx, |input| {
+            service.stage = service.act(action, group, input)?;
+            Ok(())
+        });
+        if let Stage::Before(_) = service.stage {
+            cx.set_timer(Timer::Proceed, group.restart_after);
+        }
+        self.handle(happenings, cx);
+    }
+
+    fn schedule(&mut self, action: Action, after: Duration, cx: &mut Cx<'_>) {
+        self.service.stage = Stage::Before(action);
+        cx.set_timer(Timer::Proceed, after);
+    }
+
+    fn handle(&mut self, happenings: Vec<Happening>, cx: &mut Cx<'_>) {
+        let mut has_exited = false;
+        for happening in happenings {
+            match (happening, self.service.stage) {
+                (Happening::Line(_, _, line), _) => self.read(line, cx),
+                (Happening::DiskFailed, _) => self.service.life.has_disk_failed = true,
+                (Happening::Listening, Stage::Running(_)) if self.group().ready.is_none() => {
+                    self.become_ready(cx);
+                }
+                (Happening::Synced(false), Stage::SyncingSetup | Stage::SyncingMarker) => {
+                    self.schedule(Action::Boot, self.group().restart_after, cx);
+                }
+                (Happening::Synced(true), Stage::SyncingSetup) => {
+                    self.service.needs_marker = true;
+                    self.schedule(Action::Mark, Duration::ZERO, cx);
+                }
+                (Happening::Synced(true), Stage::SyncingMarker) => {
+                    self.service.needs_marker = false;
+                    self.schedule(Action::Launch, Duration::ZERO, cx);
+                }
+                (Happening::Exited(job, exit), Stage::SettingUp(index, own)) if job == own => match exit {
+                    Exit::Status(0) => self.schedule(Action::SetUp(index + 1), Duration::ZERO, cx),
+                    _ => {
+                        let what =
+                            format!("the set-up command `{}` {exit}", self.group().launch.setup[index].name);
+                        self.exited(what, None, cx);
+                    }
+                },
+                // A daemon continues in its children.
+                (Happening::Exited(job, Exit::Status(0)), Stage::Running(own)) if job == own => {
+                    has_exited = true;
+                }
+                (Happening::Exited(job, exit), Stage::Running(own)) if job == own => {
+                    self.exited(format!("`{}` {exit}", self.group().launch.command.name), Some(exit), cx);
+                }
+                (Happening::Ended(job), Stage::Running(own)) if job == own => {
+                    let name = &self.group().launch.command.name;
+                    let what = match self.service.life.is_detached {
+                        true => format!("`{name}` went into the background, and its last process ends"),
+                        false => format!("`{name}` {}", Exit::Status(0)),
+                    };
+                    self.exited(what, Some(Exit::Status(0)), cx);
+                }
+                _ => {}
+            }
+        }
+        self.service.life.is_detached |= has_exited;
+    }
+
+    fn read(&mut self, line: String, cx: &mut Cx<'_>) {
+        let (group, life) = (&self.member.programs.groups[self.group], &mut self.service.life);
+        life.has_announced_exit |= group.launch.announces_exit(&line);
+        let forbidden =
+            group.never.iter().find(|pattern| pattern.matches(&line)).map(|pattern| Event::Forbidden {
+                pattern: pattern.to_string(),
+                line: line.clone(),
+                is_explained: life.has_disk_failed,
+            });
+        let is_running = matches!(self.service.stage, Stage::Running(_));
+        let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
+        let is_ready =
+            is_running && !life.is_ready && group.ready.as_ref().is_some_and(|ready| ready.matches(&line));
+        self.computer.log(line, cx);
+        forbidden.into_iter().for_each(|event| cx.emit(event));
+        if let Some(&(role, _)) = role.filter(|(role, _)| *role != life.role) {
+            life.role = role;
+            cx.emit(Event::Role(role.0));
+        }
+        if is_ready {
+            self.become_ready(cx);
+        }
+    }
+
+    fn become_ready(&mut self, cx: &mut Cx<'_>) {
+        if !std::mem::replace(&mut self.service.life.is_ready, true) {
+            cx.emit(Event::Ready);
+            self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
+        }
+    }
+
+    /// Reports an exit, and starts again later. Only a monitor knows whether a fault has damaged the disk.
+    fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
+        let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
+        let life = std::mem::replace(&mut service.life, Life::new(cx.elapsed(), group));
+        let is_explained = life.has_disk_failed
+            || life.has_announced_exit
+            || exit.is_some_and(|exit| group.launch.allows(exit));
+        let (all, unexplained) = if cx.elapsed().since(life.began) < STABLE { service.exits } else { (0, 0) };
+        service.exits = (all + 1, unexplained + u32::from(!is_explained));
+        cx.emit(Event::Exited { what, is_explained, last_lines: self.computer.take_last_lines() });
+        if service.exits.1 >= EXITS_MAX {
+            service.stage = Stage::Stopped;
+            cx.emit(Event::Stopped);
+        } else {
+            service.stage = Stage::Before(Action::Boot);
+            cx.set_timer(Timer::Proceed, group.restart_after * u64::from(all + 1).min(BACKOFF_MAX));
+        }
+        cx.set_timer(Timer::Clean, Duration::ZERO);
+    }
+}
+
+impl Node<Programs> for ProgramNode {
+    fn on_start(&mut self, cx: &mut Cx<'_>) {
+        self.service.exits = (0, 0);
+        self.proceed(Action::Boot, cx);
+    }
+
+    fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Packet(packet) => {
+                self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
+            }
+            Message::Waiting if self.service.life.is_ready => cx.send(from, Message::Ready),
+            Message::Waiting if !self.waiting.contains(&from) => self.waiting.push(from),
+            Message::Waiting | Message::Ready => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Cx<'_>) {
+        match (timer, self.service.stage) {
+            (Timer::Proceed, Stage::Before(action)) => self.proceed(action, cx),
+            (Timer::Clean, Stage::Before(_) | Stage::Stopped) => {
+                self.step(cx, |input| input.machine.kill(None, input.host));
+            }
+            _ => self.step(cx, |_| ()),
+        }
+    }
+
+    fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Cx<'_>) {
+        self.step(cx, |input| input.machine.synced(sync, result));
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
+        if event == HostEvent::Killed {
+            (self.service.stage, self.service.life) = (Stage::Killed, Life::new(cx.elapsed(), self.group()));
+        }
+        self.step(cx, |input| match event {
+            HostEvent::Killed => {
+                input.machine.kill(None, input.host);
+                input.machine.abort_syncs();
+            }
+            HostEvent::Paused => input.machine.set_paused(true),
+            HostEvent::Resumed => input.machine.set_paused(false),
+            HostEvent::Reset(peers) => input.machine.reset(&peers.into_iter().map(ip_of).collect::<Vec<_>>()),
+            _ => {}
+        });
+    }
+
+    fn awaits(&self) -> Option<Awaited> {
+        let (group, life) = (self.group(), &self.service.life);
+        let what = match (self.service.stage, &group.ready) {
+            (Stage::Stopped, _) => return None,
+            (Stage::Running(_), _) if life.is_ready => return None,
+            (Stage::Running(_), Some(ready)) => format!("a log line that matches `{ready}`"),
+            (Stage::Running(_), None) => format!("`{}` to listen on a port", group.launch.command.name),
+            (Stage::Killed | Stage::Before(Action::Boot), _) => "the next start of its program".to_owned(),
+            _ => "the set-up of its disk".to_owned(),
+        };
+        Some(Awaited { what, since: life.began })
+    }
+
+    fn role(&self) -> Role {
+        if self.service.stage == Stage::Stopped { Role::STOPPED } else { self.service.life.role }
+    }
+
+    fn digest(&self) -> u64 {
+        self.computer.digest()
+    }
+}
+
+impl Clone for ProgramNode {
+    fn clone(&self) -> ProgramNode {
+        unreachable!("the system declares that its nodes cannot be copied")
+    }
+}
+
+impl fmt::Debug for ProgramNode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Service { stage, life, exits, .. } = &self.service;
+        f.debug_struct("Program")
+            .field("group", &self.group().name)
+            .field("ip", &ip_of(self.member.address))
+            .field("stage", stage)
+            .field("role", &self.role().0)
+            .field("ready", &life.is_ready)
+            .field("exits", &exits.0)
+            .finish()
+    }
+}

@@ -1,0 +1,147 @@
+//! The [`System`]: checked settings, from which nodes and clients are made.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::cluster::Cluster;
+use stormglass_core::context::Context;
+use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::monitor::Monitor;
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::system::{Checksum, Role, System};
+use stormglass_core::time::Duration;
+use stormglass_files::programs::{SYSTEM, Settings};
+use stormglass_plan::problem::Problem;
+
+use super::clients::{AnyClient, ClientSettings};
+use super::event::{Event, Message, Timer};
+use super::group::Group;
+use super::layout::{Layout, Member};
+use super::monitors;
+use super::node::ProgramNode;
+use super::template::Scope;
+
+/// The context of a step.
+pub(super) type Cx<'a> = Context<'a, Programs>;
+
+/// Real files by the paths at which programs see them.
+pub(super) type RealFiles = BTreeMap<String, PathBuf>;
+
+/// Groups of nodes that run programs, and their clients.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(try_from = "toml::Table", rename_all = "kebab-case")]
+pub(super) struct Programs {
+    #[serde(skip)]
+    pub(super) groups: Arc<[Group]>,
+    #[serde(skip)]
+    pub(super) client: Option<Arc<ClientSettings>>,
+    /// How many nodes the placeholders expect in the group that gets the remaining nodes.
+    #[serde(skip)]
+    least_remaining: usize,
+    /// Collects the files that programs open, while the inputs of a plan are recorded.
+    #[serde(skip)]
+    pub(super) opened: Option<Arc<Mutex<RealFiles>>>,
+    survives: u32,
+    recovers_within: Option<Duration>,
+}
+
+impl Programs {
+    /// Reads the settings, and finds the programs and files that they name.
+    pub(super) fn read(params: &toml::Table) -> Result<Programs, Problem> {
+        let settings = Settings::read(params)?;
+        let scope = Scope::new(&settings.program);
+        let groups = settings.program.iter().enumerate();
+        let groups = groups.map(|(index, (name, group))| Group::new(name, group, &scope.of_group(index)));
+        let groups = groups.collect::<Result<_, _>>()?;
+        let client =
+            settings.client.as_ref().map(|client| ClientSettings::new(client, &scope)).transpose()?;
+        Ok(Programs {
+            groups,
+            client: client.map(Arc::new),
+            least_remaining: scope.least_remaining(),
+            opened: None,
+            survives: settings.survives,
+            recovers_within: settings.recovers_within,
+        })
+    }
+
+    fn member(&self, address: Address, cluster: &Cluster) -> Member {
+        let layout = Layout::new(&self.groups, cluster).expect("the cluster has been checked");
+        Member { programs: self.clone(), layout, address }
+    }
+}
+
+impl TryFrom<toml::Table> for Programs {
+    type Error = Problem;
+
+    fn try_from(params: toml::Table) -> Result<Programs, Problem> {
+        Programs::read(&params)
+    }
+}
+
+impl System for Programs {
+    const NAME: &'static str = SYSTEM;
+    const COPIES: bool = false;
+    const OPERATING_SYSTEM: bool = true;
+    const COSTLY: bool = true;
+
+    type Node = ProgramNode;
+    type Client = AnyClient;
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+    type Op = KvOp;
+    type Ret = KvRet;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> ProgramNode {
+        ProgramNode::new(self.member(id.into(), cluster))
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> AnyClient {
+        AnyClient::new(self.member(id.into(), cluster))
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        let layout = Layout::new(&self.groups, cluster)?;
+        let is_short = |&(index, group): &(usize, &Group)| {
+            group.nodes.is_none() && layout.nodes_of(index).len() < self.least_remaining
+        };
+        match self.groups.iter().enumerate().find(is_short) {
+            Some((_, group)) => Err(format!(
+                "a placeholder needs {} nodes in the group `{}`",
+                self.least_remaining, group.name
+            )),
+            None => Ok(()),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Programs>>> {
+        monitors::of(self)
+    }
+
+    fn survives(&self, _: usize) -> usize {
+        self.survives as usize
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Some(crc32fast::hash)
+    }
+
+    fn recovers_within(&self, _: usize, stopped: usize) -> Option<Duration> {
+        self.recovers_within.filter(|_| stopped <= self.survives as usize)
+    }
+
+    fn has_payload(message: &Message) -> bool {
+        matches!(message, Message::Packet(packet) if !packet.is_acknowledgement())
+    }
+
+    fn configured_roles(&self) -> Vec<Role> {
+        let mut roles: Vec<Role> =
+            self.groups.iter().flat_map(Group::all_roles).chain([Role::STOPPED]).collect();
+        roles.sort_unstable();
+        roles.dedup();
+        roles
+    }
+}

@@ -1,0 +1,78 @@
+//! The system on platforms that cannot run programs.
+
+use std::env::consts::{ARCH, OS};
+use std::io;
+use std::path::Path;
+
+use stormglass_core::bug::Bug;
+use stormglass_core::disk::Disk;
+use stormglass_explore::{Case, Regression, Subject};
+use stormglass_files::programs::SYSTEM;
+use stormglass_files::{Diagnostics, Source};
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Scenario;
+use stormglass_subject::CheckInfo;
+
+use crate::requirement::{PLATFORM, Requirement};
+
+const CURE: &str = "use a virtual machine with Linux for x86-64";
+
+/// The system `programs`, for a registry. On this platform, it rejects every scenario.
+#[must_use]
+pub fn subject() -> Box<dyn Subject> {
+    Box::new(Unsupported)
+}
+
+/// Tests whether this computer can run programs.
+#[must_use]
+pub fn requirements() -> Vec<Requirement> {
+    vec![Requirement { name: PLATFORM, missing: Some((format!("this is {OS} on {ARCH}"), CURE)) }]
+}
+
+/// Copies the files on the disk of a node into an empty folder.
+///
+/// # Errors
+/// Always, on this platform.
+pub fn save_files(_: &Disk, _: &Path) -> io::Result<()> {
+    Err(io::Error::other(problem().message))
+}
+
+fn problem() -> Problem {
+    Problem::new("system", format!("programs need {PLATFORM}, but this is {OS} on {ARCH}")).help(CURE)
+}
+
+struct Unsupported;
+
+impl Subject for Unsupported {
+    fn name(&self) -> &'static str {
+        SYSTEM
+    }
+
+    fn bugs(&self) -> &'static [Bug] {
+        &[]
+    }
+
+    fn workload(&self) -> Option<&'static str> {
+        Some("kv")
+    }
+
+    fn settings(&self) -> toml::Table {
+        toml::Table::new()
+    }
+
+    fn checks(&self) -> Vec<CheckInfo> {
+        Vec::new()
+    }
+
+    fn case(&self, _: &Scenario) -> Result<Box<dyn Case>, Problem> {
+        Err(problem())
+    }
+
+    fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
+        Err(source.diagnose(&problem()).into())
+    }
+
+    fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
+        Err(source.diagnose(&problem()).into())
+    }
+}
