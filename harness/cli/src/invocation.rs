@@ -32,11 +32,8 @@ pub fn of_tested_package() -> Option<String> {
     if let Ok(words) = env::var(VARIABLE) {
         return Some(words);
     }
-    let package = Package::of_cargo()?;
-    package.binary()?;
     // Test binaries are in `target/debug/deps`.
-    let profile = profile(env::current_exe().ok()?.parent()?.parent()?)?;
-    Some(format!("cargo run{profile} -p {} --", package.name))
+    Package::of_cargo()?.command(&profile(env::current_exe().ok()?.parent()?.parent()?)?)
 }
 
 /// The same command, built with this profile option of `cargo run`: `--release`.
@@ -83,6 +80,24 @@ impl Package {
         };
         let package = if self.is_default_in(here) { String::new() } else { format!(" -p {}", self.name) };
         Some(format!("cargo run{}{package}{kind} --", profile(built)?))
+    }
+
+    /// The words that start its command with this profile option. If only its tests depend on Stormglass, its binary is a program under test,
+    /// and only the example `stormglass` can be the command.
+    fn command(&self, profile: &str) -> Option<String> {
+        let uses_stormglass = |table: &str| {
+            let dependencies = self.manifest.get(table).and_then(Value::as_table);
+            dependencies.is_some_and(|all| all.keys().any(|name| name.starts_with("stormglass")))
+        };
+        let run = format!("cargo run{profile} -p {}", self.name);
+        if uses_stormglass("dev-dependencies") && !uses_stormglass("dependencies") {
+            return self
+                .folder
+                .join("examples/stormglass.rs")
+                .is_file()
+                .then(|| format!("{run} --example stormglass --"));
+        }
+        self.binary().map(|_| format!("{run} --"))
     }
 
     /// The binary that `cargo run` starts without `--bin`, if there is one.
@@ -164,6 +179,18 @@ mod tests {
             folder: path.join(name),
         };
         (folder, package)
+    }
+
+    #[test]
+    fn a_program_under_test_is_not_the_command() {
+        let (folder, package) = workspace("[workspace]");
+        assert_eq!(package("storms").command("").unwrap(), "cargo run -p shop-storms --");
+        let mut tested = package("storms");
+        tested.manifest.extend("dev-dependencies.stormglass = '1'".parse::<Table>().unwrap());
+        assert_eq!(tested.command(""), None);
+        fs::create_dir(folder.path().join("storms/examples")).unwrap();
+        fs::write(folder.path().join("storms/examples/stormglass.rs"), "").unwrap();
+        assert_eq!(tested.command("").unwrap(), "cargo run -p shop-storms --example stormglass --");
     }
 
     #[test]

@@ -13,6 +13,8 @@ pub(crate) enum Flavour {
     Blocking,
     /// A tokio application on sockets
     Tokio,
+    /// A binary that runs as it is, with its own threads, sockets and files; needs Linux on x86-64
+    Program,
 }
 
 /// Pairs of a path in the new crate and the text of its template.
@@ -25,18 +27,29 @@ macro_rules! templates {
 impl Flavour {
     pub(crate) fn files(self) -> Vec<(&'static str, &'static str)> {
         let common: &[_] = templates! {
-            "Cargo.toml": "manifest.in",
-            "README.md": "README.md",
             ".gitignore": "gitignore",
             ".github/workflows/storms.yml": "workflow.yml",
-            "src/main.rs": "main.rs",
-            "tests/scenarios.rs": "scenarios.rs",
+        };
+        let package: &[_] = match self {
+            Flavour::Program => templates! {
+                "Cargo.toml": "program/manifest.in",
+                "README.md": "program/README.md",
+                "examples/stormglass.rs": "program/command.rs",
+                "tests/scenarios.rs": "program/scenarios.rs",
+            },
+            _ => templates! {
+                "Cargo.toml": "manifest.in",
+                "README.md": "README.md",
+                "src/main.rs": "main.rs",
+                "tests/scenarios.rs": "scenarios.rs",
+            },
         };
         let system: &[_] = match self {
             Flavour::StateMachine => templates! { "src/lib.rs": "replicated/state_machine.rs", },
             Flavour::Async => templates! { "src/lib.rs": "replicated/async.rs", },
             Flavour::Blocking => templates! { "src/lib.rs": "blocking/lib.rs", },
             Flavour::Tokio => templates! { "src/lib.rs": "tokio/lib.rs", },
+            Flavour::Program => templates! { "src/main.rs": "program/main.rs", },
         };
         let others: &[_] = match self {
             Flavour::StateMachine | Flavour::Async => templates! {
@@ -53,8 +66,12 @@ impl Flavour {
                 "scenarios/shop/bug.toml": "tokio/bug.toml",
                 ".cargo/config.toml": "tokio/config.toml",
             },
+            Flavour::Program => templates! {
+                "scenarios/shop/storm.toml": "program/storm.toml",
+                "scenarios/shop/bug.toml": "program/bug.toml",
+            },
         };
-        let mut files = [common, system, others].concat();
+        let mut files = [common, package, system, others].concat();
         files.sort_unstable();
         files
     }
@@ -67,6 +84,22 @@ impl Flavour {
     /// For debug builds. Without optimisation, one seed of a tokio application takes seconds.
     pub(crate) fn opt_level(self) -> &'static str {
         if self == Flavour::Tokio { "1" } else { "0" }
+    }
+
+    /// How the nightly run starts the command.
+    pub(crate) fn command(self) -> &'static str {
+        match self {
+            Flavour::Program => "cargo build --release && cargo run --release --example stormglass",
+            _ => "cargo run --release",
+        }
+    }
+
+    /// The first thing to try.
+    pub(crate) fn first_step(self) -> &'static str {
+        match self {
+            Flavour::Program => "`cargo test` runs the program in a storm, and finds a planted bug",
+            _ => "`cargo run` runs a storm, finds a planted bug and explains it",
+        }
     }
 
     /// The option with which the nightly run writes HTML pages. Only the kernel supports them.

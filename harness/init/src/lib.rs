@@ -69,6 +69,7 @@ impl NewCrate {
                 .replace("{{stormglass}}", &source.dependency("harness/stormglass", &folder))
                 .replace("{{turmoil}}", &source.dependency("harness/engines/turmoil", &folder))
                 .replace("{{opt-level}}", self.flavour.opt_level())
+                .replace("{{command}}", self.flavour.command())
                 .replace("{{pages}}", self.flavour.pages());
             let file = folder.join(path);
             file.parent().map_or(Ok(()), fs::create_dir_all).map_err(not_written)?;
@@ -78,7 +79,7 @@ impl NewCrate {
         if let Some(warning) = source.warning() {
             report += &format!("\nwarning: {warning}\n");
         }
-        Ok(report + "\nIn that folder, `cargo run` runs a storm, finds a planted bug and explains it.")
+        Ok(format!("{report}\nIn that folder, {}.", self.flavour.first_step()))
     }
 }
 

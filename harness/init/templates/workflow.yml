@@ -35,7 +35,7 @@ jobs:
         run: |
           first=$((GITHUB_RUN_NUMBER * SEEDS))
           mkdir -p target/reports
-          cargo run --release -F report,junit -- run --seeds "$first..$((first + SEEDS))" --format junit{{pages}} >target/reports/junit.xml
+          {{command}} -F report,junit -- run --seeds "$first..$((first + SEEDS))" --format junit{{pages}} >target/reports/junit.xml
       - uses: actions/upload-artifact@v7
         if: always() && github.event_name != 'pull_request'
         with:

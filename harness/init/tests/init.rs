@@ -32,6 +32,16 @@ fn the_manifest_names_the_source() {
 }
 
 #[test]
+fn the_scenarios_of_a_program_name_the_binary_of_its_crate() {
+    let root = tempfile::tempdir().unwrap();
+    let folder = root.path().join("my-store");
+    let manifest = init(&folder, &["--flavour", "program"]).unwrap();
+    assert!(manifest.contains("[dev-dependencies]\nstormglass") && !manifest.contains("[dependencies]"));
+    let storm = fs::read_to_string(folder.join("scenarios/shop/storm.toml")).unwrap();
+    assert!(storm.contains("command = [\"my-store\"]"), "{storm}");
+}
+
+#[test]
 fn nothing_is_overwritten() {
     let root = tempfile::tempdir().unwrap();
     let folder = root.path().join("shop");
