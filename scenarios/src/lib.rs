@@ -54,11 +54,9 @@ fn registry_of(systems: Vec<Arc<dyn AnySystem>>) -> Registry {
 }
 
 /// The shipped scenarios. Cargo finds them next to the manifest, and the command in the folder `scenarios` of the
-/// working directory.
+/// working directory. Those of unmodified programs run only when they are named.
 #[must_use]
 pub fn library() -> Library {
-    match std::env::var_os("CARGO_MANIFEST_DIR") {
-        Some(manifest) => Library::in_folder(manifest),
-        None => Library::in_folder("scenarios"),
-    }
+    let folder = std::env::var_os("CARGO_MANIFEST_DIR").unwrap_or_else(|| "scenarios".into());
+    Library::in_folder(folder).skipping_programs()
 }

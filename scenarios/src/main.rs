@@ -15,7 +15,7 @@ const SHIPPED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/shipped.rs"
 fn main() -> ExitCode {
     // Cargo's variables describe another package if that package's tests start the installed command.
     let in_checkout = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == env!("CARGO_PKG_NAME"));
-    let own = if in_checkout { library() } else { Library::in_folder("scenarios") };
+    let own = if in_checkout { library() } else { in_working_directory() };
     App::new(registry(), own.with_shipped(SHIPPED))
         .with_example("raft/bug-read-local-leader")
         .with_drill(
@@ -23,4 +23,12 @@ fn main() -> ExitCode {
             &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
         )
         .main()
+}
+
+/// The folder `scenarios`. If it has the manifest of this package, it holds the shipped scenarios and not those of a user.
+fn in_working_directory() -> Library {
+    let manifest = std::fs::read_to_string("scenarios/Cargo.toml").unwrap_or_default();
+    let is_shipped = manifest.contains(concat!("name = \"", env!("CARGO_PKG_NAME"), "\""));
+    let library = Library::in_folder("scenarios");
+    if is_shipped { library.skipping_programs() } else { library }
 }

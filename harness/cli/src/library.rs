@@ -17,7 +17,7 @@ use crate::exit::UsageError;
 use crate::invocation::quoted;
 
 pub use listing::LeftOut;
-use listing::{Listing, scenario_file};
+use listing::{Listing, names_programs, scenario_file};
 pub use loaded::Loaded;
 use shipped::Shipped;
 
@@ -34,6 +34,8 @@ pub struct Library {
     pub(crate) shipped: Shipped,
     /// Whether the user chose the folder. A shipped scenario must then not take the place of a missing file.
     is_moved: bool,
+    /// Whether the scenarios of the system `programs` in its folders run only when they are named. The shipped ones always do.
+    skips_programs: bool,
 }
 
 impl Library {
@@ -70,10 +72,24 @@ impl Library {
         Library { kept: Some(folder.into()), ..self }
     }
 
+    /// Leaves the scenarios of the system `programs` out of [`Library::names`], because their programs may be missing. They run when they
+    /// are named.
+    #[must_use]
+    pub fn skipping_programs(self) -> Library {
+        Library { skips_programs: true, ..self }
+    }
+
     /// Replaces all folders and the shipped scenarios with this folder. Kept plans are then next to it. Scenarios written in Rust stay.
     #[must_use]
     pub fn moved_to(self, folder: impl Into<PathBuf>) -> Library {
-        Library { folder: folder.into(), others: Vec::new(), kept: None, is_moved: true, ..self }
+        Library {
+            folder: folder.into(),
+            others: Vec::new(),
+            kept: None,
+            is_moved: true,
+            skips_programs: false,
+            ..self
+        }
     }
 
     /// The folder of scenario files.
@@ -109,16 +125,34 @@ impl Library {
         Ok(files)
     }
 
-    /// The names of all scenarios, sorted. They are those of the shipped scenarios only if the folder is missing or empty.
+    /// The names of all scenarios except the [skipped](Library::skipped) ones, sorted. They are those of the shipped scenarios only if the folder is missing or empty.
     ///
     /// # Errors
     /// If there are none, a folder cannot be read, or two scenarios have the same name.
     pub fn names(&self) -> Result<Vec<String>, UsageError> {
-        let names = if self.has_only_shipped() { self.shipped.names() } else { self.own_names()? };
+        let (_, names) = self.skipped_and_other_names()?;
         if names.is_empty() {
             return Err(self.empty());
         }
         Ok(names)
+    }
+
+    /// The names of the scenarios that [run only when they are named](Library::skipping_programs), sorted.
+    #[must_use]
+    pub fn skipped(&self) -> Vec<String> {
+        self.skipped_and_other_names().unwrap_or_default().0
+    }
+
+    fn skipped_and_other_names(&self) -> Result<(Vec<String>, Vec<String>), UsageError> {
+        if self.has_only_shipped() {
+            let is_skipped = |name: &String| self.shipped.scenario(name).is_some_and(names_programs);
+            return Ok(self.shipped.names().into_iter().partition(is_skipped));
+        }
+        let text =
+            |name: &str| std::fs::read_to_string(self.folders().find_map(|it| scenario_file(it, name))?).ok();
+        let is_skipped =
+            |name: &String| self.skips_programs && text(name).is_some_and(|text| names_programs(&text));
+        Ok(self.own_names()?.into_iter().partition(is_skipped))
     }
 
     /// The names of the user's scenarios, followed by those of the shipped ones that they do not replace.

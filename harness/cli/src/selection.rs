@@ -66,6 +66,14 @@ impl App {
         self.left_out(words).iter().for_each(|file| notice(&format!("warning: {file}")));
     }
 
+    /// A note that names the scenarios which a command skips if there are no words.
+    pub(crate) fn skipped(&self, words: &[String]) -> Option<String> {
+        let skipped = if words.is_empty() { self.library.skipped() } else { Vec::new() };
+        let why = "because their programs may be missing; they run when they are named";
+        (!skipped.is_empty())
+            .then(|| format!("note: these scenarios were skipped, {why}: {}", skipped.join(", ")))
+    }
+
     /// Says which of these scenarios are shipped, so that their results are not taken for those of the user's files.
     ///
     /// # Errors

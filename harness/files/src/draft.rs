@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use stormglass_core::bug::Bug;
 
-use crate::parameters;
+use crate::{parameters, programs};
 
 /// What the text of a new scenario depends on.
 #[derive(Clone, Debug)]
@@ -41,9 +41,13 @@ impl Draft<'_> {
         writeln!(text, "# See the plan of a seed: {command} explain {name} --seed 0")?;
         writeln!(text, "name = {}", quoted(name))?;
         writeln!(text, "# What must hold, in one sentence.")?;
-        writeln!(text, "about = {}", quoted(&format!("{system} keeps its promises under all faults.")))?;
+        let subject = if system == programs::SYSTEM { "The server" } else { system };
+        writeln!(text, "about = {}", quoted(&format!("{subject} keeps its promises under all faults.")))?;
         writeln!(text, "system = {}", quoted(system))?;
         writeln!(text, "# The number of seeds that `run` tries. Each seed is a different run.")?;
+        if system == programs::SYSTEM {
+            return write!(text, "seeds = 10\n{}", include_str!("programs/draft.toml"));
+        }
         writeln!(text, "seeds = 100")?;
         if let Some(bug) = self.bugs.first() {
             let caught: Vec<String> = bug.caught_by.iter().map(|check| quoted(check)).collect();

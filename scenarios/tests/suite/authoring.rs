@@ -16,7 +16,9 @@ fn in_folder(folder: &Path, arguments: &[&str]) -> Result<(String, ExitStatus), 
 #[test]
 fn a_new_scenario_of_every_system_runs_as_it_is() {
     let folder = tempfile::tempdir().unwrap();
-    for system in registry().names() {
+    let runs_here =
+        |system: &&str| *system != "programs" || cfg!(all(target_os = "linux", target_arch = "x86_64"));
+    for system in registry().names().into_iter().filter(runs_here) {
         let name = format!("{system}/mine");
         let (page, _) = in_folder(folder.path(), &["new", &name]).unwrap();
         assert!(

@@ -15,7 +15,7 @@ const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releas
 /// Workers read scenarios from the manifest, which is JSON.
 #[test]
 fn every_scenario_is_the_same_after_it_was_in_a_manifest() {
-    for name in library().names().unwrap() {
+    for name in [library().names().unwrap(), library().skipped()].concat() {
         let scenario = library().load(&name, &registry()).unwrap().scenario;
         let json = serde_json::to_string(&scenario).unwrap();
         assert_eq!(scenario, serde_json::from_str(&json).unwrap(), "{name}");
@@ -46,7 +46,7 @@ fn a_worker_that_misses_the_canary_publishes_nothing() {
 fn every_shipped_scenario_is_the_same_after_writing_and_reading() {
     use stormglass::files::scenario_text;
     let (registry, library) = (stormglass_scenarios::registry(), stormglass_scenarios::library());
-    for name in library.names().unwrap() {
+    for name in [library.names().unwrap(), library.skipped()].concat() {
         let scenario = library.load(&name, &registry).unwrap().scenario;
         let text = scenario_text::serialize(&scenario, serde_json::value::Serializer).unwrap();
         assert_eq!(scenario_text::deserialize(text).unwrap(), scenario);

@@ -25,7 +25,7 @@ pub(crate) fn read(folder: impl AsRef<Path>, file: &str) -> String {
 #[test]
 fn every_scenario_is_inside_the_program() {
     let list = run(&tempdir().unwrap(), "list scenarios", 0);
-    for name in library().names().unwrap() {
+    for name in [library().names().unwrap(), library().skipped()].concat() {
         assert!(
             list.contains(&format!("{name} ")),
             "{name} is missing; after adding a folder, touch build.rs"

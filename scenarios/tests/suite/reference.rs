@@ -119,7 +119,13 @@ fn type_of(schema: &Value) -> String {
             keys.iter().map(|(key, value)| format!("`{key}` = {}", type_of(value))).collect();
         return format!("{{ {} }}", pairs.join(", "));
     }
+    if let Some(choices) = schema["anyOf"].as_array() {
+        return choices.iter().map(type_of).collect::<Vec<_>>().join(" or ");
+    }
     match schema["type"].as_str() {
+        Some("object") if schema["additionalProperties"].is_object() => {
+            format!("table of {}", type_of(&schema["additionalProperties"]))
+        }
         Some("array") => format!("list of {}", type_of(&schema["items"])),
         Some("object") => "table".to_owned(),
         other => other.unwrap_or("value").to_owned(),

@@ -14,7 +14,7 @@ fn the_schema_file_is_up_to_date() {
 /// Editors use the schema for every shipped scenario.
 #[test]
 fn every_scenario_names_the_schema_in_its_first_line() {
-    for name in library().names().unwrap() {
+    for name in [library().names().unwrap(), library().skipped()].concat() {
         let text = std::fs::read_to_string(library().folder().join(format!("{name}.toml"))).unwrap();
         let line = schema::line(name.matches('/').count());
         assert_eq!(text.lines().next(), Some(&line[..]), "{name}");

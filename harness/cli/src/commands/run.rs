@@ -58,7 +58,10 @@ impl Run {
         self.check_options()?;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = self.prepare(app)?;
-        let warnings = unchecked_alerts(&sweeps);
+        let mut warnings = unchecked_alerts(&sweeps);
+        if !self.is_tour() {
+            warnings.extend(app.skipped(&self.scenarios));
+        }
         let tests_nothing = |sweep: &mut PreparedSweep| {
             needs_promtool(&sweep.loaded.scenario) && why_unchecked(sweep).is_some()
         };

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
-use stormglass_files::Source;
+use stormglass_files::{Source, programs};
 
 use super::{is_plan, is_toml};
 
@@ -93,6 +93,14 @@ pub(super) fn scenario_file(folder: &Path, name: &str) -> Option<PathBuf> {
     others.find(|path| {
         path.file_stem() == usual.file_stem() && is_toml(&path.to_string_lossy()) && exists(path)
     })
+}
+
+/// Whether this text is a scenario of the system `programs`.
+pub(super) fn names_programs(text: &str) -> bool {
+    let names_it =
+        |table: toml::Table| table.get("system").and_then(toml::Value::as_str) == Some(programs::SYSTEM);
+    // Most files need not be parsed.
+    text.contains(programs::SYSTEM) && text.parse().is_ok_and(names_it)
 }
 
 /// Whether a TOML file is meant as a scenario. One that cannot be read counts, so that its error is shown.

@@ -27,13 +27,14 @@ pub fn not_built() -> Vec<&'static str> {
 #[must_use]
 pub fn library() -> Library {
     let Some(manifest) = std::env::var_os("CARGO_MANIFEST_DIR") else {
-        return Library::in_folder("scenarios");
+        return Library::in_folder("scenarios").skipping_programs();
     };
     let manifest = Path::new(&manifest);
     let engines = manifest.join("..");
     let library = Library::in_folder(engines.join("scenarios"))
         .also_in(engines.join("../../scenarios"))
         .also_in(engines.join("../../systems-under-test/published/openraft/scenarios"))
+        .skipping_programs()
         // Regressions are kept in this crate, because no other crate knows all these engines and systems.
         .keeping_in(manifest.join("snapshots/regressions"));
     // Scenarios of systems that are not built in would be reported as errors.

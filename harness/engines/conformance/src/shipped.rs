@@ -51,6 +51,7 @@ pub enum ScenarioResult {
 #[must_use]
 pub fn scenarios() -> Vec<Scenario> {
     let library = Library::in_folder(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios"));
+    let library = library.skipping_programs();
     let registry = registry();
     let names = library.names().unwrap_or_else(|mistake| panic!("{mistake}"));
     let read = |name: String| library.load(&name, &registry).unwrap_or_else(|mistake| panic!("{mistake}"));

@@ -120,6 +120,7 @@ impl Run {
         };
         let mut requests: Vec<SweepRequest> =
             app.scenarios(&self.scenarios)?.iter().map(request).collect::<Result<_, UsageError>>()?;
+        app.skipped(&self.scenarios).iter().for_each(|note| notice(note));
         if requests.iter().any(|request| request.scenario.alerts.is_some()) {
             notice(super::ALERTS_UNCHECKED);
         }

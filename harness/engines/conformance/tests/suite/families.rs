@@ -33,7 +33,7 @@ fn every_system_passes_its_storm_on_turmoil() {
 /// Runs the whole storm of each registered system with nodes, twice with the same seed.
 fn every_system_passes_on(engine: EngineId) {
     let shipped = scenarios();
-    for system in registry().names().into_iter().filter(|system| *system != "regions") {
+    for system in registry().names().into_iter().filter(|system| !["regions", "programs"].contains(system)) {
         let storm =
             shipped.iter().find(|scenario| scenario.system == system && scenario.name.ends_with("/storm"));
         let case = case_of(storm.unwrap_or_else(|| panic!("{system} has no storm")), engine);
