@@ -40,6 +40,7 @@ nav:
       - async.md
       - blocking.md
       - applications.md
+      - programs.md
       - monitors.md
       - composing.md
   - Failures and CI:

@@ -160,3 +160,9 @@ fn the_guides_to_regions_work() {
     follow("replication.md");
     follow("deployment.md");
 }
+
+#[test]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+fn the_guide_to_programs_works() {
+    follow("programs.md");
+}

@@ -26,6 +26,8 @@ mod parts;
 mod pasted_files;
 mod phases;
 mod process;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod programs;
 mod raft;
 mod reference;
 mod relations;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use stormglass_plan::count::Count;
 use stormglass_plan::problem::{Part, Problem};
-use stormglass_plan::scenario::Scenario;
+use stormglass_plan::scenario::{Ids, Scenario};
 use stormglass_plan::workload::Workload;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -49,6 +49,9 @@ pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<()
         scenario.cluster.nodes = Count::from(counted);
     }
     let nodes = scenario.members().nodes;
+    if scenario.cluster.ids == Ids::Dense {
+        check_names(&settings.program, nodes.min)?;
+    }
     match rest {
         Some((name, _)) if nodes.min <= counted => {
             let message = format!("no node is left for `{name}`: the other groups have {counted} of {nodes}");
@@ -62,6 +65,20 @@ pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<()
         }
         _ => check_workload(scenario, &settings),
     }
+}
+
+/// Checks that groups name only nodes of a cluster of this size.
+fn check_names(groups: &BTreeMap<String, Program>, size: u32) -> Result<(), Problem> {
+    for (name, group) in groups {
+        if let Some(Nodes::Named(nodes)) = &group.nodes
+            && let Some(index) = nodes.iter().position(|node| !(1..=size).contains(&node.0))
+        {
+            let path = format!("params.program.{name}.nodes[{index}]");
+            let problem = Problem::new(path, format!("{} is not in the cluster", nodes[index]));
+            return Err(problem.expected(format!("a node from n1 to n{size}")));
+        }
+    }
+    Ok(())
 }
 
 /// Checks that the client can execute every kind of operation.

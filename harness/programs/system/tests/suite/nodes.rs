@@ -1,0 +1,199 @@
+//! What a node does with its program: set-up, start, log, exit.
+
+use stormglass_core::trace::Kind;
+
+use crate::support::{log, records, run, violated};
+
+fn crash(at: &str, unsynced: &str) -> String {
+    format!(
+        "[[fault]]\nat = '{at}'\nlasts = '100ms'\ninject.crash = {{ target = 'all', unsynced = '{unsynced}' }}\n"
+    )
+}
+
+#[test]
+fn placeholders_are_replaced_in_commands_variables_and_files() {
+    let report = run(r#"
+        [program.db]
+        nodes = 2
+        command = ["sh", "-c", "echo {name} {ip} {index} {peers} $WEB $(cat conf /etc/my.conf) $PWD ${HOME}; sleep 99"]
+        env.WEB = "{web.0.ip}"
+        files = { conf = "{{name}}={number}", "/etc/my.conf" = ' {"n":{count}}' }
+        lists.peers = { each = "{name}:{index}", others = true }
+        [program.web]
+        nodes = ["n1"]
+        command = ["sh", "-c", "echo {db.ips} {db.peers} $(getent hosts n3); sleep 99"]
+    "#);
+    let mut lines = log(&report);
+    lines.sort();
+    assert_eq!(
+        lines,
+        [
+            "n1 10.0.0.2,10.0.0.3 n2:0,n3:1 10.0.0.3 n3",
+            r#"n2 n2 10.0.0.2 0 n3:1 10.0.0.1 {name}=2 {"n":2} /data /data"#,
+            r#"n3 n3 10.0.0.3 1 n2:0 10.0.0.1 {name}=3 {"n":2} /data /data"#,
+        ]
+    );
+}
+
+#[test]
+fn the_setup_is_durable_and_later_boots_keep_the_files() {
+    let report = run(&format!(
+        r##"
+        [program.db]
+        nodes = 1
+        setup = [["sh", "-c", "echo set-up; echo made > made"], ["./check"]]
+        command = ["sh", "-c", "echo $(cat made conf /tmp/note); echo new | tee conf > /tmp/note; sync conf; sleep 99"]
+        files = {{ conf = "old\n", "/tmp/note" = "given", check = "#!/bin/sh\ntest -f made" }}
+        {}{}"##,
+        crash("1500ms", "nothing"),
+        crash("2s", "everything"),
+    ));
+    assert_eq!(log(&report), ["n1 set-up", "n1 made old given", "n1 made new new", "n1 made new given"]);
+}
+
+#[test]
+fn an_interrupted_setup_is_repeated_on_an_empty_disk() {
+    for unsynced in ["nothing", "everything"] {
+        let report = run(&format!(
+            "[program.db]\nnodes = 1\nsetup = [['sh', '-c', 'echo has $(ls); touch half; sync; sleep 2']]\n\
+             command = ['sh', '-c', 'echo runs; sleep 99']\n{}",
+            crash("1500ms", unsynced)
+        ));
+        assert_eq!(log(&report), ["n1 has", "n1 has", "n1 runs"]);
+    }
+}
+
+#[test]
+fn a_setup_waits_for_a_full_disk() {
+    let report = run(r#"
+        fault = [
+          { at = "1100ms", lasts = "1s", inject.full-disk.target = "all" },
+          { at = "1200ms", lasts = "100ms", inject.crash = { target = "all", unsynced = "everything" } },
+        ]
+        [program.db]
+        nodes = 1
+        files.conf = "given"
+        setup = [["sleep", "1.5"]]
+        command = ["sh", "-c", "cat conf; echo; sleep 99"]
+    "#);
+    assert_eq!((log(&report), violated(&report)), (vec!["n1 given".to_owned()], vec![]));
+}
+
+#[test]
+fn an_unexplained_exit_is_a_violation_with_the_end_of_the_log() {
+    let report =
+        run("[program.db]\nnodes = 1\ncommand = ['sh', '-c', 'sleep 1; printf \"bad option\" >&2; exit 3']");
+    let violation = report.verdict.violation().unwrap();
+    assert_eq!(violation.summary, "on n1, `sh` exits with status 3, and no fault explains it");
+    assert_eq!(violation.evidence, ["the end of its log:", "  bad option"]);
+    assert_eq!(log(&report).len(), 3, "the node stops after three exits");
+}
+
+#[test]
+fn a_failed_setup_is_a_violation() {
+    let report = run("[program.db]\nnodes = 1\nsetup = [['false']]\ncommand = ['sleep', '99']");
+    assert!(report.verdict.to_string().contains("the set-up command `false` exits with status 1"));
+}
+
+#[test]
+fn an_allowed_exit_is_followed_by_a_restart() {
+    for allowed in ["statuses = [3]", "lines = ['^bye']"] {
+        let command = "['sh', '-c', 'echo bye; exit 3']";
+        let report = run(&format!("[program.db]\nnodes = 1\ncommand = {command}\nmay-exit.{allowed}"));
+        assert_eq!((violated(&report), log(&report).len()), (vec![], 8), "{allowed}");
+    }
+}
+
+#[test]
+fn a_disk_error_explains_an_exit_and_a_forbidden_line() {
+    let report = run(r#"
+        fault = [{ at = "1500ms", lasts = "1s", inject.full-disk.target = "all" }]
+        [program.db]
+        nodes = 1
+        never = ["fatal"]
+        command = ["sh", "-c", "echo starts; while echo x >> log; do sleep 0.4; done 2>/dev/null; echo fatal; exit 1"]
+    "#);
+    assert_eq!(violated(&report), [""; 0]);
+    assert_eq!(log(&report)[..2], ["n1 starts", "n1 fatal"]);
+    assert_eq!(log(&report).last().unwrap(), "n1 starts");
+}
+
+#[test]
+fn a_program_that_refuses_a_damaged_disk_stops() {
+    let report = run(&format!(
+        r#"
+        params.survives = 1
+        [program.db]
+        nodes = 1
+        files.state = "intact"
+        command = ["sh", "-c", "grep -q intact state && sleep 99"]
+        [[fault]]
+        at = "1200ms"
+        inject.bit-rot = {{ target = "all", bits = 3 }}
+        {}"#,
+        crash("1500ms", "everything")
+    ));
+    assert_eq!(violated(&report), [""; 0]);
+    assert_eq!(
+        records(&report, Kind::Event).last().unwrap(),
+        "n1 stopped, because its program keeps exiting"
+    );
+}
+
+#[test]
+fn a_daemon_runs_until_its_last_process_ends() {
+    let report = run("[program.db]\nnodes = 1\ncommand = ['sh', '-c', 'sleep 2 &']");
+    let violation = report.verdict.violation().unwrap();
+    assert!(violation.summary.contains("went into the background"), "{}", violation.summary);
+    assert_eq!(violation.at.unwrap().as_nanos() / 1_000_000_000, 2);
+}
+
+#[test]
+fn a_forbidden_line_is_a_violation() {
+    let report = run(
+        "[program.db]\nnodes = 1\nnever = ['^panic: \\d']\ncommand = ['sh', '-c', 'echo panic: 7; sleep 99']",
+    );
+    assert_eq!(violated(&report), ["no-forbidden-lines"]);
+    assert_eq!(report.verdict.violation().unwrap().evidence, ["  panic: 7"]);
+}
+
+#[test]
+fn faults_target_the_roles_in_the_log_and_the_names_of_groups() {
+    let report = run(r#"
+        fault = [
+          { at = "1500ms", lasts = "100ms", inject.crash.target = "leader" },
+          { at = "2500ms", lasts = "100ms", inject.crash.target.role = "proxy" },
+        ]
+        [program.db]
+        nodes = 3
+        command = ["sh", "-c", "echo I am {name}; sleep 99"]
+        roles.leader = "I am n2"
+        ready = "I am"
+        [program.proxy]
+        nodes = 1
+        command = ["sleep", "99"]
+    "#);
+    let crashed: Vec<String> =
+        records(&report, Kind::Crash).iter().map(|line| line[..2].to_owned()).collect();
+    assert_eq!(crashed, ["n2", "n4"]);
+    assert_eq!(records(&report, Kind::Event).iter().filter(|event| event.ends_with("is ready")).count(), 4);
+}
+
+#[test]
+fn a_paused_program_does_nothing() {
+    let report = run(r#"
+        fault = [{ at = "1100ms", lasts = "1500ms", inject.pause.target = "all" }]
+        program.db = { nodes = 1, command = ["sh", "-c", "sleep 1.5; echo woke; sleep 99"] }
+    "#);
+    let woke = report.trace.unwrap().records.into_iter().find(|record| record.text == "woke").unwrap();
+    assert_eq!(woke.at.as_nanos() / 100_000_000, 26);
+}
+
+#[test]
+fn a_limit_ends_the_run_and_names_its_setting() {
+    let report = run("[program.db]\nnodes = 1\nlimits.threads = 4\n\
+                      command = ['sh', '-c', 'sleep 1; for n in 1 2 3 4 5; do sleep 99 & done; wait']");
+    let verdict = report.verdict.to_string();
+    assert!(verdict.starts_with("unknown: limits: n1 at 1.0"), "{verdict}");
+    assert!(verdict.ends_with("raise `limits.threads` in [program.db]"), "{verdict}");
+}
