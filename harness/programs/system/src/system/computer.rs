@@ -1,6 +1,7 @@
 //! Runs the machine of a node or client in the steps of the kernel, and cuts its output into lines.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::io;
 use std::net::Ipv4Addr;
 use std::sync::PoisonError;
 
@@ -8,7 +9,7 @@ use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Failure, Host, Job, Machine, Notice, Stream};
 
 use super::event::{Event, Message, Timer};
-use super::launch::{CommandLine, GivenFile, HOME, Launch};
+use super::launch::{CommandLine, Launch};
 use super::layout::Member;
 use super::programs::Cx;
 
@@ -52,27 +53,29 @@ impl Input<'_, '_> {
             .map_err(|failure| format!("`{}` cannot start: {}", line.name, with_cure(&failure, self.launch)))
     }
 
-    /// Writes the files of the scenario that are `wanted`.
-    pub(super) fn write_files(
-        &mut self,
-        wanted: impl Fn(&GivenFile) -> bool,
-    ) -> Result<(), (String, std::io::Error)> {
-        for file in self.launch.files.iter().filter(|file| wanted(file)) {
-            let written =
-                self.machine.write_file(&file.path, &file.bytes(self.member), file.is_executable, self.host);
-            written.map_err(|error| (file.path.clone(), error))?;
+    /// Writes those files of the scenario that lie there. An error comes with the path of its file.
+    pub(super) fn write_files(&mut self, storage: Storage) -> Result<(), (String, io::Error)> {
+        for file in &self.launch.files {
+            if self.machine.is_on_disk(&file.path) == (storage == Storage::Disk) {
+                let bytes = file.bytes(self.member);
+                let written = self.machine.write_file(&file.path, &bytes, file.is_executable, self.host);
+                written.map_err(|error| (file.path.clone(), error))?;
+            }
         }
         Ok(())
     }
+}
 
-    /// Writes the files in memory.
-    fn boot(&mut self) -> Result<(), String> {
-        let has_disk = self.member.address.node().is_some();
-        let home = if has_disk { Ok(()) } else { self.machine.create_folder(HOME, self.host) };
-        let written = home.map_err(|error| (HOME.to_owned(), error));
-        let written = written.and_then(|()| self.write_files(|file| !has_disk || !file.is_on_disk()));
-        written.map_err(|(path, error)| format!("`{path}` cannot be written: {error}"))
-    }
+/// Where a file lies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Storage {
+    Disk,
+    Memory,
+}
+
+/// The error for a file of the scenario.
+pub(super) fn not_written((path, error): (String, io::Error)) -> String {
+    format!("`{path}` cannot be written: {error}")
 }
 
 impl Computer {
@@ -100,7 +103,7 @@ impl Computer {
             };
             let input = &mut Input { machine, host, member, launch };
             if boots {
-                input.boot()?;
+                input.write_files(Storage::Memory).map_err(not_written)?;
             }
             inputs(input)?;
             Ok(machine.run(host))

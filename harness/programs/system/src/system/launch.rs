@@ -15,7 +15,7 @@ use super::programs::RealFiles;
 use super::template::{Scope, Template};
 
 /// The folder in which programs start.
-pub(super) const HOME: &str = "/data";
+const HOME: &str = "/data";
 /// The folders on the disk of a node.
 const ON_DISK: [&str; 2] = [HOME, "/var"];
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -71,10 +71,6 @@ enum Content {
 }
 
 impl GivenFile {
-    pub(super) fn is_on_disk(&self) -> bool {
-        is_on_disk(&self.path)
-    }
-
     pub(super) fn bytes(&self, member: &Member) -> Vec<u8> {
         match &self.content {
             Content::Bytes(bytes) => bytes.clone(),

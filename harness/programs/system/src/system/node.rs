@@ -7,22 +7,21 @@
 
 use std::{fmt, io};
 
-use stormglass_core::disk::{DiskError, SyncId};
+use stormglass_core::disk::{DiskError, SyncId, SyncTarget};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::net::Errno;
 use stormglass_linux::{Exit, Job};
 
-use super::computer::{Computer, Happening, Input};
+use super::computer::{Computer, Happening, Input, Storage, not_written};
 use super::event::{Event, Message, Timer};
 use super::group::Group;
-use super::launch::GivenFile;
 use super::layout::{Member, ip_of};
 use super::programs::{Cx, Programs};
 
-/// This file exists once the set-up of the disk is durable.
-const MARKER: &str = "/var/.stormglass-setup-done";
+/// The metadata of a disk has this key once its set-up is durable. Programs cannot see it.
+const MARKER: &[u8] = b"setup";
 /// After this many exits in a row that nothing explains, the program is not started again.
 const EXITS_MAX: u32 = 3;
 /// An exit after this long begins a new row.
@@ -71,7 +70,7 @@ enum Stage {
     /// The command with this index in `setup` runs.
     SettingUp(usize, Job),
     SyncingSetup,
-    SyncingMarker,
+    SyncingMarker(SyncId),
     Running(Job),
     Stopped,
 }
@@ -102,14 +101,17 @@ impl Service {
     /// Takes an action, and returns the next stage. `Stage::Before` means that the disk has failed.
     fn act(&mut self, action: Action, group: &Group, input: &mut Input<'_, '_>) -> Result<Stage, String> {
         let launch = &group.launch;
-        let has_setup = !launch.setup.is_empty() || launch.files.iter().any(GivenFile::is_on_disk);
+        let has_setup =
+            !launch.setup.is_empty() || launch.files.iter().any(|file| input.machine.is_on_disk(&file.path));
+        let is_marked = || input.host.disk.metadata().any(|(key, _)| key == MARKER);
         match action {
             Action::Boot if self.needs_marker => self.act(Action::Mark, group, input),
-            Action::Boot if has_setup && !input.machine.is_on_disk(MARKER) => {
+            Action::Boot if has_setup && !is_marked() => {
                 input.machine.erase_disk(input.host);
-                match input.write_files(GivenFile::is_on_disk) {
+                match input.write_files(Storage::Disk) {
                     Ok(()) => self.act(Action::SetUp(0), group, input),
-                    Err((path, error)) => again_or_error(&path, &error),
+                    Err((_, error)) if is_disk_fault(&error) => Ok(Stage::Before(Action::Boot)),
+                    Err(error) => Err(not_written(error)),
                 }
             }
             Action::Boot | Action::Launch => Ok(Stage::Running(input.spawn(&launch.command)?)),
@@ -121,23 +123,16 @@ impl Service {
                     Ok(Stage::SyncingSetup)
                 }
             },
-            Action::Mark => match input.machine.write_file(MARKER, &[], false, input.host) {
-                Ok(()) => {
-                    input.machine.sync_all(input.host);
-                    Ok(Stage::SyncingMarker)
-                }
-                Err(error) => again_or_error(MARKER, &error),
-            },
+            Action::Mark => {
+                input.host.disk.update_metadata(vec![(MARKER.into(), Some(Default::default()))]);
+                Ok(Stage::SyncingMarker(input.host.disk.begin_sync(SyncTarget::Directory)))
+            }
         }
     }
 }
 
-/// A fault of the disk ends, so the boot is repeated. Any other error comes from the scenario.
-fn again_or_error(path: &str, error: &io::Error) -> Result<Stage, String> {
-    match error.raw_os_error().map(Errno::from_raw) {
-        Some(Errno::ENOSPC | Errno::EIO) => Ok(Stage::Before(Action::Boot)),
-        _ => Err(format!("`{path}` cannot be written: {error}")),
-    }
+fn is_disk_fault(error: &io::Error) -> bool {
+    matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::ENOSPC | Errno::EIO))
 }
 
 impl ProgramNode {
@@ -191,16 +186,12 @@ impl ProgramNode {
                 (Happening::Listening, Stage::Running(_)) if self.group().ready.is_none() => {
                     self.become_ready(cx);
                 }
-                (Happening::Synced(false), Stage::SyncingSetup | Stage::SyncingMarker) => {
+                (Happening::Synced(false), Stage::SyncingSetup) => {
                     self.schedule(Action::Boot, self.group().restart_after, cx);
                 }
                 (Happening::Synced(true), Stage::SyncingSetup) => {
                     self.service.needs_marker = true;
                     self.schedule(Action::Mark, Duration::ZERO, cx);
-                }
-                (Happening::Synced(true), Stage::SyncingMarker) => {
-                    self.service.needs_marker = false;
-                    self.schedule(Action::Launch, Duration::ZERO, cx);
                 }
                 (Happening::Exited(job, exit), Stage::SettingUp(index, own)) if job == own => match exit {
                     Exit::Status(0) => self.schedule(Action::SetUp(index + 1), Duration::ZERO, cx),
@@ -311,7 +302,16 @@ impl Node<Programs> for ProgramNode {
     }
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Cx<'_>) {
-        self.step(cx, |input| input.machine.synced(sync, result));
+        match result {
+            _ if self.service.stage != Stage::SyncingMarker(sync) => {
+                self.step(cx, |input| input.machine.synced(sync, result));
+            }
+            Ok(()) => {
+                self.service.needs_marker = false;
+                self.proceed(Action::Launch, cx);
+            }
+            Err(_) => self.schedule(Action::Boot, self.group().restart_after, cx),
+        }
     }
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
