@@ -94,6 +94,12 @@ impl PreparedCase {
     /// Returns an error if the plan has a fault that the engine cannot inject.
     fn reject_unsupported(&self, plan: &Plan) -> Result<(), Problem> {
         for (index, fault) in plan.faults.iter().enumerate() {
+            if self.engine.is_some() && plan.trigger(fault.id).is_some() {
+                let what =
+                    format!("a fault cannot wait for an event on {}, only in the kernel", self.engine_name());
+                return Err(Problem::new(format!("faults[{index}].after"), what)
+                    .help("remove `after`, or the engine"));
+            }
             let kind = fault.inject.kind();
             let lacks = self.engine.as_ref().map_or_else(|| Kernel.lacks(kind), |engine| engine.lacks(kind));
             if let Some(why) = lacks {

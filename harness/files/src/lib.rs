@@ -52,6 +52,7 @@ pub mod parameters;
 pub mod draft;
 pub mod memory;
 mod size;
+mod triggers;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use overrides::Override;

@@ -15,6 +15,7 @@ use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
 use crate::source::Source;
+use crate::triggers::FaultLine;
 use crate::{memory, programs};
 
 /// The first lines of a saved plan.
@@ -49,7 +50,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         bug,
         engine,
         seed,
-        params,
+        params: _,
         cluster,
         topology,
         timeline,
@@ -65,6 +66,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         faults,
         operations,
     } = plan;
+    let params = &*plan.settings();
     let mut text = HEADER.to_owned();
     line(&mut text, "format", format)?;
     line(&mut text, "scenario", scenario)?;
@@ -107,7 +109,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "expect", expect)?;
     }
     line(&mut text, "limits", limits)?;
-    list(&mut text, "faults", faults)?;
+    list(&mut text, "faults", &Vec::from_iter(faults.iter().map(|fault| FaultLine::new(plan, fault))))?;
     list(&mut text, "operations", operations)?;
     Ok(text)
 }
@@ -209,7 +211,7 @@ impl Source {
     /// As [`Source::plan`].
     pub fn plan_with(&self, systems: &[&str], typed: &ReadOp<'_>) -> Result<Plan, Diagnostics> {
         self.plan_head(systems)?;
-        let mut plan: Plan = self.parse()?;
+        let mut plan = self.parse_plan()?;
         for (index, planned) in plan.operations.iter_mut().enumerate() {
             let op = typed(&planned.op, &format!("operations[{index}].op"));
             planned.op = op.map_err(|problem| self.diagnose(&problem))?;

@@ -64,7 +64,7 @@ impl Source {
         toml::from_str(&self.text).map_err(|error| Diagnostics::from(self.parse_error(&error)))
     }
 
-    fn parse_error(&self, error: &toml::de::Error) -> Diagnostic {
+    pub(crate) fn parse_error(&self, error: &toml::de::Error) -> Diagnostic {
         let end = self.text.len();
         let span = error.span().unwrap_or(end..end);
         let here = self.text.get(span.clone()).unwrap_or_default();

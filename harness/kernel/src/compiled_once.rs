@@ -11,6 +11,7 @@ use crate::hosts::{DiskFaults, HostClock};
 use crate::injected_faults::InjectedFaults;
 use crate::network::Network;
 use crate::trace_buffer::TraceBuffer;
+use crate::triggers::Triggers;
 
 /// A value whose `Clone` is compiled in this crate.
 pub(crate) struct CompiledOnce<T>(pub(crate) T);
@@ -26,7 +27,7 @@ macro_rules! clone {
     )*};
 }
 
-clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer);
+clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer, Triggers);
 
 impl<T> Deref for CompiledOnce<T> {
     type Target = T;

@@ -47,8 +47,8 @@ pub(crate) struct Hosts<S: System> {
     clocks_changed: bool,
     /// Whether a fault has ever slowed down any host. Before that, work takes as long as the host reports.
     slowed: bool,
-    /// The number of hosts with a pending crash. If it is 0, steps need not check for one.
-    pending_crashes: u32,
+    /// The number of hosts with a pending crash, plus one if the run has triggers. If it is 0, steps need not check for either.
+    watchers: u32,
     /// Whether the nodes stand for applications, which do in many steps what a state machine does in one.
     applications: bool,
 }
@@ -88,7 +88,7 @@ struct Machine<S: System> {
 }
 
 impl<S: System> Hosts<S> {
-    pub(crate) fn new(system: &S, plan: &Plan) -> Hosts<S> {
+    pub(crate) fn new(system: &S, plan: &Plan, has_triggers: bool) -> Hosts<S> {
         let cluster = &plan.cluster;
         let clock = if plan.format == 1 { LocalClock::of_format_1() } else { LocalClock::new() };
         let hosts = cluster.len();
@@ -125,7 +125,7 @@ impl<S: System> Hosts<S> {
             machines: (0..hosts).map(|_| machine()).collect(),
             clocks_changed: false,
             slowed: false,
-            pending_crashes: 0,
+            watchers: u32::from(has_triggers),
             applications: false,
         }
     }

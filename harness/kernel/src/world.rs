@@ -37,6 +37,7 @@ use crate::network::{HeldMessages, Network, Reset};
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event, Schedule};
 use crate::trace_buffer::TraceBuffer;
+use crate::triggers::{Answer, Triggers};
 
 mod steps;
 mod effects;
@@ -61,6 +62,8 @@ pub struct World<S: System> {
     network: CompiledOnce<Network>,
     held: HeldMessages<S>,
     faults: CompiledOnce<InjectedFaults>,
+    /// Only if the plan has triggers, or if the minimizer may add some.
+    triggers: Option<CompiledOnce<Triggers>>,
     ledger: Ledger<S>,
     trace: Option<CompiledOnce<TraceBuffer>>,
     causes: Causes<S::Timer>,
@@ -92,12 +95,14 @@ impl<S: System> World<S> {
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
         let plan = plan.placed();
         let cluster = &plan.cluster;
+        let has_triggers = S::COSTLY || any_trigger(&plan);
         let mut world = World {
             schedule: first_events(&plan),
-            hosts: Hosts::new(&system, &plan),
+            hosts: Hosts::new(&system, &plan, has_triggers),
             network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
+            triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
             ledger: Ledger::new(plan.seed, cluster),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
             causes: Causes::default(),
@@ -225,6 +230,13 @@ impl<S: System> World<S> {
         self.faults.all()
     }
 
+    /// The answers to the operations that have succeeded. They are recorded only for [costly](System::COSTLY) systems, and for plans with
+    /// triggers.
+    #[must_use]
+    pub fn answers(&self) -> &[Answer] {
+        self.triggers.as_ref().map_or(&[], |triggers| triggers.answers())
+    }
+
     /// A hash of all events so far.
     #[must_use]
     pub fn digest(&self) -> Digest {
@@ -305,6 +317,10 @@ impl<S: System> View<S> for World<S> {
     }
 }
 
+fn any_trigger(plan: &Plan) -> bool {
+    plan.faults.iter().any(|fault| plan.trigger(fault.id).is_some())
+}
+
 /// The events that the plan determines: boots, faults and the heal phase. Operations are added one after another.
 fn first_events<S: System>(plan: &Plan) -> Schedule<S> {
     let hosts = plan.cluster.len();
@@ -319,8 +335,8 @@ fn first_events<S: System>(plan: &Plan) -> Schedule<S> {
     for (fault, planned) in (0..).zip(&plan.faults) {
         let id = nemesis.child(planned.id);
         schedule.push_control(planned.at, id, ControlEvent::BeginFault { fault });
-        // The end of a fault that waits for a leader depends on when it begins.
-        if !planned.inject.waits_for_leader() {
+        // The end of a fault that waits for a leader or a trigger depends on when it begins.
+        if !planned.inject.waits_for_leader() && plan.trigger(planned.id).is_none() {
             schedule.push_control(planned.until, id.child(0), ControlEvent::EndFault { fault });
         }
     }

@@ -5,6 +5,7 @@ use stormglass_core::system::{Role, System};
 
 use crate::fault::{Fault, Target};
 use crate::problem::Problem;
+use crate::trigger::without_reserved;
 use crate::value_reader::read_value;
 
 /// Creates the system with the settings and the planted bug of a scenario or plan.
@@ -16,7 +17,7 @@ pub fn configure<S: System + DeserializeOwned>(
     params: &toml::Table,
     bug: Option<&str>,
 ) -> Result<S, Problem> {
-    let mut system: S = settings("params", params)?;
+    let mut system: S = settings("params", &without_reserved(params))?;
     if let Some(bug) = bug
         && !system.plant(bug)
     {

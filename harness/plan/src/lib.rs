@@ -8,7 +8,7 @@
 //!
 //! - What to test: [`scenario`], [`builder`], [`count`], [`workload`], [`nemesis`].
 //! - What goes wrong: [`fault`], [`kind`], [`latency`], [`topology`].
-//! - What happens in one run: [`plan`](mod@plan), [`operation`], [`draw`], [`page`].
+//! - What happens in one run: [`plan`](mod@plan), [`operation`], [`trigger`], [`draw`], [`page`].
 //! - What can be wrong: [`validate`], [`problem`], [`parser_messages`]; the settings of a system: [`configure`].
 //! - What runs a plan: [`engine`], [`effect`].
 //!
@@ -28,6 +28,7 @@ pub mod latency;
 pub mod topology;
 pub mod plan;
 pub mod operation;
+pub mod trigger;
 pub mod draw;
 pub mod page;
 pub mod configure;

@@ -35,7 +35,7 @@ impl Display for Page<'_> {
         }
         write!(f, "cluster   ")?;
         members(&plan.cluster, f)?;
-        for (index, (name, value)) in plan.params.iter().enumerate() {
+        for (index, (name, value)) in plan.settings().iter().enumerate() {
             let heading = if index == 0 { "params" } else { "" };
             writeln!(f, "{heading:<9} {name} = {value}")?;
         }
@@ -44,7 +44,7 @@ impl Display for Page<'_> {
         }
         self.network_and_disk(f)?;
         phases(&plan.timeline, f)?;
-        faults(&plan.faults, f)?;
+        faults(plan, f)?;
         self.operations(f)
     }
 }
@@ -143,12 +143,19 @@ fn phases(timeline: &Timeline, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     )
 }
 
-fn faults(faults: &[PlannedFault], f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn faults(plan: &Plan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    let faults = &plan.faults;
     match faults.len() {
         0 => writeln!(f, "faults    none")?,
         count => writeln!(f, "faults    {count}")?,
     }
-    for PlannedFault { at, until, inject, .. } in faults.iter().take(FAULTS_SHOWN) {
+    for PlannedFault { id, at, until, inject, .. } in faults.iter().take(FAULTS_SHOWN) {
+        if let Some(trigger) = plan.trigger(*id) {
+            let lasts =
+                if until > at { format!(", for {}", until.since(*at).rounded()) } else { String::new() };
+            writeln!(f, "{at:>10} …          {inject}{lasts}, {trigger}")?;
+            continue;
+        }
         match until > at {
             true if inject.waits_for_leader() => {
                 writeln!(f, "{at:>10} …          {inject}, for {}", until.since(*at).rounded())?;

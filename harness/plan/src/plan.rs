@@ -49,7 +49,7 @@ pub struct Plan {
     pub engine: Option<String>,
     /// Keys all random choices during the run.
     pub seed: Seed,
-    /// The settings of the system.
+    /// The settings of the system, and a reserved entry with the [triggers](crate::trigger) of faults. [`Plan::settings`] leaves that out.
     #[serde(default, skip_serializing_if = "toml::Table::is_empty")]
     pub params: toml::Table,
     /// The nodes and clients.
@@ -183,7 +183,7 @@ impl PlannedFault {
 pub struct PlannedFault {
     /// Keys the random choices of this fault. Ids are unique and never reused.
     pub id: u64,
-    /// When it begins.
+    /// When it begins, or from when it waits for its [trigger](Plan::trigger).
     pub at: Time,
     /// When it ends. All faults end at the end of the idle phase.
     pub until: Time,

@@ -12,7 +12,7 @@ use stormglass_core::system::{Node, Role, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
-use stormglass_kernel::{HostSnapshot, MonitoredRun};
+use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
 use stormglass_plan::workload::Operations;
 
@@ -93,6 +93,11 @@ pub trait Simulation {
 
     /// The points that hosts have passed since the trace began.
     fn points(&self) -> &[&'static str] {
+        &[]
+    }
+
+    /// The answers to the operations that have succeeded, if the simulation records them.
+    fn answers(&self) -> &[Answer] {
         &[]
     }
 }
@@ -197,6 +202,10 @@ where
 
     fn points(&self) -> &[&'static str] {
         self.world().points()
+    }
+
+    fn answers(&self) -> &[Answer] {
+        self.world().answers()
     }
 }
 

@@ -12,6 +12,7 @@ use stormglass_plan::nemesis::{Features, Intensity, Nemesis};
 use stormglass_plan::plan;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Ids, Phases, Scenario, TimedFault};
+use stormglass_plan::trigger::Trigger;
 use stormglass_plan::workload::Kv;
 
 fn storm() -> Scenario {
@@ -281,4 +282,44 @@ fn an_unknown_field_of_an_operation_is_rejected() {
            |
            = help: did you mean `key`?
         "#);
+}
+
+/// A short plan whose first fault has a trigger, and the text of that trigger.
+fn triggered() -> (Plan, String) {
+    let mut plan = short();
+    let operation = plan.operations[1].id;
+    plan.set_trigger(plan.faults[0].id, Some(&Trigger::answer(operation, 2)));
+    (plan, format!("after = {{ answer = {{ operation = {operation}, message = 2 }} }}"))
+}
+
+#[test]
+fn a_trigger_is_saved_in_the_line_of_its_fault() {
+    let (mut plan, trigger) = triggered();
+    let text = to_toml(&plan).unwrap();
+    assert!(
+        text.contains(&format!("{trigger}, inject = {{ isolate")) && !text.contains("stormglass"),
+        "{text}"
+    );
+    assert_eq!(Source::new("plan.toml", &text).plan::<KvOp>(&["raft"]), Ok(plan.clone()));
+    // Earlier releases read a plan in this way.
+    assert!(toml::from_str::<Plan>(&text).unwrap_err().message().contains("unknown field `after`"));
+    assert_eq!(*plan.settings(), short().params);
+    plan.set_trigger(plan.faults[0].id, None);
+    assert_eq!(plan, short());
+}
+
+#[test]
+fn a_wrong_trigger_is_rejected() {
+    let (plan, trigger) = triggered();
+    let text = to_toml(&plan).unwrap();
+    for (old, new, expected) in [
+        (&trigger[..], "after = { answer = { operation = 999999 } }", "no operation with the id 999999"),
+        (&trigger, "after = { anwser = { operation = 1 } }", "anwser"),
+        (&trigger, "after = { answer = { operation = 1, mesage = 2 } }", "mesage"),
+        ("message = 2", "message = 0", "messages are counted from 1"),
+        ("params = {", "params = { stormglass = 1,", "the name `stormglass` is reserved"),
+    ] {
+        let error = Source::new("plan.toml", text.replace(old, new)).plan::<KvOp>(&["raft"]).unwrap_err();
+        assert!(error.to_string().contains(expected), "{error}");
+    }
 }

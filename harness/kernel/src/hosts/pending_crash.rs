@@ -31,10 +31,10 @@ pub(crate) enum CrashTrigger {
 }
 
 impl<S: System> Hosts<S> {
-    /// Whether any host has a pending crash.
+    /// Whether a pending crash or a trigger needs to see the effects of steps.
     #[inline(always)]
-    pub(crate) const fn has_pending_crashes(&self) -> bool {
-        self.pending_crashes > 0
+    pub(crate) const fn are_watched(&self) -> bool {
+        self.watchers > 0
     }
 
     /// Adds a pending crash. It replaces an earlier one of the same host.
@@ -42,7 +42,7 @@ impl<S: System> Hosts<S> {
         let machine = &mut self.machines[host as usize];
         machine.disk.keep_undo(true);
         let is_first = machine.pending_crash.replace(crash).is_none();
-        self.pending_crashes += u32::from(is_first);
+        self.watchers += u32::from(is_first);
     }
 
     /// Cancels the pending crash of a host and returns it.
@@ -50,7 +50,7 @@ impl<S: System> Hosts<S> {
         let machine = &mut self.machines[host as usize];
         let crash = machine.pending_crash.take()?;
         machine.disk.keep_undo(false);
-        self.pending_crashes -= 1;
+        self.watchers -= 1;
         Some(crash)
     }
 

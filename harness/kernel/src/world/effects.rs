@@ -20,7 +20,7 @@ pub(super) struct Step {
 
 impl<S: System> World<S> {
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
-        if self.hosts.has_pending_crashes() || self.trace.is_some() {
+        if self.hosts.are_watched() || self.trace.is_some() {
             return self.execute_effects_checked(host, id);
         }
         let step = &Step { host, address: self.address(host), id };
@@ -35,7 +35,7 @@ impl<S: System> World<S> {
         std::mem::forget(std::mem::replace(&mut self.effects, effects));
     }
 
-    /// The same, but records the effects, and stops if a pending crash happens between two of them.
+    /// The same, but records the effects, stops if a pending crash happens between two of them, and begins the faults that they trigger.
     #[cold]
     #[inline(never)]
     fn execute_effects_checked(&mut self, host: u32, id: CausalId) {
@@ -51,6 +51,12 @@ impl<S: System> World<S> {
         for (index, effect) in effects.iter_mut().enumerate() {
             let id = step.id.child(index as u64);
             self.record_effect(step, id, effect);
+            if let (Some(triggers), Address::Node(from), Effect::Send { to, message }) =
+                (&mut self.triggers, step.address, &*effect)
+                && S::has_payload(message)
+            {
+                triggers.sent(from, *to, id, self.schedule.now());
+            }
             self.execute_rare(step, id, std::mem::replace(effect, executed()));
         }
         effects.clear();
@@ -64,6 +70,7 @@ impl<S: System> World<S> {
             // The crash did not happen in this step, so the disk can forget how to undo it.
             self.hosts.disk_mut(host).keep_undo(true);
         }
+        self.begin_triggered_faults();
     }
 
     /// Executes one effect and replaces it with an empty one. The parts of the effect are moved one by one: moving it as a whole

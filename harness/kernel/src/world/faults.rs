@@ -28,7 +28,7 @@ mod target;
 const NO_HOST: u32 = u32::MAX;
 
 impl<S: System> World<S> {
-    /// The time of a fault has come. It begins now, or it waits for the next leader.
+    /// The time of a fault has come. It begins now, or it waits for its trigger or for the next leader.
     #[cold]
     pub(super) fn fault_due(&mut self, index: usize, id: CausalId) {
         if self.faults.are_cancelled() {
@@ -36,6 +36,14 @@ impl<S: System> World<S> {
         }
         let PlannedFault { at, until, ref inject, .. } = self.plan.faults[index];
         let healing = at >= self.plan.timeline.heal;
+        if let Some(triggers) = &mut self.triggers
+            && let Some(trigger) = self.plan.trigger(self.plan.faults[index].id)
+        {
+            if !healing {
+                triggers.wait(trigger, index, id);
+            }
+            return;
+        }
         if inject.waits_for_leader() {
             if !healing {
                 self.faults.wait_for_leader(index as u32, id);
@@ -49,7 +57,15 @@ impl<S: System> World<S> {
         self.begin_fault(index, id);
     }
 
-    /// A fault that has waited for a leader begins. It lasts as long as planned.
+    /// Begins the faults whose triggers have happened in the step that has just ended.
+    pub(super) fn begin_triggered_faults(&mut self) {
+        let Some(triggers) = &mut self.triggers else { return };
+        for (index, id) in triggers.take_fired() {
+            self.begin_waiting_fault(index, self.schedule.salted(id));
+        }
+    }
+
+    /// A fault that has waited for its trigger or for a leader begins. It lasts as long as planned.
     #[cold]
     pub(super) fn begin_waiting_fault(&mut self, index: usize, id: CausalId) {
         if self.faults.are_cancelled() {
@@ -136,11 +152,14 @@ impl<S: System> World<S> {
         self.record(|world| world.general_record(Kind::Fault, id, format!("{} ends", fault.name())));
     }
 
-    /// The heal phase begins: all active faults end, and no fault waits for a leader any more.
+    /// The heal phase begins: all active faults end, and no fault waits any more.
     #[cold]
     pub(super) fn heal(&mut self, id: CausalId) {
         self.record(|world| world.general_record(Kind::Phase, id, "heal".to_owned()));
         self.faults.take_waiting();
+        if let Some(triggers) = &mut self.triggers {
+            triggers.end_waiting();
+        }
         for index in 0..self.plan.faults.len() {
             self.end_fault(index, id.child(self.plan.faults[index].id));
         }

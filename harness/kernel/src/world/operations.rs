@@ -50,6 +50,9 @@ impl<S: System> World<S> {
         let planned = &plan.operations[index as usize];
         let op = planned.op.get::<S::Op>().clone();
         client.open = Some(self.ledger.invoke(client.process, planned.client, op.clone(), now));
+        if let Some(triggers) = &mut self.triggers {
+            triggers.invoked(planned.client.into(), planned.id);
+        }
         let id = self.operation_id(index);
         self.record(|world| {
             world.host_record(host, Kind::Invoke, id, id, panics::format(format_args!("{op}")))
@@ -72,6 +75,9 @@ impl<S: System> World<S> {
         }
         if !client.waiting.is_empty() {
             self.schedule.push_control(now, id, ControlEvent::NextOperation { host });
+        }
+        if let Some(triggers) = &mut self.triggers {
+            triggers.completed(address, matches!(outcome, Outcome::Ok(_)));
         }
         self.ledger.complete(operation, outcome, now);
         self.record(|world| {

@@ -104,6 +104,9 @@ impl<S: System> World<S> {
 
     #[inline(never)]
     fn process_client_message(&mut self, host: u32, from: Address, message: S::Message, id: CausalId) {
+        if let Some(triggers) = &mut self.triggers {
+            triggers.received(self.plan.cluster.address_at(host as usize), id);
+        }
         self.ledger.set_server(from.node());
         self.step_client(host, id, |client, cx| client.on_message(from, message, cx));
         self.ledger.set_server(None);
@@ -220,7 +223,7 @@ impl<S: System> World<S> {
         if !self.hosts.is_node(host) {
             return;
         }
-        if self.hosts.has_pending_crashes() && self.hosts.crashes_after_sync(host) {
+        if self.hosts.are_watched() && self.hosts.crashes_after_sync(host) {
             return self.crash_now(host, id);
         }
         self.accept(host, id, Input::Synced(sync, result));

@@ -22,4 +22,5 @@ mod recovery;
 mod regions;
 mod storm;
 mod targets;
+mod triggers;
 mod external_world;

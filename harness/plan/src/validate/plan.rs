@@ -101,6 +101,7 @@ impl Plan {
             problems.extend(out_of_order(&path, fault.at, last));
             last = last.max(fault.at);
             self.check_fault_times(&path, fault, problems);
+            problems.extend(self.trigger_problem(&path, fault));
             fault.inject.check(&format!("{path}.inject"), problems);
             self.check_targets(&format!("{path}.inject.{}", fault.inject.name()), fault, problems);
         }

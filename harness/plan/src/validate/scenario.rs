@@ -11,6 +11,7 @@ use crate::nemesis::{self, Profile};
 use crate::plan::Timeline;
 use crate::problem::Problem;
 use crate::scenario::{Expect, Scenario, TimedFault};
+use crate::trigger::check_unreserved;
 use crate::workload::Workload;
 
 /// Numbers in TOML files are smaller than 2⁶³.
@@ -30,6 +31,7 @@ impl Scenario {
             return problems;
         }
         self.check_expectations(&mut problems);
+        problems.extend(check_unreserved(&self.params).err());
         self.check_members(&mut problems);
         self.check_topology(&mut problems);
         self.check_workload(&mut problems);

@@ -65,6 +65,9 @@ impl<S: System> World<S> {
             client.process = self.ledger.new_process();
             Some(operation)
         });
+        if let Some(triggers) = &mut self.triggers {
+            triggers.completed(self.plan.cluster.address_at(host as usize), false);
+        }
         if let Some(operation) = open {
             self.ledger.complete(operation, Outcome::Info("its client died".into()), now);
             self.record(|world| {

@@ -1,0 +1,61 @@
+//! The triggers of a saved plan. The file has each in the line of its fault, so a program that does not know triggers rejects it.
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::time::Time;
+use stormglass_plan::fault::Fault;
+use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::trigger::{Trigger, check_unreserved};
+use toml::Spanned;
+use toml::de::{DeTable, DeValue, Deserializer, ValueDeserializer};
+
+use crate::diagnostic::Diagnostics;
+use crate::source::Source;
+
+/// A fault as the file has it.
+#[derive(Serialize)]
+pub(crate) struct FaultLine<'p> {
+    id: u64,
+    at: Time,
+    until: Time,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    after: Option<Trigger>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    operations: Option<u64>,
+    inject: &'p Fault,
+}
+
+impl<'p> FaultLine<'p> {
+    pub(crate) fn new(plan: &Plan, fault: &'p PlannedFault) -> FaultLine<'p> {
+        let &PlannedFault { id, at, until, operations, ref inject } = fault;
+        let operations = (operations > 0).then_some(operations);
+        FaultLine { id, at, until, after: plan.trigger(id), operations, inject }
+    }
+}
+
+impl Source {
+    /// Reads a plan with its triggers. Its operations have no type yet.
+    pub(crate) fn parse_plan(&self) -> Result<Plan, Diagnostics> {
+        let diagnose = |error| self.parse_error(&error);
+        let mut document = DeTable::parse(&self.text).map_err(diagnose)?;
+        let triggers = take_triggers(document.get_mut());
+        let mut plan = Plan::deserialize(Deserializer::from(document)).map_err(diagnose)?;
+        check_unreserved(&plan.params).map_err(|problem| self.diagnose(&problem))?;
+        for (index, trigger) in triggers {
+            let trigger = Trigger::deserialize(ValueDeserializer::from(trigger)).map_err(diagnose)?;
+            plan.set_trigger(plan.faults[index].id, Some(&trigger));
+        }
+        Ok(plan)
+    }
+}
+
+/// Removes the triggers from a document, and returns each with the index of its fault.
+fn take_triggers<'t>(document: &mut DeTable<'t>) -> Vec<(usize, Spanned<DeValue<'t>>)> {
+    let Some(DeValue::Array(faults)) = document.get_mut("faults").map(Spanned::get_mut) else {
+        return Vec::new();
+    };
+    let triggers = faults.iter_mut().enumerate().filter_map(|(index, fault)| match fault.get_mut() {
+        DeValue::Table(fault) => Some((index, fault.remove("after")?)),
+        _ => None,
+    });
+    triggers.collect()
+}
