@@ -66,7 +66,8 @@ fn blame(case: &dyn Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Op
     }
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let check = &shown.verdict.violation()?.check;
-    if (failure.minimized.is_none() && events > LONGEST_BLAMED) || check == "determinism" {
+    if (failure.minimized.is_none() && events > LONGEST_BLAMED) || case.is_costly() || check == "determinism"
+    {
         return None;
     }
     let stoppable = stop::stoppable();

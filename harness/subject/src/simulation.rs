@@ -13,7 +13,7 @@ use stormglass_core::system::{Node, Role, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
-use stormglass_kernel::{HostSnapshot, MonitoredRun};
+use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
 use stormglass_plan::workload::Operations;
 
@@ -100,6 +100,11 @@ pub trait Simulation {
     /// The disk of a node, also while it is down; `None` if there is no such node.
     fn disk(&self, _node: NodeId) -> Option<&Disk> {
         None
+    }
+
+    /// The answers to the operations that have succeeded, if the simulation records them.
+    fn answers(&self) -> &[Answer] {
+        &[]
     }
 }
 
@@ -207,6 +212,10 @@ where
 
     fn disk(&self, node: NodeId) -> Option<&Disk> {
         View::cluster(self.world()).index_of(node.into()).map(|_| View::disk(self.world(), node))
+    }
+
+    fn answers(&self) -> &[Answer] {
+        self.world().answers()
     }
 }
 
