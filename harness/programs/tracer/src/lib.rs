@@ -1,1 +1,40 @@
-//! Starts, stops and inspects programs.
+//! Starts, stops and inspects unmodified programs. This crate has all the unsafe code that they need, and knows nothing about what
+//! their system calls mean.
+//!
+//! A program is a real process under `ptrace`. A seccomp filter stops it at every system call, except those that only manage its
+//! private memory. Linux executes none of the stopped calls: the caller computes their results. The real process therefore has no
+//! files, sockets, signal handlers or children of its own.
+//!
+//! | module | job |
+//! |---|---|
+//! | `spawn` | starts a program, and prepares it before its first instruction |
+//! | `thread` | runs one thread to its next stop, and lets it make real calls |
+//! | `memory` | copies from and to a program |
+//! | `filter` | decides which calls stop a thread |
+//! | `page`, `vdso` | the code and the clock that all programs of a machine share with the tracer |
+//! | `image` | finds the instructions in a file that would reveal the real processor or the real time |
+//! | `spin` | recognizes loops that wait for another thread without any call |
+//! | `pin` | keeps the tracer and its programs on one core |
+//! | [`arch`] | everything that depends on x86-64 |
+//!
+//! On other platforms the crate is empty.
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+pub mod arch;
+mod error;
+mod filter;
+mod image;
+mod memory;
+mod page;
+mod pin;
+mod spawn;
+mod spin;
+mod thread;
+mod vdso;
+
+pub use error::Error;
+pub use image::Image;
+pub use memory::Memory;
+pub use page::{Clock, Tracer};
+pub use spawn::{Program, USER};
+pub use thread::{Fault, Stop, TICK_NANOS, Thread};

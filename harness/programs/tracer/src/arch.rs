@@ -1,0 +1,22 @@
+//! Everything that depends on x86-64. A port to another processor replaces this module.
+
+mod code;
+mod instructions;
+mod layouts;
+mod processor;
+mod registers;
+mod signal_frame;
+
+pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, code};
+pub(crate) use instructions::{CONTEXT, PATTERNS, TRAP, Trapped, can_step, execute_trapped, must_trap};
+pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
+pub(crate) use processor::auxiliary_value;
+pub use processor::{MODEL_NAME, NAME, has_all_features};
+pub use registers::{CloneArguments, Registers};
+pub(crate) use signal_frame::extended_state;
+pub use signal_frame::{Interrupted, SignalFrame};
+
+/// The architecture in the headers of programs.
+pub(crate) const MACHINE: u16 = elf::abi::EM_X86_64;
+/// The architecture in seccomp filters.
+pub(crate) const AUDIT: u32 = 0xc000_003e;

@@ -1,0 +1,140 @@
+//! The registers of a thread, and how system calls use them.
+
+use nix::errno::Errno;
+use nix::sys::ptrace;
+use nix::unistd::Pid;
+
+use super::code::YIELD;
+use crate::memory::Memory;
+use crate::thread::Stop;
+
+/// The value of `orig_rax` with which Linux neither executes nor restarts a call.
+const NO_CALL: u64 = u64::MAX;
+/// The length of the instruction `syscall`.
+const CALL_LEN: u64 = 2;
+
+/// The general registers of a stopped thread.
+#[derive(Clone, Copy, Debug)]
+pub struct Registers(pub(super) libc::user_regs_struct);
+
+/// The arguments of `clone`, whose order depends on the architecture.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct CloneArguments {
+    /// The flags, and the signal for the parent.
+    pub flags: u64,
+    /// The stack of the new thread; 0 for the current one.
+    pub stack: u64,
+    /// Where the parent wants the id.
+    pub parent_id: u64,
+    /// Where the new thread wants its id.
+    pub child_id: u64,
+    /// The pointer to thread-local storage.
+    pub thread_pointer: u64,
+}
+
+impl From<[u64; 6]> for CloneArguments {
+    fn from([flags, stack, parent_id, child_id, thread_pointer, _]: [u64; 6]) -> CloneArguments {
+        CloneArguments { flags, stack, parent_id, child_id, thread_pointer }
+    }
+}
+
+impl Registers {
+    pub(crate) fn load(thread: Pid) -> Result<Registers, Errno> {
+        ptrace::getregs(thread).map(Registers)
+    }
+
+    pub(crate) fn store(&self, thread: Pid) -> Result<(), Errno> {
+        ptrace::setregs(thread, self.0)
+    }
+
+    /// The stack pointer.
+    #[must_use]
+    pub const fn stack_pointer(&self) -> u64 {
+        self.0.rsp
+    }
+
+    pub(crate) const fn instruction_pointer(&self) -> u64 {
+        self.0.rip
+    }
+
+    /// Sets the result of the call at which the thread has stopped.
+    pub const fn set_result(&mut self, result: u64) {
+        self.0.rax = result;
+    }
+
+    pub(crate) const fn result(&self) -> u64 {
+        self.0.rax
+    }
+
+    /// Lets the thread make the call at which it has stopped again. The call has this number.
+    pub const fn repeat_call(&mut self, number: u64) {
+        self.0.rax = number;
+        self.0.rip -= CALL_LEN;
+    }
+
+    /// Turns a copy of the caller's registers into those of a new thread.
+    pub const fn start_clone(&mut self, arguments: &CloneArguments) {
+        self.0.rax = 0;
+        if arguments.stack != 0 {
+            self.0.rsp = arguments.stack;
+        }
+        if arguments.flags & libc::CLONE_SETTLS as u64 != 0 {
+            self.0.fs_base = arguments.thread_pointer;
+        }
+    }
+
+    /// Executes `arch_prctl`, which reads and sets the pointers to thread-local storage.
+    ///
+    /// # Errors
+    /// As in Linux.
+    pub fn arch_prctl(&mut self, code: u64, value: u64, memory: Memory) -> Result<(), Errno> {
+        match code {
+            0x1001 | 0x1002 if value >> 47 != 0 => return Err(Errno::EPERM),
+            0x1001 => self.0.gs_base = value,
+            0x1002 => self.0.fs_base = value,
+            0x1003 => memory.write_words(value, [self.0.fs_base])?,
+            0x1004 => memory.write_words(value, [self.0.gs_base])?,
+            _ => return Err(Errno::EINVAL),
+        }
+        Ok(())
+    }
+
+    /// Returns the call at which the thread has stopped, and keeps Linux from executing it.
+    pub(crate) const fn take_call(&mut self) -> Stop {
+        let real = &mut self.0;
+        match std::mem::replace(&mut real.orig_rax, NO_CALL) {
+            YIELD => Stop::Yield,
+            number => Stop::Call(number, [real.rdi, real.rsi, real.rdx, real.r10, real.r8, real.r9]),
+        }
+    }
+
+    /// Registers with which the instruction `syscall` at an address makes a call.
+    pub(crate) const fn calling(&self, address: u64, number: i64, arguments: [u64; 6]) -> Registers {
+        let [rdi, rsi, rdx, r10, r8, r9] = arguments;
+        let (rip, rax, orig_rax) = (address, number as u64, NO_CALL);
+        Registers(libc::user_regs_struct { rip, rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.0 })
+    }
+
+    /// The result of the call at [`REAL_CALL`](super::REAL_CALL).
+    pub(crate) const fn real_result(&self) -> u64 {
+        self.0.rdi
+    }
+
+    /// The registers that programs change, in the order of `struct sigcontext`.
+    pub(crate) fn words(mut self) -> [u64; 18] {
+        self.fields().map(|field| *field)
+    }
+
+    pub(super) const fn fields(&mut self) -> [&mut u64; 18] {
+        let libc::user_regs_struct {
+            r8, r9, r10, r11, r12, r13, r14, r15, rdi, rsi, rbp, rbx, rdx, rax, rcx, rsp, rip, eflags, ..
+        } = &mut self.0;
+        [r8, r9, r10, r11, r12, r13, r14, r15, rdi, rsi, rbp, rbx, rdx, rax, rcx, rsp, rip, eflags]
+    }
+}
+
+impl PartialEq for Registers {
+    fn eq(&self, other: &Registers) -> bool {
+        self.words() == other.words()
+    }
+}

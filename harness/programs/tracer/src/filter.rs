@@ -1,0 +1,61 @@
+//! The seccomp filter, which decides whether a call stops its thread. The libraries for such filters cannot compare the address of a
+//! call, so it is written by hand.
+
+use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
+
+use crate::arch;
+
+/// These calls only change the private memory of a process. Their results are the same in every run.
+const UNSTOPPED: [i64; 5] =
+    [libc::SYS_munmap, libc::SYS_mprotect, libc::SYS_brk, libc::SYS_madvise, libc::SYS_mremap];
+
+// The offsets of the fields of `struct seccomp_data`.
+const NUMBER: u32 = 0;
+const ARCHITECTURE: u32 = 4;
+const ADDRESS: u32 = 8;
+const FOURTH_ARGUMENT: u32 = 16 + 3 * 8;
+
+/// An instruction: its code, how many instructions it skips if a test is true and if it is false, and its operand.
+type Instruction = (u32, u8, u8, u32);
+
+const LOAD: u32 = BPF_LD | BPF_W | BPF_ABS;
+const EQUALS: u32 = BPF_JMP | BPF_JEQ;
+const HAS_BITS: u32 = BPF_JMP | BPF_JSET;
+const ALLOW: Instruction = (BPF_RET, 0, 0, libc::SECCOMP_RET_ALLOW);
+const STOP: Instruction = (BPF_RET, 0, 0, libc::SECCOMP_RET_TRACE);
+
+/// The instructions of the filter, eight bytes each.
+pub(crate) fn instructions() -> Vec<u8> {
+    let mut filter: Vec<Instruction> = vec![
+        // Calls of another architecture have other numbers.
+        (LOAD, 0, 0, ARCHITECTURE),
+        (EQUALS, 1, 0, arch::AUDIT),
+        (BPF_RET, 0, 0, libc::SECCOMP_RET_ERRNO | libc::ENOSYS as u32),
+        // Linux executes the calls that the tracer makes in the name of a program.
+        (LOAD, 0, 0, ADDRESS + 4),
+        (EQUALS, 0, 3, (arch::AFTER_REAL_CALL >> 32) as u32),
+        (LOAD, 0, 0, ADDRESS),
+        (EQUALS, 0, 1, arch::AFTER_REAL_CALL as u32),
+        ALLOW,
+        (LOAD, 0, 0, NUMBER),
+    ];
+    for number in UNSTOPPED {
+        filter.extend([(EQUALS, 0, 1, number as u32), ALLOW]);
+    }
+    // Mappings of new private memory need no stop either.
+    filter.extend([
+        (EQUALS, 0, 4, libc::SYS_mmap as u32),
+        (LOAD, 0, 0, FOURTH_ARGUMENT),
+        (HAS_BITS, 2, 0, libc::MAP_SHARED as u32),
+        (HAS_BITS, 0, 1, libc::MAP_ANONYMOUS as u32),
+        ALLOW,
+        STOP,
+    ]);
+    let mut bytes = Vec::new();
+    for (code, if_true, if_false, operand) in filter {
+        bytes.extend((code as u16).to_ne_bytes());
+        bytes.extend([if_true, if_false]);
+        bytes.extend(operand.to_ne_bytes());
+    }
+    bytes
+}

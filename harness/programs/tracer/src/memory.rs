@@ -1,0 +1,117 @@
+//! Copies from and to the memory of a stopped program.
+
+use std::io::{IoSlice, IoSliceMut};
+
+use nix::errno::Errno;
+use nix::sys::ptrace;
+use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
+use nix::unistd::Pid;
+
+use crate::page::PAGE;
+
+/// The memory of a process. An address that the program could not use gives `EFAULT`.
+#[derive(Clone, Copy, Debug)]
+pub struct Memory(pub(crate) Pid);
+
+impl Memory {
+    /// Fills `buffer` from an address.
+    ///
+    /// # Errors
+    /// If not all of it is readable.
+    pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<(), Errno> {
+        let len = buffer.len();
+        let remote = [RemoteIoVec { base: address as usize, len }];
+        let is_whole = len == 0 || process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &remote) == Ok(len);
+        is_whole.then_some(()).ok_or(Errno::EFAULT)
+    }
+
+    /// Writes `bytes` to an address.
+    ///
+    /// # Errors
+    /// If not all of it is writable.
+    pub fn write(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
+        let len = bytes.len();
+        let remote = [RemoteIoVec { base: address as usize, len }];
+        let is_whole = len == 0 || process_vm_writev(self.0, &[IoSlice::new(bytes)], &remote) == Ok(len);
+        is_whole.then_some(()).ok_or(Errno::EFAULT)
+    }
+
+    /// Reads a fixed number of bytes.
+    ///
+    /// # Errors
+    /// If they are not readable.
+    pub fn array<const N: usize>(self, address: u64) -> Result<[u8; N], Errno> {
+        let mut bytes = [0; N];
+        self.read(address, &mut bytes).map(|()| bytes)
+    }
+
+    /// Reads a structure of 64-bit fields.
+    ///
+    /// # Errors
+    /// If it is not readable.
+    pub fn words<const N: usize>(self, address: u64) -> Result<[u64; N], Errno> {
+        let mut words = [[0; 8]; N];
+        self.read(address, words.as_flattened_mut()).map(|()| words.map(u64::from_ne_bytes))
+    }
+
+    /// Writes a structure of 64-bit fields.
+    ///
+    /// # Errors
+    /// If it is not writable.
+    pub fn write_words<const N: usize>(self, address: u64, words: [u64; N]) -> Result<(), Errno> {
+        self.write(address, words.map(u64::to_ne_bytes).as_flattened())
+    }
+
+    /// Reads a string up to its zero byte.
+    ///
+    /// # Errors
+    /// `ENAMETOOLONG` if it has `limit` bytes or more, or `EFAULT`.
+    pub fn string(self, address: u64, limit: usize) -> Result<Vec<u8>, Errno> {
+        let mut string = Vec::new();
+        while string.len() < limit {
+            // The next page may not exist.
+            let (start, at) = (string.len(), address.wrapping_add(string.len() as u64));
+            let len = (PAGE - at % PAGE).min(start.max(256) as u64);
+            string.resize(start + len as usize, 0);
+            self.read(at, &mut string[start..])?;
+            if let Some(end) = memchr::memchr(0, &string).filter(|&end| end < limit) {
+                string.truncate(end);
+                return Ok(string);
+            }
+        }
+        Err(Errno::ENAMETOOLONG)
+    }
+
+    /// Replaces at most eight bytes, also in code. Returns the old word, for [`Memory::poke`].
+    pub(crate) fn patch(self, address: u64, bytes: &[u8]) -> Result<u64, Errno> {
+        let old = ptrace::read(self.0, address as ptrace::AddressType)? as u64;
+        let mut word = old.to_ne_bytes();
+        word[..bytes.len()].copy_from_slice(bytes);
+        self.poke(address, u64::from_ne_bytes(word)).map(|()| old)
+    }
+
+    /// Writes a word, also in code.
+    pub(crate) fn poke(self, address: u64, word: u64) -> Result<(), Errno> {
+        ptrace::write(self.0, address as ptrace::AddressType, word as libc::c_long)
+    }
+
+    /// Lets the stack of the first thread grow down to an address. Only a request of ptrace does that.
+    pub(crate) fn grow_stack(self, address: u64) {
+        _ = ptrace::read(self.0, address as ptrace::AddressType);
+    }
+
+    /// The lines of `/proc/PID/maps`.
+    #[must_use]
+    pub fn maps(self) -> String {
+        let maps = std::fs::read(format!("/proc/{}/maps", self.0)).unwrap_or_default();
+        String::from_utf8_lossy(&maps).into_owned()
+    }
+
+    /// The bytes of real memory that the process uses, without files and shared memory.
+    #[must_use]
+    pub fn resident(self) -> u64 {
+        let text = std::fs::read_to_string(format!("/proc/{}/statm", self.0)).unwrap_or_default();
+        let pages = |index| text.split(' ').nth(index).and_then(|field| field.parse::<u64>().ok()).unwrap_or(0);
+        pages(1).saturating_sub(pages(2)) * PAGE
+    }
+}

@@ -1,0 +1,106 @@
+//! Two pages that all programs of a machine share with the tracer: one with code, and one with the clock.
+
+use std::fs::File;
+use std::num::NonZeroUsize;
+use std::os::unix::fs::FileExt;
+use std::ptr::NonNull;
+use std::rc::Rc;
+use std::sync::atomic::AtomicI64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::sys::mman::{MapFlags, ProtFlags, mmap, munmap};
+
+use crate::error::Error;
+use crate::pin::Pin;
+use crate::vdso;
+
+pub(crate) const PAGE: u64 = 4096;
+/// Where programs have the page of code. It is far from everything that Linux places.
+pub(crate) const CODE: u64 = 0x6f00_0000_0000;
+/// Where programs have the [`Clock`].
+pub(crate) const DATA: u64 = CODE + PAGE;
+/// Where the arguments of real calls are, after the clock.
+const SCRATCH: u64 = DATA + 64;
+
+/// The time that one reading of a clock takes, in nanoseconds.
+pub(crate) const READING: i64 = 100;
+/// A thread stops after this many readings in a row, so that a loop that waits for the clock lets others run.
+const READINGS: i64 = 200;
+
+/// The clocks as programs read them, without a system call. Each reading advances them.
+#[derive(Debug)]
+#[repr(C)]
+pub struct Clock {
+    pub(crate) monotonic: AtomicI64,
+    pub(crate) wall_offset: AtomicI64,
+    pub(crate) readings_left: AtomicI64,
+}
+
+impl Clock {
+    /// Sets the monotonic clock, and how far the wall clock is ahead of it, in nanoseconds.
+    pub fn set(&self, monotonic: i64, wall_offset: i64) {
+        self.monotonic.store(monotonic, Relaxed);
+        self.wall_offset.store(wall_offset, Relaxed);
+        self.readings_left.store(READINGS, Relaxed);
+    }
+
+    /// The time that readings have taken since [`Clock::set`], in nanoseconds.
+    #[must_use]
+    pub fn spent(&self) -> i64 {
+        (READINGS - self.readings_left.load(Relaxed).clamp(0, READINGS)) * READING
+    }
+
+    /// Reads the monotonic clock for a program. Also returns whether the thread must stop.
+    pub(crate) fn read(&self) -> (i64, bool) {
+        (self.monotonic.fetch_add(READING, Relaxed), self.readings_left.fetch_sub(1, Relaxed) <= 0)
+    }
+}
+
+/// Starts the programs of one machine. It stays on its thread, because only that thread can control them.
+#[derive(Debug)]
+pub struct Tracer {
+    pub(crate) pages: File,
+    clock: NonNull<Clock>,
+    _pin: Rc<Pin>,
+}
+
+#[allow(unsafe_code, reason = "the clock is in memory that other processes share")]
+impl Tracer {
+    /// Creates the shared pages, and pins the current thread to a core.
+    ///
+    /// # Errors
+    /// If Linux has no memory or descriptor for them.
+    pub fn new() -> Result<Tracer, Error> {
+        const WHAT: &str = "create shared memory";
+        let failed = |errno| Error::Other(WHAT, errno);
+        let pages = File::from(memfd_create(c"stormglass-clock", MFdFlags::MFD_CLOEXEC).map_err(failed)?);
+        pages.set_len(2 * PAGE).and_then(|()| pages.write_all_at(&vdso::page(), 0)).map_err(Error::io(WHAT))?;
+        let len = NonZeroUsize::new(PAGE as usize).expect("a page is not empty");
+        let access = ProtFlags::PROT_READ | ProtFlags::PROT_WRITE;
+        // SAFETY: Linux chooses the address, so the mapping replaces nothing.
+        let clock = unsafe { mmap(None, len, access, MapFlags::MAP_SHARED, &pages, PAGE as i64) };
+        Ok(Tracer { clock: clock.map_err(failed)?.cast(), pages, _pin: Pin::this_thread() })
+    }
+
+    /// The clock of the programs.
+    #[must_use]
+    pub fn clock(&self) -> &Clock {
+        // SAFETY: the page is aligned and mapped until `drop`. All fields are atomic, and every value of them is valid.
+        unsafe { self.clock.as_ref() }
+    }
+
+    /// Copies an argument of a real call to the shared page, and returns its address in programs.
+    pub(crate) fn argument(&self, bytes: &[u8]) -> Result<u64, Error> {
+        self.pages.write_all_at(bytes, SCRATCH - CODE).map_err(Error::io("write to shared memory"))?;
+        Ok(SCRATCH)
+    }
+}
+
+#[allow(unsafe_code, reason = "the mapping has no safe owner")]
+impl Drop for Tracer {
+    fn drop(&mut self) {
+        // SAFETY: `new` has mapped this page, and no reference to it outlives `self`.
+        _ = unsafe { munmap(self.clock.cast(), PAGE as usize) };
+    }
+}

@@ -1,0 +1,306 @@
+//! One real thread: it runs to its next stop, and makes real calls for the tracer.
+
+use std::cell::RefCell;
+use std::fs::File;
+use std::os::fd::AsRawFd;
+use std::rc::Rc;
+
+use nix::errno::Errno;
+use nix::sys::ptrace;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use crate::arch::{self, Registers, Trapped};
+use crate::error::Error;
+use crate::image::Image;
+use crate::memory::Memory;
+use crate::page::Tracer;
+
+/// A process stops with [`Stop::Tick`] whenever it has used this much real processor time.
+pub const TICK_NANOS: u64 = 20_000_000;
+
+/// Why a thread has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stop {
+    /// It makes the system call with this number and these arguments. Linux does not execute it.
+    Call(u64, [u64; 6]),
+    /// It has read the clock many times in a row.
+    Yield,
+    /// An instruction has failed.
+    Fault(Fault),
+    /// Its process has used more real processor time. This moment differs from run to run, so no result may depend on it.
+    Tick,
+}
+
+/// An instruction that has failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Fault {
+    /// The signal that Linux would send.
+    pub signal: i32,
+    /// Its `si_code`.
+    pub code: i32,
+    /// Its `si_addr`.
+    pub address: u64,
+}
+
+/// A real process. It is killed when the last of its threads is dropped.
+#[derive(Debug)]
+struct Process {
+    /// The threads that have not been reaped. The first one has the id of the process, and is reaped last.
+    threads: RefCell<Vec<Pid>>,
+}
+
+impl Process {
+    fn wait(&self, thread: Pid) -> Result<Status, Error> {
+        match wait_for(thread) {
+            Some(status) if status >> 16 == libc::PTRACE_EVENT_SECCOMP => Ok(Status::Call),
+            Some(status) => Ok(Status::Signal(libc::WSTOPSIG(status))),
+            None => {
+                // Linux may give the id to another process now.
+                self.threads.borrow_mut().retain(|&other| other != thread);
+                Err(Error::Lost)
+            }
+        }
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let threads = self.threads.get_mut();
+        if let Some(&leader) = threads.first() {
+            _ = kill(leader, Signal::SIGKILL);
+        }
+        threads.iter().rev().copied().for_each(Thread::reap);
+    }
+}
+
+/// A stopped thread of a program.
+#[derive(Debug)]
+pub struct Thread {
+    id: Pid,
+    process: Rc<Process>,
+    /// The registers with which it continues.
+    registers: Registers,
+}
+
+/// What `waitpid` has reported.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Call,
+    Signal(i32),
+}
+
+impl Thread {
+    /// Takes over a new process that has just executed its program.
+    pub(crate) fn executed(id: Pid) -> Result<Thread, Error> {
+        let process = Rc::new(Process { threads: RefCell::new(vec![id]) });
+        process.wait(id)?;
+        let thread = Thread { id, process, registers: Registers::load(id).map_err(Error::Ptrace)? };
+        unblock_signals(id)?;
+        Ok(thread)
+    }
+
+    /// The memory of its process.
+    #[must_use]
+    pub const fn memory(&self) -> Memory {
+        Memory(self.id)
+    }
+
+    /// Its registers.
+    #[must_use]
+    pub const fn registers(&self) -> &Registers {
+        &self.registers
+    }
+
+    /// Its registers. Changes take effect when it continues.
+    pub const fn registers_mut(&mut self) -> &mut Registers {
+        &mut self.registers
+    }
+
+    /// Runs the thread to its next stop.
+    ///
+    /// # Errors
+    /// If its process is gone.
+    pub fn resume(&mut self, tracer: &Tracer) -> Result<Stop, Error> {
+        loop {
+            let status;
+            (status, self.registers) = self.run_from(&self.registers)?;
+            let signal = match status {
+                Status::Call => return Ok(self.registers.take_call()),
+                Status::Signal(libc::SIGPROF) => return Ok(Stop::Tick),
+                Status::Signal(signal) => signal,
+            };
+            // Signals from outside the simulation are dropped.
+            let Some(fault) = self.fault(signal)? else { continue };
+            match arch::execute_trapped(&mut self.registers, Memory(self.id), fault, tracer.clock()) {
+                Trapped::No => return Ok(Stop::Fault(fault)),
+                Trapped::Yields => return Ok(Stop::Yield),
+                Trapped::Continues => {}
+            }
+        }
+    }
+
+    /// Creates a thread or a process with the `CLONE_…` flags that concern memory and threads. It is stopped, with the same
+    /// registers.
+    ///
+    /// # Errors
+    /// If Linux refuses, or this process is gone.
+    pub fn duplicate(&mut self, flags: i32, tracer: &Tracer) -> Result<Thread, Error> {
+        let is_thread = flags & libc::CLONE_THREAD != 0;
+        // All processes are real children of the tracer, so that it can reap them.
+        let family = match is_thread {
+            true => libc::CLONE_THREAD | libc::CLONE_SIGHAND | libc::CLONE_FILES | libc::CLONE_FS,
+            false => libc::CLONE_PARENT,
+        };
+        let flags = flags & libc::CLONE_VM | family | libc::CLONE_PTRACE;
+        let id = self.call(libc::SYS_clone, [flags as u64, 0, 0, 0, 0, 0])?;
+        let id = Pid::from_raw(id.map_err(|errno| Error::Other("start a thread or process", errno))? as i32);
+        let process =
+            if is_thread { self.process.clone() } else { Rc::new(Process { threads: RefCell::default() }) };
+        process.threads.borrow_mut().push(id);
+        process.wait(id)?;
+        let new = Thread { id, process, registers: self.registers };
+        if !is_thread {
+            // A new process does not inherit the timer.
+            let ticks = [0, TICK_NANOS / 1000, 0, TICK_NANOS / 1000].map(u64::to_ne_bytes);
+            let ticks = tracer.argument(ticks.as_flattened())?;
+            _ = new.call(libc::SYS_setitimer, [libc::ITIMER_PROF as u64, ticks, 0, 0, 0, 0])?;
+        }
+        Ok(new)
+    }
+
+    /// Ends this thread, but not its process.
+    pub fn exit(self) {
+        // The first thread cannot be reaped before the others, so it stays stopped.
+        if self.process.threads.borrow().first() != Some(&self.id) {
+            _ = self.call(libc::SYS_exit, [0; 6]);
+        }
+    }
+
+    /// Executes `mmap` with these arguments, but with `file` instead of the descriptor. Code of a private mapping gets its traps.
+    ///
+    /// # Errors
+    /// If the process cannot open the file, or is gone. The inner error is that of `mmap`.
+    pub fn map(
+        &mut self,
+        mut arguments: [u64; 6],
+        file: Option<&File>,
+        is_writable: bool,
+        tracer: &Tracer,
+    ) -> Result<Result<u64, Errno>, Error> {
+        let Some(file) = file else { return self.call(libc::SYS_mmap, arguments) };
+        let path = format!("/proc/{}/fd/{}\0", std::process::id(), file.as_raw_fd());
+        let access = if is_writable { libc::O_RDWR } else { libc::O_RDONLY };
+        let open = [libc::AT_FDCWD as u64, tracer.argument(path.as_bytes())?, access as u64, 0, 0, 0];
+        let opened = self.call(libc::SYS_openat, open)?;
+        arguments[4] = opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
+        let mapped = self.call(libc::SYS_mmap, arguments)?;
+        _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
+        let [_, len, access, flags, _, offset] = arguments;
+        let is_private_code = access as i32 & libc::PROT_EXEC != 0 && flags as i32 & libc::MAP_SHARED == 0;
+        if let (Ok(address), true) = (mapped, is_private_code)
+            && let Some(image) = Image::of(file)
+        {
+            image.patch_mapped(self.memory(), address, &(offset..offset + len))?;
+        }
+        Ok(mapped)
+    }
+
+    /// Lets the thread make a real call. Its registers stay as they are.
+    fn call(&self, number: i64, arguments: [u64; 6]) -> Result<Result<u64, Errno>, Error> {
+        let mut registers = self.registers.calling(arch::REAL_CALL, number, arguments);
+        loop {
+            let status;
+            (status, registers) = self.run_from(&registers)?;
+            match status {
+                Status::Call => return Ok(result(registers.real_result())),
+                Status::Signal(libc::SIGSEGV) => return Err(Error::Other("use the shared page", Errno::EFAULT)),
+                Status::Signal(_) => {}
+            }
+        }
+    }
+
+    /// The same before the process has the shared pages and the filter. It borrows the first instructions of the program.
+    pub(crate) fn call_before_filter(
+        &mut self,
+        number: i64,
+        arguments: [u64; 6],
+    ) -> Result<Result<u64, Errno>, Error> {
+        let (memory, address) = (self.memory(), self.registers.instruction_pointer());
+        let old = memory.patch(address, arch::CALL_AND_BREAK).map_err(Error::Ptrace)?;
+        let (mut status, mut registers) = self.run_from(&self.registers.calling(address, number, arguments))?;
+        while status != Status::Signal(libc::SIGTRAP) {
+            (status, registers) = self.run_from(&registers)?;
+        }
+        memory.poke(address, old).map_err(Error::Ptrace)?;
+        Ok(result(registers.result()))
+    }
+
+    fn run_from(&self, registers: &Registers) -> Result<(Status, Registers), Error> {
+        registers.store(self.id).and_then(|()| ptrace::cont(self.id, None)).map_err(|_| Error::Lost)?;
+        Ok((self.process.wait(self.id)?, self.real_registers()?))
+    }
+
+    /// Executes one instruction. Returns `false` if it has failed.
+    pub(crate) fn step(&mut self) -> Result<bool, Error> {
+        self.registers.store(self.id).map_err(|_| Error::Lost)?;
+        loop {
+            ptrace::step(self.id, None).map_err(|_| Error::Lost)?;
+            let status = self.process.wait(self.id)?;
+            if status != Status::Signal(libc::SIGPROF) {
+                self.registers = self.real_registers()?;
+                return Ok(status == Status::Signal(libc::SIGTRAP));
+            }
+        }
+    }
+
+    fn real_registers(&self) -> Result<Registers, Error> {
+        Registers::load(self.id).map_err(|_| Error::Lost)
+    }
+
+    /// `None` if no instruction of the thread has caused the signal.
+    #[allow(unsafe_code, reason = "the address is in a union")]
+    fn fault(&self, signal: i32) -> Result<Option<Fault>, Error> {
+        if ![libc::SIGSEGV, libc::SIGBUS, libc::SIGILL, libc::SIGFPE, libc::SIGTRAP].contains(&signal) {
+            return Ok(None);
+        }
+        let info = ptrace::getsiginfo(self.id).map_err(|_| Error::Lost)?;
+        // SAFETY: Linux has filled the whole structure, and these signals have an address.
+        let address = unsafe { info.si_addr() } as u64;
+        Ok((info.si_code > 0).then_some(Fault { signal, code: info.si_code, address }))
+    }
+
+    /// Waits until a thread that is ending is gone.
+    pub(crate) fn reap(id: Pid) {
+        while wait_for(id).is_some() {}
+    }
+}
+
+fn result(value: u64) -> Result<u64, Errno> {
+    match value as i64 {
+        error @ -4095..0 => Err(Errno::from_raw(-error as i32)),
+        _ => Ok(value),
+    }
+}
+
+/// Waits for one thread, and never for another child of this process. `None` if it has ended.
+#[allow(unsafe_code, reason = "nix cannot decode a stop for a real-time signal")]
+fn wait_for(id: Pid) -> Option<i32> {
+    let mut status = 0;
+    loop {
+        // SAFETY: the pointer is to a live integer.
+        match Errno::result(unsafe { libc::waitpid(id.as_raw(), &raw mut status, libc::__WALL) }) {
+            Ok(_) if libc::WIFSTOPPED(status) => return Some(status),
+            Err(Errno::EINTR) => {}
+            _ => return None,
+        }
+    }
+}
+
+#[allow(unsafe_code, reason = "nix lacks this request")]
+fn unblock_signals(id: Pid) -> Result<(), Error> {
+    let none = 0_u64;
+    // SAFETY: the request reads eight bytes from a live integer.
+    let result = unsafe { libc::ptrace(libc::PTRACE_SETSIGMASK, id.as_raw(), 8, &raw const none) };
+    Errno::result(result).map(drop).map_err(Error::Ptrace)
+}
