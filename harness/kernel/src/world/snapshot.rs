@@ -75,7 +75,9 @@ impl<S: System> World<S> {
         });
         let status = if self.hosts.is_down(host as u32) {
             HostStatus::Down
-        } else if self.hosts.is_free(host as u32, self.now()) {
+        } else if self.hosts.is_free(host as u32, self.now())
+            && self.hosts.process_paused_by(host as u32).is_none()
+        {
             HostStatus::Ready
         } else {
             HostStatus::Waiting
@@ -142,6 +144,7 @@ fn describe<S: System>(input: &Input<S>) -> String {
         Input::Message { from, message } => describe_message(*from, message),
         Input::Timer(timer, _) => panics::format(format_args!("timer {timer:?}")),
         Input::Synced(_, result) => format!("completed sync: {result:?}"),
+        Input::Host(event) => format!("{event:?}"),
         Input::Invoke(op) => panics::format(format_args!("operation {op}")),
     }
 }
@@ -158,8 +161,8 @@ fn by_arrival(mut messages: Vec<(Key, String)>) -> Vec<(Time, String)> {
 fn files(disk: &Disk) -> Vec<FileSnapshot> {
     let file = |name: &str| FileSnapshot {
         name: name.to_owned(),
-        cached: disk.cached(name).map_or(0, <[u8]>::len),
-        durable: disk.durable(name).map(<[u8]>::len),
+        cached: disk.file(name).map_or(0, |file| disk.len(file) as usize),
+        durable: disk.durable_len(name).map(|len| len as usize),
     };
     disk.names().map(file).collect()
 }
