@@ -74,8 +74,10 @@ impl Image {
             .map(|(_, path)| OsStr::from_bytes(path.strip_suffix(&[0]).unwrap_or(&path)).into());
         let functions = content(abi::PT_GNU_EH_FRAME);
         // Sections are more exact: a segment of code can contain constants.
-        let sections = elf.section_headers().iter().filter(|it| it.sh_flags & u64::from(abi::SHF_EXECINSTR) != 0);
-        let mut code: Vec<_> = sections.map(|it| it.sh_offset..it.sh_offset.saturating_add(it.sh_size)).collect();
+        let sections =
+            elf.section_headers().iter().filter(|it| it.sh_flags & u64::from(abi::SHF_EXECINSTR) != 0);
+        let mut code: Vec<_> =
+            sections.map(|it| it.sh_offset..it.sh_offset.saturating_add(it.sh_size)).collect();
         if code.is_empty() {
             code.extend(segments.iter().filter(|segment| is_code(segment)).map(bytes_of));
         }
@@ -134,7 +136,9 @@ impl Image {
 
 fn patch(memory: Memory, addresses: impl Iterator<Item = u64>) -> Result<(), Error> {
     for address in addresses {
-        memory.patch(address, arch::TRAP).map_err(|errno| Error::Other("change the code of a program", errno))?;
+        memory
+            .patch(address, arch::TRAP)
+            .map_err(|errno| Error::Other("change the code of a program", errno))?;
     }
     Ok(())
 }

@@ -21,7 +21,8 @@ impl Memory {
     pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<(), Errno> {
         let len = buffer.len();
         let remote = [RemoteIoVec { base: address as usize, len }];
-        let is_whole = len == 0 || process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &remote) == Ok(len);
+        let is_whole =
+            len == 0 || process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &remote) == Ok(len);
         is_whole.then_some(()).ok_or(Errno::EFAULT)
     }
 
@@ -111,7 +112,8 @@ impl Memory {
     #[must_use]
     pub fn resident(self) -> u64 {
         let text = std::fs::read_to_string(format!("/proc/{}/statm", self.0)).unwrap_or_default();
-        let pages = |index| text.split(' ').nth(index).and_then(|field| field.parse::<u64>().ok()).unwrap_or(0);
+        let pages =
+            |index| text.split(' ').nth(index).and_then(|field| field.parse::<u64>().ok()).unwrap_or(0);
         pages(1).saturating_sub(pages(2)) * PAGE
     }
 }

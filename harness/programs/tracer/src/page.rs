@@ -75,7 +75,10 @@ impl Tracer {
         const WHAT: &str = "create shared memory";
         let failed = |errno| Error::Other(WHAT, errno);
         let pages = File::from(memfd_create(c"stormglass-clock", MFdFlags::MFD_CLOEXEC).map_err(failed)?);
-        pages.set_len(2 * PAGE).and_then(|()| pages.write_all_at(&vdso::page(), 0)).map_err(Error::io(WHAT))?;
+        pages
+            .set_len(2 * PAGE)
+            .and_then(|()| pages.write_all_at(&vdso::page(), 0))
+            .map_err(Error::io(WHAT))?;
         let len = NonZeroUsize::new(PAGE as usize).expect("a page is not empty");
         let access = ProtFlags::PROT_READ | ProtFlags::PROT_WRITE;
         // SAFETY: Linux chooses the address, so the mapping replaces nothing.

@@ -61,7 +61,8 @@ impl Tracer {
         let filter = filter::instructions();
         let header = [filter.len() as u64 / 8, self.argument(&[])? + 16].map(u64::to_ne_bytes);
         let address = self.argument(&[header.as_flattened(), &filter].concat())?;
-        let arguments = [libc::SECCOMP_SET_MODE_FILTER.into(), libc::SECCOMP_FILTER_FLAG_SPEC_ALLOW, address, 0, 0, 0];
+        let arguments =
+            [libc::SECCOMP_SET_MODE_FILTER.into(), libc::SECCOMP_FILTER_FLAG_SPEC_ALLOW, address, 0, 0, 0];
         thread.call_before_filter(libc::SYS_seccomp, arguments)?.map_err(Error::Seccomp)?;
 
         let (memory, stack) = (thread.memory(), thread.registers().stack_pointer());
@@ -134,7 +135,8 @@ fn execute(pages: &File, program: &Program<'_>) -> Result<Pid, Error> {
     let flags = libc::CLONE_VM | libc::CLONE_VFORK | libc::SIGCHLD;
     // SAFETY: the child runs on its own aligned stack of 64 KiB, which outlives it. It only makes system calls: it takes no lock,
     // does not allocate and does not panic.
-    let pid = unsafe { libc::clone(start, stack.as_mut_ptr_range().end.cast(), flags, (&raw mut child).cast()) };
+    let pid =
+        unsafe { libc::clone(start, stack.as_mut_ptr_range().end.cast(), flags, (&raw mut child).cast()) };
     let pid = Pid::from_raw(Errno::result(pid).map_err(|errno| Error::Other("start a process", errno))?);
     match child.error {
         None => Ok(pid),

@@ -30,7 +30,8 @@ impl Thread {
         if self.round(steps)?.as_ref() != Some(&round) || self.other_state() != before {
             return Ok(None);
         }
-        let smallest = (0..round.len()).min_by_key(|&index| round[index].words()).expect("a round has a step");
+        let smallest =
+            (0..round.len()).min_by_key(|&index| round[index].words()).expect("a round has a step");
         for _ in 0..=smallest {
             self.step()?;
         }

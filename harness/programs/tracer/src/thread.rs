@@ -193,7 +193,8 @@ impl Thread {
         let access = if is_writable { libc::O_RDWR } else { libc::O_RDONLY };
         let open = [libc::AT_FDCWD as u64, tracer.argument(path.as_bytes())?, access as u64, 0, 0, 0];
         let opened = self.call(libc::SYS_openat, open)?;
-        arguments[4] = opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
+        arguments[4] =
+            opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
         let mapped = self.call(libc::SYS_mmap, arguments)?;
         _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
         let [_, len, access, flags, _, offset] = arguments;
@@ -214,7 +215,9 @@ impl Thread {
             (status, registers) = self.run_from(&registers)?;
             match status {
                 Status::Call => return Ok(result(registers.real_result())),
-                Status::Signal(libc::SIGSEGV) => return Err(Error::Other("use the shared page", Errno::EFAULT)),
+                Status::Signal(libc::SIGSEGV) => {
+                    return Err(Error::Other("use the shared page", Errno::EFAULT));
+                }
                 Status::Signal(_) => {}
             }
         }
@@ -228,7 +231,8 @@ impl Thread {
     ) -> Result<Result<u64, Errno>, Error> {
         let (memory, address) = (self.memory(), self.registers.instruction_pointer());
         let old = memory.patch(address, arch::CALL_AND_BREAK).map_err(Error::Ptrace)?;
-        let (mut status, mut registers) = self.run_from(&self.registers.calling(address, number, arguments))?;
+        let (mut status, mut registers) =
+            self.run_from(&self.registers.calling(address, number, arguments))?;
         while status != Status::Signal(libc::SIGTRAP) {
             (status, registers) = self.run_from(&registers)?;
         }

@@ -28,7 +28,10 @@ pub(crate) fn must_trap(code: &[u8], index: usize, begins_with_function: bool) -
     let mut found = false;
     while decoder.position() < end {
         let (position, instruction) = (decoder.position(), decoder.decode().code());
-        if !begins_with_function && position + PLAUSIBLE >= index && is_implausible(instruction, code[position]) {
+        if !begins_with_function
+            && position + PLAUSIBLE >= index
+            && is_implausible(instruction, code[position])
+        {
             return false;
         }
         found |= position == index;
@@ -52,7 +55,12 @@ pub(crate) enum Trapped {
 }
 
 /// Executes the instruction that the trap has replaced. The counter of cycles counts nanoseconds of virtual time.
-pub(crate) fn execute_trapped(registers: &mut Registers, memory: Memory, fault: Fault, clock: &Clock) -> Trapped {
+pub(crate) fn execute_trapped(
+    registers: &mut Registers,
+    memory: Memory,
+    fault: Fault,
+    clock: &Clock,
+) -> Trapped {
     let real = &mut registers.0;
     if (fault.signal, fault.code) != (libc::SIGSEGV, libc::SI_KERNEL) {
         return Trapped::No;

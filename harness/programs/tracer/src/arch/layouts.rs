@@ -26,7 +26,8 @@ impl Stat {
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let (mode, owner) = (u64::from(self.mode), u64::from(self.owner));
-        let mut words = vec![self.device, self.inode, self.links, mode | owner << 32, owner, self.special_device];
+        let mut words =
+            vec![self.device, self.inode, self.links, mode | owner << 32, owner, self.special_device];
         words.extend([self.len, 4096, self.blocks()]);
         for time in self.times {
             words.extend([time.div_euclid(1_000_000_000) as u64, time.rem_euclid(1_000_000_000) as u64]);

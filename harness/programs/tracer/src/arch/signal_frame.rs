@@ -120,6 +120,7 @@ fn transfer_extended_state(request: impl Into<i64>, thread: Pid, state: &mut [u8
     const NT_X86_XSTATE: usize = 0x202;
     let mut vector = libc::iovec { iov_base: state.as_mut_ptr().cast(), iov_len: state.len() };
     // SAFETY: both requests read or write at most `iov_len` bytes of `state`, and store their number in `vector`.
-    let result = unsafe { libc::ptrace(request.into() as _, thread.as_raw(), NT_X86_XSTATE, &raw mut vector) };
+    let result =
+        unsafe { libc::ptrace(request.into() as _, thread.as_raw(), NT_X86_XSTATE, &raw mut vector) };
     Errno::result(result).map(|_| vector.iov_len)
 }

@@ -1,0 +1,228 @@
+//! System calls. Each area has a table of its calls at the top of its file. A call in no table is refused.
+//!
+//! A call that would block returns what it waits for. The scheduler executes it again when that has happened, when its deadline has
+//! passed, or when a signal interrupts it. [`Progress`] has what it must remember in between.
+
+mod addresses;
+mod attributes;
+mod buffers;
+mod call;
+mod clone;
+mod descriptor;
+mod file;
+mod futex;
+mod io;
+mod lock;
+mod machine;
+mod memory;
+mod message;
+mod name;
+mod open;
+mod poll;
+mod process;
+mod signal;
+mod socket;
+mod socket_options;
+mod time;
+mod timer;
+
+use std::fmt::Write;
+
+use nix::errno::Errno;
+use stormglass_core::disk::SyncId;
+use syscalls::Sysno;
+
+use crate::clock::Deadline;
+use crate::descriptors::{self, FileId};
+use crate::fs::Lock;
+use crate::interface::{Failure, Notice};
+use crate::os::Os;
+use crate::readiness::Edges;
+use crate::tasks::futex::Key;
+use crate::tasks::{Id, State, signals};
+use call::Call;
+
+/// The tables, with the most frequent calls first.
+const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 19] = [
+    io::execute,
+    poll::execute,
+    futex::execute,
+    time::execute,
+    descriptor::execute,
+    message::execute,
+    open::execute,
+    attributes::execute,
+    signal::execute,
+    file::execute,
+    socket::execute,
+    socket_options::execute,
+    memory::execute,
+    process::execute,
+    name::execute,
+    lock::execute,
+    timer::execute,
+    clone::execute,
+    machine::execute,
+];
+
+type Outcome = Result<u64, Abort>;
+
+/// Why a call has no ordinary result.
+#[derive(Debug)]
+pub(crate) enum Abort {
+    Error(Errno),
+    Blocked(Wait),
+    /// The thread makes the call again after a signal.
+    Restart,
+    /// The call has replaced the registers of its thread.
+    NoResult,
+    /// The call is not in this table.
+    Unknown,
+    Failed(Failure),
+}
+
+impl From<Errno> for Abort {
+    fn from(errno: Errno) -> Abort {
+        Abort::Error(errno)
+    }
+}
+
+impl From<stormglass_tracer::Error> for Abort {
+    fn from(error: stormglass_tracer::Error) -> Abort {
+        Abort::Failed(error.into())
+    }
+}
+
+/// A call that a thread has made, and that has not returned.
+#[derive(Debug)]
+pub(crate) struct Pending {
+    number: u64,
+    arguments: [u64; 6],
+    pub(crate) wait: Option<Wait>,
+    pub(crate) progress: Progress,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Progress {
+    /// Whether the call has blocked before.
+    is_repeated: bool,
+    pub(crate) deadline: Option<Deadline>,
+    /// How much it has done: bytes, or a value that the call defines.
+    pub(crate) done: u64,
+    /// The file on which it waits. It stays open even if another thread closes its descriptor.
+    file: Option<FileId>,
+    syncs: Vec<SyncId>,
+}
+
+/// What a blocked call waits for, apart from its deadline.
+#[derive(Clone, Debug)]
+pub(crate) enum Wait {
+    Time,
+    /// Events of `poll`.
+    File(FileId, i16),
+    Descriptors(Vec<(i32, i16)>),
+    /// Other edges of a file.
+    Edge(FileId, Edges),
+    /// Another value of [`Files::changes`](descriptors::Files::changes).
+    Change(u64),
+    /// Another value of [`Tasks::changes`](crate::tasks::Tasks::changes).
+    Children(u64),
+    Futex {
+        key: Key,
+        bits: u32,
+        ticket: u64,
+    },
+    Signals(signals::Set),
+    Lock(Lock),
+    Syncs(Vec<SyncId>),
+    /// This child executes a program or ends.
+    Vfork(Id),
+}
+
+impl Wait {
+    pub(crate) const fn is_interruptible(&self) -> bool {
+        !matches!(self, Wait::Syncs(_) | Wait::Vfork(_))
+    }
+}
+
+impl Pending {
+    pub(crate) fn new(number: u64, arguments: [u64; 6]) -> Pending {
+        Pending { number, arguments, wait: None, progress: Progress::default() }
+    }
+}
+
+impl Progress {
+    /// The call has returned, or its thread has ended.
+    pub(crate) fn end(self, os: &mut Os) {
+        if let Some(file) = self.file {
+            descriptors::release(os, file);
+        }
+    }
+}
+
+/// Executes the call of a thread, for the first time or again.
+pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failure> {
+    let Pending { number, arguments, progress, .. } = pending;
+    let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
+    let mut outcomes = name
+        .iter()
+        .flat_map(|&name| AREAS.map(|area| (area, name)))
+        .map(|(area, name)| area(&mut call, name));
+    let outcome = match outcomes.find(|outcome| !matches!(outcome, Err(Abort::Unknown))) {
+        Some(outcome) => outcome,
+        None => call.refuse(
+            name.map_or_else(|| format!("system call {number}"), |name| name.to_string()),
+            Errno::ENOSYS,
+        ),
+    };
+    if call.os.config.traces_calls
+        && !(call.progress.is_repeated && matches!(outcome, Err(Abort::Blocked(_))))
+    {
+        let line = describe(&call, name, &outcome);
+        call.os.report.notices.push(Notice::Call(line));
+    }
+    let (mut progress, restarts) = (call.progress, matches!(outcome, Err(Abort::Restart)));
+    let result = match outcome {
+        Err(Abort::Failed(failure)) => return Err(failure),
+        Err(Abort::Blocked(wait)) if os.tasks.threads.contains_key(&id) => {
+            progress.is_repeated = true;
+            os.tasks.thread_mut(id).state =
+                State::Calling(Pending { number, arguments, wait: Some(wait), progress });
+            return Ok(());
+        }
+        Ok(value) => Some(value),
+        Err(Abort::Error(errno)) => Some(-(errno as i64) as u64),
+        Err(_) => None,
+    };
+    progress.end(os);
+    // Addresses depend on the version of the real Linux.
+    let shown = result.map_or(0, |result| result as i64).min(i32::MAX.into());
+    os.report.digest_word((number << 48 | (id as u64) << 32) ^ shown as u64);
+    if let Some(thread) = os.tasks.threads.get_mut(&id) {
+        match result {
+            Some(result) => thread.real.registers_mut().set_result(result),
+            None if restarts => thread.real.registers_mut().repeat_call(number),
+            None => {}
+        }
+        if !matches!(name, Some(Sysno::sched_yield)) {
+            thread.yields = 0;
+        }
+    }
+    Ok(())
+}
+
+/// `102 openat(0xffffff9c, 0x4a1f20, 0x80000) "/data/log" = 3`.
+fn describe(call: &Call<'_>, name: Option<Sysno>, outcome: &Outcome) -> String {
+    let [a, b, c, ..] = call.arguments;
+    let name = name.map_or("unknown", |name| name.name());
+    let mut line = format!("{} {name}({a:#x}, {b:#x}, {c:#x}){}", call.thread, call.shown);
+    _ = match outcome {
+        Ok(value @ ..0x1_0000_0000) => write!(line, " = {value}"),
+        Ok(address) => write!(line, " = {address:#x}"),
+        Err(Abort::Error(errno)) => write!(line, " = {errno:?}"),
+        Err(Abort::Blocked(_)) => write!(line, " waits"),
+        Err(Abort::Restart) => write!(line, " is interrupted"),
+        Err(_) => Ok(()),
+    };
+    line
+}

@@ -1,0 +1,100 @@
+//! The call `futex`.
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::call::{Call, OnSignal};
+use super::{Abort, Outcome, Wait};
+use crate::clock::{Base, Deadline};
+use crate::tasks::futex::{self, ANY_BITS, Key};
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, ..] = call.arguments;
+    match number {
+        Sysno::futex => operate(call),
+        Sysno::set_robust_list if second != 24 => Err(Errno::EINVAL.into()),
+        Sysno::set_robust_list => {
+            call.own_thread().robust_list = first;
+            Ok(0)
+        }
+        Sysno::set_tid_address => {
+            call.own_thread().id_address = first;
+            Ok(call.thread as u64)
+        }
+        _ => Err(Abort::Unknown),
+    }
+}
+
+fn operate(call: &mut Call<'_>) -> Outcome {
+    let [address, operation, value, fourth, other_address, last] = call.arguments;
+    let (flags, bits) = (operation as i32, last as u32);
+    let key = |address: u64| match address % 4 {
+        0 => Ok(futex::key(&call.os.tasks, call.process, address, flags & libc::FUTEX_PRIVATE_FLAG != 0)),
+        _ => Err(Errno::EINVAL),
+    };
+    let (key, other) = (key(address)?, key(other_address));
+    let wake = |call: &mut Call<'_>, key: Key, bits: u32, most: u64| {
+        futex::wake(&mut call.os.tasks, key, bits, (most as i32).max(1) as usize, None) as u64
+    };
+    match flags & libc::FUTEX_CMD_MASK {
+        libc::FUTEX_WAIT_BITSET | libc::FUTEX_WAKE_BITSET if bits == 0 => Err(Errno::EINVAL.into()),
+        libc::FUTEX_WAKE => Ok(wake(call, key, ANY_BITS, value)),
+        libc::FUTEX_WAKE_BITSET => Ok(wake(call, key, bits, value)),
+        libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if call.progress.done > 0 => Ok(0),
+        libc::FUTEX_WAIT => wait(call, key, ANY_BITS, None),
+        libc::FUTEX_WAIT_BITSET if flags & libc::FUTEX_CLOCK_REALTIME != 0 => {
+            wait(call, key, bits, Some(Base::Wall))
+        }
+        libc::FUTEX_WAIT_BITSET => wait(call, key, bits, Some(Base::Monotonic)),
+        libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE if (value as i32) < 0 || (fourth as i32) < 0 => {
+            Err(Errno::EINVAL.into())
+        }
+        libc::FUTEX_CMP_REQUEUE if call.read_int(address)? != last as i32 => Err(Errno::EAGAIN.into()),
+        libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
+            let (other, tasks) = (other?, &mut call.os.tasks);
+            let woken = futex::wake(tasks, key, ANY_BITS, value as u32 as usize, None);
+            Ok((woken + futex::wake(tasks, key, ANY_BITS, fourth as u32 as usize, Some(other))) as u64)
+        }
+        libc::FUTEX_WAKE_OP => {
+            let (other, wakes_other) = (other?, change_word(call, other_address, bits)?);
+            Ok(wake(call, key, ANY_BITS, value)
+                + if wakes_other { wake(call, other, ANY_BITS, fourth) } else { 0 })
+        }
+        command => call.refuse(format!("futex operation {command}"), Errno::ENOSYS),
+    }
+}
+
+/// The timeout is a moment on the clock `base`, or else a span.
+fn wait(call: &mut Call<'_>, key: Key, bits: u32, base: Option<Base>) -> Outcome {
+    let [address, _, value, timeout, ..] = call.arguments;
+    if !call.progress.is_repeated {
+        match (call.span(timeout, 1)?, base) {
+            (Some(at), Some(base)) => call.set_deadline(Deadline(base, at)),
+            (span, _) => call.set_timeout(span),
+        }
+        if call.read_int(address)? != value as i32 {
+            return Err(Errno::EAGAIN.into());
+        }
+    }
+    if call.has_timed_out() {
+        return Err(Errno::ETIMEDOUT.into());
+    }
+    call.os.tasks.tickets += 1;
+    let ticket = call.os.tasks.tickets;
+    call.block(
+        Wait::Futex { key, bits, ticket },
+        if timeout == 0 { OnSignal::Restarts } else { OnSignal::Fails },
+    )
+}
+
+/// Executes the operation of `FUTEX_WAKE_OP`, and returns the result of its comparison.
+fn change_word(call: &Call<'_>, address: u64, encoded: u32) -> Result<bool, Errno> {
+    let (operand, compared) = ((encoded << 8) as i32 >> 20, (encoded << 20) as i32 >> 20);
+    let operand = if encoded >> 31 == 0 { operand } else { 1 << (operand & 31) };
+    let old = call.read_int(address)?;
+    let new = [operand, old.wrapping_add(operand), old | operand, old & !operand, old ^ operand];
+    call.write_int(address, *new.get(encoded as usize >> 28 & 7).ok_or(Errno::ENOSYS)?)?;
+    let results =
+        [old == compared, old != compared, old < compared, old <= compared, old > compared, old >= compared];
+    results.get(encoded as usize >> 24 & 15).copied().ok_or(Errno::ENOSYS)
+}

@@ -1,0 +1,250 @@
+//! Reads and writes of every kind of open file.
+
+use libc::{POLLIN, POLLOUT};
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::buffers::Buffers;
+use super::call::{Call, OnSignal};
+use super::{Abort, Outcome, Wait, file, message, socket_options};
+use crate::descriptors::{self, FileId, Object};
+use crate::fs::Device;
+use crate::interface::Notice;
+use crate::tasks::signals::{self, Info, Target};
+
+/// The supervisor copies at most this many bytes at once.
+pub(super) const CHUNK: usize = 256 << 10;
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [descriptor, address, count, offset, _, flags] = call.arguments;
+    let (one, vector) =
+        (|| Buffers::one(address, count), |call: &Call<'_>| Buffers::vector(call.memory, address, count));
+    let optional = Some(offset).filter(|&offset| offset as i64 != -1);
+    match number {
+        Sysno::read => read(call, descriptor, &one(), None),
+        Sysno::write => write(call, descriptor, &one(), None),
+        Sysno::readv => read(call, descriptor, &vector(call)?, None),
+        Sysno::writev => write(call, descriptor, &vector(call)?, None),
+        Sysno::pread64 => read(call, descriptor, &one(), Some(offset)),
+        Sysno::pwrite64 => write(call, descriptor, &one(), Some(offset)),
+        Sysno::preadv => read(call, descriptor, &vector(call)?, Some(offset)),
+        Sysno::pwritev => write(call, descriptor, &vector(call)?, Some(offset)),
+        Sysno::preadv2 | Sysno::pwritev2 if flags != 0 => {
+            call.refuse(format!("{number} with flags"), Errno::EOPNOTSUPP)
+        }
+        Sysno::preadv2 => read(call, descriptor, &vector(call)?, optional),
+        Sysno::pwritev2 => write(call, descriptor, &vector(call)?, optional),
+        Sysno::sendfile => send_file(call),
+        _ => Err(Abort::Unknown),
+    }
+}
+
+/// The file of a read or write. With an offset, it must have one.
+fn file_at(call: &Call<'_>, descriptor: u64, offset: Option<u64>) -> Result<FileId, Errno> {
+    if offset.is_some_and(|offset| (offset as i64) < 0) {
+        return Err(Errno::EINVAL);
+    }
+    let id = call.file(descriptor)?;
+    let seeks =
+        matches!(call.open(id).object, Object::File { .. } | Object::Folder { .. } | Object::Device(_));
+    if offset.is_some() && !seeks { Err(Errno::ESPIPE) } else { Ok(id) }
+}
+
+fn read(call: &mut Call<'_>, descriptor: u64, buffers: &Buffers, offset: Option<u64>) -> Outcome {
+    let id = file_at(call, descriptor, offset)?;
+    match call.open(id).object {
+        _ if !call.open(id).can_read() => Err(Errno::EBADF.into()),
+        Object::File { .. } => file::read(call, id, buffers, offset),
+        Object::Inet(_) | Object::Unix(_) if buffers.len() == 0 => Ok(0),
+        Object::Inet(_) | Object::Unix(_) => {
+            message::receive(call, id, buffers, 0).map(|received| received.len)
+        }
+        _ => match take(call, id, buffers.len()) {
+            Ok(bytes) => {
+                call.show_data(&bytes);
+                Ok(buffers.write(call.memory, 0, &bytes).map(|()| bytes.len() as u64)?)
+            }
+            Err(Errno::EAGAIN) => wait(call, id, POLLIN, 0),
+            Err(errno) => Err(errno.into()),
+        },
+    }
+}
+
+/// Takes at most `most` bytes from a file that is neither regular nor a socket.
+fn take(call: &mut Call<'_>, id: FileId, most: usize) -> Result<Vec<u8>, Errno> {
+    let os = &mut *call.os;
+    descriptors::fire_timers(os);
+    match &mut os.files.get_mut(id).object {
+        &mut Object::Pipe(pipe) => os.files.pipes[pipe].read(most),
+        Object::Device(Device::Null) => Ok(Vec::new()),
+        Object::Device(Device::Zero | Device::Full) => Ok(vec![0; most.min(1 << 25)]),
+        Object::Device(Device::Random) => Ok(os.random_bytes(most.min(1 << 25))),
+        Object::Folder { .. } => Err(Errno::EISDIR),
+        _ if most < 8 => Err(Errno::EINVAL),
+        Object::Counter { value: 0, .. } | Object::Timer { expirations: 0, .. } => Err(Errno::EAGAIN),
+        Object::Counter { value, is_semaphore, edges } => {
+            let taken = if *is_semaphore { 1 } else { *value };
+            *value -= taken;
+            edges.writable();
+            Ok(taken.to_ne_bytes().into())
+        }
+        Object::Timer { expirations, .. } => Ok(std::mem::take(expirations).to_ne_bytes().into()),
+        &mut Object::Signals(set) if most >= 128 => {
+            let taken =
+                std::iter::from_fn(|| signals::take(&mut os.tasks, call.thread, set)).take(most / 128);
+            let bytes: Vec<u8> = taken.flat_map(signal_record).collect();
+            if bytes.is_empty() { Err(Errno::EAGAIN) } else { Ok(bytes) }
+        }
+        _ => Err(Errno::EINVAL),
+    }
+}
+
+/// `struct signalfd_siginfo`.
+fn signal_record(info: Info) -> Vec<u8> {
+    let mut fields = [0; 32];
+    [fields[0], fields[2]] = [info.signal as u32, info.code as u32];
+    [fields[3], fields[4]] = [info.origin as u32, (info.origin >> 32) as u32];
+    match info.signal {
+        libc::SIGCHLD if info.code > 0 => fields[10] = info.value as u32,
+        _ => {
+            [fields[11], fields[12], fields[13]] =
+                [info.value as u32, info.value as u32, (info.value >> 32) as u32]
+        }
+    }
+    fields.into_iter().flat_map(u32::to_ne_bytes).collect()
+}
+
+fn write(call: &mut Call<'_>, descriptor: u64, buffers: &Buffers, offset: Option<u64>) -> Outcome {
+    let id = file_at(call, descriptor, offset)?;
+    match call.open(id).object {
+        _ if !call.open(id).can_write() => Err(Errno::EBADF.into()),
+        Object::File { .. } => file::write(call, id, buffers, offset),
+        Object::Inet(_) | Object::Unix(_) => {
+            message::send(call, id, buffers, 0, &message::Envelope::default())
+        }
+        _ => write_stream(call, id, buffers, 0, &mut |call, bytes| give(call, id, bytes)),
+    }
+}
+
+/// Writes all bytes with `give`, which takes as many as fit. `flags` are those of `send`.
+pub(super) fn write_stream(
+    call: &mut Call<'_>,
+    id: FileId,
+    buffers: &Buffers,
+    flags: i32,
+    give: &mut dyn FnMut(&mut Call<'_>, &[u8]) -> Result<usize, Errno>,
+) -> Outcome {
+    loop {
+        let done = call.progress.done as usize;
+        let given = buffers.read(call.memory, done, CHUNK.min(buffers.len() - done)).and_then(|bytes| {
+            let len = give(call, &bytes)?;
+            call.os.report.digest_bytes(&bytes[..len]);
+            call.show_data(&bytes[..len]);
+            Ok(len)
+        });
+        match given {
+            Ok(len) => call.progress.done += len as u64,
+            Err(Errno::EAGAIN) => return wait(call, id, POLLOUT, flags),
+            Err(_) if done > 0 => return Ok(done as u64),
+            Err(errno) => return Err(failed_write(call, errno, flags)),
+        }
+        if call.progress.done as usize == buffers.len()
+            || matches!(call.open(id).object, Object::Counter { .. })
+        {
+            return Ok(call.progress.done);
+        }
+        call.os.check_limits().map_err(Abort::Failed)?;
+    }
+}
+
+/// Sends `SIGPIPE` if the error calls for it.
+fn failed_write(call: &mut Call<'_>, errno: Errno, flags: i32) -> Abort {
+    if errno == Errno::EPIPE && flags & libc::MSG_NOSIGNAL == 0 {
+        signals::send(
+            call.os,
+            Target::Thread(call.thread),
+            Info::from_process(libc::SIGPIPE, libc::SI_USER, call.process),
+        );
+    }
+    errno.into()
+}
+
+/// Gives bytes to a file that is not regular, and returns how many it has taken.
+pub(super) fn give(call: &mut Call<'_>, id: FileId, bytes: &[u8]) -> Result<usize, Errno> {
+    let os = &mut *call.os;
+    match &mut os.files.get_mut(id).object {
+        &mut Object::Pipe(pipe) => os.files.pipes[pipe].write(bytes),
+        &mut Object::Inet(socket) => os.network.write(socket, bytes),
+        &mut Object::Unix(socket) => os.files.unix.send(socket, None, bytes, &[]),
+        &mut Object::Output(job, stream) => {
+            os.report.output += bytes.len() as u64;
+            os.report.notices.push(Notice::Output(job, stream, bytes.to_vec()));
+            Ok(bytes.len())
+        }
+        Object::Device(Device::Full) => Err(Errno::ENOSPC),
+        Object::Device(_) => Ok(bytes.len()),
+        Object::Counter { value, edges, .. } => {
+            let added = bytes.first_chunk().map(|it| u64::from_ne_bytes(*it)).filter(|&it| it != u64::MAX);
+            *value = value
+                .checked_add(added.ok_or(Errno::EINVAL)?)
+                .filter(|&it| it != u64::MAX)
+                .ok_or(Errno::EAGAIN)?;
+            edges.readable();
+            Ok(8)
+        }
+        _ => Err(Errno::EINVAL),
+    }
+}
+
+/// A transfer cannot continue now. It blocks, fails, or returns what it has done. `flags` are those of `send` and `recv`.
+pub(super) fn wait(call: &mut Call<'_>, id: FileId, events: i16, flags: i32) -> Outcome {
+    let option = if events == POLLIN { libc::SO_RCVTIMEO } else { libc::SO_SNDTIMEO };
+    let timeout =
+        socket_options::of(call, id).and_then(|it| it.get((libc::SOL_SOCKET, option))).filter(|&it| it > 0);
+    call.set_timeout(timeout);
+    let gives_up = !call.open(id).blocks() || flags & libc::MSG_DONTWAIT != 0 || call.has_timed_out();
+    match call.progress.done {
+        0 if gives_up => Err(Errno::EAGAIN.into()),
+        done @ 1.. if gives_up || call.is_interrupted() => Ok(done),
+        _ => {
+            // The file can have the event although this transfer cannot continue, if that needs more bytes or space.
+            let wait = match descriptors::readiness(call.os, call.thread, id) {
+                readiness if readiness.of(events) != 0 => Wait::Edge(id, readiness.edges),
+                _ => Wait::File(id, events),
+            };
+            call.hold(id);
+            call.block(wait, if timeout.is_some() { OnSignal::Fails } else { OnSignal::Restarts })
+        }
+    }
+}
+
+/// Copies one chunk. As in Linux, the caller must expect fewer bytes than it has asked for.
+fn send_file(call: &mut Call<'_>) -> Outcome {
+    let [output, input, offset_at, count, ..] = call.arguments;
+    let (input, output) = (call.any_file(input)?, call.file(output)?);
+    if !call.open(input).can_read() || !call.open(output).can_write() {
+        return Err(Errno::EBADF.into());
+    }
+    let (&Object::File { offset }, Some(inode)) = (&call.open(input).object, call.open(input).inode) else {
+        return Err(Errno::EINVAL.into());
+    };
+    let offset = if offset_at == 0 { offset } else { call.memory.words::<1>(offset_at)?[0] };
+    if (offset as i64) < 0 || call.open(output).flags & libc::O_APPEND != 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    let bytes = call.os.fs.read(inode, offset, (count as usize).min(4 * CHUNK))?;
+    let given = match call.open(output).object {
+        Object::File { .. } => file::write_bytes(call, output, &bytes, None).map(|()| bytes.len()),
+        _ => give(call, output, &bytes),
+    };
+    let len = match given {
+        Ok(len) => len as u64,
+        Err(Errno::EAGAIN) => return wait(call, output, POLLOUT, 0),
+        Err(errno) => return Err(failed_write(call, errno, 0)),
+    };
+    match offset_at {
+        0 => call.os.files.get_mut(input).object = Object::File { offset: offset + len },
+        _ => call.memory.write_words(offset_at, [offset + len])?,
+    }
+    Ok(len)
+}

@@ -1,0 +1,118 @@
+//! Creates, removes and changes names: folders, links and special files.
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::call::{Call, HERE, only};
+use super::{Abort, Outcome};
+use crate::fs::{Content, Folder, Kind, Renaming};
+use crate::paths::Follow;
+
+/// The descriptor of a folder, and the address of a path.
+type At = (u64, u64);
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, fourth, fifth, _] = call.arguments;
+    let done = match number {
+        Sysno::mkdir => make(call, (HERE, first), libc::S_IFDIR | second as u32 & 0o1777),
+        Sysno::mkdirat => make(call, (first, second), libc::S_IFDIR | third as u32 & 0o1777),
+        Sysno::mknod => make_special(call, (HERE, first), second as u32),
+        Sysno::mknodat => make_special(call, (first, second), third as u32),
+        Sysno::unlink => remove(call, (HERE, first), false),
+        Sysno::rmdir => remove(call, (HERE, first), true),
+        Sysno::unlinkat => remove(call, (first, second), only(third, libc::AT_REMOVEDIR)? != 0),
+        Sysno::rename => rename(call, (HERE, first), (HERE, second), 0),
+        Sysno::renameat => rename(call, (first, second), (third, fourth), 0),
+        Sysno::renameat2 => rename(call, (first, second), (third, fourth), fifth as u32),
+        Sysno::link => link(call, (HERE, first), (HERE, second), 0),
+        Sysno::linkat => link(call, (first, second), (third, fourth), fifth),
+        Sysno::symlink => symlink(call, first, (HERE, second)),
+        Sysno::symlinkat => symlink(call, first, (second, third)),
+        Sysno::readlink => return read_link(call, (HERE, first), second, third as i32),
+        Sysno::readlinkat => return read_link(call, (first, second), third, fourth as i32),
+        _ => return Err(Abort::Unknown),
+    };
+    Ok(done.map(|()| 0)?)
+}
+
+fn make(call: &mut Call<'_>, (folder, path): At, mode: u32) -> Result<(), Errno> {
+    let kind = match mode & libc::S_IFMT {
+        libc::S_IFDIR => Kind::Folder(Folder::default()),
+        libc::S_IFIFO => Kind::Fifo,
+        libc::S_IFSOCK => Kind::Socket,
+        _ => Kind::File(Content::Bytes(Vec::new())),
+    };
+    let (found, permissions) = (call.find(folder, path, Follow::Never)?, mode & !call.own_process().umask);
+    call.os.fs.create(found.free(mode & libc::S_IFMT == libc::S_IFDIR)?, kind, permissions).map(drop)
+}
+
+fn make_special(call: &mut Call<'_>, at: At, mode: u32) -> Result<(), Errno> {
+    match mode & libc::S_IFMT {
+        0 | libc::S_IFREG | libc::S_IFIFO | libc::S_IFSOCK => make(call, at, mode),
+        libc::S_IFCHR | libc::S_IFBLK | libc::S_IFDIR => Err(Errno::EPERM),
+        _ => Err(Errno::EINVAL),
+    }
+}
+
+fn remove(call: &mut Call<'_>, (folder, path): At, is_folder: bool) -> Result<(), Errno> {
+    let found = call.find(folder, path, Follow::Never)?;
+    match (&found.name[..], is_folder) {
+        (b"", true) => Err(Errno::EBUSY),
+        (b".", true) => Err(Errno::EINVAL),
+        (b"..", true) => Err(Errno::ENOTEMPTY),
+        _ if found.is_special() => Err(Errno::EISDIR),
+        _ if found.wants_folder && !call.os.fs.inode(found.existing()?).is_folder() => Err(Errno::ENOTDIR),
+        (name, _) => call.os.fs.remove((found.folder, name), is_folder),
+    }
+}
+
+fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Result<(), Errno> {
+    let renaming = match flags {
+        0 => Renaming::Replaces,
+        libc::RENAME_NOREPLACE => Renaming::Fails,
+        libc::RENAME_EXCHANGE => Renaming::Exchanges,
+        _ => return Err(Errno::EINVAL),
+    };
+    let (from, to) = (call.find(from.0, from.1, Follow::Never)?, call.find(to.0, to.1, Follow::Never)?);
+    if from.is_special() || to.is_special() {
+        return Err(if renaming == Renaming::Fails && !from.is_special() {
+            Errno::EEXIST
+        } else {
+            Errno::EBUSY
+        });
+    }
+    if (from.wants_folder || to.wants_folder) && !call.os.fs.inode(from.existing()?).is_folder() {
+        return Err(Errno::ENOTDIR);
+    }
+    call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming)
+}
+
+fn link(call: &mut Call<'_>, from: At, to: At, flags: u64) -> Result<(), Errno> {
+    let flags = only(flags, libc::AT_SYMLINK_FOLLOW | libc::AT_EMPTY_PATH)?;
+    let follow = if flags & libc::AT_SYMLINK_FOLLOW == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 };
+    let inode = call.find_at(from.0, from.1, flags | follow)?.ok_or(Errno::EXDEV)?;
+    let found = call.find(to.0, to.1, Follow::Never)?;
+    call.os.fs.link(inode, found.free(false)?)
+}
+
+fn symlink(call: &mut Call<'_>, target: u64, (folder, path): At) -> Result<(), Errno> {
+    let target = Some(call.path(target)?).filter(|target| !target.is_empty()).ok_or(Errno::ENOENT)?;
+    let found = call.find(folder, path, Follow::Never)?;
+    call.os.fs.create(found.free(false)?, Kind::Link(target), 0o777).map(drop)
+}
+
+fn read_link(call: &mut Call<'_>, (folder, path): At, address: u64, size: i32) -> Outcome {
+    if size <= 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    let is_empty = call.memory.array(path)? == [0];
+    let inode = call.find_at(folder, path, libc::AT_SYMLINK_NOFOLLOW | libc::AT_EMPTY_PATH)?;
+    let target = inode.and_then(|inode| match &call.os.fs.inode(inode).kind {
+        Kind::Link(target) => Some(target.clone()),
+        Kind::Proc(entry) => entry.target(call.os, call.process),
+        _ => None,
+    });
+    let mut target = target.ok_or(if is_empty { Errno::ENOENT } else { Errno::EINVAL })?;
+    target.truncate(size as usize);
+    Ok(call.memory.write(address, &target).map(|()| target.len() as u64)?)
+}

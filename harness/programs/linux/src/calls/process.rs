@@ -1,0 +1,196 @@
+//! The ids, groups and settings of processes, their end, and waiting for it.
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::call::{Call, OnSignal, only};
+use super::{Abort, Outcome, Wait};
+use crate::interface::Exit;
+use crate::tasks::signals::Info;
+use crate::tasks::{self, Family, Id};
+
+/// The options that say which kinds of children a wait means. There is only one kind.
+const KINDS: i32 = libc::__WALL | libc::__WCLONE | libc::__WNOTHREAD;
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, fourth, fifth, _] = call.arguments;
+    match number {
+        Sysno::getpid => Ok(call.process as u64),
+        Sysno::gettid => Ok(call.thread as u64),
+        Sysno::getppid => Ok(call.own_process().family.parent as u64),
+        Sysno::getpgrp => Ok(call.own_process().family.group as u64),
+        Sysno::getpgid => Ok(family(call, first as Id)?.group as u64),
+        Sysno::getsid => Ok(family(call, first as Id)?.session as u64),
+        Sysno::setpgid => set_group(call, first as Id, second as Id),
+        Sysno::setsid if call.os.tasks.families().any(|(_, it)| it.group == call.process) => {
+            Err(Errno::EPERM.into())
+        }
+        Sysno::setsid => {
+            let (id, family) = (call.process, &mut call.own_process().family);
+            (family.group, family.session) = (id, id);
+            Ok(id as u64)
+        }
+        Sysno::exit => {
+            tasks::end_thread(call.os, call.thread, first as u8);
+            Err(Abort::NoResult)
+        }
+        Sysno::exit_group => {
+            tasks::end_process(call.os, call.process, Exit::Status(first as u8));
+            Err(Abort::NoResult)
+        }
+        Sysno::wait4 => wait_for_status(call, first as Id, second, third, fourth),
+        Sysno::waitid => wait_for_info(call, (first as u32, second as Id), third, fourth, fifth),
+        Sysno::prlimit64 => limit(call, first as Id, second, third, fourth),
+        Sysno::getrlimit => limit(call, 0, first, 0, second),
+        Sysno::setrlimit => limit(call, 0, first, second, 0),
+        Sysno::prctl => control(call, first as i32, second),
+        Sysno::arch_prctl => {
+            let memory = call.memory;
+            Ok(call.own_thread().real.registers_mut().arch_prctl(first, second, memory).map(|()| 0)?)
+        }
+        _ => Err(Abort::Unknown),
+    }
+}
+
+fn family(call: &Call<'_>, id: Id) -> Result<Family, Errno> {
+    let wanted = if id == 0 { call.process } else { id };
+    call.os.tasks.families().find(|&(id, _)| id == wanted).map(|(_, family)| family).ok_or(Errno::ESRCH)
+}
+
+fn set_group(call: &mut Call<'_>, id: Id, group: Id) -> Outcome {
+    let id = if id == 0 { call.process } else { id };
+    let group = Some(if group == 0 { id } else { group }).filter(|&group| group > 0).ok_or(Errno::EINVAL)?;
+    let (target, session) = (family(call, id)?, call.own_process().family.session);
+    if id != call.process && target.parent != call.process {
+        return Err(Errno::ESRCH.into());
+    }
+    let exists =
+        group == id || call.os.tasks.families().any(|(_, it)| (it.group, it.session) == (group, session));
+    if target.session == id || target.session != session || !exists {
+        return Err(Errno::EPERM.into());
+    }
+    if let Some(process) = call.os.tasks.processes.get_mut(&id) {
+        process.family.group = group;
+    }
+    Ok(0)
+}
+
+fn wait_for_status(call: &mut Call<'_>, wanted: Id, status_at: u64, options: u64, usage_at: u64) -> Outcome {
+    let options = only(options, libc::WNOHANG | libc::WUNTRACED | libc::WCONTINUED | KINDS)? | libc::WEXITED;
+    let wanted = match wanted {
+        -1 => (libc::P_ALL, 0),
+        ..=0 => (libc::P_PGID, wanted.wrapping_neg()),
+        _ => (libc::P_PID, wanted),
+    };
+    let Some(info) = wait(call, wanted, options)? else { return Ok(0) };
+    let status = match info.code {
+        libc::CLD_EXITED => (info.value as i32) << 8,
+        libc::CLD_STOPPED => (info.value as i32) << 8 | 0x7f,
+        libc::CLD_CONTINUED => 0xffff,
+        _ => info.value as i32,
+    };
+    if status_at != 0 {
+        call.write_int(status_at, status)?;
+    }
+    call.write_optional(usage_at, [0; 18]).map(|_| (info.origin as u32).into())
+}
+
+fn wait_for_info(
+    call: &mut Call<'_>,
+    wanted: (u32, Id),
+    info_at: u64,
+    options: u64,
+    usage_at: u64,
+) -> Outcome {
+    const EVENTS: i32 = libc::WEXITED | libc::WSTOPPED | libc::WCONTINUED;
+    let options = only(options, EVENTS | libc::WNOHANG | libc::WNOWAIT | KINDS)?;
+    if options & EVENTS == 0 || wanted.0 > libc::P_PGID {
+        return Err(Errno::EINVAL.into());
+    }
+    let info = wait(call, wanted, options)?.unwrap_or_default();
+    call.write_optional(usage_at, [0; 18])?;
+    call.write_optional(info_at, info.words())
+}
+
+/// The next event of a child, as `waitid` selects it. `None` if there is none and the call must not wait.
+fn wait(call: &mut Call<'_>, (kind, wanted): (u32, Id), options: i32) -> Result<Option<Info>, Abort> {
+    let (group, has) =
+        (if wanted == 0 { call.own_process().family.group } else { wanted }, |option| options & option != 0);
+    let is_meant = |id: Id, family: Family| match kind {
+        libc::P_PID => id == wanted,
+        libc::P_PGID => family.group == group,
+        _ => true,
+    };
+    let tasks = &mut call.os.tasks;
+    let children =
+        tasks.families().filter(|&(id, family)| family.parent == call.process && is_meant(id, family));
+    let children: Vec<Id> = children.map(|(id, _)| id).collect();
+    for &id in &children {
+        let info = match (tasks.zombies.get(&id), tasks.processes.get(&id).and_then(|it| it.unreported)) {
+            (Some(&(_, exit)), _) if has(libc::WEXITED) => Info::of_exit(libc::SIGCHLD, id, exit),
+            (_, Some(libc::SIGCONT)) if has(libc::WCONTINUED) => {
+                Info::of_child(libc::SIGCHLD, libc::CLD_CONTINUED, id, libc::SIGCONT)
+            }
+            (_, Some(signal)) if signal != libc::SIGCONT && has(libc::WSTOPPED) => {
+                Info::of_child(libc::SIGCHLD, libc::CLD_STOPPED, id, signal)
+            }
+            _ => continue,
+        };
+        if !has(libc::WNOWAIT) && tasks.zombies.remove(&id).is_none() {
+            tasks.process_mut(id).unreported = None;
+        }
+        return Ok(Some(info));
+    }
+    match tasks.changes {
+        _ if children.is_empty() => Err(Errno::ECHILD.into()),
+        _ if has(libc::WNOHANG) => Ok(None),
+        changes => call.block(Wait::Children(changes), OnSignal::Restarts).map(|_| None),
+    }
+}
+
+/// Only the limit of descriptors has an effect.
+fn limit(call: &mut Call<'_>, id: Id, resource: u64, new: u64, old: u64) -> Outcome {
+    let new = (new != 0).then(|| call.memory.words(new)).transpose()?;
+    let process =
+        call.os.tasks.processes.get_mut(if id == 0 { &call.process } else { &id }).ok_or(Errno::ESRCH)?;
+    let limit = process.limits.get_mut(resource as u32 as usize).ok_or(Errno::EINVAL)?;
+    let before = *limit;
+    match new {
+        Some([soft, hard]) if soft > hard => return Err(Errno::EINVAL.into()),
+        Some([_, hard]) if hard > before[1] => return Err(Errno::EPERM.into()),
+        _ => *limit = new.unwrap_or(before),
+    }
+    call.write_optional(old, before)
+}
+
+fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
+    match option {
+        libc::PR_SET_NAME => {
+            let name = call
+                .memory
+                .string(argument, 16)
+                .or_else(|_| call.memory.array::<15>(argument).map(Vec::from))?;
+            call.own_thread().name = name;
+        }
+        libc::PR_GET_NAME => {
+            let mut name = call.own_thread().name.clone();
+            name.resize(16, 0);
+            call.memory.write(argument, &name)?;
+        }
+        libc::PR_SET_PDEATHSIG if argument > 64 => return Err(Errno::EINVAL.into()),
+        libc::PR_SET_PDEATHSIG => call.own_process().family.orphan_signal = argument as i32,
+        libc::PR_GET_PDEATHSIG => {
+            let signal = call.own_process().family.orphan_signal;
+            call.write_int(argument, signal)?;
+        }
+        libc::PR_GET_DUMPABLE => return Ok(1),
+        // These only concern what the simulation does not have.
+        libc::PR_SET_DUMPABLE
+        | libc::PR_SET_TIMERSLACK
+        | libc::PR_SET_THP_DISABLE
+        | libc::PR_SET_NO_NEW_PRIVS => {}
+        libc::PR_SET_VMA | libc::PR_CAPBSET_READ => return Err(Errno::EINVAL.into()),
+        _ => return call.refuse(format!("prctl {option}"), Errno::EINVAL),
+    }
+    Ok(0)
+}

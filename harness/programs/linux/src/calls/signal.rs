@@ -1,0 +1,164 @@
+//! The calls that send, block, handle and await signals.
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::call::{Call, OnSignal, only};
+use super::{Abort, Outcome, Wait};
+use crate::descriptors::Object;
+use crate::interface::Exit;
+use crate::tasks::signals::{self, Action, Info, Target, UNBLOCKABLE};
+use crate::tasks::{self, Id};
+
+const SMALLEST_STACK: u64 = 2048;
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, fourth, ..] = call.arguments;
+    let sender = call.process;
+    let info = |signal: u64, code: i32| Info::from_process(signal as i32, code, sender);
+    match number {
+        Sysno::rt_sigaction | Sysno::rt_sigprocmask | Sysno::rt_sigtimedwait if fourth != 8 => {
+            Err(Errno::EINVAL.into())
+        }
+        Sysno::rt_sigaction => set_action(call, first as i32, second, third),
+        Sysno::rt_sigprocmask => set_mask(call, first as i32, second, third),
+        Sysno::rt_sigreturn => leave_handler(call),
+        Sysno::sigaltstack => set_stack(call, first, second),
+        Sysno::rt_sigpending => {
+            let set = signals::pending(&call.os.tasks, call.thread) & call.own_thread().signals.mask;
+            Ok(call.memory.write_words(first, [set]).map(|()| 0)?)
+        }
+        Sysno::pause => call.block(Wait::Time, OnSignal::Fails),
+        Sysno::rt_sigsuspend => call
+            .replace_mask(first, second)
+            .map_err(Abort::from)
+            .and_then(|()| call.block(Wait::Time, OnSignal::Fails)),
+        Sysno::rt_sigtimedwait => await_signal(call, first, second, third),
+        Sysno::signalfd => watch_signals(call, first, second, third, 0),
+        Sysno::signalfd4 => {
+            watch_signals(call, first, second, third, only(fourth, libc::O_CLOEXEC | libc::O_NONBLOCK)?)
+        }
+        Sysno::kill => kill(call, first as Id, info(second, libc::SI_USER)),
+        Sysno::tkill => kill_thread(call, None, first as Id, info(second, libc::SI_TKILL)),
+        Sysno::tgkill => kill_thread(call, Some(first as Id), second as Id, info(third, libc::SI_TKILL)),
+        Sysno::rt_sigqueueinfo => kill(call, first as Id, read_info(call, second, third)?),
+        Sysno::rt_tgsigqueueinfo => {
+            kill_thread(call, Some(first as Id), second as Id, read_info(call, third, fourth)?)
+        }
+        _ => Err(Abort::Unknown),
+    }
+}
+
+fn set_action(call: &mut Call<'_>, signal: i32, new: u64, old: u64) -> Outcome {
+    if !(1..=64).contains(&signal) || new != 0 && signals::bit(signal) & UNBLOCKABLE != 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    let before = call.own_process().signals.action(signal);
+    if new != 0 {
+        let [handler, flags, restorer, mask] = call.memory.words(new)?;
+        let own = &mut call.own_process().signals;
+        own.actions.insert(signal, Action { handler, flags, restorer, mask: mask & !UNBLOCKABLE });
+        if own.ignores(signal) {
+            signals::discard(&mut call.os.tasks, call.process, signals::bit(signal));
+        }
+    }
+    call.write_optional(old, [before.handler, before.flags, before.restorer, before.mask])
+}
+
+fn set_mask(call: &mut Call<'_>, how: i32, new: u64, old: u64) -> Outcome {
+    let before = call.own_thread().signals.mask;
+    if new != 0 {
+        let [set] = call.memory.words(new)?;
+        let mask = match how {
+            libc::SIG_BLOCK => before | set,
+            libc::SIG_UNBLOCK => before & !set,
+            libc::SIG_SETMASK => set,
+            _ => return Err(Errno::EINVAL.into()),
+        };
+        call.own_thread().signals.mask = mask & !UNBLOCKABLE;
+    }
+    call.write_optional(old, [before])
+}
+
+fn leave_handler(call: &mut Call<'_>) -> Outcome {
+    match call.own_thread().real.leave_handler() {
+        Ok(interrupted) => call.own_thread().signals.mask = interrupted.mask & !UNBLOCKABLE,
+        Err(_) => tasks::end_process(call.os, call.process, Exit::Signal(libc::SIGSEGV as u8)),
+    }
+    Err(Abort::NoResult)
+}
+
+fn set_stack(call: &mut Call<'_>, new: u64, old: u64) -> Outcome {
+    let thread = call.own_thread();
+    let before = thread.signals.describe_stack(thread.real.registers().stack_pointer());
+    if new != 0 {
+        let [start, flags, len] = call.memory.words(new)?;
+        call.own_thread().signals.stack = match flags as i32 {
+            _ if before[1] as i32 == libc::SS_ONSTACK => return Err(Errno::EPERM.into()),
+            libc::SS_DISABLE => None,
+            0 | libc::SS_ONSTACK if len < SMALLEST_STACK => return Err(Errno::ENOMEM.into()),
+            0 | libc::SS_ONSTACK => Some((start, len)),
+            _ => return Err(Errno::EINVAL.into()),
+        };
+    }
+    call.write_optional(old, before)
+}
+
+fn await_signal(call: &mut Call<'_>, set: u64, info_at: u64, timeout: u64) -> Outcome {
+    let set = call.memory.words::<1>(set)?[0] & !UNBLOCKABLE;
+    call.set_timeout(call.span(timeout, 1)?);
+    match signals::take(&mut call.os.tasks, call.thread, set) {
+        Some(info) => call.write_optional(info_at, info.words()).map(|_| info.signal as u64),
+        None if call.has_timed_out() => Err(Errno::EAGAIN.into()),
+        None => call.block(Wait::Signals(set), OnSignal::Fails),
+    }
+}
+
+fn watch_signals(call: &mut Call<'_>, descriptor: u64, set: u64, size: u64, flags: i32) -> Outcome {
+    let [set] = if size == 8 { call.memory.words(set)? } else { return Err(Errno::EINVAL.into()) };
+    let watcher = Object::Signals(set & !UNBLOCKABLE);
+    if descriptor as i32 == -1 {
+        return call.install_object(watcher, flags);
+    }
+    let file = call.file(descriptor)?;
+    match &mut call.os.files.get_mut(file).object {
+        old @ Object::Signals(_) => *old = watcher,
+        _ => return Err(Errno::EINVAL.into()),
+    }
+    Ok(descriptor)
+}
+
+fn read_info(call: &Call<'_>, signal: u64, address: u64) -> Result<Info, Errno> {
+    let [_, code, origin, value] = call.memory.words(address)?;
+    Ok(Info { signal: signal as i32, code: code as i32, origin, value })
+}
+
+fn kill(call: &mut Call<'_>, wanted: Id, info: Info) -> Outcome {
+    let own_group = call.own_process().family.group;
+    let matching = call.os.tasks.families().filter(|&(id, family)| match wanted {
+        0 => family.group == own_group,
+        -1 => id != call.process,
+        ..0 => family.group == wanted.wrapping_neg(),
+        _ => id == wanted,
+    });
+    let targets: Vec<Target> = matching.map(|(id, _)| Target::Process(id)).collect();
+    send(call, &targets, info)
+}
+
+fn kill_thread(call: &mut Call<'_>, process: Option<Id>, id: Id, info: Info) -> Outcome {
+    if id <= 0 || process.is_some_and(|process| process <= 0) {
+        return Err(Errno::EINVAL.into());
+    }
+    let thread =
+        call.os.tasks.threads.get(&id).filter(|thread| process.is_none_or(|it| it == thread.process));
+    send(call, thread.map(|_| Target::Thread(id)).as_slice(), info)
+}
+
+fn send(call: &mut Call<'_>, targets: &[Target], info: Info) -> Outcome {
+    match info.signal {
+        _ if targets.is_empty() => return Err(Errno::ESRCH.into()),
+        0..=64 => targets.iter().for_each(|&target| signals::send(call.os, target, info)),
+        _ => return Err(Errno::EINVAL.into()),
+    }
+    Ok(0)
+}

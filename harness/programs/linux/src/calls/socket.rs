@@ -1,0 +1,220 @@
+//! Creates, binds, connects and shuts down sockets. None of them is real.
+
+use libc::{
+    AF_INET, AF_UNIX, O_CLOEXEC, O_NONBLOCK, POLLIN, POLLOUT, SOCK_DGRAM, SOCK_SEQPACKET, SOCK_STREAM,
+};
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::addresses::Address;
+use super::call::{Call, HERE, OnSignal, only};
+use super::{Abort, Outcome, Wait, io};
+use crate::descriptors::unix::{Binding, SocketId};
+use crate::descriptors::{FileId, Object};
+use crate::fs::Kind;
+use crate::interface::Notice;
+use crate::net;
+use crate::paths::Follow;
+
+#[derive(Clone, Copy)]
+pub(super) enum Socket {
+    Inet(net::Socket),
+    Unix(SocketId),
+}
+
+pub(super) fn socket_of(call: &Call<'_>, id: FileId) -> Result<Socket, Errno> {
+    match call.open(id).object {
+        Object::Inet(socket) => Ok(Socket::Inet(socket)),
+        Object::Unix(socket) => Ok(Socket::Unix(socket)),
+        _ => Err(Errno::ENOTSOCK),
+    }
+}
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, fourth, ..] = call.arguments;
+    let socket = |call: &Call<'_>| socket_of(call, call.file(first)?);
+    let done = match number {
+        Sysno::socket => return create(call, first as i32, second, third as i32),
+        Sysno::socketpair => return create_pair(call, first as i32, second, fourth),
+        Sysno::connect => return connect(call, call.file(first)?, &Address::read(call, second, third)?),
+        Sysno::accept => return accept(call, call.file(first)?, second, third, 0),
+        Sysno::accept4 => {
+            return accept(call, call.file(first)?, second, third, only(fourth, O_CLOEXEC | O_NONBLOCK)?);
+        }
+        Sysno::bind => bind(call, socket(call)?, &Address::read(call, second, third)?),
+        Sysno::listen => listen(call, socket(call)?, second as u32 as usize),
+        Sysno::shutdown => shut_down(call, socket(call)?, second as i32),
+        Sysno::getsockname => match socket(call)? {
+            Socket::Inet(socket) => Address::of_inet(call.os.network.local_address(socket)),
+            Socket::Unix(socket) => Address::of_unix(&call.os.files.unix.get(socket).name),
+        }
+        .write(call, second, third),
+        Sysno::getpeername => peer(call, socket(call)?).ok_or(Errno::ENOTCONN)?.write(call, second, third),
+        _ => return Err(Abort::Unknown),
+    };
+    Ok(done.map(|()| 0)?)
+}
+
+fn create(call: &mut Call<'_>, family: i32, kind: u64, protocol: i32) -> Outcome {
+    let (flags, kind) = (only(kind & !0xf, O_CLOEXEC | O_NONBLOCK)?, kind as i32 & 0xf);
+    let object = match (family, kind, protocol) {
+        (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Object::Inet(call.os.network.open_tcp()),
+        (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Object::Inet(call.os.network.open_udp()),
+        (AF_UNIX, SOCK_STREAM | SOCK_DGRAM | SOCK_SEQPACKET, 0) => {
+            Object::Unix(call.os.files.unix.open(kind, call.process))
+        }
+        (AF_INET | AF_UNIX, SOCK_STREAM | SOCK_DGRAM, _) => return Err(Errno::EPROTONOSUPPORT.into()),
+        (AF_INET | AF_UNIX, ..) => {
+            return call.refuse(format!("sockets of the type {kind}"), Errno::ESOCKTNOSUPPORT);
+        }
+        // This is what a Linux without IPv6 answers. Programs expect it.
+        (libc::AF_INET6, ..) => return Err(Errno::EAFNOSUPPORT.into()),
+        (libc::AF_NETLINK, ..) => return call.refuse("netlink sockets", Errno::EAFNOSUPPORT),
+        _ => return call.refuse(format!("sockets of the family {family}"), Errno::EAFNOSUPPORT),
+    };
+    call.install_object(object, flags)
+}
+
+fn create_pair(call: &mut Call<'_>, family: i32, kind: u64, address: u64) -> Outcome {
+    let (flags, kind) = (only(kind & !0xf, O_CLOEXEC | O_NONBLOCK)?, kind as i32 & 0xf);
+    if family != AF_UNIX || ![SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind) {
+        return Err(Errno::EOPNOTSUPP.into());
+    }
+    let files = &mut call.os.files;
+    let ends @ [one, other] = [(); 2].map(|()| files.unix.open(kind, call.process));
+    files.unix.point(one, other);
+    files.unix.point(other, one);
+    let ends = ends.map(|end| files.open(Object::Unix(end), libc::O_RDWR | flags & O_NONBLOCK, None));
+    call.install_pair(ends, flags, address)
+}
+
+fn peer(call: &mut Call<'_>, socket: Socket) -> Option<Address> {
+    match socket {
+        Socket::Inet(socket) => call.os.network.peer_address(socket).map(Address::of_inet),
+        Socket::Unix(socket) => {
+            call.os.files.unix.get(socket).peer.as_ref().map(|peer| Address::of_unix(&peer.name))
+        }
+    }
+}
+
+fn bind(call: &mut Call<'_>, socket: Socket, address: &Address) -> Result<(), Errno> {
+    match socket {
+        Socket::Unix(socket) => bind_unix(call, socket, address.unix()?),
+        Socket::Inet(socket) => {
+            let address = address.inet()?;
+            call.os.network.bind(socket, address)?;
+            if call.os.network.is_udp(socket) && address.port() != 0 {
+                call.os.report.notices.push(Notice::Listening(address.port()));
+            }
+            Ok(())
+        }
+    }
+}
+
+fn bind_unix(call: &mut Call<'_>, socket: SocketId, name: &[u8]) -> Result<(), Errno> {
+    if !call.os.files.unix.get(socket).name.is_empty() {
+        return Err(Errno::EINVAL);
+    }
+    let name = if name.is_empty() {
+        format!("\0{:05x}", call.os.draws.below(1 << 20)).into()
+    } else {
+        name.to_vec()
+    };
+    let binding = match name[0] {
+        0 => Some(Binding::Abstract(name.clone())).filter(|it| !call.os.files.unix.bound.contains_key(it)),
+        _ => match call.walk(HERE, &name, Follow::Never)? {
+            found if found.file.is_some() => None,
+            found => {
+                let permissions = 0o777 & !call.own_process().umask;
+                let inode = call.os.fs.create(found.free(false)?, Kind::Socket, permissions)?;
+                call.os.fs.hold(inode);
+                Some(Binding::File(inode))
+            }
+        },
+    };
+    call.os.files.unix.bound.insert(binding.ok_or(Errno::EADDRINUSE)?, socket);
+    call.os.files.unix.get(socket).name = name;
+    Ok(())
+}
+
+fn listen(call: &mut Call<'_>, socket: Socket, backlog: usize) -> Result<(), Errno> {
+    match socket {
+        Socket::Inet(socket) => {
+            call.os.network.listen(socket, backlog)?;
+            call.os.report.notices.push(Notice::Listening(call.os.network.local_address(socket).port()));
+        }
+        Socket::Unix(socket) => match call.os.files.unix.get(socket) {
+            socket if socket.kind == SOCK_DGRAM => return Err(Errno::EOPNOTSUPP),
+            socket if socket.name.is_empty() || socket.peer.is_some() => return Err(Errno::EINVAL),
+            socket => socket.listening.get_or_insert_default().1 = backlog,
+        },
+    }
+    Ok(())
+}
+
+fn connect(call: &mut Call<'_>, id: FileId, address: &Address) -> Outcome {
+    let disconnects = address.family()? == libc::AF_UNSPEC;
+    match socket_of(call, id)? {
+        Socket::Inet(socket) if disconnects && call.os.network.is_udp(socket) => {
+            Ok(call.os.network.connect_udp(socket, None).map(|()| 0)?)
+        }
+        Socket::Inet(socket) => loop {
+            match call.os.network.connect(socket, address.inet()?) {
+                Err(Errno::EINPROGRESS) if call.open(id).blocks() => {}
+                Err(Errno::EALREADY) if call.open(id).blocks() => {
+                    return io::wait(call, id, POLLOUT, 0).map_err(|abort| match abort {
+                        Abort::Error(Errno::EAGAIN) => Errno::EINPROGRESS.into(),
+                        other => other,
+                    });
+                }
+                result => return Ok(result.map(|()| 0)?),
+            }
+        },
+        Socket::Unix(socket) if disconnects && call.os.files.unix.get(socket).kind == SOCK_DGRAM => {
+            call.os.files.unix.get(socket).peer = None;
+            Ok(0)
+        }
+        Socket::Unix(socket) => {
+            match address.find_unix(call).and_then(|to| call.os.files.unix.connect(socket, to)) {
+                Err(Errno::EAGAIN) if call.open(id).blocks() => {
+                    call.block(Wait::Change(call.os.files.changes), OnSignal::Restarts)
+                }
+                result => Ok(result.map(|()| 0)?),
+            }
+        }
+    }
+}
+
+fn accept(call: &mut Call<'_>, id: FileId, address_at: u64, len_at: u64, flags: i32) -> Outcome {
+    let listener = socket_of(call, id)?;
+    call.free_descriptor(0)?;
+    let accepted = match listener {
+        Socket::Inet(socket) => {
+            call.os.network.accept(socket).map(|(new, peer)| (Object::Inet(new), Address::of_inet(peer)))
+        }
+        Socket::Unix(socket) => match call.os.files.unix.get(socket) {
+            socket if socket.kind == SOCK_DGRAM => Err(Errno::EOPNOTSUPP),
+            socket => socket.listening.as_mut().ok_or(Errno::EINVAL)?.0.pop_front().ok_or(Errno::EAGAIN),
+        }
+        .map(|new| (Object::Unix(new), peer(call, Socket::Unix(new)).unwrap_or_default())),
+    };
+    let (object, address) = match accepted {
+        Err(Errno::EAGAIN) => return io::wait(call, id, POLLIN, 0),
+        other => other?,
+    };
+    call.os.files.changes += 1;
+    let descriptor = call.install_object(object, flags)?;
+    Ok(address.write(call, address_at, len_at).map(|()| descriptor)?)
+}
+
+fn shut_down(call: &mut Call<'_>, socket: Socket, how: i32) -> Result<(), Errno> {
+    let (reading, writing) = (how != libc::SHUT_WR, how != libc::SHUT_RD);
+    match socket {
+        _ if !(libc::SHUT_RD..=libc::SHUT_RDWR).contains(&how) => Err(Errno::EINVAL),
+        Socket::Inet(socket) => call.os.network.shut_down(socket, reading, writing),
+        Socket::Unix(socket) => {
+            call.os.files.unix.shut_down(socket, reading, writing);
+            Ok(())
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Timers that send signals, and timers that are files.
+
+use nix::errno::Errno;
+use syscalls::Sysno;
+
+use super::call::{Call, only, span_of, words_of};
+use super::time::base_of;
+use super::{Abort, Outcome};
+use crate::clock::{Alarm, Base, Clock, Deadline, MICROSECOND, Nanos, SECOND};
+use crate::descriptors::{self, Object};
+use crate::readiness::Edges;
+use crate::tasks::signals::{ALARM, Info, Target, Timer};
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, fourth, ..] = call.arguments;
+    let (clock, is_absolute) = (call.os.clock, second as i32 & libc::TIMER_ABSTIME != 0);
+    let (old, old_at, unit) = match number {
+        Sysno::alarm => {
+            let next = (first as u32 > 0).then(|| clock.after(Nanos::from(first as u32) * SECOND));
+            let left = std::mem::replace(&mut alarm_timer(call).alarm, Alarm { next, interval: 0 })
+                .remaining(&clock);
+            return Ok(((left + SECOND / 2) / SECOND).max(left.min(1)) as u64);
+        }
+        Sysno::setitimer | Sysno::getitimer if first as i32 != libc::ITIMER_REAL => {
+            return if first < 3 {
+                call.refuse("timers of processor time", Errno::EINVAL)
+            } else {
+                Err(Errno::EINVAL.into())
+            };
+        }
+        Sysno::setitimer => {
+            let new =
+                if second == 0 { Alarm::default() } else { read_alarm(call, second, MICROSECOND, None)? };
+            (std::mem::replace(&mut alarm_timer(call).alarm, new), third, MICROSECOND)
+        }
+        Sysno::getitimer => (alarm_timer(call).alarm, second, MICROSECOND),
+        Sysno::timer_create => return create(call, base_of(first)?, second, third),
+        Sysno::timer_settime => {
+            let base = timer(call, first)?.base;
+            let new = read_alarm(call, third, 1, is_absolute.then_some(base))?;
+            (std::mem::replace(&mut timer(call, first)?.alarm, new), fourth, 1)
+        }
+        Sysno::timer_gettime => (timer(call, first)?.alarm, second, 1),
+        Sysno::timer_getoverrun => return Ok(timer(call, first)?.overruns),
+        Sysno::timer_delete => {
+            timer(call, first)?;
+            call.own_process().signals.timers.remove(&(first as i32));
+            return Ok(0);
+        }
+        Sysno::timerfd_create => {
+            let timer = Object::Timer {
+                base: base_of(first)?,
+                alarm: Alarm::default(),
+                expirations: 0,
+                edges: Edges::default(),
+            };
+            return call.install_object(timer, only(second, libc::O_CLOEXEC | libc::O_NONBLOCK)?);
+        }
+        Sysno::timerfd_settime => {
+            only(second, libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET)?;
+            let base = timer_file(call, first)?.0;
+            let new = read_alarm(call, third, 1, is_absolute.then_some(base))?;
+            let (_, alarm, expirations) = timer_file(call, first)?;
+            *expirations = 0;
+            (std::mem::replace(alarm, new), fourth, 1)
+        }
+        Sysno::timerfd_gettime => (*timer_file(call, first)?.1, second, 1),
+        _ => return Err(Abort::Unknown),
+    };
+    call.write_optional(old_at, describe(&old, &clock, unit))
+}
+
+/// Reads an interval and a first expiration: a moment on the clock `base`, or else a span.
+fn read_alarm(call: &Call<'_>, address: u64, unit: Nanos, base: Option<Base>) -> Result<Alarm, Errno> {
+    let [a, b, c, d] = call.memory.words(address)?;
+    let (interval, first) = (span_of([a, b], unit)?, span_of([c, d], unit)?);
+    let next =
+        (first > 0).then(|| base.map_or_else(|| call.os.clock.after(first), |base| Deadline(base, first)));
+    Ok(Alarm { next, interval })
+}
+
+fn describe(alarm: &Alarm, clock: &Clock, unit: Nanos) -> [u64; 4] {
+    let ([a, b], [c, d]) = (words_of(alarm.interval, unit), words_of(alarm.remaining(clock), unit));
+    [a, b, c, d]
+}
+
+fn alarm_timer<'c>(call: &'c mut Call<'_>) -> &'c mut Timer {
+    let (target, info) = (
+        Target::Process(call.process),
+        Info { signal: libc::SIGALRM, code: libc::SI_KERNEL, ..Info::default() },
+    );
+    let timer = Timer { base: Base::Monotonic, alarm: Alarm::default(), target, info, overruns: 0 };
+    call.own_process().signals.timers.entry(ALARM).or_insert(timer)
+}
+
+fn timer<'c>(call: &'c mut Call<'_>, id: u64) -> Result<&'c mut Timer, Errno> {
+    call.own_process()
+        .signals
+        .timers
+        .get_mut(&(id as i32))
+        .filter(|_| id as i32 != ALARM)
+        .ok_or(Errno::EINVAL)
+}
+
+fn timer_file<'c>(
+    call: &'c mut Call<'_>,
+    descriptor: u64,
+) -> Result<(Base, &'c mut Alarm, &'c mut u64), Errno> {
+    let file = call.file(descriptor)?;
+    descriptors::fire_timers(call.os);
+    match &mut call.os.files.get_mut(file).object {
+        Object::Timer { base, alarm, expirations, .. } => Ok((*base, alarm, expirations)),
+        _ => Err(Errno::EINVAL),
+    }
+}
+
+fn create(call: &mut Call<'_>, base: Base, event: u64, id_at: u64) -> Outcome {
+    let id = call.own_process().signals.timers.last_key_value().map_or(0, |(last, _)| last + 1);
+    let [value, how, thread] =
+        if event == 0 { [id as u64, libc::SIGALRM as u64, 0] } else { call.memory.words(event)? };
+    let is_own =
+        |thread: i32| call.os.tasks.threads.get(&thread).is_some_and(|it| it.process == call.process);
+    let (signal, target) = match ((how >> 32) as i32, how as i32) {
+        (libc::SIGEV_NONE, _) => (0, Target::Process(call.process)),
+        (libc::SIGEV_SIGNAL, signal @ 1..=64) => (signal, Target::Process(call.process)),
+        (libc::SIGEV_THREAD_ID, signal @ 1..=64) if is_own(thread as i32) => {
+            (signal, Target::Thread(thread as i32))
+        }
+        _ => return Err(Errno::EINVAL.into()),
+    };
+    call.write_int(id_at, id)?;
+    let info = Info { signal, code: libc::SI_TIMER, origin: id as u64, value };
+    call.own_process()
+        .signals
+        .timers
+        .insert(id, Timer { base, alarm: Alarm::default(), target, info, overruns: 0 });
+    Ok(0)
+}

@@ -1,0 +1,238 @@
+//! The bytes of files: reading, writing, and the real files through which programs map them.
+
+use std::fs::File;
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+use nix::errno::Errno;
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::unistd::{Whence, lseek};
+use stormglass_core::disk::FileId;
+
+use super::{FileSystem, Ino, Kind, errno};
+
+/// A larger file in memory becomes a real one, which can have holes.
+const LARGEST_VECTOR: u64 = 1 << 20;
+/// The largest file of ext4.
+const LARGEST_FILE: u64 = 1 << 44;
+pub(super) const PAGE: u64 = 4096;
+
+#[derive(Debug)]
+pub(crate) enum Content {
+    /// A small file in memory.
+    Bytes(Vec<u8>),
+    /// A file in memory that programs can map.
+    Shared(Rc<File>),
+    Disk(DiskFile),
+    Real(RealFile),
+}
+
+#[derive(Debug)]
+pub(crate) struct DiskFile {
+    pub(super) id: FileId,
+    /// Its name on the disk, which never changes.
+    pub(super) name: String,
+    /// The copy that programs map. It has all writes, but changes through a mapping reach the disk only later.
+    pub(super) mirror: Option<Rc<File>>,
+    /// Whether a sync in the background has failed, which the next sync of a program must report.
+    pub(super) has_failed: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct RealFile {
+    path: PathBuf,
+    len: u64,
+    handle: Option<Rc<File>>,
+    is_reported: bool,
+}
+
+impl Content {
+    pub(super) const fn real(path: PathBuf, len: u64) -> Content {
+        Content::Real(RealFile { path, len, handle: None, is_reported: false })
+    }
+
+    pub(super) const fn on_disk(id: FileId, name: String) -> Content {
+        Content::Disk(DiskFile { id, name, mirror: None, has_failed: false })
+    }
+
+    /// No program has the file open any more.
+    pub(super) fn close(&mut self) {
+        if let Content::Real(real) = self {
+            real.handle = None;
+        }
+    }
+}
+
+impl FileSystem {
+    fn content(&mut self, ino: Ino) -> Result<&mut Content, Errno> {
+        match &mut self.inode_mut(ino).kind {
+            Kind::File(content) => Ok(content),
+            Kind::Folder(_) => Err(Errno::EISDIR),
+            _ => Err(Errno::EINVAL),
+        }
+    }
+
+    /// The file on the disk, and the real file that has the same bytes.
+    fn copies(&mut self, ino: Ino) -> Result<(Option<FileId>, Option<Rc<File>>), Errno> {
+        Ok(match self.content(ino)? {
+            Content::Bytes(_) => (None, None),
+            Content::Shared(file) => (None, Some(file.clone())),
+            Content::Disk(file) => (Some(file.id), file.mirror.clone()),
+            Content::Real(_) => (None, Some(self.mappable(ino)?)),
+        })
+    }
+
+    pub(crate) fn len(&self, ino: Ino) -> u64 {
+        match &self.inode(ino).kind {
+            Kind::File(Content::Bytes(bytes)) => bytes.len() as u64,
+            Kind::File(Content::Shared(file)) => file.metadata().map_or(0, |about| about.len()),
+            Kind::File(Content::Disk(file)) => self.disk.len(file.id),
+            Kind::File(Content::Real(real)) => real.len,
+            _ => 0,
+        }
+    }
+
+    /// Checks that a real file can be read.
+    pub(crate) fn open(&mut self, ino: Ino) -> Result<(), Errno> {
+        match self.inode(ino).kind {
+            Kind::File(Content::Real(_)) => self.mappable(ino).map(drop),
+            _ => Ok(()),
+        }
+    }
+
+    /// Reads at most `most` bytes.
+    pub(crate) fn read(&mut self, ino: Ino, offset: u64, most: usize) -> Result<Vec<u8>, Errno> {
+        let (on_disk, real) = self.copies(ino)?;
+        let mut buffer = vec![0; self.len(ino).saturating_sub(offset).min(most as u64) as usize];
+        if buffer.is_empty() {
+            return Ok(buffer);
+        }
+        if let Some(id) = on_disk {
+            self.disk.read_at(id, offset, &mut buffer).map_err(|error| self.failed(&error))?;
+        }
+        if let Some(file) = real {
+            file.read_exact_at(&mut buffer, offset).map_err(|error| errno(&error))?;
+        } else if let Content::Bytes(bytes) = self.content(ino)? {
+            let len = buffer.len();
+            buffer.copy_from_slice(&bytes[offset as usize..][..len]);
+        }
+        Ok(buffer)
+    }
+
+    pub(crate) fn write(&mut self, ino: Ino, offset: u64, new: &[u8]) -> Result<(), Errno> {
+        if new.is_empty() {
+            return Ok(());
+        }
+        let end = offset + new.len() as u64;
+        let (on_disk, real) = self.prepare_change(ino, end)?;
+        if let Some(id) = on_disk {
+            self.disk.write(id, offset, new).map_err(|error| self.failed(&error))?;
+        }
+        if let Some(file) = real {
+            file.write_all_at(new, offset).map_err(|error| errno(&error))?;
+        } else if let Content::Bytes(bytes) = self.content(ino)? {
+            bytes.resize(bytes.len().max(end as usize), 0);
+            bytes[offset as usize..end as usize].copy_from_slice(new);
+        }
+        self.changed(ino, new.len() as u64);
+        Ok(())
+    }
+
+    pub(crate) fn set_len(&mut self, ino: Ino, len: u64) -> Result<(), Errno> {
+        let (on_disk, real) = self.prepare_change(ino, len)?;
+        if let Some(id) = on_disk.filter(|&id| self.disk.len(id) != len) {
+            self.disk.set_len(id, len).map_err(|error| self.failed(&error))?;
+        }
+        if let Some(file) = real {
+            file.set_len(len).map_err(|error| errno(&error))?;
+        } else if let Content::Bytes(bytes) = self.content(ino)? {
+            bytes.resize(len as usize, 0);
+        }
+        self.changed(ino, 0);
+        Ok(())
+    }
+
+    /// Reserves space, so that writes there succeed on a full disk.
+    pub(crate) fn reserve(&mut self, ino: Ino, range: Range<u64>) -> Result<(), Errno> {
+        match self.copies(ino)? {
+            (Some(id), _) if !range.is_empty() => {
+                self.disk.reserve(id, range).map_err(|error| self.failed(&error))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn prepare_change(&mut self, ino: Ino, end: u64) -> Result<(Option<FileId>, Option<Rc<File>>), Errno> {
+        match self.content(ino)? {
+            _ if end > LARGEST_FILE => return Err(Errno::EFBIG),
+            Content::Real(_) => return Err(Errno::EROFS),
+            Content::Bytes(_) if end > LARGEST_VECTOR => drop(self.mappable(ino)?),
+            _ => {}
+        }
+        self.copies(ino)
+    }
+
+    fn changed(&mut self, ino: Ino, written: u64) {
+        let (len, now) = (self.len(ino), self.now);
+        let inode = self.inode_mut(ino);
+        let (before, after) = (inode.used, len.min(inode.used + written));
+        (inode.used, inode.modified) = (after, now);
+        self.used = self.used - before + after;
+        self.mark_unsynced(ino);
+    }
+
+    /// The real file that programs can map or execute.
+    pub(crate) fn mappable(&mut self, ino: Ino) -> Result<Rc<File>, Errno> {
+        let Kind::File(content) = &mut self.inodes.get_mut(&ino).ok_or(Errno::ENOENT)?.kind else {
+            return Err(Errno::ENODEV);
+        };
+        let new_file =
+            || memfd_create(c"stormglass-file", MFdFlags::MFD_CLOEXEC).map(File::from).map(Rc::new);
+        let io = |error| errno(&error);
+        match content {
+            Content::Shared(file)
+            | Content::Disk(DiskFile { mirror: Some(file), .. })
+            | Content::Real(RealFile { handle: Some(file), .. }) => Ok(file.clone()),
+            Content::Bytes(bytes) => {
+                let file = new_file()?;
+                file.write_all_at(bytes, 0).map_err(io)?;
+                *content = Content::Shared(file.clone());
+                Ok(file)
+            }
+            Content::Disk(on_disk) => {
+                let file = new_file()?;
+                super::save::copy(&self.disk, on_disk.id, &file).map_err(io)?;
+                Ok(on_disk.mirror.insert(file).clone())
+            }
+            Content::Real(real) => {
+                let file = real.handle.insert(Rc::new(File::open(&real.path).map_err(io)?)).clone();
+                if !std::mem::replace(&mut real.is_reported, true) {
+                    let real = real.path.clone();
+                    self.events.opened.push((String::from_utf8_lossy(&self.path_of(ino)).into_owned(), real));
+                }
+                Ok(file)
+            }
+        }
+    }
+
+    /// Writes the pages to the disk's cache that programs have changed through mappings.
+    pub(super) fn write_mapped_pages(&mut self, ino: Ino) -> Result<(), Errno> {
+        let (Some(id), Some(mirror)) = self.copies(ino)? else { return Ok(()) };
+        let (mut mapped, mut cached) = ([0; PAGE as usize], [0; PAGE as usize]);
+        let mut end = 0;
+        while let Ok(start) = lseek(&*mirror, end, Whence::SeekData) {
+            end = lseek(&*mirror, start, Whence::SeekHole)?;
+            for offset in (start as u64..end as u64).step_by(PAGE as usize) {
+                let len = self.disk.peek_at(id, offset, &mut cached);
+                mirror.read_exact_at(&mut mapped[..len], offset).map_err(|error| errno(&error))?;
+                if mapped[..len] != cached[..len] {
+                    self.disk.write(id, offset, &mapped[..len]).map_err(|error| self.failed(&error))?;
+                    self.changed(ino, len as u64);
+                }
+            }
+        }
+        Ok(())
+    }
+}

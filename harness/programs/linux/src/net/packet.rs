@@ -1,0 +1,85 @@
+//! What travels between hosts.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// How many bytes of a packet its text shows.
+const SHOWN: usize = 48;
+
+/// A TCP segment or UDP datagram. Its `Debug` text is one short line with the first bytes.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Packet {
+    pub(super) from: u16,
+    pub(super) to: u16,
+    pub(super) body: Body,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) enum Body {
+    Segment(Segment),
+    Datagram(Vec<u8>),
+    /// No socket has the port of a datagram.
+    Unreachable,
+}
+
+/// Each end of a connection draws an id, so that late copies of segments cannot reach another connection, or repeat one.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Segment {
+    pub(super) kind: Kind,
+    pub(super) sender: u64,
+    /// 0 in the first segment.
+    pub(super) receiver: u64,
+    /// The position of the bytes in the stream. The end of the stream takes one position.
+    pub(super) position: u64,
+    /// The sender has received everything before this position …
+    pub(super) received: u64,
+    /// … and has space up to this one.
+    pub(super) window_end: u64,
+    pub(super) bytes: Vec<u8>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Kind {
+    Syn,
+    SynAck,
+    Data,
+    Fin,
+    #[default]
+    Ack,
+    /// Asks for an acknowledgement: the window is closed, or the connection is idle.
+    Probe,
+    Reset,
+}
+
+impl Packet {
+    /// Whether it only acknowledges or probes.
+    #[must_use]
+    pub const fn is_acknowledgement(&self) -> bool {
+        matches!(&self.body, Body::Segment(Segment { kind: Kind::Ack | Kind::Probe, .. }))
+    }
+}
+
+/// `Data 40112→2379, 96 bytes: "POST /v3/kv/put HTTP/1.1\r\n…"`.
+impl fmt::Debug for Packet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let bytes = match &self.body {
+            Body::Segment(segment) => write!(f, "{:?}", segment.kind).map(|()| &segment.bytes[..])?,
+            Body::Datagram(bytes) => f.write_str("Datagram").map(|()| &bytes[..])?,
+            Body::Unreachable => f.write_str("Unreachable").map(|()| &[][..])?,
+        };
+        write!(f, " {}→{}", self.from, self.to)?;
+        if bytes.is_empty() {
+            return Ok(());
+        }
+        write!(f, ", {} bytes: \"", bytes.len())?;
+        for &byte in bytes.iter().take(SHOWN) {
+            match byte {
+                b' '..=b'~' => write!(f, "{}", char::from(byte))?,
+                b'\r' | b'\n' => write!(f, "{}", byte.escape_ascii())?,
+                _ => f.write_str("·")?,
+            }
+        }
+        f.write_str(if bytes.len() > SHOWN { "…\"" } else { "\"" })
+    }
+}

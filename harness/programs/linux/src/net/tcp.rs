@@ -1,0 +1,272 @@
+//! The calls of TCP sockets.
+
+use std::collections::VecDeque;
+use std::net::{Ipv4Addr, SocketAddrV4};
+
+use super::connection::{Connection, Phase};
+use super::options::{self, Options};
+use super::packet::Kind;
+use super::{Errno, Network, Socket, State};
+use crate::clock::Nanos;
+
+/// The longest queue of a listener (`somaxconn`).
+const LONGEST_QUEUE: usize = 4096;
+
+/// A connection that this host has ended first. It still acknowledges the peer's end, and keeps its port from careless programs.
+#[derive(Clone, Debug)]
+pub(super) struct TimeWait {
+    pub(super) until: Nanos,
+    pub(super) id: u64,
+    pub(super) received: u64,
+    pub(super) local: SocketAddrV4,
+    pub(super) options: Box<Options>,
+}
+
+impl Network {
+    /// Begins to connect a new TCP socket.
+    ///
+    /// # Errors
+    /// If there is no route, or no free port.
+    pub fn dial(&mut self, to: SocketAddrV4) -> Result<Socket, Errno> {
+        let socket = self.open_tcp();
+        match self.connect(socket, to) {
+            Ok(()) | Err(Errno::EINPROGRESS) => Ok(socket),
+            Err(error) => {
+                self.close(socket);
+                Err(error)
+            }
+        }
+    }
+
+    /// Whether the handshake has succeeded.
+    ///
+    /// # Errors
+    /// `EAGAIN` before it has ended, or why it has failed.
+    pub fn connected(&mut self, socket: Socket) -> Result<(), Errno> {
+        let endpoint = &mut self.sockets[socket.0];
+        let State::Connected(connection) = &mut endpoint.state else { return Err(Errno::ENOTCONN) };
+        match connection.phase {
+            Phase::Connecting => Err(Errno::EAGAIN),
+            Phase::Closed if !connection.is_reported => Err(endpoint.error.unwrap_or(Errno::ECONNABORTED)),
+            _ => {
+                connection.is_reported = true;
+                Ok(())
+            }
+        }
+    }
+
+    /// Appends to the outgoing stream, and returns how many bytes it has taken.
+    ///
+    /// # Errors
+    /// `EAGAIN` if none fits, or why the connection has failed.
+    pub fn write(&mut self, socket: Socket, bytes: &[u8]) -> Result<usize, Errno> {
+        let endpoint = &mut self.sockets[socket.0];
+        endpoint.error.take().map_or(Ok(()), Err)?;
+        let State::Connected(connection) = &mut endpoint.state else { return Err(Errno::EPIPE) };
+        let len = bytes.len().min(connection.space(&endpoint.options));
+        match connection.phase {
+            Phase::Connecting => return Err(Errno::EAGAIN),
+            Phase::Closed => return Err(Errno::EPIPE),
+            _ if connection.sender.end.is_some() => return Err(Errno::EPIPE),
+            _ if len == 0 && !bytes.is_empty() => return Err(Errno::EAGAIN),
+            _ => {}
+        }
+        connection.outgoing.extend(&bytes[..len]);
+        connection.send_new(&mut self.wire);
+        self.deliver_local();
+        Ok(len)
+    }
+
+    /// Takes at most `most` bytes of the incoming stream. They are empty at its end.
+    ///
+    /// # Errors
+    /// `EAGAIN` if nothing has arrived, or why the connection has failed.
+    pub fn read(&mut self, socket: Socket, most: usize) -> Result<Vec<u8>, Errno> {
+        let bytes = self.peek(socket, most)?;
+        self.consume(socket, bytes.len());
+        Ok(bytes)
+    }
+
+    /// Breaks all connections with these hosts, as a reset from outside does.
+    pub fn reset(&mut self, peers: &[Ipv4Addr]) {
+        for socket in self.connections_where(&|connection, _| peers.contains(connection.remote.ip())) {
+            self.receive_reset(socket);
+        }
+    }
+
+    pub(crate) fn peek(&mut self, socket: Socket, most: usize) -> Result<Vec<u8>, Errno> {
+        let endpoint = &mut self.sockets[socket.0];
+        let State::Connected(connection) = &endpoint.state else { return Err(Errno::ENOTCONN) };
+        if !connection.incoming.is_empty() || connection.receiver.has_ended {
+            let (first, second) = connection.incoming.as_slices();
+            let first = &first[..first.len().min(most)];
+            return Ok([first, &second[..second.len().min(most - first.len())]].concat());
+        }
+        match endpoint.error.take() {
+            Some(error) => Err(error),
+            None if connection.phase == Phase::Closed || connection.receiver.is_shut => Ok(Vec::new()),
+            None => Err(Errno::EAGAIN),
+        }
+    }
+
+    /// Removes bytes that [`Network::peek`] has returned.
+    pub(crate) fn consume(&mut self, socket: Socket, len: usize) {
+        if let State::Connected(connection) = &mut self.sockets[socket.0].state {
+            connection.incoming.drain(..len);
+            connection.announce_window(&mut self.wire);
+            self.deliver_local();
+        }
+    }
+
+    /// The call `connect` of a socket that does not block.
+    pub(crate) fn connect(&mut self, socket: Socket, to: SocketAddrV4) -> Result<(), Errno> {
+        match &self.sockets[socket.0].state {
+            State::Udp(_) => return self.connect_udp(socket, Some(to)),
+            State::Listening { .. } => return Err(Errno::EISCONN),
+            State::Connected(connection) if connection.is_reported => return Err(Errno::EISCONN),
+            State::Connected(_) => return self.report_handshake(socket),
+            State::Fresh => {}
+        }
+        self.wire.route(self.local_address(socket), to)?;
+        self.bind_if_needed(socket)?;
+        let ends = self.wire.route(self.local_address(socket), to)?;
+        self.begin_connection(socket, Phase::Connecting, 0, ends);
+        self.deliver_local();
+        Err(Errno::EINPROGRESS)
+    }
+
+    /// After a failed handshake, the socket can connect again.
+    fn report_handshake(&mut self, socket: Socket) -> Result<(), Errno> {
+        match self.connected(socket) {
+            Err(Errno::EAGAIN) => Err(Errno::EALREADY),
+            Err(error) => {
+                let endpoint = &mut self.sockets[socket.0];
+                (endpoint.state, endpoint.error) = (State::Fresh, None);
+                Err(error)
+            }
+            Ok(()) => Ok(()),
+        }
+    }
+
+    pub(super) fn begin_connection(
+        &mut self,
+        socket: Socket,
+        phase: Phase,
+        peer_id: u64,
+        ends: (SocketAddrV4, SocketAddrV4),
+    ) {
+        let mut id = self.draws.next() | 1;
+        while self.connections.contains_key(&id) {
+            id = id.wrapping_add(2);
+        }
+        let endpoint = &mut self.sockets[socket.0];
+        let connection = Connection::open(phase, (id, peer_id), ends, &endpoint.options, &mut self.wire);
+        (endpoint.local, endpoint.state) = (ends.0, State::Connected(Box::new(connection)));
+        self.connections.insert(id, socket);
+    }
+
+    pub(crate) fn listen(&mut self, socket: Socket, wanted: usize) -> Result<(), Errno> {
+        let wanted = wanted.min(LONGEST_QUEUE);
+        match &mut self.sockets[socket.0].state {
+            State::Udp(_) => return Err(Errno::EOPNOTSUPP),
+            State::Connected(_) => return Err(Errno::EINVAL),
+            State::Listening { backlog, .. } => *backlog = wanted,
+            State::Fresh => {
+                self.bind_if_needed(socket)?;
+                if self.is_taken(socket, self.local_address(socket)) {
+                    return Err(Errno::EADDRINUSE);
+                }
+                self.sockets[socket.0].state = State::Listening { queue: VecDeque::new(), backlog: wanted };
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns a new connection, and the address of its peer.
+    pub(crate) fn accept(&mut self, socket: Socket) -> Result<(Socket, SocketAddrV4), Errno> {
+        let accepted = match &mut self.sockets[socket.0].state {
+            State::Listening { queue, .. } => queue.pop_front().ok_or(Errno::EAGAIN)?,
+            State::Udp(_) => return Err(Errno::EOPNOTSUPP),
+            _ => return Err(Errno::EINVAL),
+        };
+        match &self.sockets[accepted.0].state {
+            State::Connected(connection) => Ok((accepted, connection.remote)),
+            other => unreachable!("a listener has queued {other:?}"),
+        }
+    }
+
+    pub(crate) fn shut_down(&mut self, socket: Socket, reading: bool, writing: bool) -> Result<(), Errno> {
+        let endpoint = &mut self.sockets[socket.0];
+        endpoint.edges.both();
+        match &mut endpoint.state {
+            State::Listening { .. } if reading => self.stop_listening(socket),
+            State::Listening { .. } => {}
+            State::Connected(connection) if connection.phase == Phase::Connecting => {
+                self.fail(socket, Some(Errno::ECONNRESET));
+            }
+            State::Connected(connection) if connection.is_open() => {
+                connection.receiver.is_shut |= reading;
+                if writing {
+                    connection.finish(&mut self.wire);
+                }
+            }
+            State::Udp(datagrams) if datagrams.peer.is_some() => {}
+            _ => return Err(Errno::ENOTCONN),
+        }
+        self.deliver_local();
+        Ok(())
+    }
+
+    /// Resets the connections that the program has not accepted.
+    pub(super) fn stop_listening(&mut self, listener: Socket) {
+        let State::Listening { queue, .. } =
+            std::mem::replace(&mut self.sockets[listener.0].state, State::Fresh)
+        else {
+            return;
+        };
+        let half_open =
+            self.connections_where(&|connection, _| connection.phase == Phase::Accepting(listener));
+        for socket in queue.into_iter().chain(half_open) {
+            self.options(socket).set(options::LINGER, 0);
+            self.close_connection(socket);
+        }
+    }
+
+    pub(super) fn close_connection(&mut self, socket: Socket) {
+        let endpoint = &mut self.sockets[socket.0];
+        let State::Connected(connection) = &mut endpoint.state else { return };
+        connection.closed_at = Some(self.wire.now);
+        let aborts = !connection.incoming.is_empty() || endpoint.options.value(options::LINGER) == 0;
+        match connection.phase {
+            Phase::Open if !aborts => return connection.finish(&mut self.wire),
+            Phase::Open => connection.send(Kind::Reset, 0, Vec::new(), &mut self.wire),
+            _ => {}
+        }
+        self.fail(socket, None);
+    }
+
+    /// Ends a connection. Its socket stays until the program closes it.
+    pub(super) fn fail(&mut self, socket: Socket, error: Option<Errno>) {
+        let endpoint = &mut self.sockets[socket.0];
+        let State::Connected(connection) = &mut endpoint.state else { return };
+        let has_no_owner = connection.closed_at.is_some() || matches!(connection.phase, Phase::Accepting(_));
+        (connection.phase, connection.receiver.owes_acknowledgement) = (Phase::Closed, false);
+        connection.outgoing.clear();
+        endpoint.error = error;
+        endpoint.edges.both();
+        self.connections.remove(&connection.id);
+        if has_no_owner {
+            self.sockets.remove(socket.0);
+        }
+    }
+
+    pub(super) fn connections_where(&self, test: &dyn Fn(&Connection, &Options) -> bool) -> Vec<Socket> {
+        let matching = self.sockets.iter().filter(|(_, endpoint)| match &endpoint.state {
+            State::Connected(connection) => {
+                connection.phase != Phase::Closed && test(connection, &endpoint.options)
+            }
+            _ => false,
+        });
+        matching.map(|(index, _)| Socket(index)).collect()
+    }
+}

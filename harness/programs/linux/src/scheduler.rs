@@ -1,0 +1,196 @@
+//! Chooses the thread that runs, lets it run to its next call, and ends waits.
+//!
+//! A thread alternates between two kinds of turns: it computes until it makes a call, and the call is executed. After each turn the
+//! seed may choose another thread. Computing takes no virtual time, and calls take a little.
+
+use stormglass_tracer::{Stop, TICK_NANOS};
+
+use crate::calls::{self, Pending, Wait};
+use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos, UPTIME};
+use crate::descriptors;
+use crate::interface::Failure;
+use crate::os::Os;
+use crate::tasks::{Id, State, signals};
+
+/// The longest step.
+const SLICE: Nanos = 200 * MICROSECOND;
+/// After one turn in this many, the seed chooses among all threads that can run.
+const SWITCH: u64 = 16;
+
+/// A call takes a microsecond, and one more for each of these numbers of calls since all threads last waited. A program that polls
+/// without a pause would otherwise make a million calls in each virtual second.
+const CALLS_PER_STEP_UP: Nanos = 2_000;
+
+/// A thread that has computed for this many ticks without a call may spin. The test is repeated whenever that time has doubled.
+const FIRST_SUSPICION: u64 = 2;
+/// For each tick, the test follows the thread for this many instructions, up to a limit.
+const STEPS_PER_TICK: u64 = 150;
+const MOST_STEPS: u64 = 10_000;
+/// A parked thread looks again after a quarter of the time that it has spun, within these bounds.
+const PARKED: (Nanos, Nanos) = (100 * MICROSECOND, 50 * MILLISECOND);
+
+#[derive(Debug, Default)]
+pub(crate) struct Scheduler {
+    current: Id,
+    /// The calls since all threads last waited.
+    busy_calls: Nanos,
+    /// The threads that can run. It is kept for its allocation.
+    ready: Vec<Id>,
+}
+
+impl Scheduler {
+    /// Runs one step. Returns when a thread can run again without any input.
+    pub(crate) fn run(&mut self, os: &mut Os) -> Result<Option<Nanos>, Failure> {
+        let end = os.clock.now + SLICE;
+        os.fs.events.disk_changed = false;
+        loop {
+            let has_effect = os.network.has_packets() || os.fs.events.disk_changed;
+            let is_over = has_effect || os.clock.now >= end;
+            if is_over || !can_continue(os, self.current) || os.draws.below(SWITCH) == 0 {
+                let next_timer = self.find_ready(os);
+                let Some(&chosen) = os.draws.pick(&self.ready) else {
+                    self.busy_calls = 0;
+                    return Ok(next_timer.map(|span| os.clock.now + span));
+                };
+                if is_over {
+                    return Ok(Some(os.clock.now));
+                }
+                self.current = chosen;
+            }
+            self.take_turn(os, self.current)?;
+        }
+    }
+
+    /// Fires timers, and lists the threads that can run. Returns the time until the next timer or deadline.
+    fn find_ready(&mut self, os: &mut Os) -> Option<Nanos> {
+        let timers = [signals::fire_timers(os), descriptors::fire_timers(os)];
+        let mut next = timers.into_iter().flatten().min();
+        self.ready.clear();
+        for (&id, thread) in &os.tasks.threads {
+            if os.tasks.process(thread.process).is_stopped {
+                continue;
+            }
+            let (deadline, is_over) = match &thread.state {
+                State::Calling(Pending { wait: Some(wait), progress, .. }) => {
+                    let is_interrupted = wait.is_interruptible() && signals::is_interrupted(&os.tasks, id);
+                    (progress.deadline, is_interrupted || has_ended(os, id, wait))
+                }
+                State::Parked { until, .. } => (Some(*until), signals::is_interrupted(&os.tasks, id)),
+                State::Ready | State::Calling(_) => (None, true),
+            };
+            match deadline.map(|deadline| os.clock.until(deadline)) {
+                _ if is_over => self.ready.push(id),
+                Some(..=0) => self.ready.push(id),
+                Some(left) => next = Some(next.map_or(left, |next| next.min(left))),
+                None => {}
+            }
+        }
+        next
+    }
+
+    fn take_turn(&mut self, os: &mut Os, id: Id) -> Result<(), Failure> {
+        match std::mem::replace(&mut os.tasks.thread_mut(id).state, State::Ready) {
+            State::Calling(pending) => {
+                calls::execute(os, id, pending)?;
+                os.check_limits()
+            }
+            State::Parked { since, steps, .. } if !signals::is_interrupted(&os.tasks, id) => {
+                match os.tasks.thread_mut(id).real.still_spins(steps)? {
+                    true => park(os, id, since, steps),
+                    false => Ok(()),
+                }
+            }
+            State::Ready | State::Parked { .. } => self.compute(os, id),
+        }
+    }
+
+    /// Lets a thread run to its next call.
+    fn compute(&mut self, os: &mut Os, id: Id) -> Result<(), Failure> {
+        if !signals::deliver(os, id) {
+            return Ok(());
+        }
+        os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - UPTIME);
+        let stop = run_to_stop(os, id)?;
+        self.busy_calls += 1;
+        let cost = os.tracer.clock().spent() + MICROSECOND * (1 + self.busy_calls / CALLS_PER_STEP_UP);
+        os.clock.now += cost;
+        os.tasks.charge(id, cost);
+        match stop {
+            Ok(Stop::Call(number, arguments)) => {
+                os.tasks.thread_mut(id).state = State::Calling(Pending::new(number, arguments));
+            }
+            Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
+            Ok(Stop::Yield | Stop::Tick) => self.current = 0,
+            Err(steps) => park(os, id, os.clock.now, steps)?,
+        }
+        Ok(())
+    }
+}
+
+/// Whether a thread exists and waits for nothing.
+fn can_continue(os: &Os, id: Id) -> bool {
+    os.tasks.threads.get(&id).is_some_and(|thread| {
+        matches!(thread.state, State::Ready | State::Calling(Pending { wait: None, .. }))
+            && !os.tasks.process(thread.process).is_stopped
+    })
+}
+
+/// The inner error is the length of the round in which the thread spins.
+fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, usize>, Failure> {
+    let mut ticks = 0;
+    loop {
+        let real = &mut os.tasks.thread_mut(id).real;
+        match real.resume(&os.tracer)? {
+            Stop::Tick => ticks += 1,
+            stop => return Ok(Ok(stop)),
+        }
+        if ticks >= FIRST_SUSPICION
+            && ticks.is_power_of_two()
+            && let Some(steps) = real.park((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize)?
+        {
+            return Ok(Err(steps));
+        }
+        os.check_memory()?;
+        let most = os.config.limits.computing;
+        if ticks * TICK_NANOS > most.as_nanos() {
+            let message = format!(
+                "{} has computed for {most} without a system call, perhaps in an endless loop",
+                os.tasks.describe(id)
+            );
+            return Err(Failure::beyond("computing", message));
+        }
+    }
+}
+
+fn park(os: &mut Os, id: Id, since: Nanos, steps: usize) -> Result<(), Failure> {
+    let (spun, most) = (os.clock.now - since, os.config.limits.computing);
+    if spun as u64 > most.as_nanos() {
+        let message =
+            format!("{} has spun for {most} in an endless loop without a system call", os.tasks.describe(id));
+        return Err(Failure::beyond("computing", message));
+    }
+    let until = os.clock.after((spun / 4).clamp(PARKED.0, PARKED.1));
+    os.tasks.thread_mut(id).state = State::Parked { since, until, steps };
+    Ok(())
+}
+
+/// Whether the call of a thread would no longer block.
+fn has_ended(os: &Os, id: Id, wait: &Wait) -> bool {
+    let is_ready = |file, events| descriptors::readiness(os, id, file).of(events) != 0;
+    match wait {
+        Wait::Time | Wait::Futex { .. } | Wait::Vfork(_) => false,
+        Wait::File(file, events) => is_ready(*file, *events),
+        Wait::Edge(file, seen) => descriptors::readiness(os, id, *file).edges != *seen,
+        Wait::Descriptors(watched) => {
+            let table = &os.tasks.process_of(id).descriptors;
+            watched
+                .iter()
+                .any(|&(number, events)| table.file(number).ok().is_none_or(|file| is_ready(file, events)))
+        }
+        Wait::Change(seen) => os.files.changes != *seen,
+        Wait::Children(seen) => os.tasks.changes != *seen,
+        Wait::Signals(set) => signals::pending(&os.tasks, id) & set != 0,
+        Wait::Lock(lock) => os.fs.locks.conflict(lock).is_none(),
+        Wait::Syncs(syncs) => os.fs.have_ended(syncs),
+    }
+}

@@ -1,0 +1,190 @@
+//! Processes and threads. Programs see only these ids, so they can reach no other process.
+
+mod exec;
+mod lifecycle;
+pub(crate) mod futex;
+pub(crate) mod signals;
+
+use std::collections::BTreeMap;
+use std::ffi::CString;
+
+pub(crate) use exec::{load, replace_program, start_job};
+pub(crate) use lifecycle::{end_process, end_thread, kill_job, tell_parent};
+
+use crate::calls::Pending;
+use crate::clock::{Deadline, Nanos};
+use crate::descriptors::{FileId, Table};
+use crate::fs::Ino;
+use crate::interface::{Exit, Job};
+use signals::{ProcessSignals, ThreadSignals};
+
+/// The id of a process or thread. A process has that of its first thread.
+pub(crate) type Id = i32;
+
+/// The parent of commands and orphans. It has no thread, and reaps its children at once.
+pub(crate) const INIT: Id = 1;
+const FIRST_ID: Id = 100;
+
+#[derive(Debug, Default)]
+pub(crate) struct Tasks {
+    pub(crate) threads: BTreeMap<Id, Thread>,
+    pub(crate) processes: BTreeMap<Id, Process>,
+    /// Processes that have ended, until their parents wait for them.
+    pub(crate) zombies: BTreeMap<Id, (Family, Exit)>,
+    /// The writing end of the standard input of jobs.
+    pub(crate) inputs: BTreeMap<Job, FileId>,
+    /// How often a process has ended, stopped or continued.
+    pub(crate) changes: u64,
+    pub(crate) signals_sent: u64,
+    /// The number of ids that have been given out.
+    ids: Id,
+    /// Orders the waiters of futexes, and tells shared mappings apart.
+    pub(crate) tickets: u64,
+}
+
+#[derive(Debug)]
+pub(crate) struct Thread {
+    pub(crate) real: stormglass_tracer::Thread,
+    pub(crate) process: Id,
+    pub(crate) state: State,
+    pub(crate) signals: ThreadSignals,
+    pub(crate) name: Vec<u8>,
+    /// The futex that is cleared when the thread ends, and the list of its robust futexes.
+    pub(crate) id_address: u64,
+    pub(crate) robust_list: u64,
+    /// The virtual time that its calls have taken.
+    pub(crate) time: Nanos,
+    /// How often it has yielded in a row.
+    pub(crate) yields: u32,
+}
+
+#[derive(Debug)]
+pub(crate) enum State {
+    /// It can compute.
+    Ready,
+    Calling(Pending),
+    /// It spins in a round of `steps` instructions.
+    Parked {
+        since: Nanos,
+        until: Deadline,
+        steps: usize,
+    },
+}
+
+#[derive(Debug)]
+pub(crate) struct Process {
+    pub(crate) family: Family,
+    pub(crate) program: Program,
+    pub(crate) descriptors: Table,
+    pub(crate) folder: Ino,
+    pub(crate) umask: u32,
+    /// The soft and the hard limit of each resource.
+    pub(crate) limits: [[u64; 2]; 16],
+    pub(crate) signals: ProcessSignals,
+    pub(crate) is_stopped: bool,
+    /// The signal that has stopped or continued it, until its parent waits for that.
+    pub(crate) unreported: Option<i32>,
+    /// The virtual time that the calls of its threads have taken.
+    pub(crate) time: Nanos,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Family {
+    pub(crate) job: Job,
+    pub(crate) parent: Id,
+    pub(crate) group: Id,
+    pub(crate) session: Id,
+    /// The signal that the parent gets when it ends, and the signal that it gets when the parent ends.
+    pub(crate) exit_signal: i32,
+    pub(crate) orphan_signal: i32,
+}
+
+/// What `exec` replaces.
+#[derive(Clone, Debug)]
+pub(crate) struct Program {
+    pub(crate) file: Ino,
+    pub(crate) arguments: Vec<CString>,
+    pub(crate) shared: Vec<futex::SharedMapping>,
+}
+
+impl Thread {
+    pub(crate) fn new(
+        real: stormglass_tracer::Thread,
+        process: Id,
+        signals: ThreadSignals,
+        name: Vec<u8>,
+    ) -> Thread {
+        Thread {
+            real,
+            process,
+            state: State::Ready,
+            signals,
+            name,
+            id_address: 0,
+            robust_list: 0,
+            time: 0,
+            yields: 0,
+        }
+    }
+}
+
+impl Tasks {
+    pub(crate) const fn new_id(&mut self) -> Id {
+        self.ids += 1;
+        FIRST_ID + self.ids
+    }
+
+    pub(crate) fn thread(&self, id: Id) -> &Thread {
+        self.threads.get(&id).unwrap_or_else(|| panic!("thread {id} has ended"))
+    }
+
+    pub(crate) fn thread_mut(&mut self, id: Id) -> &mut Thread {
+        self.threads.get_mut(&id).unwrap_or_else(|| panic!("thread {id} has ended"))
+    }
+
+    pub(crate) fn process(&self, id: Id) -> &Process {
+        self.processes.get(&id).unwrap_or_else(|| panic!("process {id} has ended"))
+    }
+
+    pub(crate) fn process_mut(&mut self, id: Id) -> &mut Process {
+        self.processes.get_mut(&id).unwrap_or_else(|| panic!("process {id} has ended"))
+    }
+
+    pub(crate) fn process_of(&self, thread: Id) -> &Process {
+        self.process(self.thread(thread).process)
+    }
+
+    pub(crate) fn threads_of(&self, process: Id) -> Vec<Id> {
+        self.threads.iter().filter(|(_, thread)| thread.process == process).map(|(&id, _)| id).collect()
+    }
+
+    /// The families of all processes, also of those that have ended.
+    pub(crate) fn families(&self) -> impl Iterator<Item = (Id, Family)> {
+        let living = self.processes.iter().map(|(&id, process)| (id, process.family));
+        living.chain(self.zombies.iter().map(|(&id, (family, _))| (id, *family)))
+    }
+
+    /// The number of threads, and of processes that no parent has waited for.
+    pub(crate) fn count(&self) -> usize {
+        self.threads.len() + self.zombies.len()
+    }
+
+    /// The real memory of all processes in bytes.
+    pub(crate) fn resident(&self) -> u64 {
+        let one_thread = |&process: &Id| self.threads.values().find(|thread| thread.process == process);
+        self.processes.keys().filter_map(one_thread).map(|thread| thread.real.memory().resident()).sum()
+    }
+
+    pub(crate) fn charge(&mut self, id: Id, time: Nanos) {
+        let thread = self.thread_mut(id);
+        thread.time += time;
+        let process = thread.process;
+        self.process_mut(process).time += time;
+    }
+
+    /// `thread 103 of etcd`.
+    pub(crate) fn describe(&self, id: Id) -> String {
+        let name = self.process_of(id).program.arguments.first().map(|name| name.to_string_lossy());
+        format!("thread {id} of {}", name.unwrap_or_default())
+    }
+}

@@ -1,0 +1,178 @@
+//! Starts programs. Each one gets a new real process, because everything that `exec` keeps is in this model.
+
+use std::ffi::CString;
+
+use nix::errno::Errno;
+use stormglass_tracer::{Error, Image};
+
+use super::lifecycle::{continue_vfork_parent, remove_thread};
+use super::signals::{ProcessSignals, ThreadSignals};
+use super::{Family, INIT, Id, Process, Program, Thread};
+use crate::calls::Abort;
+use crate::descriptors::{self, Object, Table};
+use crate::fs::{Device, Ino, Kind, ROOT};
+use crate::interface::{Command, Failure, Job, Stream};
+use crate::os::Os;
+use crate::paths::{self, Follow};
+
+/// How many scripts can name another script as their interpreter.
+const MOST_SCRIPTS: usize = 5;
+const UNLIMITED: u64 = u64::MAX;
+
+/// A program that is stopped before its first instruction.
+pub(crate) struct Loaded {
+    real: stormglass_tracer::Thread,
+    program: Program,
+    name: Vec<u8>,
+}
+
+/// Loads the file `ino`, which the process has named `path`. A script loads its interpreter, relative to `folder`.
+pub(crate) fn load(
+    os: &mut Os,
+    (process, folder): (Id, Ino),
+    (path, mut ino): (&[u8], Ino),
+    mut arguments: Vec<CString>,
+    environment: &[CString],
+) -> Result<Loaded, Abort> {
+    let name = path.rsplit(|&byte| byte == b'/').next().unwrap_or(path).iter().copied().take(15).collect();
+    let mut path = path.to_vec();
+    for _ in 0..=MOST_SCRIPTS {
+        if !matches!(os.fs.inode(ino).kind, Kind::File(_)) {
+            return Err(Errno::EACCES.into());
+        }
+        os.fs.inode(ino).allows(libc::X_OK)?;
+        let Some(words) = interpreter(&os.fs.read(ino, 0, 256)?) else {
+            let real = load_binary(os, ino, &arguments, environment)?;
+            os.fs.hold(ino);
+            return Ok(Loaded { real, program: Program { file: ino, arguments, shared: Vec::new() }, name });
+        };
+        let script = std::mem::replace(&mut path, words.first().ok_or(Errno::ENOEXEC)?.clone());
+        ino = paths::walk(os, process, folder, &path, Follow::Yes)?.existing()?;
+        let words = words.into_iter().chain([script]).filter_map(|word| CString::new(word).ok());
+        arguments.splice(..arguments.len().min(1), words);
+    }
+    Err(Errno::ELOOP.into())
+}
+
+/// The interpreter of a script, and its only argument if it has one. `None` if the bytes begin no script.
+fn interpreter(start: &[u8]) -> Option<Vec<Vec<u8>>> {
+    let line = start.strip_prefix(b"#!")?.split(|&byte| byte == b'\n' || byte == 0).next()?;
+    let is_blank = |byte: &u8| matches!(byte, b' ' | b'\t');
+    let trim = |text: &[u8]| {
+        let (start, end) =
+            (text.iter().position(|it| !is_blank(it))?, text.iter().rposition(|it| !is_blank(it))?);
+        Some(text[start..=end].to_vec())
+    };
+    Some(trim(line).unwrap_or_default().splitn(2, is_blank).filter_map(trim).collect())
+}
+
+fn load_binary(
+    os: &mut Os,
+    ino: Ino,
+    arguments: &[CString],
+    environment: &[CString],
+) -> Result<stormglass_tracer::Thread, Abort> {
+    let file = os.fs.mappable(ino)?;
+    let image = Image::of(&file).ok_or(Errno::ENOEXEC)?;
+    // Linux opens the loader by itself, but it is an input like every other file.
+    if let Some(loader) = image.interpreter()
+        && let Ok(Some(loader)) =
+            paths::walk(os, INIT, ROOT, loader.as_os_str().as_encoded_bytes(), Follow::Yes).map(|it| it.file)
+    {
+        _ = os.fs.open(loader);
+    }
+    let random = os.random_bytes(16).try_into().expect("sixteen bytes were drawn");
+    match os.tracer.spawn(&stormglass_tracer::Program {
+        file: &file,
+        image: &image,
+        arguments,
+        environment,
+        random,
+    }) {
+        Ok(real) => Ok(real),
+        Err(Error::Exec(errno)) => Err(errno.into()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+/// Replaces the program of the process that a thread belongs to.
+pub(crate) fn replace_program(os: &mut Os, caller: Id, loaded: Loaded) {
+    let id = os.tasks.thread(caller).process;
+    let signals = os.tasks.thread(caller).signals.after_exec();
+    for thread in os.tasks.threads_of(id) {
+        remove_thread(os, thread);
+    }
+    os.tasks.threads.insert(id, Thread::new(loaded.real, id, signals, loaded.name));
+    let process = os.tasks.process_mut(id);
+    let old = std::mem::replace(&mut process.program, loaded.program);
+    process.signals.exec();
+    for file in process.descriptors.take_where(|_, descriptor| descriptor.closes_on_exec) {
+        descriptors::close(os, id, file);
+    }
+    os.fs.release(old.file);
+    continue_vfork_parent(os, id);
+}
+
+/// Starts the first process of a job, in a session of its own.
+pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> {
+    let folder =
+        paths::walk(os, INIT, ROOT, command.folder.as_bytes(), Follow::Yes).and_then(|it| it.existing());
+    let folder = folder.ok().filter(|&ino| os.fs.inode(ino).is_folder());
+    let folder = folder.ok_or_else(|| Failure::new(format!("there is no folder {}", command.folder)))?;
+    let loaded = load_command(os, folder, command).map_err(|abort| match abort {
+        Abort::Failed(failure) => failure,
+        Abort::Error(errno) => Failure::new(format!("cannot start {}: {}", command.path, errno.desc())),
+        other => unreachable!("loading a program has ended with {other:?}"),
+    })?;
+    let id = os.tasks.new_id();
+    let job = Job(id);
+    let input = match command.has_input {
+        true => {
+            let [reader, writer] = os.files.open_pipe(0);
+            os.tasks.inputs.insert(job, writer);
+            reader
+        }
+        false => os.files.open(Object::Device(Device::Null), libc::O_RDONLY, None),
+    };
+    let mut descriptors = Table::default();
+    descriptors.set(0, input, false);
+    for (number, stream) in [(1, Stream::Out), (2, Stream::Error)] {
+        descriptors.set(number, os.files.open(Object::Output(job, stream), libc::O_WRONLY, None), false);
+    }
+    let mut limits = [[UNLIMITED; 2]; 16];
+    limits[libc::RLIMIT_STACK as usize] = [8 << 20, UNLIMITED];
+    limits[libc::RLIMIT_CORE as usize] = [0, UNLIMITED];
+    limits[libc::RLIMIT_NOFILE as usize] = [1024, 16_384];
+    os.fs.hold(folder);
+    let process = Process {
+        family: Family {
+            job,
+            parent: INIT,
+            group: id,
+            session: id,
+            exit_signal: libc::SIGCHLD,
+            orphan_signal: 0,
+        },
+        program: loaded.program,
+        descriptors,
+        folder,
+        umask: 0o022,
+        limits,
+        signals: ProcessSignals::default(),
+        is_stopped: false,
+        unreported: None,
+        time: 0,
+    };
+    os.tasks.processes.insert(id, process);
+    os.tasks.threads.insert(id, Thread::new(loaded.real, id, ThreadSignals::default(), loaded.name));
+    Ok(job)
+}
+
+fn load_command(os: &mut Os, folder: Ino, command: &Command) -> Result<Loaded, Abort> {
+    let string = |text: String| CString::new(text).map_err(|_| Errno::EINVAL);
+    let arguments = command.arguments.iter().cloned().map(string).collect::<Result<_, _>>()?;
+    let environment = command.environment.iter().map(|(name, value)| string(format!("{name}={value}")));
+    let environment: Vec<CString> = environment.collect::<Result<_, _>>()?;
+    let ino = paths::walk(os, INIT, folder, command.path.as_bytes(), Follow::Yes)?.existing()?;
+    load(os, (INIT, folder), (command.path.as_bytes(), ino), arguments, &environment)
+}

@@ -1,0 +1,99 @@
+//! The end of threads, processes and jobs.
+
+use super::signals::{self, Info, Target};
+use super::{Family, INIT, Id, State, futex};
+use crate::calls::{Pending, Wait};
+use crate::descriptors;
+use crate::interface::{Exit, Job, Notice};
+use crate::os::Os;
+use crate::proc;
+
+/// A thread exits. Its process ends with the last one.
+pub(crate) fn end_thread(os: &mut Os, id: Id, status: u8) {
+    let process = os.tasks.thread(id).process;
+    if os.tasks.threads_of(process).len() == 1 {
+        return end_process(os, process, Exit::Status(status));
+    }
+    futex::announce_exit(&mut os.tasks, id);
+    remove_thread(os, id).exit();
+}
+
+/// Forgets a thread. The real one ends with the last thread of its process.
+pub(super) fn remove_thread(os: &mut Os, id: Id) -> stormglass_tracer::Thread {
+    futex::release_robust(&mut os.tasks, id);
+    let thread = os.tasks.threads.remove(&id).expect("a thread ends once");
+    if let State::Calling(pending) = thread.state {
+        pending.progress.end(os);
+    }
+    thread.real
+}
+
+pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
+    let Some(family) = remove_process(os, id) else { return };
+    os.tasks.zombies.insert(id, (family, exit));
+    if family.job == Job(id) {
+        os.report.notices.push(Notice::Exited(family.job, exit));
+    }
+    if os.tasks.processes.values().all(|other| other.family.job != family.job) {
+        close_input(os, family.job);
+        os.report.notices.push(Notice::Ended(family.job));
+    }
+    let children: Vec<_> = os.tasks.families().filter(|(_, child)| child.parent == id).collect();
+    for (child, Family { orphan_signal, .. }) in children {
+        os.tasks.zombies.remove(&child);
+        if let Some(process) = os.tasks.processes.get_mut(&child) {
+            process.family.parent = INIT;
+            signals::send(os, Target::Process(child), Info::from_process(orphan_signal, libc::SI_USER, id));
+        }
+    }
+    if os.tasks.processes.get(&family.parent).is_none_or(|parent| parent.signals.reaps_children()) {
+        os.tasks.zombies.remove(&id);
+    }
+    tell_parent(os, family.parent, Info::of_exit(family.exit_signal, id, exit));
+}
+
+/// A child has ended, stopped or continued.
+pub(crate) fn tell_parent(os: &mut Os, parent: Id, info: Info) {
+    os.tasks.changes += 1;
+    signals::send(os, Target::Process(parent), info);
+}
+
+/// Kills the processes of one job or of all, without any signal or notice.
+pub(crate) fn kill_job(os: &mut Os, job: Option<Job>) {
+    let doomed: Vec<_> = os.tasks.families().filter(|(_, it)| job.is_none_or(|job| it.job == job)).collect();
+    for (id, family) in doomed {
+        remove_process(os, id);
+        os.tasks.zombies.remove(&id);
+        close_input(os, family.job);
+    }
+}
+
+fn remove_process(os: &mut Os, id: Id) -> Option<Family> {
+    for thread in os.tasks.threads_of(id) {
+        remove_thread(os, thread);
+    }
+    let mut process = os.tasks.processes.remove(&id)?;
+    for file in process.descriptors.take_where(|_, _| true) {
+        descriptors::close(os, id, file);
+    }
+    os.fs.release(process.folder);
+    os.fs.release(process.program.file);
+    proc::forget(os, id);
+    continue_vfork_parent(os, id);
+    Some(process.family)
+}
+
+fn close_input(os: &mut Os, job: Job) {
+    if let Some(input) = os.tasks.inputs.remove(&job) {
+        descriptors::release(os, input);
+    }
+}
+
+/// A child no longer uses the memory of its parent.
+pub(super) fn continue_vfork_parent(os: &mut Os, child: Id) {
+    for thread in os.tasks.threads.values_mut() {
+        if let State::Calling(Pending { wait, .. }) = &mut thread.state {
+            wait.take_if(|wait| matches!(wait, Wait::Vfork(id) if *id == child));
+        }
+    }
+}
