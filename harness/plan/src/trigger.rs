@@ -137,7 +137,9 @@ pub fn check_unreserved(params: &Table) -> Result<(), Problem> {
     }
 }
 
-pub(crate) fn without_reserved(params: &Table) -> Cow<'_, Table> {
+/// The settings of the system in the `params` of a plan.
+#[must_use]
+pub fn without_reserved(params: &Table) -> Cow<'_, Table> {
     let mut settings = Cow::Borrowed(params);
     if params.contains_key(RESERVED) {
         settings.to_mut().remove(RESERVED);
