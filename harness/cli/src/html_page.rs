@@ -7,7 +7,6 @@ use stormglass_core::random::Seed;
 use stormglass_explore::blame::{Blame, Forks};
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Recording};
-use stormglass_files::programs;
 use stormglass_report::Failure;
 
 use crate::app::App;
@@ -60,10 +59,6 @@ fn draw(_: &Failure<'_>, _: &Recording, _: Option<&Blame>, _: &mut dyn Write) ->
 
 /// Finds the decisive event of a failure, if the run is short enough.
 fn blame(case: &dyn Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Option<Blame> {
-    // Each fork of a run of programs starts from the beginning, so they are blamed only on request.
-    if failure.scenario.system == programs::SYSTEM {
-        return None;
-    }
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let check = &shown.verdict.violation()?.check;
     if (failure.minimized.is_none() && events > LONGEST_BLAMED) || case.is_costly() || check == "determinism"

@@ -19,8 +19,8 @@ const NAMED_MAX: usize = 8;
 
 /// Runs the plan, and adds the files that it has read to its `params`.
 pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
-    let copied: RealFiles = launches(&programs).flat_map(|launch| launch.copied.clone()).collect();
-    let opened = Arc::new(Mutex::new(copied));
+    let named: RealFiles = launches(&programs).flat_map(Launch::named_files).collect();
+    let opened = Arc::new(Mutex::new(named));
     programs.opened = Some(opened.clone());
     drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);

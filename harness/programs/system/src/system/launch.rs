@@ -144,6 +144,13 @@ impl Launch {
         command
     }
 
+    /// The real files that the scenario names. A program may be a link, which the model reports only by its target.
+    pub(super) fn named_files(&self) -> RealFiles {
+        let is_real = |path: &&String| !is_on_disk(path) && self.files.iter().all(|file| file.path != **path);
+        let programs = self.setup.iter().chain([&self.command]).map(|command| &command.path).filter(is_real);
+        programs.map(|path| (path.clone(), self.mounts.real(path))).chain(self.copied.clone()).collect()
+    }
+
     /// Whether this log line explains the next exit.
     pub(super) fn announces_exit(&self, line: &str) -> bool {
         self.exit_lines.iter().any(|pattern| pattern.matches(line))

@@ -17,6 +17,7 @@ use stormglass_explore::Subject;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::trigger::without_reserved;
 use stormglass_subject::{
     AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, linearizable_kv,
 };
@@ -52,14 +53,14 @@ pub fn save_files(disk: &Disk, folder: &Path) -> io::Result<()> {
 struct WithRealFiles(Arc<dyn AnySystem>);
 
 impl AnySystem for WithRealFiles {
-    /// An error of `serde` has lost its place, so the settings are first read directly.
+    /// An error of `serde` has lost its place, so invalid settings are read again directly.
     fn configure(
         &self,
         params: &toml::Table,
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        Programs::read(params)?;
-        self.0.configure(params, bug)
+        let with_place = |problem| Programs::read(&without_reserved(params)).err().unwrap_or(problem);
+        self.0.configure(params, bug).map_err(with_place)
     }
 
     fn detail<'r>(&self, record: &'r Record) -> Detail<'r> {
@@ -67,12 +68,12 @@ impl AnySystem for WithRealFiles {
     }
 
     fn record_inputs(&self, plan: &mut Plan) -> Result<(), Problem> {
-        inputs::record(Programs::read(&plan.params)?, plan);
+        inputs::record(Programs::read(&plan.settings())?, plan);
         Ok(())
     }
 
     fn changed_inputs(&self, plan: &Plan) -> Option<String> {
-        inputs::differences(&Programs::read(&plan.params).ok()?, plan)
+        inputs::differences(&Programs::read(&plan.settings()).ok()?, plan)
     }
 
     fn name(&self) -> &'static str {

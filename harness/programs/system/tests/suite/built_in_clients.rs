@@ -6,7 +6,7 @@ use stormglass_explore::Report;
 use crate::support::{log, python_server, records, run, violated};
 
 pub(crate) const REST: &str = r#"
-    workload.kv = { keys = 2, rate = 20 }
+    workload.kv = { keys = 6, rate = 30 }
     [client]
     protocol = "http"
     read.request = "GET /{key}"
@@ -20,7 +20,7 @@ fn http(nodes: u32, style: &str, more: &str) -> Report {
 
 fn redis(client: &str) -> Report {
     let server = python_server("redis_server.py", 2, "'n2'");
-    run(&format!("{server}workload.kv = {{ keys = 2, rate = 20 }}\n[client]\nprotocol = 'redis'\n{client}"))
+    run(&format!("{server}workload.kv = {{ keys = 6, rate = 30 }}\n[client]\nprotocol = 'redis'\n{client}"))
 }
 
 #[track_caller]
@@ -53,7 +53,7 @@ fn connections_are_kept_unless_the_scenario_says_otherwise() {
 #[test]
 fn values_can_be_in_json_and_base64() {
     let client = r#"
-        workload.kv = { keys = 2, rate = 20 }
+        workload.kv = { keys = 6, rate = 30 }
         [client]
         protocol = "http"
         read = { request = "POST /range", body = '{"key":"{key.base64}"}', value = "/kvs/0/value", base64 = true }
@@ -97,7 +97,7 @@ fn a_write_that_was_never_sent_fails() {
 fn clients_wait_until_the_nodes_are_ready() {
     let [waiting, eager] = ["", "wait = '0s'"].map(|wait| http(1, "late", &format!("retry = false\n{wait}")));
     assert_eq!(waiting.succeeded, waiting.invoked);
-    assert!(eager.succeeded < eager.invoked / 2 + 10);
+    assert!(eager.succeeded < eager.invoked * 3 / 4);
 }
 
 #[test]

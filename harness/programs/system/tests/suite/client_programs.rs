@@ -10,7 +10,7 @@ fn python(arguments: &str) -> Report {
     let server = python_server("http_server.py", 1, "'10.0.0.1', 'rest'");
     let command = format!("['/usr/bin/python3', '-BS', 'client.py', {arguments}]");
     let client = format!("[client]\ncommand = {command}\nfiles.'client.py'.from = 'tests/suite/client.py'");
-    run(&format!("{server}cluster.clients = 2\nworkload.kv = {{ keys = 2, rate = 20 }}\n{client}"))
+    run(&format!("{server}cluster.clients = 2\nworkload.kv = {{ keys = 6, rate = 30 }}\n{client}"))
 }
 
 fn shell(script: &str, more: &str) -> Report {
