@@ -8,13 +8,17 @@ use crate::arch::{self, FUNCTIONS};
 use crate::page::PAGE;
 
 const DYNAMIC: u64 = 0x100;
-const HASH: u64 = 0x180;
+const HASH: u64 = 0x1a0;
+const SYMBOL_VERSIONS: u64 = 0x1d0;
+const VERSIONS: u64 = 0x1e0;
 const SYMBOLS: u64 = 0x200;
 const STRINGS: u64 = 0x300;
 /// The offset of [`arch::code`].
 pub(crate) const TEXT: u64 = 0x400;
 
 const SYMBOL_SIZE: u64 = 24;
+/// The hash of `LINUX_2.6`, the version of all symbols.
+const VERSION_HASH: u32 = 0x03ae_75f6;
 
 /// The content of the page.
 pub(crate) fn page() -> Vec<u8> {
@@ -22,7 +26,7 @@ pub(crate) fn page() -> Vec<u8> {
     page.at(16).u16(abi::ET_DYN).u16(arch::MACHINE).u32(1).u64(0).u64(64).u64(0).u32(0);
     page.u16(64).u16(56).u16(2).u16(64).u16(0).u16(0);
     let segments =
-        [(abi::PT_LOAD, abi::PF_R | abi::PF_X, 0, PAGE), (abi::PT_DYNAMIC, abi::PF_R, DYNAMIC, 0x80)];
+        [(abi::PT_LOAD, abi::PF_R | abi::PF_X, 0, PAGE), (abi::PT_DYNAMIC, abi::PF_R, DYNAMIC, HASH - DYNAMIC)];
     for (kind, flags, at, len) in segments {
         page.u32(kind).u32(flags).u64(at).u64(at).u64(at).u64(len).u64(len).u64(len);
     }
@@ -30,7 +34,8 @@ pub(crate) fn page() -> Vec<u8> {
     page.at(DYNAMIC);
     let tables = [(abi::DT_HASH, HASH), (abi::DT_SYMTAB, SYMBOLS), (abi::DT_STRTAB, STRINGS)];
     let others = [(abi::DT_STRSZ, TEXT - STRINGS), (abi::DT_SYMENT, SYMBOL_SIZE), (abi::DT_SONAME, 1)];
-    for (tag, value) in tables.into_iter().chain(others) {
+    let versions = [(abi::DT_VERSYM, SYMBOL_VERSIONS), (abi::DT_VERDEF, VERSIONS), (abi::DT_VERDEFNUM, 1)];
+    for (tag, value) in [tables, others, versions].concat() {
         page.u64(tag as u64).u64(value);
     }
 
@@ -42,6 +47,15 @@ pub(crate) fn page() -> Vec<u8> {
     }
 
     let mut strings = b"\0linux-vdso.so.1\0".to_vec();
+    // Go needs a version. Its number is 2, because 0 and 1 are reserved.
+    page.at(SYMBOL_VERSIONS).u16(0);
+    for _ in FUNCTIONS {
+        page.u16(2);
+    }
+    page.at(VERSIONS).u16(1).u16(0).u16(2).u16(1).u32(VERSION_HASH).u32(20).u32(0);
+    page.u32(strings.len() as u32).u32(0);
+    strings.extend(b"LINUX_2.6\0");
+
     page.at(SYMBOLS + SYMBOL_SIZE);
     for (name, offset) in FUNCTIONS {
         let kind = u16::from(abi::STB_GLOBAL << 4 | abi::STT_FUNC);
