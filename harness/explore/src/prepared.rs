@@ -94,6 +94,12 @@ impl PreparedCase {
     /// Returns an error if the plan has a fault that the engine cannot inject.
     fn reject_unsupported(&self, plan: &Plan) -> Result<(), Problem> {
         for (index, fault) in plan.faults.iter().enumerate() {
+            if self.engine.is_some() && plan.trigger(fault.id).is_some() {
+                let what =
+                    format!("a fault cannot wait for an event on {}, only in the kernel", self.engine_name());
+                return Err(Problem::new(format!("faults[{index}].after"), what)
+                    .help("remove `after`, or the engine"));
+            }
             let kind = fault.inject.kind();
             let lacks = self.engine.as_ref().map_or_else(|| Kernel.lacks(kind), |engine| engine.lacks(kind));
             if let Some(why) = lacks {
@@ -168,13 +174,17 @@ impl Case for PreparedCase {
         let timeline = match (&run.trace, verdict.violation()) {
             (Some(trace), Some(violation)) => {
                 let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
-                timeline::of_violation(
+                timeline::of_system(
+                    &*self.subject,
                     violation,
                     &TracedRun { plan: &plan, history, outline: &outline, injected_faults, trace },
                 )
             }
             _ => Vec::new(),
         };
+        for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
+            timeline::output_as_log(&*self.subject, record);
+        }
         if let Some(Ok(measures)) = &measures {
             figures::add_measured(&plan, measures, &mut run.figures);
         }
@@ -246,12 +256,17 @@ impl Case for PreparedCase {
         self.engine.as_ref().is_none_or(|engine| engine.repeats)
     }
 
+    fn is_costly(&self) -> bool {
+        self.system.is_costly()
+    }
+
     fn page(&self, seed: Seed) -> Result<String, Problem> {
         Ok(self.plan_of(seed)?.page().to_string())
     }
 
     fn file(&self, seed: Seed) -> Result<String, Problem> {
-        let plan = self.plan_of(seed)?;
+        let mut plan = Arc::unwrap_or_clone(self.plan_of(seed)?);
+        self.subject.record_inputs(&mut plan)?;
         stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
     }
 
