@@ -1,0 +1,82 @@
+//! Each probe prints the same on Linux and in the simulation, both on the disk and in memory.
+//!
+//! `PROBE_CASE=NAME` runs only one case of a probe, and `PROBE_SEEDS=COUNT` sets the number of random sequences.
+
+use crate::support::{Probe, SERVER, World};
+
+/// The number of differing lines that a failure shows for each case.
+const SHOWN: usize = 8;
+
+macro_rules! probes {
+    ($($name:ident),*) => {$(
+        #[test]
+        fn $name() {
+            check_cases(&Probe::compile(stringify!($name), &[]));
+        }
+    )*};
+}
+
+probes!(descriptors, files, names, mappings, pipes, polling);
+probes!(tcp_connections, tcp_streams, udp, unix_sockets);
+probes!(processes, signals, clocks, threads, machine);
+
+#[test]
+fn a_static_program() {
+    check_cases(&Probe::compile("machine", &["-static"]));
+}
+
+#[test]
+fn random_files() {
+    check_sequences(&Probe::compile("random_files", &[]));
+}
+
+#[test]
+fn random_sockets() {
+    check_sequences(&Probe::compile("random_sockets", &[]));
+}
+
+fn check_cases(probe: &Probe) {
+    let mut cases = probe.cases();
+    if let Ok(wanted) = std::env::var("PROBE_CASE") {
+        cases.retain(|case| *case == wanted);
+    }
+    assert!(!cases.is_empty(), "{} has no such case", probe.name);
+    let failures: String = cases.iter().filter_map(|case| compare(probe, &[case], 1, SHOWN)).collect();
+    assert!(failures.is_empty(), "\n{failures}");
+}
+
+fn check_sequences(probe: &Probe) {
+    let seeds = std::env::var("PROBE_SEEDS").map_or(30, |count| count.parse().unwrap());
+    let differences =
+        (1..=seeds).filter_map(|seed| compare(probe, &["sequence", &seed.to_string()], seed, 1));
+    let failures: String = differences.take(SHOWN).collect();
+    assert!(failures.is_empty(), "\n{failures}");
+}
+
+/// Describes the first lines in which the simulation differs from Linux.
+fn compare(probe: &Probe, arguments: &[&str], seed: u64, shown: usize) -> Option<String> {
+    let real = probe.run_on_linux(arguments);
+    assert!(!real.is_empty(), "{} {arguments:?} prints nothing", probe.name);
+    [("/data", 2 * seed), ("/tmp", 2 * seed + 1)].into_iter().find_map(|(folder, seed)| {
+        let mut world = World::single(probe, seed);
+        world.start(SERVER, folder, arguments);
+        let simulated = world.finish(SERVER);
+        let title = format!("{} {} in {folder}", probe.name, arguments.join(" "));
+        (simulated != real).then(|| format!("{title}\n{}", differences(&real, &simulated, shown)))
+    })
+}
+
+fn differences(real: &str, simulated: &str, shown: usize) -> String {
+    let (real, simulated): (Vec<&str>, Vec<&str>) = (real.lines().collect(), simulated.lines().collect());
+    let line = |lines: &[&str], index: usize| lines.get(index).unwrap_or(&"(nothing)").to_string();
+    let describe = |index| {
+        format!(
+            "  {:4} Linux:     {}\n       simulated: {}\n",
+            index + 1,
+            line(&real, index),
+            line(&simulated, index)
+        )
+    };
+    let compared = 0..=real.len().min(simulated.len());
+    compared.filter(|&index| real.get(index) != simulated.get(index)).take(shown).map(describe).collect()
+}

@@ -1,0 +1,13 @@
+//! Tests of the model of Linux with the C programs in `tests/probes`.
+//!
+//! They are one binary, so that shared code is compiled only once.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#![allow(clippy::unwrap_used, reason = "tests")]
+
+mod support;
+mod conformance;
+mod determinism;
+mod disks;
+mod limits;
+mod network;

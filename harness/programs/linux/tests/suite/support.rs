@@ -1,0 +1,13 @@
+//! Compiles probes, and runs them on machines in virtual time.
+
+mod probe;
+mod syncs;
+mod world;
+
+use std::sync::LazyLock;
+
+pub(crate) use probe::Probe;
+pub(crate) use world::{CLIENT, SERVER, Weather, World};
+
+/// The programs of the tests that do not compare with Linux.
+pub(crate) static HOSTS: LazyLock<Probe> = LazyLock::new(|| Probe::compile("hosts", &[]));
