@@ -170,6 +170,10 @@ impl Case for CheckedCase {
         self.case.repeats()
     }
 
+    fn is_costly(&self) -> bool {
+        self.case.is_costly()
+    }
+
     fn page(&self, seed: Seed) -> Result<String, Problem> {
         self.case.page(seed)
     }

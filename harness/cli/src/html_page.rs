@@ -61,7 +61,8 @@ fn draw(_: &Failure<'_>, _: &Recording, _: Option<&Blame>, _: &mut dyn Write) ->
 fn blame(case: &dyn Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Option<Blame> {
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let check = &shown.verdict.violation()?.check;
-    if (failure.minimized.is_none() && events > LONGEST_BLAMED) || check == "determinism" {
+    if (failure.minimized.is_none() && events > LONGEST_BLAMED) || case.is_costly() || check == "determinism"
+    {
         return None;
     }
     let stoppable = stop::stoppable();

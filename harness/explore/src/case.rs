@@ -76,6 +76,11 @@ pub trait Case: Send + Sync {
         true
     }
 
+    /// Whether its runs are [costly](stormglass_core::system::System::COSTLY). Blame then runs only on request.
+    fn is_costly(&self) -> bool {
+        false
+    }
+
     /// The plan of one seed, formatted for reading.
     ///
     /// # Errors

@@ -21,6 +21,7 @@ use crate::cause::OutageCause;
 use crate::panics::Panic;
 use crate::prepared::{Outline, PlanSource, PreparedCase};
 use crate::report::Report;
+use crate::shrink::costly::{self, Observed};
 use crate::shrink::effort::RUN_COST;
 use crate::shrink::{Attempt, Change, EndReason, Finding, Options, Signature, Size, Trial, shrink};
 use crate::single_check::SingleCheckRun;
@@ -43,7 +44,8 @@ pub struct Minimized {
     pub runs: u64,
     /// Why the search ended.
     pub ended: EndReason,
-    /// When the failure became inevitable; `None` on engines other than the kernel, whose runs cannot be copied.
+    /// When the failure became inevitable; `None` on engines other than the kernel, whose runs cannot be copied, and for
+    /// systems whose runs are costly.
     pub moment: Option<Moment>,
     /// The minimized plan, as a file that can be replayed and kept.
     pub file: String,
@@ -62,7 +64,9 @@ impl PreparedCase {
         let checks = Some(vec![check.to_owned()]);
         let check_case =
             PreparedCase { checks: checks.clone(), source: PlanSource::Plan(plan.clone()), ..self.clone() };
-        let CheckResult { finding: Some(original), cause, .. } = check_case.run_check(plan, check) else {
+        let CheckResult { finding: Some(original), cause, work, observed } =
+            check_case.run_check(plan, check)
+        else {
             return Ok(None);
         };
         let before = Size::of(plan);
@@ -79,11 +83,16 @@ impl PreparedCase {
             .correct_version
             .as_ref()
             .map(|system| PreparedCase { system: system.clone(), ..check_case.clone() });
-        let (correct_version, settings, original) =
-            (correct_version.as_ref(), &plan.params, &original.signature);
+        let (correct_version, settings) = (correct_version.as_ref(), &*plan.settings());
+        let first = Attempt { finding: Some(original.clone()), work };
+        let original = &original.signature;
         let trial =
             ShrinkTrial { check_case: &check_case, correct_version, settings, original, cause: &cause };
-        let Some(smallest) = shrink(&trial, start, options) else { return Ok(None) };
+        let smallest = match self.system.is_costly() {
+            true => costly::shrink(&|plan| trial.observe(plan), start, (first, observed), options),
+            false => shrink(&trial, start, options),
+        };
+        let Some(smallest) = smallest else { return Ok(None) };
         let (change, kinds) = (
             Change { before, after: Size::of(&smallest.plan) },
             smallest.plan.faults.iter().map(|fault| fault.inject.kind()).collect(),
@@ -101,9 +110,7 @@ impl PreparedCase {
             runs: smallest.runs,
             ended: smallest.ended,
             file: case.file(seed)?,
-            moment: self
-                .engine
-                .is_none()
+            moment: (self.engine.is_none() && !self.system.is_costly())
                 .then(|| case.decisive_moment(&report, check, &forks).unwrap_or(Moment::NeverInevitable)),
             report,
         }))
@@ -125,7 +132,11 @@ impl PreparedCase {
 
     /// Runs the plan, and returns its violation of the check of this name, or its panic if `check` is [`PANIC`].
     fn run_check(&self, plan: &Arc<Plan>, check: &str) -> CheckResult {
-        let SingleCheckRun { judged, work } = self.run_single_check(plan, check);
+        let SingleCheckRun { judged, work, answers } = self.run_single_check(plan, check);
+        let observed = judged.as_ref().ok().filter(|_| self.system.is_costly()).map(|judged| {
+            let ids = planned(plan, &*judged.run.history, &judged.outline);
+            Observed::new(plan, judged, &ids, &answers, judged.violation(check))
+        });
         let (finding, cause) = match judged {
             Ok(judged) => match judged.violation(check) {
                 Some(violation) => (
@@ -145,7 +156,7 @@ impl PreparedCase {
                 (finding, OutageCause::default())
             }
         };
-        CheckResult { finding, cause, work }
+        CheckResult { finding, cause, work, observed }
     }
 }
 
@@ -156,6 +167,8 @@ struct CheckResult {
     cause: OutageCause,
     /// The cost in simulated events.
     work: u64,
+    /// Only for costly systems.
+    observed: Option<Observed>,
 }
 
 /// Runs candidates, and accepts those that violate the same check in the same way.
@@ -170,12 +183,18 @@ struct ShrinkTrial<'h> {
 }
 
 impl Trial for ShrinkTrial<'_> {
-    /// A plan that also violates the check without the planted bug shows something else, so it is not accepted.
     fn attempt(&self, plan: &Arc<Plan>) -> Attempt {
+        self.observe(plan).0
+    }
+}
+
+impl ShrinkTrial<'_> {
+    /// A plan that also violates the check without the planted bug shows something else, so it is not accepted.
+    fn observe(&self, plan: &Arc<Plan>) -> (Attempt, Option<Observed>) {
         if self.check_case.system.check_cluster(plan).is_err() {
-            return Attempt { finding: None, work: 0 };
+            return (Attempt { finding: None, work: 0 }, None);
         }
-        let CheckResult { finding, cause, mut work } =
+        let CheckResult { finding, cause, mut work, observed } =
             self.run_check(self.check_case, plan, plan.bug.as_deref());
         let mut finding =
             finding.filter(|found| found.signature == *self.original && cause.preserves(self.cause));
@@ -184,19 +203,19 @@ impl Trial for ShrinkTrial<'_> {
             work += correct.work;
             finding = finding.filter(|_| correct.finding.is_none());
         }
-        Attempt { finding, work }
+        (Attempt { finding, work }, observed)
     }
-}
 
-impl ShrinkTrial<'_> {
     /// Configures the system anew if the plan has other settings. If these are invalid, the plan shows no violation.
     fn run_check(&self, by: &PreparedCase, plan: &Arc<Plan>, bug: Option<&str>) -> CheckResult {
-        if plan.params == *self.settings {
+        if *plan.settings() == *self.settings {
             return by.run_check(plan, &self.original.check);
         }
         match by.subject.configure(&plan.params, bug) {
             Ok(system) => PreparedCase { system, ..by.clone() }.run_check(plan, &self.original.check),
-            Err(_) => CheckResult { finding: None, cause: OutageCause::default(), work: RUN_COST },
+            Err(_) => {
+                CheckResult { finding: None, cause: OutageCause::default(), work: RUN_COST, observed: None }
+            }
         }
     }
 }

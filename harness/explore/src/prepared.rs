@@ -252,6 +252,10 @@ impl Case for PreparedCase {
         self.engine.as_ref().is_none_or(|engine| engine.repeats)
     }
 
+    fn is_costly(&self) -> bool {
+        self.system.is_costly()
+    }
+
     fn page(&self, seed: Seed) -> Result<String, Problem> {
         Ok(self.plan_of(seed)?.page().to_string())
     }

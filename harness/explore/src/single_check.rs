@@ -5,7 +5,7 @@ use std::sync::Arc;
 use stormglass_async::Progress;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_kernel::Kernel;
+use stormglass_kernel::{Answer, Kernel};
 use stormglass_plan::engine::{Engine as _, Tracing};
 use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
@@ -30,6 +30,8 @@ pub(crate) struct SingleCheckRun {
     pub(crate) judged: Result<JudgedRun, Panic>,
     /// The cost in simulated events. Equal for equal runs.
     pub(crate) work: u64,
+    /// The answers to operations, if the kernel has recorded them.
+    pub(crate) answers: Vec<Answer>,
 }
 
 impl SingleCheckRun {
@@ -63,6 +65,7 @@ impl PreparedCase {
         SingleCheckRun {
             judged,
             work: RUN_COST + OTHER_ENGINE_FACTOR * (events + end.since(Time::ZERO).as_millis()),
+            answers: Vec::new(),
         }
     }
 
@@ -75,7 +78,7 @@ impl PreparedCase {
     ) -> SingleCheckRun {
         let (mut before, mut after) = (0, 0);
         let calls = Progress::calls();
-        let mut running = None;
+        let (mut running, mut answers) = (None, Vec::new());
         let judged = catch_panic(|| {
             let watched = watchdog::watch(&self.system, plan, Kernel::NAME);
             let simulation = running.insert(begin());
@@ -88,6 +91,7 @@ impl PreparedCase {
                 }
             };
             after = simulation.stats().events;
+            answers = simulation.answers().to_vec();
             let simulation = running.take().expect("the simulation was stored above");
             let run = if violated { simulation.stop() } else { simulation.finish() };
             drop(watched);
@@ -95,6 +99,10 @@ impl PreparedCase {
         });
         // After a panic the simulation is still here.
         let after = running.map_or(after, |simulation| simulation.stats().events);
-        SingleCheckRun { judged, work: RUN_COST + after - before + CALL_COST * (Progress::calls() - calls) }
+        SingleCheckRun {
+            judged,
+            work: RUN_COST + after - before + CALL_COST * (Progress::calls() - calls),
+            answers,
+        }
     }
 }

@@ -18,6 +18,8 @@ use crate::timeline;
 
 /// The default effort, in simulated events.
 const DEFAULT_WORK: u64 = 16_000_000;
+/// The same for a system whose runs are costly, in forks.
+const COSTLY_WORK: u64 = 1_000;
 /// The number of points of the curve.
 const POINTS: usize = 12;
 
@@ -97,7 +99,8 @@ impl<'i> BlameSearch<'i> {
     fn with_pool<R>(&self, main: impl FnOnce(&ActiveSearch<'_>) -> R) -> R {
         let Forks { effort, jobs, stop, .. } = *self.forks;
         let worker = || ForkWorker::new(self.case, self.plan, self.check, jobs);
-        with_fork_pool(jobs, effort.of(DEFAULT_WORK), stop, &worker, |pool| {
+        let usual = if self.case.system.is_costly() { COSTLY_WORK } else { DEFAULT_WORK };
+        with_fork_pool(jobs, effort.of(usual), stop, &worker, |pool| {
             main(&ActiveSearch { search: self, pool })
         })
     }
@@ -220,7 +223,10 @@ impl ActiveSearch<'_> {
             self.pool.count_passes(request, from, to, max_passes)
         };
         let (fails, runs) = self.search.forks.count(passes)?;
-        let what = format!("{} at {}", removed.inject, removed.at);
+        let what = match self.search.plan.trigger(removed.id) {
+            Some(trigger) => format!("{} {trigger}", removed.inject),
+            None => format!("{} at {}", removed.inject, removed.at),
+        };
         Some(FaultImpact { what, without: FailureRate { after: Time::ZERO, fails, runs } })
     }
 

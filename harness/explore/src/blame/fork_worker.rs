@@ -153,6 +153,7 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
             simulation
         };
         let attempted = self.case.continue_single_check(plan, self.check, fork);
-        Fork { passes: !attempted.violates(self.check), work: attempted.work }
+        let work = if self.case.system.is_costly() { 1 } else { attempted.work };
+        Fork { passes: !attempted.violates(self.check), work }
     }
 }

@@ -11,11 +11,14 @@
 //!
 //! The minimizer knows no system, engine or check: a [`Trial`] runs the plans. It reads no clock: an [`Effort`] is an
 //! amount of work, so the result depends only on the failure and the effort.
+//!
+//! These passes need thousands of runs. Systems whose runs are costly have a search of their own: see `costly/mod.rs`.
 
 pub mod effort;
 pub mod finding;
 pub mod search;
 pub mod size;
+pub(crate) mod costly;
 mod ddmin;
 mod pass;
 

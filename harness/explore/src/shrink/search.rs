@@ -90,19 +90,37 @@ impl<'s> Search<'s> {
     pub(crate) fn new(trial: &'s dyn Trial, plan: Plan, options: &'s Options<'s>) -> Option<Search<'s>> {
         let best = Arc::new(plan);
         let Attempt { finding, work } = trial.attempt(&best);
-        let budget = options.effort.of(DEFAULT_WORK + LONG_RUNS * work);
-        Some(Search {
+        Some(Search::with_budget(trial, best, finding?, work, DEFAULT_WORK + LONG_RUNS * work, options))
+    }
+
+    /// Starts from a plan whose run has taken this `work`. With the default effort, the search may do the work `usual`.
+    pub(super) fn with_budget(
+        trial: &'s dyn Trial,
+        best: Arc<Plan>,
+        finding: Finding,
+        work: u64,
+        usual: u64,
+        options: &'s Options<'s>,
+    ) -> Search<'s> {
+        let budget = options.effort.of(usual);
+        Search {
             trial,
             options,
             best,
-            finding: finding?,
+            finding,
             runs: 1,
             work,
             budget,
             other_seeds: 0,
             cost: work,
             cut_short: None,
-        })
+        }
+    }
+
+    /// Allows exactly this much further work, even if the effort is spent.
+    pub(super) fn grant(&mut self, work: u64) {
+        self.budget = self.work + work;
+        self.cut_short.take_if(|reason| *reason == EndReason::Spent);
     }
 
     /// Runs a pass. Candidates that do not fail under their own seed run under other seeds, up to this many events

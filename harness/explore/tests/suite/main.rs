@@ -4,6 +4,7 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod costly;
 mod engines;
 mod held_locks;
 mod oracle;

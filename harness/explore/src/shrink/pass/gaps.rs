@@ -53,7 +53,7 @@ fn longest_gap(plan: &Plan, tried: &BTreeSet<Duration>) -> Option<(Time, Time)> 
 }
 
 /// The same plan, but everything after `from` happens earlier by `by`, though not before `from`.
-pub(super) fn earlier(plan: &Plan, from: Time, by: Duration) -> Plan {
+pub(in crate::shrink) fn earlier(plan: &Plan, from: Time, by: Duration) -> Plan {
     let moved = |at: Time| {
         if at <= from { at } else { (Time::ZERO + at.since(Time::ZERO).saturating_sub(by)).max(from) }
     };

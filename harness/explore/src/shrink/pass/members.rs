@@ -19,7 +19,7 @@ pub(super) fn remove(search: &mut Search<'_>) {
 }
 
 /// First removes clients without operations. Then moves the operations of one client to another.
-fn clients(search: &mut Search<'_>) {
+pub(in crate::shrink) fn clients(search: &mut Search<'_>) {
     let used: BTreeSet<u32> = search.best.operations.iter().map(|operation| operation.client.0).collect();
     let active: Vec<u32> = used.iter().copied().collect();
     let packed = renamed(&search.best, |client| {

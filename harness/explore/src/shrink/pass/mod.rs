@@ -15,11 +15,15 @@ mod values;
 mod weaker;
 mod window;
 
-pub(super) use cut::cut;
+pub(super) use cut::{cut, ending};
 pub(super) use faults::remove as faults;
+pub(super) use gaps::earlier;
+pub(super) use members::clients;
+pub(super) use narrow::name_targets;
 pub(super) use operations::remove as operations;
 pub(super) use start_times::correct as start_times;
 pub(super) use thin::thin;
+pub(super) use values::{operations as simplify_operations, rounded};
 pub(super) use window::window;
 
 /// Makes the best plan of the search smaller or simpler.

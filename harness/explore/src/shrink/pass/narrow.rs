@@ -45,7 +45,7 @@ fn shorter(fault: &PlannedFault) -> impl Iterator<Item = PlannedFault> + use<'_>
 
 /// Replaces a target such as `leader` by the nodes that it meant in this run, if the plan still fails. Otherwise it
 /// could mean another node as soon as the code changes.
-fn name_targets(search: &mut Search<'_>, index: usize) {
+pub(in crate::shrink) fn name_targets(search: &mut Search<'_>, index: usize) {
     let injected_faults = search.finding.injected_faults.iter();
     let Some((_, on)) = injected_faults.clone().find(|(fault, on)| *fault == index && !on.is_empty()) else {
         return;

@@ -37,7 +37,7 @@ fn settings(search: &mut Search<'_>) {
 }
 
 /// Simplifies the arguments of operations, all together.
-fn operations(search: &mut Search<'_>) {
+pub(in crate::shrink) fn operations(search: &mut Search<'_>) {
     let best = search.best.clone();
     let operations: Vec<Op> = best.operations.iter().map(|planned| planned.op.clone()).collect();
     let mut plan = (*best).clone();
@@ -96,7 +96,7 @@ fn times(search: &mut Search<'_>) {
     }
 }
 
-fn rounded(plan: &Plan, step: Duration) -> Plan {
+pub(in crate::shrink) fn rounded(plan: &Plan, step: Duration) -> Plan {
     let mut plan = plan.clone();
     for operation in &mut plan.operations {
         operation.at = floor(operation.at, step);
