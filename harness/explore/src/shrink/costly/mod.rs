@@ -146,7 +146,12 @@ impl CostlySearch<'_> {
             let plan = self.with_new_seed(sketch.plan(kept, style, self.ready), &candidates);
             candidates.push(plan);
         }
-        if self.first(candidates.clone()) {
+        self.first_or_aimed_again(sketch, &candidates)
+    }
+
+    /// Runs the candidates. If all pass, corrects the trigger of the first one. Returns whether there is a new best plan.
+    fn first_or_aimed_again(&mut self, sketch: &Sketch, candidates: &[Plan]) -> bool {
+        if self.first(candidates.to_vec()) {
             return true;
         }
         if self.search.is_over() {

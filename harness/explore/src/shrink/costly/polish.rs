@@ -3,6 +3,7 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::Plan;
 
+use super::sketch::Style;
 use super::{CostlySearch, MARGINS, RUN};
 use crate::shrink::pass::{self, earlier, ending};
 
@@ -18,6 +19,7 @@ impl CostlySearch<'_> {
     pub(super) fn polish(&mut self) {
         self.search.grant(RUNS * RUN);
         self.remove_unused();
+        self.anchor();
         self.search.run(pass::clients, 0);
         if !self.keeps_timeline {
             let best = self.search.best.clone();
@@ -42,6 +44,16 @@ impl CostlySearch<'_> {
                 .retain(|operation| sketch.operations().iter().any(|used| used.id == operation.id));
             plan.faults.retain(|fault| sketch.faults().iter().any(|used| used.id == fault.id));
             self.first(vec![plan]);
+        }
+    }
+
+    /// Lets a fault wait for an answer if none does yet, so that the plan still fails after small changes of the system.
+    fn anchor(&mut self) {
+        let has_trigger = |plan: &Plan| plan.faults.iter().any(|fault| plan.trigger(fault.id).is_some());
+        let sketch = self.sketch();
+        let plan = sketch.plan(&sketch.everything(), Style::Robust, self.ready);
+        if has_trigger(&plan) && !has_trigger(&self.search.best) {
+            self.first_or_aimed_again(&sketch, &[plan]);
         }
     }
 

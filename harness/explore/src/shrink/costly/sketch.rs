@@ -48,10 +48,13 @@ pub(super) struct Sketch {
     pinned: Plan,
     /// The crashes of the best plan that wait for a position in a step.
     positioned: Vec<PlannedFault>,
-    /// The operations and faults that had not begun at the violation. They are left out of every candidate.
+    /// The number of operations and faults that had not begun at the violation. No candidate has them.
     unused: usize,
     conflicting: Vec<u64>,
+    /// When the violation was complete, or else the end of the run.
     violated: Time,
+    /// When candidates end, if not with the best plan.
+    end: Option<Time>,
     observed: Option<Observed>,
     keeps_timeline: bool,
 }
@@ -87,6 +90,7 @@ impl Sketch {
             unused,
             conflicting: finding.conflicting.clone(),
             violated,
+            end: finding.at.filter(|_| !keeps_timeline).map(|at| at + SLACK),
             observed,
             keeps_timeline,
         }
@@ -98,6 +102,11 @@ impl Sketch {
 
     pub(super) fn faults(&self) -> &[PlannedFault] {
         &self.pinned.faults
+    }
+
+    pub(super) fn everything(&self) -> Selection {
+        let operations = self.operations().iter().map(|operation| Element::Operation(operation.id));
+        operations.chain(self.faults().iter().map(|fault| Element::Fault(fault.id))).collect()
     }
 
     /// Whether the best plan has operations or faults that had not begun at the violation.
@@ -144,8 +153,8 @@ impl Sketch {
                 fault.clone_from(planned);
             }
         }
-        if !self.keeps_timeline && self.observed.is_some() {
-            plan = with_end(&plan, self.violated + SLACK);
+        if let Some(end) = self.end {
+            plan = with_end(&plan, end);
         }
         let anchors = self.anchors(&plan, style);
         plan.params = plan.settings().into_owned();
