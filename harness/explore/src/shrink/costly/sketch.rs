@@ -39,17 +39,22 @@ pub(super) enum Style {
     /// It depends little on the schedule. The fault nearest to an answer waits for that answer, faults that hit the leader aim at the leader,
     /// and the idle time at the beginning is left out.
     Robust,
-    /// It has the times and the nodes of the best run.
+    /// It has the times and the nodes of the best run, and crashes keep their positions in a step.
     Faithful,
 }
 
 pub(super) struct Sketch {
     /// The best plan with the real times of its operations and faults.
     pinned: Plan,
-    /// The operations and faults that had not begun at the violation. They are left out of every candidate.
+    /// The crashes of the best plan that wait for a position in a step.
+    positioned: Vec<PlannedFault>,
+    /// The number of operations and faults that had not begun at the violation. No candidate has them.
     unused: usize,
     conflicting: Vec<u64>,
+    /// When the violation was complete, or else the end of the run.
     violated: Time,
+    /// When candidates end, if not with the best plan.
+    end: Option<Time>,
     observed: Option<Observed>,
     keeps_timeline: bool,
 }
@@ -62,6 +67,9 @@ impl Sketch {
         keeps_timeline: bool,
     ) -> Sketch {
         let violated = finding.at.unwrap_or(best.timeline.end);
+        let is_positioned = |fault: &&PlannedFault| {
+            matches!(fault.inject, Fault::Crash(Crash { after_effects: Some(_), .. }))
+        };
         let mut pinned = best.clone();
         if let Some(observed) = &observed {
             let last = if keeps_timeline { Time::MAX } else { violated };
@@ -78,9 +86,11 @@ impl Sketch {
             best.operations.len() + best.faults.len() - pinned.operations.len() - pinned.faults.len();
         Sketch {
             pinned,
+            positioned: best.faults.iter().filter(is_positioned).cloned().collect(),
             unused,
             conflicting: finding.conflicting.clone(),
             violated,
+            end: finding.at.filter(|_| !keeps_timeline).map(|at| at + SLACK),
             observed,
             keeps_timeline,
         }
@@ -92,6 +102,11 @@ impl Sketch {
 
     pub(super) fn faults(&self) -> &[PlannedFault] {
         &self.pinned.faults
+    }
+
+    pub(super) fn everything(&self) -> Selection {
+        let operations = self.operations().iter().map(|operation| Element::Operation(operation.id));
+        operations.chain(self.faults().iter().map(|fault| Element::Fault(fault.id))).collect()
     }
 
     /// Whether the best plan has operations or faults that had not begun at the violation.
@@ -133,8 +148,13 @@ impl Sketch {
         let mut plan = self.pinned.clone();
         plan.operations.retain(|operation| kept.contains(&Element::Operation(operation.id)));
         plan.faults.retain(|fault| kept.contains(&Element::Fault(fault.id)));
-        if !self.keeps_timeline && self.observed.is_some() {
-            plan = with_end(&plan, self.violated + SLACK);
+        for fault in plan.faults.iter_mut().filter(|_| style == Style::Faithful) {
+            if let Some(planned) = self.positioned.iter().find(|planned| planned.id == fault.id) {
+                fault.clone_from(planned);
+            }
+        }
+        if let Some(end) = self.end {
+            plan = with_end(&plan, end);
         }
         let anchors = self.anchors(&plan, style);
         plan.params = plan.settings().into_owned();
