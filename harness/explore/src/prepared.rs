@@ -9,6 +9,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_core::verdict::Verdict;
+use stormglass_files::programs;
 use stormglass_kernel::Kernel;
 use stormglass_logging::{Directives, Listener};
 use stormglass_plan::engine::{Effect, Engine, Tracing};
@@ -261,7 +262,11 @@ impl Case for PreparedCase {
     }
 
     fn page(&self, seed: Seed) -> Result<String, Problem> {
-        Ok(self.plan_of(seed)?.page().to_string())
+        let mut plan = self.plan_of(seed)?;
+        if plan.system == programs::SYSTEM {
+            Arc::make_mut(&mut plan).params = programs::outline(&plan.params);
+        }
+        Ok(plan.page().to_string())
     }
 
     fn file(&self, seed: Seed) -> Result<String, Problem> {

@@ -22,6 +22,7 @@
 
 mod client;
 mod forms;
+mod outline;
 mod tables;
 
 use std::collections::BTreeMap;
@@ -34,6 +35,7 @@ use stormglass_plan::problem::Problem;
 
 pub use client::{Answer, Choice, Client, Meaning, Protocol, Request, Sentinel};
 pub use forms::{Nodes, TextOr};
+pub use outline::outline;
 pub(crate) use tables::{TABLES, complete, is_named_in, move_to_params};
 
 /// The name of the system in scenarios.

@@ -14,9 +14,9 @@ use crate::report::Line;
 
 /// The largest number of lines.
 const LINES: usize = 12;
-/// A longer line loses its middle. Its start is mostly a time and a level.
+/// A longer line keeps its start and its end, where errors often have their reason.
 const WIDTH: usize = 160;
-const START: usize = 24;
+const START: usize = 110;
 
 /// A line that a program has logged.
 pub(super) struct Output<'r> {

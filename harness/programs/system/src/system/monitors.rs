@@ -11,6 +11,9 @@ use stormglass_core::verdict::{Verdict, Violation};
 use super::event::Event;
 use super::programs::Programs;
 
+/// An undecided verdict of this check stops the run.
+pub(super) const LIMITS: &str = "limits";
+
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
     let mut monitors: Vec<Box<dyn Monitor<Programs>>> =
@@ -134,11 +137,7 @@ impl Limits {
 
 impl Monitor<Programs> for Limits {
     fn name(&self) -> &'static str {
-        "limits"
-    }
-
-    fn about(&self) -> &'static str {
-        "programs can start and stay within their limits; otherwise the run is undecided"
+        LIMITS
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _: &dyn View<Programs>) -> Verdict {

@@ -22,6 +22,7 @@ use stormglass_subject::{
     AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, linearizable_kv,
 };
 
+use super::monitors::LIMITS;
 use super::programs::Programs;
 use super::{event, inputs};
 use crate::requirement::{PLATFORM, Requirement};
@@ -76,6 +77,11 @@ impl AnySystem for WithRealFiles {
         inputs::differences(&Programs::read(&plan.settings()).ok()?, plan)
     }
 
+    /// Every run has limits, so their monitor is no check of this system.
+    fn checks(&self) -> Vec<CheckInfo> {
+        self.0.checks().into_iter().filter(|check| check.name != LIMITS).collect()
+    }
+
     fn name(&self) -> &'static str {
         self.0.name()
     }
@@ -98,10 +104,6 @@ impl AnySystem for WithRealFiles {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.0.drawn_settings()
-    }
-
-    fn checks(&self) -> Vec<CheckInfo> {
-        self.0.checks()
     }
 
     fn engines(&self) -> &EngineSet {
