@@ -170,7 +170,7 @@ pub struct Limits {
     /// The real memory of all processes. Default: 2048.
     #[schemars(extend("x-unit" = "MiB"))]
     pub memory: Option<u32>,
-    /// What programs write to standard output and standard error. Default: 16.
+    /// What programs write to standard output and standard error, with at most 16,384 lines per MiB. Default: 16.
     #[schemars(extend("x-unit" = "MiB"))]
     pub output: Option<u32>,
     /// The content of all files that programs have written. Default: 1024.

@@ -34,14 +34,13 @@ pub(super) fn add_to(timeline: &mut Vec<Line>, output: &[Output<'_>], first_faul
     let earlier =
         output.iter().take_while(|line| line.at <= until).filter(|line| !line.text.trim().is_empty());
     let shaped: Vec<(String, &Output<'_>)> = earlier.map(|line| (shape_of(line.text), line)).collect();
-    // For each shape: how often it occurs, and the index of its last line.
-    let mut shapes: BTreeMap<&str, (usize, Reverse<usize>)> = BTreeMap::new();
-    for (index, (shape, _)) in shaped.iter().enumerate() {
-        let entry = shapes.entry(shape).or_default();
-        *entry = (entry.0 + 1, Reverse(index));
+    let (mut counts, mut last_lines) = (BTreeMap::<&str, usize>::new(), BTreeMap::new());
+    for (index, (shape, line)) in shaped.iter().enumerate() {
+        *counts.entry(shape).or_default() += 1;
+        last_lines.extend((line.at >= from).then_some(((&shape[..], line.host), index)));
     }
     let mut ranked: Vec<_> =
-        shapes.into_values().filter(|&(_, Reverse(last))| shaped[last].1.at >= from).collect();
+        last_lines.into_iter().map(|((shape, _), last)| (counts[shape], Reverse(last))).collect();
     ranked.sort_unstable();
     let mut chosen: Vec<usize> = ranked.into_iter().take(LINES).map(|(_, Reverse(last))| last).collect();
     chosen.sort_unstable();

@@ -15,6 +15,8 @@ use super::programs::Cx;
 
 /// A longer line is cut into several.
 const LINE_MAX: usize = 16 << 10;
+/// Each line is an event. So that short lines cannot exhaust the memory, each counts as this many bytes of the limit on output.
+const LINE_COST: u64 = 64;
 /// This many log lines are the evidence of an exit.
 const LAST_LINES: usize = 10;
 
@@ -36,6 +38,7 @@ pub(super) struct Computer {
     /// The output after the last complete line.
     unfinished: BTreeMap<(Job, Stream), Vec<u8>>,
     last_lines: VecDeque<String>,
+    lines: u64,
 }
 
 /// The machine while it takes the inputs of a step.
@@ -159,7 +162,17 @@ impl Computer {
     ) {
         match notice {
             Notice::Send(to, packet) => send(to, packet, member, cx),
-            Notice::Output(job, stream, bytes) => self.add_output(job, stream, &bytes, out),
+            _ if self.has_failed => {}
+            Notice::Output(job, stream, bytes) => {
+                self.lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
+                match launch.limits.output / LINE_COST {
+                    most if self.lines <= most => self.add_output(job, stream, &bytes, out),
+                    most => self.fail(
+                        beyond("output", &format!("programs have printed more than {most} lines"), launch),
+                        cx,
+                    ),
+                }
+            }
             Notice::Exited(job, exit) => {
                 self.finish_lines(job, out);
                 out.push(Happening::Exited(job, exit));
@@ -211,9 +224,13 @@ pub(super) fn send(to: Ipv4Addr, packet: Packet, member: &Member, cx: &mut Cx<'_
 
 fn with_cure(failure: &Failure, launch: &Launch) -> String {
     match failure.limit {
-        Some(limit) => format!("{failure}; to allow more, raise `limits.{limit}` in [{}]", launch.table),
+        Some(limit) => beyond(limit, &failure.message, launch),
         None => failure.to_string(),
     }
+}
+
+fn beyond(limit: &str, message: &str, launch: &Launch) -> String {
+    format!("{message}; to allow more, raise `limits.{limit}` in [{}]", launch.table)
 }
 
 /// The text of a line without colours and other control characters, which would act on the user's terminal.

@@ -46,7 +46,7 @@ pub(super) struct Launch {
     exit_lines: Vec<Pattern>,
     exit_statuses: Vec<u8>,
     cores: u32,
-    limits: stormglass_linux::Limits,
+    pub(super) limits: stormglass_linux::Limits,
 }
 
 /// A program with its arguments.

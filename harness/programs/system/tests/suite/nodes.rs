@@ -197,3 +197,9 @@ fn a_limit_ends_the_run_and_names_its_setting() {
     assert!(verdict.starts_with("unknown: limits: n1 at 1.0"), "{verdict}");
     assert!(verdict.ends_with("raise `limits.threads` in [program.db]"), "{verdict}");
 }
+
+#[test]
+fn endless_short_lines_reach_the_limit_of_output() {
+    let verdict = run("program.db = { nodes = 1, command = ['yes'], limits.output = 1 }").verdict.to_string();
+    assert!(verdict.contains("more than 16384 lines; to allow more, raise `limits.output`"), "{verdict}");
+}
