@@ -228,9 +228,11 @@ impl Network {
             State::Fresh => readiness.with(libc::POLLOUT | libc::POLLHUP, true),
             State::Listening { queue, .. } => readiness.with(libc::POLLIN, !queue.is_empty()),
             State::Connected(connection) => connection.readiness(readiness, &endpoint.options),
-            State::Udp(datagrams) => {
-                readiness.with(libc::POLLOUT, true).with(libc::POLLIN, !datagrams.queue.is_empty())
-            }
+            State::Udp(datagrams) => readiness
+                .with(libc::POLLOUT, true)
+                .with(libc::POLLIN, !datagrams.queue.is_empty())
+                .with(libc::POLLIN | libc::POLLRDHUP, datagrams.shut[0])
+                .with(libc::POLLHUP, datagrams.shut == [true; 2]),
         }
     }
 

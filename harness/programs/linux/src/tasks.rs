@@ -97,6 +97,8 @@ pub(crate) struct Family {
     /// The signal that the parent gets when it ends, and the signal that it gets when the parent ends.
     pub(crate) exit_signal: i32,
     pub(crate) orphan_signal: i32,
+    /// Whether it becomes the parent of orphans among its descendants.
+    pub(crate) adopts_orphans: bool,
 }
 
 /// What `exec` replaces.

@@ -82,7 +82,13 @@ fn copy_process(call: &mut Call<'_>, id: Id, exit_signal: i32) {
     let os = &mut *call.os;
     let parent = os.tasks.process(call.process);
     let child = Process {
-        family: Family { parent: call.process, exit_signal, orphan_signal: 0, ..parent.family },
+        family: Family {
+            parent: call.process,
+            exit_signal,
+            orphan_signal: 0,
+            adopts_orphans: false,
+            ..parent.family
+        },
         program: parent.program.clone(),
         descriptors: parent.descriptors.clone(),
         signals: parent.signals.after_fork(),

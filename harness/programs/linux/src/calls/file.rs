@@ -12,6 +12,8 @@ use crate::descriptors::{FileId, Object};
 use crate::fs::{FileSystem, Ino};
 use crate::paths::Follow;
 
+const PUNCH_HOLE: i32 = libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_KEEP_SIZE;
+
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, ..] = call.arguments;
     match number {
@@ -75,20 +77,27 @@ pub(super) fn read(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: O
     Ok(done as u64)
 }
 
-pub(super) fn write(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: Option<u64>) -> Outcome {
+/// `flags` are those of `pwritev2`.
+pub(super) fn write(
+    call: &mut Call<'_>,
+    id: FileId,
+    buffers: &Buffers,
+    offset: Option<u64>,
+    flags: i32,
+) -> Outcome {
     while !call.progress.is_repeated && (call.progress.done as usize) < buffers.len() {
         let done = call.progress.done;
         let bytes = buffers.read(call.memory, done as usize, CHUNK.min(buffers.len() - done as usize));
-        match bytes
-            .and_then(|bytes| write_bytes(call, id, &bytes, offset.map(|it| it + done)).map(|()| bytes.len()))
-        {
+        match bytes.and_then(|bytes| {
+            write_bytes(call, id, &bytes, offset.map(|it| it + done), flags).map(|()| bytes.len())
+        }) {
             Ok(len) => call.progress.done += len as u64,
             Err(errno) if done == 0 => return Err(errno.into()),
             Err(_) => break,
         }
         call.os.check_limits().map_err(Abort::Failed)?;
     }
-    if call.open(id).flags & libc::O_DSYNC != 0 {
+    if call.open(id).flags & libc::O_DSYNC != 0 || flags & (libc::RWF_DSYNC | libc::RWF_SYNC) != 0 {
         let (inode, _) = position(call, id);
         call.hold(id);
         sync(call, &|fs| fs.begin_sync(inode).map(Vec::from_iter))?;
@@ -96,15 +105,16 @@ pub(super) fn write(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: 
     Ok(call.progress.done)
 }
 
-/// Writes at an offset, or at that of the open file. As in Linux, `O_APPEND` overrides both.
+/// Writes at an offset, or at that of the open file. As in Linux, `O_APPEND` and `RWF_APPEND` override both.
 pub(super) fn write_bytes(
     call: &mut Call<'_>,
     id: FileId,
     bytes: &[u8],
     offset: Option<u64>,
+    flags: i32,
 ) -> Result<(), Errno> {
     let (inode, current) = position(call, id);
-    let appends = call.open(id).flags & libc::O_APPEND != 0;
+    let appends = call.open(id).flags & libc::O_APPEND != 0 || flags & libc::RWF_APPEND != 0;
     let start = if appends { call.os.fs.len(inode) } else { offset.unwrap_or(current) };
     call.os.fs.write(inode, start, bytes)?;
     call.os.report.digest_bytes(bytes);
@@ -157,13 +167,14 @@ fn allocate(call: &mut Call<'_>, id: FileId, mode: i32, start: i64, len: i64) ->
         _ if start < 0 || len <= 0 => return Err(Errno::EINVAL.into()),
         _ if !call.open(id).can_write() => return Err(Errno::EBADF.into()),
         Object::File { .. } => position(call, id).0,
-        Object::Pipe(_) => return Err(Errno::ESPIPE.into()),
+        Object::Pipe(_) | Object::Output(..) => return Err(Errno::ESPIPE.into()),
         _ => return Err(Errno::ENODEV.into()),
     };
     let end = start.checked_add(len).ok_or(Errno::EFBIG)? as u64;
     match mode {
         0 if end > call.os.fs.len(inode) => call.os.fs.set_len(inode, end)?,
         0 | libc::FALLOC_FL_KEEP_SIZE => {}
+        PUNCH_HOLE => return Ok(call.os.fs.clear(inode, start as u64..end).map(|()| 0)?),
         _ => return call.refuse(format!("fallocate with the mode {mode:#x}"), Errno::EOPNOTSUPP),
     }
     Ok(call.os.fs.reserve(inode, start as u64..end).map(|()| 0)?)

@@ -14,6 +14,8 @@ use crate::tasks::signals::{self, Info, Target};
 
 /// The supervisor copies at most this many bytes at once.
 pub(super) const CHUNK: usize = 256 << 10;
+/// The supported flags of `preadv2` and `pwritev2`.
+const TRANSFER_FLAGS: i32 = libc::RWF_HIPRI | libc::RWF_DSYNC | libc::RWF_SYNC | libc::RWF_APPEND;
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [descriptor, address, count, offset, _, flags] = call.arguments;
@@ -22,19 +24,21 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let optional = Some(offset).filter(|&offset| offset as i64 != -1);
     match number {
         Sysno::read => read(call, descriptor, &one(), None),
-        Sysno::write => write(call, descriptor, &one(), None),
+        Sysno::write => write(call, descriptor, &one(), None, 0),
         Sysno::readv => read(call, descriptor, &vector(call)?, None),
-        Sysno::writev => write(call, descriptor, &vector(call)?, None),
+        Sysno::writev => write(call, descriptor, &vector(call)?, None, 0),
         Sysno::pread64 => read(call, descriptor, &one(), Some(offset)),
-        Sysno::pwrite64 => write(call, descriptor, &one(), Some(offset)),
+        Sysno::pwrite64 => write(call, descriptor, &one(), Some(offset), 0),
         Sysno::preadv => read(call, descriptor, &vector(call)?, Some(offset)),
-        Sysno::pwritev => write(call, descriptor, &vector(call)?, Some(offset)),
-        Sysno::preadv2 | Sysno::pwritev2 if flags != 0 => {
-            call.refuse(format!("{number} with flags"), Errno::EOPNOTSUPP)
+        Sysno::pwritev => write(call, descriptor, &vector(call)?, Some(offset), 0),
+        Sysno::preadv2 | Sysno::pwritev2 if flags as i32 & !TRANSFER_FLAGS != 0 => {
+            call.refuse(format!("{number} with the flags {flags:#x}"), Errno::EOPNOTSUPP)
         }
         Sysno::preadv2 => read(call, descriptor, &vector(call)?, optional),
-        Sysno::pwritev2 => write(call, descriptor, &vector(call)?, optional),
+        Sysno::pwritev2 => write(call, descriptor, &vector(call)?, optional, flags as i32),
         Sysno::sendfile => send_file(call),
+        // Go copies the bytes by itself only after this error.
+        Sysno::splice => call.refuse("splice", Errno::EINVAL),
         _ => Err(Abort::Unknown),
     }
 }
@@ -114,11 +118,18 @@ fn signal_record(info: Info) -> Vec<u8> {
     fields.into_iter().flat_map(u32::to_ne_bytes).collect()
 }
 
-fn write(call: &mut Call<'_>, descriptor: u64, buffers: &Buffers, offset: Option<u64>) -> Outcome {
+/// `flags` are those of `pwritev2`.
+fn write(
+    call: &mut Call<'_>,
+    descriptor: u64,
+    buffers: &Buffers,
+    offset: Option<u64>,
+    flags: i32,
+) -> Outcome {
     let id = file_at(call, descriptor, offset)?;
     match call.open(id).object {
         _ if !call.open(id).can_write() => Err(Errno::EBADF.into()),
-        Object::File { .. } => file::write(call, id, buffers, offset),
+        Object::File { .. } => file::write(call, id, buffers, offset, flags),
         Object::Inet(_) | Object::Unix(_) => {
             message::send(call, id, buffers, 0, &message::Envelope::default())
         }
@@ -234,7 +245,7 @@ fn send_file(call: &mut Call<'_>) -> Outcome {
     }
     let bytes = call.os.fs.read(inode, offset, (count as usize).min(4 * CHUNK))?;
     let given = match call.open(output).object {
-        Object::File { .. } => file::write_bytes(call, output, &bytes, None).map(|()| bytes.len()),
+        Object::File { .. } => file::write_bytes(call, output, &bytes, None, 0).map(|()| bytes.len()),
         _ => give(call, output, &bytes),
     };
     let len = match given {

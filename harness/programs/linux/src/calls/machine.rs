@@ -14,6 +14,7 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let stays_user = |ids: &[u64]| {
         ids.iter().all(|&id| [USER, u32::MAX].contains(&(id as u32))).then_some(()).ok_or(Errno::EPERM)
     };
+    let cores = u64::MAX >> (64 - call.os.config.cores.clamp(1, 64));
     let done = match number {
         Sysno::getrandom => {
             only(third, (libc::GRND_NONBLOCK | libc::GRND_RANDOM | libc::GRND_INSECURE) as i32)?;
@@ -38,16 +39,21 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             call.memory.write_words(first, [uptime, 0, 0, 0, MEMORY, MEMORY / 2, 0, 0, 0, 0, 1, 0, 0, 1])
         }
         Sysno::sched_getaffinity if second < 8 || !second.is_multiple_of(8) => Err(Errno::EINVAL),
-        Sysno::sched_getaffinity => {
-            let cores = u64::MAX >> (64 - call.os.config.cores.clamp(1, 64));
-            return Ok(call.memory.write_words(third, [cores]).map(|()| 8)?);
-        }
+        Sysno::sched_getaffinity => return Ok(call.memory.write_words(third, [cores]).map(|()| 8)?),
         Sysno::getcpu => {
             [first, second].into_iter().filter(|&at| at != 0).try_for_each(|at| call.write_int(at, 0))
         }
         // The seed schedules threads, whatever they ask for. They all have the policy `SCHED_OTHER`.
-        Sysno::sched_setaffinity | Sysno::setpriority | Sysno::sched_getscheduler => Ok(()),
-        Sysno::sched_get_priority_min | Sysno::sched_get_priority_max => Ok(()),
+        Sysno::setpriority | Sysno::sched_getscheduler => Ok(()),
+        Sysno::sched_setaffinity => {
+            let mut wanted = [0; 8];
+            call.memory.read(third, &mut wanted[..second.min(8) as usize])?;
+            if u64::from_le_bytes(wanted) & cores == 0 { Err(Errno::EINVAL) } else { Ok(()) }
+        }
+        Sysno::sched_get_priority_min | Sysno::sched_get_priority_max => {
+            let is_real_time = [libc::SCHED_FIFO, libc::SCHED_RR].contains(&(first as i32));
+            return Ok(u64::from(is_real_time) * if number == Sysno::sched_get_priority_min { 1 } else { 99 });
+        }
         Sysno::sched_setscheduler | Sysno::sched_setparam => Err(Errno::EPERM),
         Sysno::sched_getparam => call.write_int(second, 0),
         Sysno::getpriority => return Ok(20),

@@ -1,5 +1,7 @@
 //! Mappings of files and of shared memory. Linux handles private memory without a stop.
 
+use std::ops::Range;
+
 use nix::errno::Errno;
 use syscalls::Sysno;
 
@@ -66,10 +68,29 @@ fn sync(call: &mut Call<'_>, address: u64, len: u64, flags: u64) -> Outcome {
     {
         return Err(Errno::EINVAL.into());
     }
-    let is_meant =
-        |it: &&SharedMapping| it.addresses.start < address.saturating_add(len) && address < it.addresses.end;
-    let mappings = call.own_process().program.shared.iter().filter(is_meant);
-    let files: Vec<u64> =
-        mappings.map(|mapping| mapping.object).filter(|_| flags & libc::MS_SYNC != 0).collect();
-    file::sync(call, &|fs| files.iter().filter_map(|&file| fs.begin_sync(file).transpose()).collect())
+    let (real_files, has_gap) =
+        shared_files(&call.own_thread().real.memory().maps(), address..address.saturating_add(len));
+    let mut files = call.os.fs.mapped_files(&real_files);
+    files.retain(|_| flags & libc::MS_SYNC != 0);
+    file::sync(call, &|fs| files.iter().filter_map(|&file| fs.begin_sync(file).transpose()).collect())?;
+    if has_gap { Err(Errno::ENOMEM.into()) } else { Ok(0) }
+}
+
+/// The numbers of the real files that are shared at these addresses, and whether some of the addresses are not mapped.
+///
+/// Only Linux knows this, because `munmap` and `mremap` do not stop the thread.
+fn shared_files(maps: &str, addresses: Range<u64>) -> (Vec<u64>, bool) {
+    let parse = |line: &str| {
+        let fields: Vec<&str> = line.split_ascii_whitespace().collect();
+        let (start, end) = fields.first()?.split_once('-')?;
+        let shared_file = fields.get(4).filter(|_| fields[1].ends_with('s')).and_then(|it| it.parse().ok());
+        Some((u64::from_str_radix(start, 16).ok()?, u64::from_str_radix(end, 16).ok()?, shared_file))
+    };
+    let (mut files, mut mapped) = (Vec::new(), 0);
+    for (start, end, file) in maps.lines().filter_map(parse) {
+        let len = end.min(addresses.end).saturating_sub(start.max(addresses.start));
+        files.extend::<Option<u64>>(file.filter(|_| len > 0));
+        mapped += len;
+    }
+    (files, mapped < addresses.end - addresses.start)
 }

@@ -81,7 +81,13 @@ fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Result<(), Errno
             Errno::EBUSY
         });
     }
-    if (from.wants_folder || to.wants_folder) && !call.os.fs.inode(from.existing()?).is_folder() {
+    // A slash after the new name describes the moved file, except in an exchange.
+    let (moved, is_folder) = (from.existing()?, |ino| call.os.fs.inode(ino).is_folder());
+    let arriving = if renaming == Renaming::Exchanges { to.existing()? } else { moved };
+    if renaming == Renaming::Fails && to.file.is_some() {
+        return Err(Errno::EEXIST);
+    }
+    if from.wants_folder && !is_folder(moved) || to.wants_folder && !is_folder(arriving) {
         return Err(Errno::ENOTDIR);
     }
     call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming)

@@ -28,7 +28,8 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::epoll_create if first as i32 <= 0 => return Err(Errno::EINVAL.into()),
         Sysno::epoll_create => return call.install_object(Object::Epoll(epoll::Epoll::default()), 0),
         Sysno::epoll_create1 => {
-            return call.install_object(Object::Epoll(epoll::Epoll::default()), only(first, libc::O_CLOEXEC)?);
+            return call
+                .install_object(Object::Epoll(epoll::Epoll::default()), only(first, libc::O_CLOEXEC)?);
         }
         _ => return Err(Abort::Unknown),
     };

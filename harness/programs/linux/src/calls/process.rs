@@ -183,6 +183,7 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
             let signal = call.own_process().family.orphan_signal;
             call.write_int(argument, signal)?;
         }
+        libc::PR_SET_CHILD_SUBREAPER => call.own_process().family.adopts_orphans = argument != 0,
         libc::PR_GET_DUMPABLE => return Ok(1),
         // These only concern what the simulation does not have.
         libc::PR_SET_DUMPABLE

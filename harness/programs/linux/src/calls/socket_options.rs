@@ -118,6 +118,7 @@ fn get(call: &mut Call<'_>, id: FileId, key: (i32, i32)) -> Result<Option<Vec<u8
                 .as_ref()
                 .map_or([0, -1, -1], |peer| [peer.owner, USER as i32, USER as i32]),
         ),
+        ((IPPROTO_TCP, libc::TCP_INFO), Socket::Inet(socket), _) => integers(&network.tcp_info(socket)),
         ((SOL_SOCKET, libc::SO_LINGER), _, Some(seconds)) => {
             integers(&[(seconds >= 0).into(), seconds.max(0) as i32])
         }

@@ -55,6 +55,9 @@ impl Epoll {
             self.watches.iter().position(|watch| (watch.file, watch.descriptor) == (file, descriptor));
         let watch = Watch { file, descriptor, events: Some(events), data, seen: None };
         match (operation, known) {
+            (libc::EPOLL_CTL_MOD, _) if events & libc::EPOLLEXCLUSIVE as u32 != 0 => {
+                return Err(Errno::EINVAL);
+            }
             (libc::EPOLL_CTL_ADD, None) => self.watches.push(watch),
             (libc::EPOLL_CTL_ADD, Some(_)) => return Err(Errno::EEXIST),
             (libc::EPOLL_CTL_MOD, Some(index)) => self.watches[index] = watch,

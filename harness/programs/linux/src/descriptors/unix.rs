@@ -32,6 +32,8 @@ pub(crate) struct Sockets {
     all: BTreeMap<SocketId, Socket>,
     pub(crate) bound: BTreeMap<Binding, SocketId>,
     count: u64,
+    /// The files of messages that were dropped. The next socket that closes releases them.
+    discarded: Vec<FileId>,
 }
 
 #[derive(Debug, Default)]
@@ -131,11 +133,15 @@ impl Sockets {
         let socket = self.get(id);
         let (kind, sender) = (socket.kind, socket.name.clone());
         let to = to.or(socket.peer.as_ref().map(|peer| peer.id)).ok_or(Errno::ENOTCONN)?;
+        socket.error.take_if(|_| kind != libc::SOCK_STREAM).map_or(Ok(()), Err)?;
         if socket.shut[1] {
             return Err(Errno::EPIPE);
         }
         let Some(receiver) = self.all.get_mut(&to) else {
-            self.get(id).peer = None;
+            // The socket loses its peer, and the messages that it has not read.
+            let socket = self.all.get_mut(&id).expect("the socket has sent");
+            self.discarded.extend(socket.queue.drain(..).flat_map(|message| message.files));
+            (socket.peer, socket.used) = (None, 0);
             return Err(Errno::ECONNREFUSED);
         };
         let space = CAPACITY.saturating_sub(receiver.used);
@@ -158,12 +164,14 @@ impl Sockets {
     /// The next whole message, or at most `most` bytes of a stream. With `keeps` they stay in the queue, and bring no files.
     pub(crate) fn receive(&mut self, id: SocketId, most: usize, keeps: bool) -> Result<Message, Errno> {
         let socket = self.get(id);
+        // Only a stream returns its bytes before its error.
+        socket.error.take_if(|_| socket.kind != libc::SOCK_STREAM).map_or(Ok(()), Err)?;
         let Some(first) = socket.queue.front() else {
             return match socket.error.take() {
                 Some(error) => Err(error),
                 None if socket.kind == libc::SOCK_STREAM && socket.peer.is_none() => Err(Errno::EINVAL),
                 None if socket.kind == libc::SOCK_SEQPACKET && socket.peer.is_none() => Err(Errno::ENOTCONN),
-                None if socket.shut[0] => Ok(Message::default()),
+                None if socket.shut[0] && socket.kind != libc::SOCK_DGRAM => Ok(Message::default()),
                 None => Err(Errno::EAGAIN),
             };
         };
@@ -237,7 +245,8 @@ pub(super) fn close(os: &mut Os, id: SocketId) {
         os.files.unix.get(waiting).queue.push_back(Message::default());
         close(os, waiting);
     }
-    for file in socket.queue.into_iter().flat_map(|message| message.files) {
+    let discarded = std::mem::take(&mut os.files.unix.discarded);
+    for file in socket.queue.into_iter().flat_map(|message| message.files).chain(discarded) {
         super::release(os, file);
     }
 }

@@ -154,6 +154,21 @@ impl FileSystem {
         Ok(())
     }
 
+    /// Replaces the bytes of a range with zeros. This frees no space, but holes stay holes.
+    pub(crate) fn clear(&mut self, ino: Ino, range: Range<u64>) -> Result<(), Errno> {
+        let (mut offset, end) = (range.start, range.end.min(self.len(ino)));
+        while offset < end {
+            let len = (PAGE - offset % PAGE).min(end - offset) as usize;
+            let old = self.read(ino, offset, len)?;
+            if let Some(first) = old.iter().position(|&byte| byte != 0) {
+                let last = old.iter().rposition(|&byte| byte != 0).unwrap_or(first);
+                self.write(ino, offset + first as u64, &vec![0; last + 1 - first])?;
+            }
+            offset += len as u64;
+        }
+        Ok(())
+    }
+
     /// Reserves space, so that writes there succeed on a full disk.
     pub(crate) fn reserve(&mut self, ino: Ino, range: Range<u64>) -> Result<(), Errno> {
         match self.copies(ino)? {

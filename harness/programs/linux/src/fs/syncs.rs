@@ -1,6 +1,7 @@
 //! Syncs: those that programs wait for, and those that Linux does by itself after a while.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::os::unix::fs::MetadataExt;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{DiskError, SyncId, SyncTarget};
@@ -51,6 +52,18 @@ impl FileSystem {
         if self.inode(ino).place == Place::Disk {
             self.syncs.mapped.insert(ino);
         }
+    }
+
+    /// The files on the disk that programs can change by mapping the real files with these numbers.
+    pub(crate) fn mapped_files(&self, real: &[u64]) -> Vec<Ino> {
+        let is_meant = |ino: &Ino| match self.inodes.get(ino) {
+            Some(Inode { kind: Kind::File(Content::Disk(file)), .. }) => file
+                .mirror
+                .as_ref()
+                .is_some_and(|it| it.metadata().is_ok_and(|about| real.contains(&about.ino()))),
+            _ => false,
+        };
+        self.syncs.mapped.iter().copied().filter(is_meant).collect()
     }
 
     /// Begins the sync of a file or folder. `None` if it is not on the disk, or gone.

@@ -7,6 +7,7 @@ use std::net::SocketAddrV4;
 
 use super::options::{self, Options};
 use super::packet::{Body, Kind, Segment};
+use super::tcp::TcpState;
 use super::{Errno, Socket, Wire};
 use crate::clock::{MILLISECOND, Nanos, SECOND};
 use crate::readiness::Readiness;
@@ -170,6 +171,22 @@ impl Connection {
             .with(libc::POLLIN | libc::POLLRDHUP, reads_no_more)
             .with(libc::POLLOUT, writes_no_more || self.is_open() && self.is_writable(options))
             .with(libc::POLLHUP, reads_no_more && writes_no_more)
+    }
+
+    /// The state, and the round trip.
+    pub(super) fn describe(&self) -> (TcpState, Nanos) {
+        let state = match (self.phase, self.sender.end.is_some(), self.receiver.has_ended) {
+            (Phase::Connecting, ..) => TcpState::SynSent,
+            (Phase::Accepting(_), ..) => TcpState::SynReceived,
+            (Phase::Closed, ..) => TcpState::Closed,
+            (Phase::Open, false, false) => TcpState::Established,
+            (Phase::Open, false, true) => TcpState::CloseWait,
+            (Phase::Open, true, false) if self.has_finished() => TcpState::FinWait2,
+            (Phase::Open, true, false) => TcpState::FinWait1,
+            (Phase::Open, true, true) if self.sender.ended_first => TcpState::Closing,
+            (Phase::Open, true, true) => TcpState::LastAck,
+        };
+        (state, self.timer.round_trip.map_or(0, |(mean, _)| mean))
     }
 
     /// As in Linux, a third of the buffer must be free.

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use super::connection::{Connection, Phase};
+use super::connection::{Connection, LARGEST_SEGMENT, Phase};
 use super::options::{self, Options};
 use super::packet::Kind;
 use super::{Errno, Network, Socket, State};
-use crate::clock::Nanos;
+use crate::clock::{MICROSECOND, Nanos};
 
 /// The longest queue of a listener (`somaxconn`).
 const LONGEST_QUEUE: usize = 4096;
@@ -20,6 +20,21 @@ pub(super) struct TimeWait {
     pub(super) received: u64,
     pub(super) local: SocketAddrV4,
     pub(super) options: Box<Options>,
+}
+
+/// The states of RFC 9293, with their numbers in Linux.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum TcpState {
+    Established = 1,
+    SynSent,
+    SynReceived,
+    FinWait1,
+    FinWait2,
+    Closed = 7,
+    CloseWait,
+    LastAck,
+    Listening,
+    Closing,
 }
 
 impl Network {
@@ -107,6 +122,19 @@ impl Network {
             None if connection.phase == Phase::Closed || connection.receiver.is_shut => Ok(Vec::new()),
             None => Err(Errno::EAGAIN),
         }
+    }
+
+    /// The start of `struct tcp_info`, with the state, the size of segments and the round trip. The other figures are 0.
+    pub(crate) fn tcp_info(&self, socket: Socket) -> [i32; 26] {
+        let (state, round_trip) = match &self.sockets[socket.0].state {
+            State::Connected(connection) => connection.describe(),
+            State::Listening { .. } => (TcpState::Listening, 0),
+            State::Fresh | State::Udp(_) => (TcpState::Closed, 0),
+        };
+        let (mut fields, segment) = ([0; 26], LARGEST_SEGMENT as i32);
+        [fields[0], fields[4], fields[5], fields[17]] =
+            [state as i32, segment, segment, (round_trip / MICROSECOND) as i32];
+        fields
     }
 
     /// Removes bytes that [`Network::peek`] has returned.
@@ -210,7 +238,11 @@ impl Network {
                     connection.finish(&mut self.wire);
                 }
             }
-            State::Udp(datagrams) if datagrams.peer.is_some() => {}
+            // Without a peer the call fails, but still has its effect. Programs use that to wake a reader.
+            State::Udp(datagrams) => {
+                datagrams.shut = [datagrams.shut[0] | reading, datagrams.shut[1] | writing];
+                datagrams.peer.ok_or(Errno::ENOTCONN)?;
+            }
             _ => return Err(Errno::ENOTCONN),
         }
         self.deliver_local();

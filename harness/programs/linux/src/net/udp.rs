@@ -16,6 +16,8 @@ pub(super) struct Datagrams {
     /// The received datagrams with their senders.
     pub(super) queue: VecDeque<(SocketAddrV4, Vec<u8>)>,
     used: usize,
+    /// Whether the program has shut down reading, and writing.
+    pub(super) shut: [bool; 2],
 }
 
 impl Network {
@@ -49,6 +51,9 @@ impl Network {
         }
         let (from, to) = self.wire.route(self.local_address(socket), to)?;
         self.take_error(socket).map_or(Ok(()), Err)?;
+        if matches!(&self.sockets[socket.0].state, State::Udp(datagrams) if datagrams.shut[1]) {
+            return Err(Errno::EPIPE);
+        }
         self.wire.send(from, to, Body::Datagram(bytes.to_vec()));
         self.deliver_local();
         Ok(())

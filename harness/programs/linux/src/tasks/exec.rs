@@ -152,6 +152,7 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
             session: id,
             exit_signal: libc::SIGCHLD,
             orphan_signal: 0,
+            adopts_orphans: false,
         },
         program: loaded.program,
         descriptors,

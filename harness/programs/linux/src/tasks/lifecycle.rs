@@ -38,18 +38,34 @@ pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
         close_input(os, family.job);
         os.report.notices.push(Notice::Ended(family.job));
     }
-    let children: Vec<_> = os.tasks.families().filter(|(_, child)| child.parent == id).collect();
-    for (child, Family { orphan_signal, .. }) in children {
-        os.tasks.zombies.remove(&child);
-        if let Some(process) = os.tasks.processes.get_mut(&child) {
-            process.family.parent = INIT;
-            signals::send(os, Target::Process(child), Info::from_process(orphan_signal, libc::SI_USER, id));
-        }
-    }
+    hand_over_children(os, id, family.parent);
+    announce_end(os, id);
+}
+
+/// Tells the parent of a process that has ended, and forgets the process if the parent will not wait for it.
+fn announce_end(os: &mut Os, id: Id) {
+    let Some(&(family, exit)) = os.tasks.zombies.get(&id) else { return };
     if os.tasks.processes.get(&family.parent).is_none_or(|parent| parent.signals.reaps_children()) {
         os.tasks.zombies.remove(&id);
     }
     tell_parent(os, family.parent, Info::of_exit(family.exit_signal, id, exit));
+}
+
+/// The children of a process that has ended get the nearest ancestor that adopts orphans as their parent.
+fn hand_over_children(os: &mut Os, id: Id, parent: Id) {
+    let family = |id: &Id| os.tasks.processes.get(id).map(|process| process.family);
+    let mut ancestors = std::iter::successors(Some(parent), |id| family(id).map(|it| it.parent));
+    let heir = ancestors.find(|id| family(id).is_some_and(|it| it.adopts_orphans)).unwrap_or(INIT);
+    let children: Vec<_> = os.tasks.families().filter(|(_, child)| child.parent == id).collect();
+    for (child, Family { orphan_signal, .. }) in children {
+        if let Some((family, _)) = os.tasks.zombies.get_mut(&child) {
+            family.parent = heir;
+            announce_end(os, child);
+        } else if let Some(process) = os.tasks.processes.get_mut(&child) {
+            process.family.parent = heir;
+            signals::send(os, Target::Process(child), Info::from_process(orphan_signal, libc::SI_USER, id));
+        }
+    }
 }
 
 /// A child has ended, stopped or continued.

@@ -249,6 +249,7 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
     let blocks =
         |thread: &Id| os.tasks.threads.get(thread).is_none_or(|it| it.signals.mask & bit(info.signal) != 0);
     let is_taken = match target {
+        _ if os.tasks.process(id).is_stopped => info.signal == SIGKILL,
         Target::Process(_) => !os.tasks.threads_of(id).iter().all(blocks),
         Target::Thread(thread) => !blocks(&thread),
     };
@@ -349,7 +350,8 @@ pub(crate) fn fire_timers(os: &mut Os) -> Option<Nanos> {
     for timer in os.tasks.processes.values_mut().flat_map(|process| process.signals.timers.values_mut()) {
         if let Some(missed) = timer.alarm.expire(&os.clock).checked_sub(1) {
             timer.overruns = missed;
-            expired.push((timer.target, timer.info));
+            let overruns = if timer.info.code == libc::SI_TIMER { missed.min(i32::MAX as u64) } else { 0 };
+            expired.push((timer.target, Info { origin: timer.info.origin | overruns << 32, ..timer.info }));
         }
         next = next.into_iter().chain(timer.alarm.next.map(|at| os.clock.until(at))).min();
     }

@@ -84,9 +84,12 @@ HELPER(write_files) {
     MUST(fdatasync(appended));
     MUST(pwrite(appended, " and more", 9, 6));
     char *bytes = (char *)MUST(mmap(NULL, PAGE, PROT_WRITE, MAP_SHARED, mapped, 0));
+    char *elsewhere = (char *)MUST(mmap(NULL, PAGE, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+    bytes = (char *)MUST(mremap(bytes, PAGE, PAGE, MREMAP_MAYMOVE | MREMAP_FIXED, elsewhere));
     memcpy(bytes, "synced", 6);
     MUST(msync(bytes, PAGE, MS_SYNC));
     MUST(write(open("direct", O_WRONLY | O_CREAT | O_DSYNC, 0644), "synced", 6));
+    MUST(pwritev2(file_with("flagged", ""), &(struct iovec){"synced", 6}, 1, 0, RWF_DSYNC));
     create("unsynced", "cached");
     sync_path("folder");
     sync_path(".");

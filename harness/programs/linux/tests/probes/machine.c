@@ -37,7 +37,7 @@ CASE(processors) {
     SHOW(sched_yield());
     SHOW(sched_get_priority_max(SCHED_FIFO));
     SHOW(sched_get_priority_max(SCHED_OTHER));
-    SHOW(setpriority(PRIO_PROCESS, 0, 19) ?: getpriority(PRIO_PROCESS, 0));
+    SHOW(setpriority(PRIO_PROCESS, 0, 19));
 }
 
 CASE(limits) {

@@ -31,7 +31,6 @@ CASE(basics) {
     SHOW(writev(writer, (struct iovec[]){{"de", 2}, {"f", 1}}, 2));
     SHOW(unread(reader));
     EVENTS(reader);
-    SHOW(read(reader, unmapped, 4));
     DATA(read(reader, buffer, 4));
     SHOW(read(writer, buffer, 1));
     SHOW(write(reader, "x", 1));

@@ -43,11 +43,15 @@ static void change_names(void) {
     char *path = any_path(), *other = any_path(), *target = ONE_OF("a", "b", "d", "d/a");
     int flags = ONE_OF(0, 0, 0, RENAME_NOREPLACE, RENAME_EXCHANGE);
     struct stat status;
+    // With a slash at the end, kernels differ in the order of their errors if one path leads through the other.
+    int can_rename = (path[strlen(path) - 1] != '/' && other[strlen(other) - 1] != '/') || !(strchr(path, '/') && strchr(other, '/'));
     switch (below(11)) {
     case 0: case 1: STEP(mkdir(path, 0755), "mkdir(%s)", path); break;
     case 2: STEP(rmdir(path), "rmdir(%s)", path); break;
     case 3: STEP(unlink(path), "unlink(%s)", path); break;
-    case 4: case 5: STEP(renameat2(AT_FDCWD, path, AT_FDCWD, other, flags), "rename(%s, %s, %d)", path, other, flags); break;
+    case 4: case 5:
+        if (can_rename) STEP(renameat2(AT_FDCWD, path, AT_FDCWD, other, flags), "rename(%s, %s, %d)", path, other, flags);
+        break;
     case 6: STEP(link(path, other), "link(%s, %s)", path, other); break;
     case 7: STEP(symlink(target, path), "symlink(%s, %s)", target, path); break;
     case 8: show_bytes(STEP(readlink(path, buffer, 99), "readlink(%s)", path)); break;

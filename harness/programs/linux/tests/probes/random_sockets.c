@@ -31,14 +31,15 @@ static void open_ends(void) {
 // Even on loopback, a TCP segment may arrive after its call has returned. So each call waits for its effect on the peer.
 static void write_some(int end) {
     int peer = ends[!end];
-    long len = below(30), before = peer < 0 ? 0 : unread(peer);
+    // Kernels differ in whether an empty packet counts as unread when its receiver closes.
+    long len = below(30) + (kind == UNIX_PACKETS), before = peer < 0 ? 0 : unread(peer);
     if (sent[end]++ >= 8) return;
-    if (STEP(write(ends[end], letters(len), len), "write(%d, %ld)", end, len) <= 0 || kind != TCP) return;
-    if (peer < 0) {
-        AWAIT(ends[end], POLLHUP);
-    } else {
-        await_bytes(peer, before + len);
-    }
+    long written = STEP(write(ends[end], letters(len), len), "write(%d, %ld)", end, len);
+    // They also differ in the error of further writes after a datagram socket has lost its peer.
+    if (written < 0 && errno == ECONNREFUSED) sent[end] = 8;
+    if (written <= 0 || kind != TCP) return;
+    if (peer < 0) AWAIT(ends[end], POLLHUP);
+    else await_bytes(peer, before + len);
 }
 
 static void shut_down(int end) {

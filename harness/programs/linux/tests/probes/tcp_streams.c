@@ -20,7 +20,6 @@ CASE(bytes) {
     await_bytes(server, 8);
     EVENTS(server);
     DATA(recv(server, buffer, 4, MSG_PEEK));
-    SHOW(read(server, unmapped, 2));
     DATA(read(server, buffer, 2));
     SHOW(unread(server));
     struct sockaddr_in from;

@@ -8,7 +8,8 @@ use stormglass_core::random::{CausalId, Ratio};
 
 use crate::support::{HOSTS, SERVER, World};
 
-const SYNCED: &str = "folder/synced: synced\nfolder/new: ENOENT\nmapped: synced\ndirect: synced\n";
+const SYNCED: &str =
+    "folder/synced: synced\nfolder/new: ENOENT\nmapped: synced\ndirect: synced\nflagged: synced\n";
 
 fn after_a_crash(loss: CrashLoss, seed: u64) -> World {
     let mut world = World::single(&HOSTS, seed);
@@ -18,7 +19,7 @@ fn after_a_crash(loss: CrashLoss, seed: u64) -> World {
 }
 
 fn read_synced(world: &mut World) -> String {
-    world.run(&["read_files", "folder/synced", "folder/new", "mapped", "direct"])
+    world.run(&["read_files", "folder/synced", "folder/new", "mapped", "direct", "flagged"])
 }
 
 fn read_unsynced(world: &mut World) -> String {
