@@ -200,6 +200,10 @@ impl Network {
         self.sockets[socket.0].error.take()
     }
 
+    pub(crate) fn set_error(&mut self, socket: Socket, error: Errno) {
+        self.sockets[socket.0].error = Some(error);
+    }
+
     pub(crate) fn local_address(&self, socket: Socket) -> SocketAddrV4 {
         self.sockets[socket.0].local
     }

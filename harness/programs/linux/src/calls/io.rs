@@ -156,7 +156,7 @@ pub(super) fn write_stream(
         match given {
             Ok(len) => call.progress.done += len as u64,
             Err(Errno::EAGAIN) => return wait(call, id, POLLOUT, flags),
-            Err(_) if done > 0 => return Ok(done as u64),
+            Err(errno) if done > 0 => return Ok(end_early(call, id, errno)),
             Err(errno) => return Err(failed_write(call, errno, flags)),
         }
         if call.progress.done as usize == buffers.len()
@@ -166,6 +166,14 @@ pub(super) fn write_stream(
         }
         call.os.check_limits().map_err(Abort::Failed)?;
     }
+}
+
+/// Returns what a transfer has done before an error. A broken connection keeps that error for the next call.
+pub(super) fn end_early(call: &mut Call<'_>, id: FileId, errno: Errno) -> u64 {
+    if let (&Object::Inet(socket), Errno::ECONNRESET | Errno::ETIMEDOUT) = (&call.open(id).object, errno) {
+        call.os.network.set_error(socket, errno);
+    }
+    call.progress.done
 }
 
 /// Sends `SIGPIPE` if the error calls for it.

@@ -203,7 +203,7 @@ fn receive_with_files(
             Ok(taken) => taken,
             Err(Errno::EAGAIN) if would_wait_in_vain(call, id, flags) => return Ok(only_len(0)),
             Err(Errno::EAGAIN) => return io::wait(call, id, POLLIN, flags).map(only_len),
-            Err(_) if done > 0 => return Ok(only_len(done as u64)),
+            Err(errno) if done > 0 => return Ok(only_len(io::end_early(call, id, errno))),
             Err(errno) => return Err(errno.into()),
         };
         let len = bytes.len().min(room);

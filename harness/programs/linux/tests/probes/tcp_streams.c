@@ -138,6 +138,26 @@ CASE(closing_without_lingering_resets) {
     for (int i = 0; i < 3; i++) DATA(read(client, buffer, 9));
 }
 
+CASE(a_reset_during_a_transfer_is_reported_by_the_next_call) {
+    start();
+    MUST(write(server, "part", 4));
+    AWAIT(client, POLLIN);
+    pid_t child = FORK(AWAIT(server, POLLIN));
+    close(server);
+    MUST(write(client, "x", 1));
+    DATA(recv(client, buffer, 9, MSG_WAITALL));
+    DATA(recv(client, buffer, 9, MSG_WAITALL));
+    REAP(child);
+    start();
+    MUST(set_option(client, SOL_SOCKET, SO_SNDBUF, PAGE));
+    child = FORK(AWAIT(server, POLLIN));
+    close(server);
+    long len = 64 << 20, written = write(client, calloc(len, 1), len);
+    SHOW(written > 0 && written < len);
+    SHOW(write(client, "x", 1));
+    REAP(child);
+}
+
 CASE(the_last_descriptor_closes) {
     start();
     int copy = dup(server);
