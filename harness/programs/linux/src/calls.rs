@@ -26,6 +26,7 @@ mod socket_options;
 mod time;
 mod timer;
 
+use std::cell::Cell;
 use std::fmt::Write;
 
 use nix::errno::Errno;
@@ -109,6 +110,8 @@ pub(crate) struct Progress {
     pub(crate) deadline: Option<Deadline>,
     /// How much it has done: bytes, or a value that the call defines.
     pub(crate) done: u64,
+    /// The [activity](Os::activity) at which the scheduler last found that it must still wait.
+    pub(crate) checked: Cell<u64>,
     /// The file on which it waits. It stays open even if another thread closes its descriptor.
     file: Option<FileId>,
     syncs: Vec<SyncId>,
@@ -164,17 +167,15 @@ impl Progress {
 pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failure> {
     let Pending { number, arguments, progress, .. } = pending;
     let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
-    let mut outcomes = name
-        .iter()
-        .flat_map(|&name| AREAS.map(|area| (area, name)))
-        .map(|(area, name)| area(&mut call, name));
-    let outcome = match outcomes.find(|outcome| !matches!(outcome, Err(Abort::Unknown))) {
-        Some(outcome) => outcome,
-        None => call.refuse(
+    let outcome = dispatch(&mut call, name).unwrap_or_else(|| {
+        call.refuse(
             name.map_or_else(|| format!("system call {number}"), |name| name.to_string()),
             Errno::ENOSYS,
-        ),
-    };
+        )
+    });
+    let only_waits =
+        matches!(name, Some(Sysno::futex | Sysno::nanosleep | Sysno::epoll_wait | Sysno::epoll_pwait));
+    call.os.activity += u64::from(!only_waits);
     if call.os.config.traces_calls
         && !(call.progress.is_repeated && matches!(outcome, Err(Abort::Blocked(_))))
     {
@@ -186,6 +187,7 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
         Err(Abort::Failed(failure)) => return Err(failure),
         Err(Abort::Blocked(wait)) if os.tasks.threads.contains_key(&id) => {
             progress.is_repeated = true;
+            progress.checked.set(0);
             os.tasks.thread_mut(id).state =
                 State::Calling(Pending { number, arguments, wait: Some(wait), progress });
             return Ok(());
@@ -209,6 +211,17 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
         }
     }
     Ok(())
+}
+
+/// `None` if no table has the call.
+fn dispatch(call: &mut Call<'_>, name: Option<Sysno>) -> Option<Outcome> {
+    for area in AREAS {
+        match area(call, name?) {
+            Err(Abort::Unknown) => {}
+            outcome => return Some(outcome),
+        }
+    }
+    None
 }
 
 /// `102 openat(0xffffff9c, 0x4a1f20, 0x80000) "/data/log" = 3`.

@@ -163,6 +163,7 @@ pub(crate) fn release(os: &mut Os, id: FileId) {
         }
     }
     files.changes += 1;
+    os.activity += 1;
     match file.object {
         Object::Pipe(pipe) if files.pipes[pipe].close(file.can_read(), file.can_write()) => {
             files.pipes.remove(pipe);
@@ -209,6 +210,7 @@ pub(crate) fn fire_timers(os: &mut Os) -> Option<Nanos> {
         if let Object::Timer { alarm, expirations, edges, .. } = &mut os.files.open[id.0].object {
             let new = alarm.expire(&os.clock);
             (*expirations, edges.reads) = (*expirations + new, edges.reads + new);
+            os.activity += new;
             let wakes = alarm.next.filter(|_| *expirations == 0);
             next = next.into_iter().chain(wakes.map(|at| os.clock.until(at))).min();
         }

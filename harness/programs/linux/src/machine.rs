@@ -52,6 +52,7 @@ impl Machine {
             fs,
             network: Network::new(config.address),
             report: Report::default(),
+            activity: 0,
             config,
         };
         Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None })

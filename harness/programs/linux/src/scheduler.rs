@@ -43,10 +43,15 @@ impl Scheduler {
     pub(crate) fn run(&mut self, os: &mut Os) -> Result<Option<Nanos>, Failure> {
         let end = os.clock.now + SLICE;
         os.fs.events.disk_changed = false;
+        os.activity += 1;
         loop {
             let has_effect = os.network.has_packets() || os.fs.events.disk_changed;
             let is_over = has_effect || os.clock.now >= end;
-            if is_over || !can_continue(os, self.current) || os.draws.below(SWITCH) == 0 {
+            let continues = can_continue(os, self.current);
+            if is_over && continues {
+                return Ok(Some(os.clock.now));
+            }
+            if !continues || os.draws.below(SWITCH) == 0 {
                 let next_timer = self.find_ready(os);
                 let Some(&chosen) = os.draws.pick(&self.ready) else {
                     self.busy_calls = 0;
@@ -67,15 +72,21 @@ impl Scheduler {
         let mut next = timers.into_iter().flatten().min();
         self.ready.clear();
         for (&id, thread) in &os.tasks.threads {
-            if os.tasks.process(thread.process).is_stopped {
+            let process = os.tasks.process(thread.process);
+            if process.is_stopped {
                 continue;
             }
+            let is_interrupted =
+                signals::any_pending(thread, process) && signals::is_interrupted(&os.tasks, id);
             let (deadline, is_over) = match &thread.state {
                 State::Calling(Pending { wait: Some(wait), progress, .. }) => {
-                    let is_interrupted = wait.is_interruptible() && signals::is_interrupted(&os.tasks, id);
-                    (progress.deadline, is_interrupted || has_ended(os, id, wait))
+                    let has_ended = progress.checked.get() != os.activity && has_ended(os, id, wait);
+                    if !has_ended {
+                        progress.checked.set(os.activity);
+                    }
+                    (progress.deadline, has_ended || is_interrupted && wait.is_interruptible())
                 }
-                State::Parked { until, .. } => (Some(*until), signals::is_interrupted(&os.tasks, id)),
+                State::Parked { until, .. } => (Some(*until), is_interrupted),
                 State::Ready | State::Calling(_) => (None, true),
             };
             match deadline.map(|deadline| os.clock.until(deadline)) {

@@ -25,8 +25,10 @@ pub(crate) fn page() -> Vec<u8> {
     let mut page = Fields(b"\x7fELF\x02\x01\x01".to_vec());
     page.at(16).u16(abi::ET_DYN).u16(arch::MACHINE).u32(1).u64(0).u64(64).u64(0).u32(0);
     page.u16(64).u16(56).u16(2).u16(64).u16(0).u16(0);
-    let segments =
-        [(abi::PT_LOAD, abi::PF_R | abi::PF_X, 0, PAGE), (abi::PT_DYNAMIC, abi::PF_R, DYNAMIC, HASH - DYNAMIC)];
+    let segments = [
+        (abi::PT_LOAD, abi::PF_R | abi::PF_X, 0, PAGE),
+        (abi::PT_DYNAMIC, abi::PF_R, DYNAMIC, HASH - DYNAMIC),
+    ];
     for (kind, flags, at, len) in segments {
         page.u32(kind).u32(flags).u64(at).u64(at).u64(at).u64(len).u64(len).u64(len);
     }

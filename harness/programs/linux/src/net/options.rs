@@ -73,6 +73,7 @@ impl Options {
         index_of(key).map(|index| self.0[index] = value).is_some()
     }
 
+    #[inline]
     pub(super) fn value(&self, key: Key) -> i64 {
         self.get(key).unwrap_or(0)
     }

@@ -89,6 +89,7 @@ fn remove_process(os: &mut Os, id: Id) -> Option<Family> {
         remove_thread(os, thread);
     }
     let mut process = os.tasks.processes.remove(&id)?;
+    os.activity += 1;
     for file in process.descriptors.take_where(|_, _| true) {
         descriptors::close(os, id, file);
     }

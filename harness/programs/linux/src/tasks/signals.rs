@@ -6,7 +6,7 @@ use libc::{SIGCHLD, SIGCONT, SIGKILL, SIGSEGV, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTO
 use stormglass_tracer::arch::{Interrupted, SignalFrame};
 use stormglass_tracer::{Fault, USER};
 
-use super::{Id, Tasks, end_process, tell_parent};
+use super::{Id, Process, Tasks, Thread, end_process, tell_parent};
 use crate::clock::{Alarm, Base, Nanos};
 use crate::interface::Exit;
 use crate::os::Os;
@@ -192,6 +192,10 @@ pub(crate) fn pending(tasks: &Tasks, id: Id) -> Set {
     tasks.thread(id).signals.queue.set() | tasks.process_of(id).signals.queue.set()
 }
 
+pub(crate) fn any_pending(thread: &Thread, process: &Process) -> bool {
+    !thread.signals.queue.0.is_empty() || !process.signals.queue.0.is_empty()
+}
+
 /// Takes a pending signal of a set.
 pub(crate) fn take(tasks: &mut Tasks, id: Id, set: Set) -> Option<Info> {
     let thread = tasks.thread_mut(id);
@@ -242,6 +246,7 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
         return;
     }
     os.tasks.signals_sent += 1;
+    os.activity += 1;
     if info.signal == SIGCONT {
         discard(&mut os.tasks, id, STOPPING);
         set_stopped(os, id, SIGCONT);
