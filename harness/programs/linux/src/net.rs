@@ -200,6 +200,10 @@ impl Network {
         self.sockets[socket.0].error.take()
     }
 
+    pub(crate) fn set_error(&mut self, socket: Socket, error: Errno) {
+        self.sockets[socket.0].error = Some(error);
+    }
+
     pub(crate) fn local_address(&self, socket: Socket) -> SocketAddrV4 {
         self.sockets[socket.0].local
     }
@@ -228,9 +232,11 @@ impl Network {
             State::Fresh => readiness.with(libc::POLLOUT | libc::POLLHUP, true),
             State::Listening { queue, .. } => readiness.with(libc::POLLIN, !queue.is_empty()),
             State::Connected(connection) => connection.readiness(readiness, &endpoint.options),
-            State::Udp(datagrams) => {
-                readiness.with(libc::POLLOUT, true).with(libc::POLLIN, !datagrams.queue.is_empty())
-            }
+            State::Udp(datagrams) => readiness
+                .with(libc::POLLOUT, true)
+                .with(libc::POLLIN, !datagrams.queue.is_empty())
+                .with(libc::POLLIN | libc::POLLRDHUP, datagrams.shut[0])
+                .with(libc::POLLHUP, datagrams.shut == [true; 2]),
         }
     }
 

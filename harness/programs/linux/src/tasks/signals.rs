@@ -6,7 +6,7 @@ use libc::{SIGCHLD, SIGCONT, SIGKILL, SIGSEGV, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTO
 use stormglass_tracer::arch::{Interrupted, SignalFrame};
 use stormglass_tracer::{Fault, USER};
 
-use super::{Id, Tasks, end_process, tell_parent};
+use super::{Id, Process, Tasks, Thread, end_process, tell_parent};
 use crate::clock::{Alarm, Base, Nanos};
 use crate::interface::Exit;
 use crate::os::Os;
@@ -192,6 +192,10 @@ pub(crate) fn pending(tasks: &Tasks, id: Id) -> Set {
     tasks.thread(id).signals.queue.set() | tasks.process_of(id).signals.queue.set()
 }
 
+pub(crate) fn any_pending(thread: &Thread, process: &Process) -> bool {
+    !thread.signals.queue.0.is_empty() || !process.signals.queue.0.is_empty()
+}
+
 /// Takes a pending signal of a set.
 pub(crate) fn take(tasks: &mut Tasks, id: Id, set: Set) -> Option<Info> {
     let thread = tasks.thread_mut(id);
@@ -242,6 +246,7 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
         return;
     }
     os.tasks.signals_sent += 1;
+    os.activity += 1;
     if info.signal == SIGCONT {
         discard(&mut os.tasks, id, STOPPING);
         set_stopped(os, id, SIGCONT);
@@ -249,6 +254,7 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
     let blocks =
         |thread: &Id| os.tasks.threads.get(thread).is_none_or(|it| it.signals.mask & bit(info.signal) != 0);
     let is_taken = match target {
+        _ if os.tasks.process(id).is_stopped => info.signal == SIGKILL,
         Target::Process(_) => !os.tasks.threads_of(id).iter().all(blocks),
         Target::Thread(thread) => !blocks(&thread),
     };
@@ -349,7 +355,8 @@ pub(crate) fn fire_timers(os: &mut Os) -> Option<Nanos> {
     for timer in os.tasks.processes.values_mut().flat_map(|process| process.signals.timers.values_mut()) {
         if let Some(missed) = timer.alarm.expire(&os.clock).checked_sub(1) {
             timer.overruns = missed;
-            expired.push((timer.target, timer.info));
+            let overruns = if timer.info.code == libc::SI_TIMER { missed.min(i32::MAX as u64) } else { 0 };
+            expired.push((timer.target, Info { origin: timer.info.origin | overruns << 32, ..timer.info }));
         }
         next = next.into_iter().chain(timer.alarm.next.map(|at| os.clock.until(at))).min();
     }
