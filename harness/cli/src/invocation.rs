@@ -91,11 +91,9 @@ impl Package {
         };
         let run = format!("cargo run{profile} -p {}", self.name);
         if uses_stormglass("dev-dependencies") && !uses_stormglass("dependencies") {
-            return self
-                .folder
-                .join("examples/stormglass.rs")
-                .is_file()
-                .then(|| format!("{run} --example stormglass --"));
+            // An example does not rebuild the program.
+            let command = format!("cargo build{profile} -p {} && {run} --example stormglass --", self.name);
+            return self.folder.join("examples/stormglass.rs").is_file().then_some(command);
         }
         self.binary().map(|_| format!("{run} --"))
     }
@@ -190,7 +188,8 @@ mod tests {
         assert_eq!(tested.command(""), None);
         fs::create_dir(folder.path().join("storms/examples")).unwrap();
         fs::write(folder.path().join("storms/examples/stormglass.rs"), "").unwrap();
-        assert_eq!(tested.command("").unwrap(), "cargo run -p shop-storms --example stormglass --");
+        let expected = "cargo build -p shop-storms && cargo run -p shop-storms --example stormglass --";
+        assert_eq!(tested.command("").unwrap(), expected);
     }
 
     #[test]
