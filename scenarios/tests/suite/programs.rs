@@ -60,7 +60,7 @@ fn the_tables_of_programs_can_be_set_and_compared() {
     assert!(error.contains("the program `missing` is neither") && error.contains("^^^"), "{error}");
     run(&folder, "new programs/mine", 0);
     let table = run(&folder, "compare programs/mine --seeds 1 --vary client.keep-alive=true,false", 0);
-    assert!(table.contains("keep-alive=false"), "{table}");
+    assert!(table.contains("by client.keep-alive") && table.contains("false  0..1   ok"), "{table}");
 }
 
 #[test]

@@ -119,7 +119,7 @@ fn type_of(schema: &Value) -> String {
             keys.iter().map(|(key, value)| format!("`{key}` = {}", type_of(value))).collect();
         return format!("{{ {} }}", pairs.join(", "));
     }
-    if let Some(choices) = schema["anyOf"].as_array() {
+    if let Some(choices) = schema["anyOf"].as_array().or(schema["allOf"][0]["anyOf"].as_array()) {
         return choices.iter().map(type_of).collect::<Vec<_>>().join(" or ");
     }
     match schema["type"].as_str() {
