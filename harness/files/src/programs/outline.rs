@@ -9,7 +9,7 @@ pub fn outline(params: &Table) -> Table {
     for (key, value) in params {
         match (&key[..], value) {
             ("inputs", Value::Table(files)) => {
-                add(key.clone(), &format!("({} files)", files.len()).into(), &mut outline)
+                add(key.clone(), &format!("({} files)", files.len()).into(), &mut outline);
             }
             ("program" | "client", _) => add(key.clone(), value, &mut outline),
             _ => _ = outline.insert(key.clone(), value.clone()),
@@ -21,7 +21,7 @@ pub fn outline(params: &Table) -> Table {
 fn add(path: String, value: &Value, outline: &mut Table) {
     match value {
         Value::Table(table) => {
-            table.iter().for_each(|(key, value)| add(format!("{path}.{key}"), value, outline))
+            table.iter().for_each(|(key, value)| add(format!("{path}.{key}"), value, outline));
         }
         _ => _ = outline.insert(path, shortened(value)),
     }
