@@ -52,10 +52,11 @@ test *arguments:
 [group('test')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh harness/programs/system/tests/repeat.sh
     ruff format --no-cache --check .ci/releases
-    ruff check --config .ci/ruff.toml --no-cache .ci/releases harness/fleet/tests/slurm
+    ruff check --config .ci/ruff.toml --no-cache .ci/releases harness/fleet/tests/slurm harness/programs
     mypy --strict --cache-dir target/mypy .ci/releases
+    mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches
     cargo fmt --all --check
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
@@ -71,6 +72,19 @@ alerts-test:
     .ci/tools promtool
     cargo test --workspace --test suite -- --ignored alerts::
     cargo run -q -- alerts --seeds 1..2
+
+# Runs real Redis and etcd as nodes, and expects their known results. Unpacks them under target, and starts no service.
+[group('test')]
+servers-test:
+    .ci/tools servers
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers::
+
+# Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.
+[group('test')]
+programs-repeat repeats="50":
+    .ci/tools servers npm
+    cargo build -p stormglass-scenarios -p stormglass-store
+    harness/programs/system/tests/repeat.sh {{repeats}} target/debug target/tools
 
 # Tests generated HTML pages of up to 100,000 events in a browser. CHROMIUM sets its path.
 [group('test')]
@@ -213,6 +227,13 @@ openraft-table:
 [group('measure')]
 bench *arguments:
     {{ if arguments =~ '^engines' { "cd harness/engines && cargo run -q --profile benchmark -p stormglass-engine-bench -- " + arguments } else { "cargo bench --profile " + (if arguments =~ "--quick" { "dev" } else { "sweep" }) + " -p stormglass-kernel --bench kernel -- " + arguments } }}
+
+# Runs etcd, and Redis with Sentinel, in the simulation and for real on loopback, and compares time and memory.
+[group('measure')]
+bench-programs:
+    .ci/tools servers
+    cargo build --release --no-default-features
+    bash -c 'source target/tools/servers/env && python3 harness/programs/system/benches/real_time.py target/release/stormglass'
 
 # Times the checkers on generated histories.
 [group('measure')]

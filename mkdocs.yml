@@ -84,4 +84,5 @@ nav:
       - decisions/minimizing.md
       - decisions/pages.md
       - decisions/plans.md
+      - decisions/programs.md
       - decisions/systems.md

@@ -28,6 +28,8 @@ mod phases;
 mod process;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod programs;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod servers;
 mod raft;
 mod reference;
 mod relations;
