@@ -1,6 +1,6 @@
 //! Reads and writes of every kind of open file.
 
-use libc::{POLLIN, POLLOUT};
+use libc::{POLLIN, POLLOUT, POLLRDHUP};
 use nix::errno::Errno;
 use syscalls::Sysno;
 
@@ -213,6 +213,12 @@ pub(super) fn give(call: &mut Call<'_>, id: FileId, bytes: &[u8]) -> Result<usiz
         }
         _ => Err(Errno::EINVAL),
     }
+}
+
+/// Whether a call would block on a socket that has shut down reading. Listeners and sockets for datagrams end only such calls.
+pub(super) fn would_wait_in_vain(call: &Call<'_>, id: FileId, flags: i32) -> bool {
+    let blocks = call.open(id).blocks() && flags & libc::MSG_DONTWAIT == 0;
+    blocks && descriptors::readiness(call.os, call.thread, id).of(POLLRDHUP) & POLLRDHUP != 0
 }
 
 /// A transfer cannot continue now. It blocks, fails, or returns what it has done. `flags` are those of `send` and `recv`.

@@ -1,6 +1,6 @@
 //! Sends and receives on sockets, with addresses, flags and descriptors.
 
-use libc::{MSG_PEEK, MSG_TRUNC, POLLIN, POLLRDHUP};
+use libc::{MSG_PEEK, MSG_TRUNC, POLLIN};
 use nix::errno::Errno;
 use syscalls::Sysno;
 
@@ -201,7 +201,7 @@ fn receive_with_files(
         let (room, only_len) = (buffers.len() - done, |len| Received { len, ..Received::default() });
         let (bytes, mut received) = match take(call, socket, room, flags & MSG_PEEK != 0) {
             Ok(taken) => taken,
-            Err(Errno::EAGAIN) if would_wait_in_vain(call, id, flags) => return Ok(only_len(0)),
+            Err(Errno::EAGAIN) if io::would_wait_in_vain(call, id, flags) => return Ok(only_len(0)),
             Err(Errno::EAGAIN) => return io::wait(call, id, POLLIN, flags).map(only_len),
             Err(errno) if done > 0 => return Ok(only_len(io::end_early(call, id, errno))),
             Err(errno) => return Err(errno.into()),
@@ -220,12 +220,6 @@ fn receive_with_files(
         received.len = (done + if flags & MSG_TRUNC == 0 { len } else { bytes.len() }) as u64;
         return Ok(received);
     }
-}
-
-/// After a shutdown, a socket for datagrams ends only the reads that would block.
-fn would_wait_in_vain(call: &Call<'_>, id: FileId, flags: i32) -> bool {
-    let blocks = call.open(id).blocks() && flags & libc::MSG_DONTWAIT == 0;
-    blocks && descriptors::readiness(call.os, call.thread, id).of(POLLRDHUP) & POLLRDHUP != 0
 }
 
 /// Takes a whole datagram, or at most `most` bytes of a stream.

@@ -199,6 +199,7 @@ fn accept(call: &mut Call<'_>, id: FileId, address_at: u64, len_at: u64, flags: 
         .map(|new| (Object::Unix(new), peer(call, Socket::Unix(new)).unwrap_or_default())),
     };
     let (object, address) = match accepted {
+        Err(Errno::EAGAIN) if io::would_wait_in_vain(call, id, 0) => return Err(Errno::EINVAL.into()),
         Err(Errno::EAGAIN) => return io::wait(call, id, POLLIN, 0),
         other => other?,
     };

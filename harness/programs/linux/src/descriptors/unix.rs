@@ -94,6 +94,7 @@ impl Sockets {
             _ if socket.kind != listener.kind => return Err(Errno::EPROTOTYPE),
             _ if socket.kind == libc::SOCK_DGRAM => self.point(id, to),
             None => return Err(Errno::ECONNREFUSED),
+            Some(_) if listener.shut[0] => return Err(Errno::ECONNREFUSED),
             Some((queue, backlog)) if queue.len() > *backlog => return Err(Errno::EAGAIN),
             Some(_) if socket.peer.is_some() => return Err(Errno::EISCONN),
             Some(_) if socket.listening.is_some() => return Err(Errno::EINVAL),
@@ -212,17 +213,18 @@ impl Sockets {
 
     pub(super) fn readiness(&self, id: SocketId) -> Readiness {
         let socket = &self.all[&id];
-        let readiness = Readiness::new(socket.edges);
+        let readiness = Readiness::new(socket.edges)
+            .with(libc::POLLIN | libc::POLLRDHUP, socket.shut[0])
+            .with(libc::POLLHUP, socket.shut == [true; 2]);
         if let Some((queue, _)) = &socket.listening {
-            return readiness.with(libc::POLLIN, !queue.is_empty() || socket.shut[0]);
+            return readiness.with(libc::POLLIN, !queue.is_empty());
         }
         let peer = socket.peer.as_ref().and_then(|peer| self.all.get(&peer.id));
         let is_unconnected = socket.peer.is_none() && socket.kind != libc::SOCK_DGRAM;
         readiness
             .with(libc::POLLIN, !socket.queue.is_empty())
-            .with(libc::POLLIN | libc::POLLRDHUP, socket.shut[0])
             .with(libc::POLLOUT, peer.is_none_or(|peer| peer.used <= CAPACITY / 4))
-            .with(libc::POLLHUP, socket.shut == [true; 2] || is_unconnected)
+            .with(libc::POLLHUP, is_unconnected)
             .with(libc::POLLERR, socket.error.is_some())
     }
 }

@@ -109,3 +109,9 @@ HELPER(sequence) {
     for (int i = 0; i < 250; i++) ONE_OF(open_one, change_names, change_names, use_a_descriptor, use_a_descriptor, use_a_descriptor)();
     show_tree(".");
 }
+
+// Prints all files, and syncs them.
+HELPER(tree) {
+    show_tree(".");
+    sync();
+}

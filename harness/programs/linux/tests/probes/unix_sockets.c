@@ -157,6 +157,21 @@ CASE(backlog) {
     REAP(child);
 }
 
+static void *accept_error(void *listener) {
+    return (void *)error_name(accept(*(int *)listener, NULL, NULL) < 0 ? errno : 0);
+}
+
+CASE(shutdown_ends_an_accept) {
+    int listener = local(SOCK_STREAM);
+    MUST(with_name(SYS_bind, listener, "socket") | listen(listener, 1));
+    pthread_t thread = start_thread(accept_error, &listener);
+    sched_yield();
+    SHOW(shutdown(listener, SHUT_RDWR));
+    TEXT((char *)join(thread));
+    EVENTS(listener);
+    SHOW(with_name(SYS_connect, local(SOCK_STREAM), "socket"));
+}
+
 CASE(abstract_names) {
     char name[80];
     sprintf(name, "@stormglass-probe-%d-%ld", getpid(), nanoseconds(CLOCK_REALTIME));

@@ -46,7 +46,7 @@ fn check_cases(probe: &Probe) {
 }
 
 fn check_sequences(probe: &Probe) {
-    let seeds = std::env::var("PROBE_SEEDS").map_or(30, |count| count.parse().unwrap());
+    let seeds = crate::support::seeds(30);
     let differences =
         (1..=seeds).filter_map(|seed| compare(probe, &["sequence", &seed.to_string()], seed, 1));
     let failures: String = differences.take(SHOWN).collect();

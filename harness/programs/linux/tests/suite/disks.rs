@@ -6,7 +6,7 @@ use std::fs;
 use stormglass_core::disk::{CrashLoss, DiskFault, DiskFaultKind, SyncFate};
 use stormglass_core::random::{CausalId, Ratio};
 
-use crate::support::{HOSTS, SERVER, World};
+use crate::support::{HOSTS, Probe, SERVER, World};
 
 const SYNCED: &str =
     "folder/synced: synced\nfolder/new: ENOENT\nmapped: synced\ndirect: synced\nflagged: synced\n";
@@ -49,6 +49,21 @@ fn the_seed_decides_what_else_survives_a_power_loss() {
         outcomes.insert(read_unsynced(&mut world));
     }
     assert!(outcomes.len() > 1, "{outcomes:?}");
+}
+
+#[test]
+fn any_synced_tree_survives_a_power_loss() {
+    let probe = Probe::compile("random_files", &[]);
+    for seed in 1..=5 {
+        let mut world = World::single(&probe, seed);
+        for round in 0..3 {
+            world.run(&["sequence", &(10 * seed + round).to_string()]);
+            let before = world.run(&["tree"]);
+            assert!(before.contains("has type"), "{before}");
+            world.reboot(SERVER, CrashLoss::Everything);
+            assert_eq!(world.run(&["tree"]), before, "seed {seed}, round {round}");
+        }
+    }
 }
 
 #[test]

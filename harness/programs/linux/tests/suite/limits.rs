@@ -1,9 +1,9 @@
 //! A program that exceeds a limit stops its machine with a failure that names the limit.
 
 use stormglass_core::time::Duration;
-use stormglass_linux::Limits;
+use stormglass_linux::{Exit, Limits};
 
-use crate::support::{HOSTS, SERVER, World};
+use crate::support::{HOSTS, Probe, SERVER, World};
 
 /// The limit that `program` exceeds.
 fn exceeded(program: &str, lower: fn(&mut Limits)) -> &'static str {
@@ -38,4 +38,24 @@ fn too_much_memory_exceeds_a_limit() {
 #[test]
 fn too_large_files_exceed_a_limit() {
     assert_eq!(exceeded("write_much", |limits| limits.files = 1 << 20), "files");
+}
+
+/// A call may kill its process or exceed a limit, but the model must not panic or fail for another reason.
+#[test]
+fn calls_with_senseless_arguments_do_no_harm() {
+    let probe = Probe::compile("random_arguments", &[]);
+    let (seeds, mut finished) = (crate::support::seeds(20), 0);
+    for seed in 1..=seeds {
+        let mut world = World::single(&probe, seed);
+        world.start(SERVER, ["/data", "/tmp"][seed as usize % 2], &["sequence", &seed.to_string()]);
+        world.run_for(Duration::from_secs(10));
+        let computer = &world.hosts[SERVER];
+        assert!(
+            computer.failure.iter().all(|failure| failure.limit.is_some()),
+            "seed {seed}: {:?}",
+            computer.failure
+        );
+        finished += u64::from(computer.exit == Some(Exit::Status(0)));
+    }
+    assert!(finished > seeds / 2, "only {finished} of {seeds} probes have made all their calls");
 }

@@ -11,3 +11,8 @@ pub(crate) use world::{CLIENT, SERVER, Weather, World};
 
 /// The programs of the tests that do not compare with Linux.
 pub(crate) static HOSTS: LazyLock<Probe> = LazyLock::new(|| Probe::compile("hosts", &[]));
+
+/// The number of random sequences that a test runs. `PROBE_SEEDS` replaces it.
+pub(crate) fn seeds(default: u64) -> u64 {
+    std::env::var("PROBE_SEEDS").map_or(default, |count| count.parse().unwrap())
+}
