@@ -15,7 +15,8 @@ const OLD_ETCD: &str = "etcd-3.4.16/bin";
 /// Runs the command with these programs first in its `PATH`. Asserts the exit code, and returns the output.
 #[track_caller]
 fn run(folder: &TempDir, programs: &str, line: &str, code: i32) -> String {
-    let programs = PathBuf::from(env::var_os("STORMGLASS_TOOLS").expect("the recipe sets this")).join(programs);
+    let programs =
+        PathBuf::from(env::var_os("STORMGLASS_TOOLS").expect("the recipe sets this")).join(programs);
     let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
     command.args(line.split(' ')).current_dir(folder).env("CARGO_PKG_NAME", "other").env("PATH", programs);
     let output = command.output().unwrap();
@@ -38,19 +39,28 @@ fn redis_with_sentinel_loses_acknowledged_writes_only_in_a_partition() {
 #[ignore = "needs two versions of etcd: just servers-test"]
 fn only_the_old_etcd_loses_a_write_in_a_crash() {
     let folder = tempdir().unwrap();
-    let found = run(&folder, OLD_ETCD, "run programs/etcd-crashes --seeds SEEDS --no-shrink --format json", 1);
+    let found =
+        run(&folder, OLD_ETCD, "run programs/etcd-crashes --seeds SEEDS --no-shrink --format json", 1);
     let found: serde_json::Value = serde_json::from_str(found.lines().next().unwrap()).unwrap();
     assert_eq!(found["failures"][0]["check"], "linearizable");
 
     let seed = &found["failures"][0]["seed"];
-    run(&folder, OLD_ETCD, &format!("replay programs/etcd-crashes --seed {seed} --shrink --save small.toml"), 1);
+    run(
+        &folder,
+        OLD_ETCD,
+        &format!("replay programs/etcd-crashes --seed {seed} --shrink --save small.toml"),
+        1,
+    );
     let plan: toml::Table = read(&folder, "small.toml").parse().unwrap();
     let count = |list: &str| plan[list].as_array().unwrap().len();
     assert!(count("operations") <= 5 && count("faults") <= 2, "{plan}");
 
     run(&folder, DEBIAN, "run programs/etcd-crashes --seeds SEEDS", 0);
     let report = run(&folder, DEBIAN, "replay small.toml", 0);
-    assert!(report.contains("the plan was saved with other files") && report.contains("bin/etcd had"), "{report}");
+    assert!(
+        report.contains("the plan was saved with other files") && report.contains("bin/etcd had"),
+        "{report}"
+    );
 }
 
 #[test]

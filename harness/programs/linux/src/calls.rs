@@ -17,9 +17,11 @@ mod machine;
 mod memory;
 mod message;
 mod name;
+mod netlink;
 mod open;
 mod poll;
 mod process;
+mod segments;
 mod signal;
 mod socket;
 mod socket_options;
@@ -43,8 +45,10 @@ use crate::tasks::futex::Key;
 use crate::tasks::{Id, State, signals};
 use call::Call;
 
+pub(crate) use segments::Segment;
+
 /// The tables, with the most frequent calls first.
-const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 19] = [
+const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 20] = [
     io::execute,
     poll::execute,
     futex::execute,
@@ -64,6 +68,7 @@ const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 19] = [
     timer::execute,
     clone::execute,
     machine::execute,
+    segments::execute,
 ];
 
 type Outcome = Result<u64, Abort>;

@@ -13,6 +13,7 @@ use slab::Slab;
 pub(crate) use pipe::Pipe;
 pub(crate) use table::Table;
 
+use crate::calls::Segment;
 use crate::clock::{Alarm, Base, Nanos};
 use crate::fs::{Device, Ino, Owner};
 use crate::interface::{Job, Stream};
@@ -32,6 +33,7 @@ pub(crate) struct Files {
     /// The pipe of each FIFO that is open.
     pub(crate) fifos: BTreeMap<Ino, usize>,
     pub(crate) unix: unix::Sockets,
+    pub(crate) segments: Vec<Segment>,
     /// The open timers and epoll instances.
     timers: Vec<FileId>,
     epolls: Vec<FileId>,

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::fs::File;
+use std::ops::Range;
 use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
@@ -18,6 +19,8 @@ use crate::page::Tracer;
 
 /// A process stops with [`Stop::Tick`] whenever it has used this much real processor time.
 pub const TICK_NANOS: u64 = 20_000_000;
+
+const HUGE_PAGE: u64 = 2 << 20;
 
 /// Why a thread has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -195,7 +198,10 @@ impl Thread {
         let opened = self.call(libc::SYS_openat, open)?;
         arguments[4] =
             opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
-        let mapped = self.call(libc::SYS_mmap, arguments)?;
+        let mapped = match self.choose_address(&mut arguments)? {
+            Ok(()) => self.call(libc::SYS_mmap, arguments)?,
+            Err(errno) => Err(errno),
+        };
         _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
         let [_, len, access, flags, _, offset] = arguments;
         let is_private_code = access as i32 & libc::PROT_EXEC != 0 && flags as i32 & libc::MAP_SHARED == 0;
@@ -205,6 +211,25 @@ impl Thread {
             image.patch_mapped(self.memory(), address, &(offset..offset + len))?;
         }
         Ok(mapped)
+    }
+
+    /// Some file systems align large mappings for huge pages. With a reservation, the address does not depend on where a file lies.
+    fn choose_address(&self, arguments: &mut [u64; 6]) -> Result<Result<(), Errno>, Error> {
+        let [hint, len, _, flags, ..] = *arguments;
+        if len < HUGE_PAGE || flags as i32 & (libc::MAP_FIXED | libc::MAP_FIXED_NOREPLACE) != 0 {
+            return Ok(Ok(()));
+        }
+        let reserving = (libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_NORESERVE) as u64;
+        let reserved = self.call(libc::SYS_mmap, [hint, len, libc::PROT_NONE as u64, reserving, 0, 0])?;
+        Ok(reserved.map(|address| (arguments[0], arguments[3]) = (address, flags | libc::MAP_FIXED as u64)))
+    }
+
+    /// Removes a mapping.
+    ///
+    /// # Errors
+    /// If the process is gone.
+    pub fn unmap(&mut self, addresses: &Range<u64>) -> Result<(), Error> {
+        self.call(libc::SYS_munmap, [addresses.start, addresses.end - addresses.start, 0, 0, 0, 0]).map(drop)
     }
 
     /// Lets the thread make a real call. Its registers stay as they are.

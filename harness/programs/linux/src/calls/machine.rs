@@ -9,6 +9,10 @@ use super::{Abort, Outcome};
 use crate::clock::{Base, SECOND};
 use crate::proc::{MEMORY, RELEASE};
 
+/// The versions of the structure of `capget`.
+const CAPABILITIES_VERSION: i32 = 0x2008_0522;
+const OLDEST_CAPABILITIES: i32 = 0x1998_0330;
+
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, ..] = call.arguments;
     let stays_user = |ids: &[u64]| {
@@ -29,6 +33,12 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::setreuid | Sysno::setregid => stays_user(&[first, second]),
         Sysno::setresuid | Sysno::setresgid => stays_user(&[first, second, third]),
         Sysno::getgroups => Ok(()),
+        // The user has no capabilities, and the processor has no protection keys.
+        Sysno::capget if second == 0 => call.write_int(first, CAPABILITIES_VERSION),
+        Sysno::capget => call
+            .memory
+            .write(second, &[0; 24][..if call.read_int(first)? == OLDEST_CAPABILITIES { 12 } else { 24 }]),
+        Sysno::pkey_alloc => Err(Errno::ENOSPC),
         Sysno::setgroups | Sysno::sethostname | Sysno::chroot => Err(Errno::EPERM),
         Sysno::uname => {
             let fields = ["Linux", &call.os.config.name, RELEASE, "#1 SMP", arch::NAME, "(none)"];

@@ -8,7 +8,7 @@ use super::addresses::Address;
 use super::buffers::Buffers;
 use super::call::Call;
 use super::socket::{Socket, socket_of};
-use super::{Abort, Outcome, io};
+use super::{Abort, Outcome, io, netlink};
 use crate::descriptors::{self, FileId};
 
 /// The size of `struct cmsghdr`, and its level and type for descriptors.
@@ -115,6 +115,9 @@ pub(super) fn send(
         Socket::Inet(socket) => {
             let to = envelope.address.as_ref().map(Address::inet).transpose()?;
             call.os.network.send_datagram(socket, to, bytes).map(|()| bytes.len())
+        }
+        Socket::Unix(socket) if call.os.files.unix.get(socket).is_netlink => {
+            netlink::answer(call, socket, bytes)
         }
         Socket::Unix(_) if is_stream && envelope.address.is_some() => Err(Errno::EISCONN),
         Socket::Unix(socket) => {
@@ -236,7 +239,9 @@ fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result
         Socket::Unix(socket) => {
             let message = call.os.files.unix.receive(socket, most, keeps)?;
             call.os.files.changes += 1;
-            if !message.sender.is_empty() {
+            if call.os.files.unix.get(socket).is_netlink {
+                received.sender = netlink::address(netlink::KERNEL);
+            } else if !message.sender.is_empty() {
                 received.sender = Address::of_unix(&message.sender);
             }
             received.files = message.files;

@@ -8,7 +8,7 @@ use syscalls::Sysno;
 
 use super::addresses::Address;
 use super::call::{Call, HERE, OnSignal, only};
-use super::{Abort, Outcome, Wait, io};
+use super::{Abort, Outcome, Wait, io, netlink};
 use crate::descriptors::unix::{Binding, SocketId};
 use crate::descriptors::{FileId, Object};
 use crate::fs::Kind;
@@ -46,6 +46,9 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::shutdown => shut_down(call, socket(call)?, second as i32),
         Sysno::getsockname => match socket(call)? {
             Socket::Inet(socket) => Address::of_inet(call.os.network.local_address(socket)),
+            Socket::Unix(socket) if call.os.files.unix.get(socket).is_netlink => {
+                netlink::address(call.process as u32)
+            }
             Socket::Unix(socket) => Address::of_unix(&call.os.files.unix.get(socket).name),
         }
         .write(call, second, third),
@@ -69,7 +72,11 @@ fn create(call: &mut Call<'_>, family: i32, kind: u64, protocol: i32) -> Outcome
         }
         // This is what a Linux without IPv6 answers. Programs expect it.
         (libc::AF_INET6, ..) => return Err(Errno::EAFNOSUPPORT.into()),
-        (libc::AF_NETLINK, ..) => return call.refuse("netlink sockets", Errno::EAFNOSUPPORT),
+        (libc::AF_NETLINK, SOCK_DGRAM | libc::SOCK_RAW, libc::NETLINK_ROUTE) => {
+            let socket = call.os.files.unix.open(SOCK_DGRAM, call.process);
+            call.os.files.unix.get(socket).is_netlink = true;
+            Object::Unix(socket)
+        }
         _ => return call.refuse(format!("sockets of the family {family}"), Errno::EAFNOSUPPORT),
     };
     call.install_object(object, flags)
@@ -99,6 +106,8 @@ fn peer(call: &mut Call<'_>, socket: Socket) -> Option<Address> {
 
 fn bind(call: &mut Call<'_>, socket: Socket, address: &Address) -> Result<(), Errno> {
     match socket {
+        // The interfaces never change, so no group of netlink has any message.
+        Socket::Unix(socket) if call.os.files.unix.get(socket).is_netlink => Ok(()),
         Socket::Unix(socket) => bind_unix(call, socket, address.unix()?),
         Socket::Inet(socket) => {
             let address = address.inet()?;

@@ -40,6 +40,8 @@ pub(crate) struct Sockets {
 pub(crate) struct Socket {
     /// `SOCK_STREAM`, `SOCK_DGRAM` or `SOCK_SEQPACKET`.
     pub(crate) kind: i32,
+    /// Whether programs see a netlink socket.
+    pub(crate) is_netlink: bool,
     /// The bytes of `sun_path`.
     pub(crate) name: Vec<u8>,
     pub(crate) peer: Option<Peer>,

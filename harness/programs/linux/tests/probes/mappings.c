@@ -1,5 +1,6 @@
 // Mappings of files and of memory.
 #include "probe.h"
+#include <sys/shm.h>
 
 #define READ_WRITE (PROT_READ | PROT_WRITE)
 
@@ -121,4 +122,36 @@ CASE(posix_shared_memory) {
     IN_CHILD(strcpy(map(shm_open(name, O_RDWR, 0), PAGE, READ_WRITE, MAP_SHARED), "from the child"));
     SHOW(shm_unlink(name));
     TEXT(map(fd, PAGE, PROT_READ, MAP_SHARED));
+}
+
+CASE(segments) {
+    struct shmid_ds status;
+    SHOW(shmget(IPC_PRIVATE, 0, 0600));
+    int id = MUST(shmget(IPC_PRIVATE, 5000, 0600));
+    char *first = (char *)MUST(shmat(id, NULL, 0)), *second = (char *)MUST(shmat(id, NULL, SHM_RDONLY));
+    // From here on, the segment ends with this process.
+    SHOW(shmctl(id, IPC_RMID, NULL));
+    IN_CHILD(strcpy(first + 4090, "from the child"); MUST(shmctl(id, IPC_STAT, &status)); SHOW(status.shm_nattch));
+    TEXT(second + 4090);
+    IN_CHILD(*second = 1);
+    SHOW(shmdt(first + 1));
+    SHOW(shmdt(first));
+    SHOW(shmdt(first));
+    SHOW(shmctl(id, IPC_STAT, &status));
+    say("%zu bytes, mode %o, %lu mappings", status.shm_segsz, status.shm_perm.mode, status.shm_nattch);
+    SHOW(status.shm_cpid == getpid() && status.shm_perm.uid == getuid() && status.shm_perm.cgid == getgid());
+    SHOW(shmdt(second));
+    SHOW(shmctl(id, IPC_STAT, &status));
+    TRY(shmat(id, NULL, 0));
+}
+
+CASE(keys_of_segments) {
+    key_t key = MUST(ftok(".", 'p'));
+    SHOW(shmget(key, PAGE, 0));
+    int id = MUST(shmget(key, PAGE, IPC_CREAT | 0600));
+    SHOW(shmget(key, 0, 0) == id);
+    SHOW(shmget(key, PAGE + 1, 0));
+    SHOW(shmget(key, PAGE, IPC_CREAT | IPC_EXCL | 0600));
+    SHOW(shmctl(id, IPC_RMID, NULL));
+    SHOW(shmget(key, PAGE, 0));
 }

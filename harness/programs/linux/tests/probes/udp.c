@@ -1,5 +1,7 @@
-// UDP.
+// UDP, and the list of interfaces.
 #include "sockets.h"
+#include <ifaddrs.h>
+#include <net/if.h>
 
 static int udp(void) { return MUST(socket(AF_INET, SOCK_DGRAM, 0)); }
 
@@ -115,4 +117,14 @@ CASE(several_messages) {
     for (int i = 0; i < 2; i++) say("%d bytes \"%s\", flags %d", received[i].msg_len, buffer + 10 * i, received[i].msg_hdr.msg_flags);
     SHOW(sendmmsg(sender, sent, 1, 0));
     SHOW(recvmmsg(receiver, received, 3, MSG_WAITFORONE, NULL));
+}
+
+CASE(interfaces) {
+    struct ifaddrs *all;
+    SHOW(getifaddrs(&all));
+    for (struct ifaddrs *one = all; one; one = one->ifa_next) {
+        struct sockaddr_in *address = (void *)one->ifa_addr, *mask = (void *)one->ifa_netmask;
+        if (!address || address->sin_family != AF_INET || address->sin_addr.s_addr != htonl(INADDR_LOOPBACK)) continue;
+        say("%s has the mask %s and the flags %x", one->ifa_name, inet_ntoa(mask->sin_addr), one->ifa_flags);
+    }
 }

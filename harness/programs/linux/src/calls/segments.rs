@@ -1,0 +1,130 @@
+//! The shared memory of System V. A segment is a file in memory without a name, and outlives the processes that use it.
+
+use nix::errno::Errno;
+use stormglass_tracer::USER;
+use syscalls::Sysno;
+
+use super::call::Call;
+use super::{Abort, Outcome};
+use crate::fs::{Content, Ino, Inode, Kind, Place};
+use crate::tasks::Id;
+use crate::tasks::futex::SharedMapping;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Segment {
+    id: i32,
+    key: i32,
+    file: Ino,
+    creator: Id,
+    /// Whether it ends with its last mapping.
+    is_removed: bool,
+}
+
+pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
+    let [first, second, third, ..] = call.arguments;
+    match number {
+        Sysno::shmget => get(call, first as i32, second, third as i32),
+        Sysno::shmat => attach(call, first as i32, second, third as i32),
+        Sysno::shmdt => detach(call, first),
+        Sysno::shmctl => control(call, first as i32, second as i32, third),
+        _ => Err(Abort::Unknown),
+    }
+}
+
+/// The number of mappings of a segment in all processes.
+fn mappings(call: &Call<'_>, segment: &Segment) -> usize {
+    let all = call.os.tasks.processes.values().flat_map(|process| &process.program.shared);
+    all.filter(|mapping| mapping.object == segment.file).count()
+}
+
+/// Drops the segments that have ended, and returns the index of the one with this id.
+fn find(call: &mut Call<'_>, id: i32) -> Result<usize, Errno> {
+    for segment in std::mem::take(&mut call.os.files.segments) {
+        match segment.is_removed && mappings(call, &segment) == 0 {
+            true => call.os.fs.release(segment.file),
+            false => call.os.files.segments.push(segment),
+        }
+    }
+    call.os.files.segments.iter().position(|segment| segment.id == id).ok_or(Errno::EINVAL)
+}
+
+fn get(call: &mut Call<'_>, key: i32, size: u64, flags: i32) -> Outcome {
+    let has = |wanted: i32| flags & wanted == wanted;
+    match call.os.files.segments.iter().find(|segment| segment.key == key && key != libc::IPC_PRIVATE) {
+        Some(_) if has(libc::IPC_CREAT | libc::IPC_EXCL) => return Err(Errno::EEXIST.into()),
+        Some(segment) if size > call.os.fs.len(segment.file) => return Err(Errno::EINVAL.into()),
+        Some(segment) => return Ok(segment.id as u64),
+        None if key != libc::IPC_PRIVATE && !has(libc::IPC_CREAT) => return Err(Errno::ENOENT.into()),
+        None if size == 0 || size > crate::proc::MEMORY => return Err(Errno::EINVAL.into()),
+        None if has(libc::SHM_HUGETLB) => return Err(Errno::ENOMEM.into()),
+        None => {}
+    }
+    let (fs, permissions) = (&mut call.os.fs, flags as u32 & 0o777);
+    let file = fs.add_anonymous(Inode::new(
+        Kind::File(Content::Bytes(Vec::new())),
+        Place::Memory,
+        permissions,
+        fs.now,
+    ));
+    fs.hold(file);
+    fs.set_len(file, size)?;
+    let id = call.os.tasks.new_id();
+    call.os.files.segments.push(Segment { id, key, file, creator: call.process, is_removed: false });
+    Ok(id as u64)
+}
+
+fn attach(call: &mut Call<'_>, id: i32, address: u64, flags: i32) -> Outcome {
+    if flags & !libc::SHM_RDONLY != 0 {
+        return call.refuse(format!("shmat with the flags {flags:#x}"), Errno::EINVAL);
+    }
+    let index = find(call, id)?;
+    let (os, is_writable) = (&mut *call.os, flags == 0);
+    let file = os.files.segments[index].file;
+    let (real, len) = (os.fs.mappable(file)?, os.fs.len(file));
+    let access = libc::PROT_READ | if is_writable { libc::PROT_WRITE } else { 0 };
+    let placing = libc::MAP_SHARED | if address == 0 { 0 } else { libc::MAP_FIXED_NOREPLACE };
+    let arguments = [address, len, access as u64, placing as u64, 0, 0];
+    let mapped =
+        os.tasks.thread_mut(call.thread).real.map(arguments, Some(&real), is_writable, &os.tracer)?;
+    let address = mapped.map_err(|_| Errno::EINVAL)?;
+    call.own_process().program.shared.push(SharedMapping {
+        addresses: address..address + len,
+        object: file,
+        offset: 0,
+    });
+    Ok(address)
+}
+
+fn detach(call: &mut Call<'_>, address: u64) -> Outcome {
+    let files: Vec<Ino> = call.os.files.segments.iter().map(|segment| segment.file).collect();
+    let shared = &mut call.own_process().program.shared;
+    let index = shared.iter().position(|it| it.addresses.start == address && files.contains(&it.object));
+    let mapping = shared.remove(index.ok_or(Errno::EINVAL)?);
+    call.own_thread().real.unmap(&mapping.addresses)?;
+    Ok(0)
+}
+
+fn control(call: &mut Call<'_>, id: i32, command: i32, address: u64) -> Outcome {
+    let index = find(call, id)?;
+    let segment = call.os.files.segments[index];
+    match command {
+        libc::IPC_RMID => {
+            call.os.files.segments[index] = Segment { key: libc::IPC_PRIVATE, is_removed: true, ..segment }
+        }
+        libc::IPC_STAT => {
+            let (user, mut words) = (u64::from(USER), [0; 14]);
+            let mode =
+                u64::from(call.os.fs.inode(segment.file).permissions) | u64::from(segment.is_removed) << 9;
+            words[..3].copy_from_slice(&[
+                u64::from(segment.key as u32) | user << 32,
+                user | user << 32,
+                user | mode << 32,
+            ]);
+            [words[6], words[10]] = [call.os.fs.len(segment.file), segment.creator as u64];
+            words[11] = mappings(call, &segment) as u64;
+            call.memory.write_words(address, words)?;
+        }
+        _ => return call.refuse(format!("shmctl {command}"), Errno::EINVAL),
+    }
+    Ok(0)
+}
