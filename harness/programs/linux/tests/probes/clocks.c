@@ -9,7 +9,8 @@ CASE(clocks) {
         int64_t first = nanoseconds(clock);
         MUST(syscall(SYS_clock_gettime, clock, &value));
         int64_t second = value.tv_sec * 1000000000L + value.tv_nsec;
-        say("clock %d is in order: %d", clock, first <= second && second <= nanoseconds(clock) && value.tv_nsec < 1000000000);
+        say("clock %d is in order: %d", clock,
+                first <= second && second <= nanoseconds(clock) && value.tv_nsec < 1000000000);
         SHOW(clock_getres(clock, &value) == 0 && value.tv_sec == 0 && value.tv_nsec > 0);
     }
     SHOW(clock_gettime(99, &value));
@@ -104,7 +105,8 @@ CASE(timers) {
     SHOW(timer_gettime(timer, &left) ?: left.it_value.tv_nsec);
     int ends[2];
     MUST(pipe(ends));
-    event = (struct sigevent){.sigev_value = {ends[1]}, .sigev_notify = SIGEV_THREAD, .sigev_notify_function = write_to};
+    event = (struct sigevent){.sigev_value = {ends[1]}, .sigev_notify = SIGEV_THREAD,
+            .sigev_notify_function = write_to};
     SHOW(timer_create(CLOCK_MONOTONIC, &event, &timer) ?: timer_settime(timer, 0, &soon, NULL));
     AWAIT(ends[0], POLLIN);
 }

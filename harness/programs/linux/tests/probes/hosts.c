@@ -50,7 +50,8 @@ HELPER(stream) {
     MUST(getrandom(bytes, sizeof bytes, 0));
     FORK(for (long at = 0; at < STREAM_LEN; at += 1500) MUST(write(fd, bytes + at, 1500)); shutdown(fd, SHUT_WR));
     long received = 0, wrong = 0;
-    for (long len; (len = MUST(read(fd, buffer, sizeof buffer))); received += len) wrong += memcmp(buffer, bytes + received, len) != 0;
+    for (long len; (len = MUST(read(fd, buffer, sizeof buffer))); received += len)
+        wrong += memcmp(buffer, bytes + received, len) != 0;
     say("%ld bytes, %ld wrong", received, wrong);
 }
 

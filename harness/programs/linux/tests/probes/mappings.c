@@ -9,7 +9,8 @@ static char *map(int fd, size_t len, int protection, int flags) {
 
 CASE(shared) {
     int fd = file_with("file", "0123456789");
-    char *first = map(fd, PAGE, READ_WRITE, MAP_SHARED), *second = map(open("file", O_RDONLY), PAGE, PROT_READ, MAP_SHARED);
+    char *first = map(fd, PAGE, READ_WRITE, MAP_SHARED),
+            *second = map(open("file", O_RDONLY), PAGE, PROT_READ, MAP_SHARED);
     TEXT(first);
     memcpy(first, "map", 3);
     TEXT(second);

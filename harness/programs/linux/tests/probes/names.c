@@ -77,7 +77,8 @@ CASE(getdents) {
     // Removing entries during a listing hides no other entry.
     int removed = 0, matching = 0;
     for (long len; (len = MUST(getdents64(folder, buffer, 200)));) {
-        for (struct dirent64 *entry = (void *)buffer; (char *)entry < buffer + len; entry = (void *)entry + entry->d_reclen) {
+        for (struct dirent64 *entry = (void *)buffer; (char *)entry < buffer + len;
+                entry = (void *)entry + entry->d_reclen) {
             struct stat status;
             if (entry->d_type != DT_REG) continue;
             matching += stat(entry->d_name, &status) == 0 && status.st_ino == entry->d_ino;

@@ -18,7 +18,8 @@ static void put(int fd) { MUST(write(fd, "x", 1)); }
 CASE(poll) {
     open_pipe();
     struct pollfd entries[] = {
-        {reader, POLLIN | POLLRDNORM, -1}, {writer, POLLIN | POLLWRNORM, -1}, {-1, POLLIN, -1}, {CLOSED_FD, 0, -1}, {reader, 0, -1},
+        {reader, POLLIN | POLLRDNORM, -1}, {writer, POLLIN | POLLWRNORM, -1}, {-1, POLLIN, -1},
+        {CLOSED_FD, 0, -1}, {reader, 0, -1},
     };
     for (int round = 0; round < 3; round++) {
         if (round == 1) put(writer);
@@ -107,7 +108,8 @@ static const char *ready(int epoll, int most, int timeout) {
     struct epoll_event events[8];
     int count = MUST(epoll_wait(epoll, events, most, timeout));
     text[0] = 0;
-    for (int i = 0; i < count; i++) sprintf(text + strlen(text), "%ld:%s; ", events[i].data.u64, event_names(events[i].events));
+    for (int i = 0; i < count; i++)
+        sprintf(text + strlen(text), "%ld:%s; ", events[i].data.u64, event_names(events[i].events));
     return text;
 }
 

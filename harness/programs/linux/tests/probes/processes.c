@@ -18,7 +18,8 @@ HELPER(report) {
     sigpending(&pending);
     sigaction(SIGUSR1, NULL, &first);
     sigaction(SIGUSR2, NULL, &second);
-    say("SIGUSR1 has its default: %d, SIGUSR2 is ignored: %d", first.sa_handler == SIG_DFL, second.sa_handler == SIG_IGN);
+    say("SIGUSR1 has its default: %d, SIGUSR2 is ignored: %d",
+            first.sa_handler == SIG_DFL, second.sa_handler == SIG_IGN);
     say("SIGHUP is blocked: %d, pending: %d", sigismember(&mask, SIGHUP), sigismember(&pending, SIGHUP));
     say("leads its group: %d, is the first thread: %d", getpgrp() == getpid(), gettid() == getpid());
     exit(7);
@@ -75,7 +76,8 @@ CASE(exec) {
     MUST(open("/dev/null", O_RDONLY));
     handle(SIGUSR1, count_signal, 0);
     signal(SIGUSR2, SIG_IGN);
-    IN_CHILD(block(SIGHUP); raise(SIGHUP); execle(SELF, "probe", "report", "", "two words", NULL, (char *[]){"GREETING=hi", NULL}));
+    IN_CHILD(block(SIGHUP); raise(SIGHUP);
+             execle(SELF, "probe", "report", "", "two words", NULL, (char *[]){"GREETING=hi", NULL}));
     IN_CHILD(SHOW(fexecve(open(SELF, O_RDONLY | O_CLOEXEC), (char *[]){"probe", "report", NULL}, (char *[]){NULL})));
 }
 
@@ -134,7 +136,8 @@ CASE(wait) {
     SHOW(waitid(P_PID, sleeper, &info, WEXITED | WNOHANG) ?: info.si_pid);
     SHOW(waitid(P_ALL, 0, &info, WNOHANG));
     SHOW(waitid(P_ALL, 0, &info, WEXITED | WNOWAIT));
-    say("signal %d, code %d, status %d, of the child: %d", info.si_signo, info.si_code, info.si_status, info.si_pid == quick);
+    say("signal %d, code %d, status %d, of the child: %d",
+            info.si_signo, info.si_code, info.si_status, info.si_pid == quick);
     SHOW(kill(quick, SIGTERM));
     SHOW(wait4(0, &status, 0, &(struct rusage){}) == quick);
     SHOW(status);
@@ -178,7 +181,8 @@ CASE(orphans) {
     MUST(pipe(ready) | pipe(ended));
     block(SIGUSR1);
     pid_t child = FORK(pid_t parent = getpid();
-                       FORK(prctl(PR_SET_PDEATHSIG, SIGUSR1); MUST(write(ready[1], "x", 1)); sigwaitinfo(only(SIGUSR1), NULL);
+                       FORK(prctl(PR_SET_PDEATHSIG, SIGUSR1); MUST(write(ready[1], "x", 1));
+                            sigwaitinfo(only(SIGUSR1), NULL);
                             dprintf(ended[1], "has a new parent: %d", getppid() != parent));
                        MUST(read(ready[0], buffer, 1)));
     close(ended[1]);

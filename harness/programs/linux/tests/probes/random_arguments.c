@@ -19,13 +19,15 @@ static long any_number(void) {
 
 static long any_argument(long *words) {
     if (below(3)) return any_number();
-    return below(2) ? (long)(words + below(16)) : (long)ONE_OF("a", "d", "d/a", ".", "..", "", "/", "/proc/self/fd/4", "/dev/zero");
+    if (below(2)) return (long)(words + below(16));
+    return (long)ONE_OF("a", "d", "d/a", ".", "..", "", "/", "/proc/self/fd/4", "/dev/zero");
 }
 
 static void open_one_of_each(void) {
     int ends[2];
     mkdir("d", 0755);
-    open("a", O_RDWR | O_CREAT, 0644), open("d", O_RDONLY), epoll_create1(0), eventfd(1, 0), timerfd_create(CLOCK_MONOTONIC, 0);
+    open("a", O_RDWR | O_CREAT, 0644), open("d", O_RDONLY), epoll_create1(0), eventfd(1, 0),
+            timerfd_create(CLOCK_MONOTONIC, 0);
     MUST(pipe(ends) | socketpair(AF_UNIX, ONE_OF(SOCK_STREAM, SOCK_DGRAM), 0, ends));
     connect_pair(ends, ends + 1);
     socket(AF_INET, SOCK_DGRAM, 0);

@@ -4,7 +4,8 @@
 
 // No path contains `..`, and no link leaves the working directory.
 static char *any_path(void) {
-    return ONE_OF("a", "a", "b", "b", "c", "d", "d", "d/a", "d/a", "d/d", "d/d/a", "a/a", "c/b", "a/", "d/", "d/.", "./b");
+    return ONE_OF("a", "a", "b", "b", "c", "d", "d", "d/a", "d/a", "d/d", "d/d/a", "a/a", "c/b", "a/", "d/", "d/.",
+            "./b");
 }
 
 // An open descriptor if one is found soon.
@@ -44,13 +45,15 @@ static void change_names(void) {
     int flags = ONE_OF(0, 0, 0, RENAME_NOREPLACE, RENAME_EXCHANGE);
     struct stat status;
     // With a slash at the end, kernels differ in the order of their errors if one path leads through the other.
-    int can_rename = (path[strlen(path) - 1] != '/' && other[strlen(other) - 1] != '/') || !(strchr(path, '/') && strchr(other, '/'));
+    int can_rename = (path[strlen(path) - 1] != '/' && other[strlen(other) - 1] != '/')
+            || !(strchr(path, '/') && strchr(other, '/'));
     switch (below(11)) {
     case 0: case 1: STEP(mkdir(path, 0755), "mkdir(%s)", path); break;
     case 2: STEP(rmdir(path), "rmdir(%s)", path); break;
     case 3: STEP(unlink(path), "unlink(%s)", path); break;
     case 4: case 5:
-        if (can_rename) STEP(renameat2(AT_FDCWD, path, AT_FDCWD, other, flags), "rename(%s, %s, %d)", path, other, flags);
+        if (can_rename)
+            STEP(renameat2(AT_FDCWD, path, AT_FDCWD, other, flags), "rename(%s, %s, %d)", path, other, flags);
         break;
     case 6: STEP(link(path, other), "link(%s, %s)", path, other); break;
     case 7: STEP(symlink(target, path), "symlink(%s, %s)", target, path); break;
@@ -68,7 +71,8 @@ static void write_through_a_mapping(int fd, long offset) {
 }
 
 static void use_a_descriptor(void) {
-    int fd = any_fd(), whence = below(3), mode = ONE_OF(0, FALLOC_FL_KEEP_SIZE, FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE);
+    int fd = any_fd(), whence = below(3);
+    int mode = ONE_OF(0, FALLOC_FL_KEEP_SIZE, FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE);
     int lock = ONE_OF(LOCK_SH, LOCK_EX, LOCK_UN) | LOCK_NB, type = ONE_OF(F_RDLCK, F_WRLCK, F_UNLCK);
     long len = any_size(), offset = any_size();
     struct stat status;
@@ -86,7 +90,8 @@ static void use_a_descriptor(void) {
     case 12: STEP(dup2(fd, 3 + len % 6), "dup2(%d, %ld)", fd, 3 + len % 6); break;
     case 13: STEP(flock(fd, lock), "flock(%d, %d)", fd, lock); break;
     case 14:
-        STEP(fcntl(fd, F_OFD_SETLK, &(struct flock){type, SEEK_SET, offset, len}), "lock(%d, %d, %ld, %ld)", fd, type, offset, len);
+        STEP(fcntl(fd, F_OFD_SETLK, &(struct flock){type, SEEK_SET, offset, len}), "lock(%d, %d, %ld, %ld)", fd,
+                type, offset, len);
         break;
     case 15: write_through_a_mapping(fd, offset); break;
     }
@@ -106,7 +111,8 @@ static void show_tree(const char *folder) {
 
 HELPER(sequence) {
     seed_from_arguments();
-    for (int i = 0; i < 250; i++) ONE_OF(open_one, change_names, change_names, use_a_descriptor, use_a_descriptor, use_a_descriptor)();
+    for (int i = 0; i < 250; i++)
+        ONE_OF(open_one, change_names, change_names, use_a_descriptor, use_a_descriptor, use_a_descriptor)();
     show_tree(".");
 }
 

@@ -23,7 +23,8 @@ static void open_ends(void) {
         set_nonblocking(ends[end], 1);
         if (kind == TCP) MUST(set_option(ends[end], IPPROTO_TCP, TCP_NODELAY, 1));
         watchers[end] = MUST(epoll_create1(0));
-        MUST(epoll_ctl(watchers[end], EPOLL_CTL_ADD, ends[end], &(struct epoll_event){EPOLLIN | EPOLLOUT | EPOLLRDHUP}));
+        MUST(epoll_ctl(watchers[end], EPOLL_CTL_ADD, ends[end],
+                &(struct epoll_event){EPOLLIN | EPOLLOUT | EPOLLRDHUP}));
         sent[end] = 0;
     }
 }
@@ -57,7 +58,8 @@ static int tcp_state(int fd) {
 
 // Waits until the end of a stream has been acknowledged, if its peer has ended too.
 static void await_last_acknowledgement(int fd) {
-    for (int i = 0; i < PATIENCE && (tcp_state(fd) == TCP_LAST_ACK || tcp_state(fd) == TCP_CLOSING); i++) poll(NULL, 0, 1);
+    for (int i = 0; i < PATIENCE && (tcp_state(fd) == TCP_LAST_ACK || tcp_state(fd) == TCP_CLOSING); i++)
+        poll(NULL, 0, 1);
 }
 
 static void close_end(int end) {

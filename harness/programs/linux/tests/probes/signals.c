@@ -17,7 +17,8 @@ static int is_pending(int signal) {
 }
 
 CASE(errors) {
-    struct sigaction action = {.sa_handler = count_signal, .sa_mask = *only(SIGHUP), .sa_flags = SA_RESTART | SA_NODEFER}, old;
+    struct sigaction action = {.sa_handler = count_signal, .sa_mask = *only(SIGHUP),
+            .sa_flags = SA_RESTART | SA_NODEFER}, old;
     SHOW(sigaction(SIGKILL, &action, NULL));
     SHOW(sigaction(SIGSTOP, NULL, &old));
     SHOW(syscall(SYS_rt_sigaction, 65, NULL, buffer, 8));
@@ -36,7 +37,8 @@ CASE(errors) {
 }
 
 CASE(default_actions) {
-    int signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGSEGV, SIGTRAP, SIGSYS, SIGALRM, SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGRTMIN};
+    int signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGSEGV, SIGTRAP, SIGSYS, SIGALRM, SIGCHLD, SIGURG, SIGWINCH, SIGCONT,
+            SIGRTMIN};
     for (size_t i = 0; i < COUNT(signals); i++) IN_CHILD(kill(getpid(), signals[i]));
 }
 
@@ -48,7 +50,8 @@ static void describe(int signal, siginfo_t *info, void *context) {
 }
 
 CASE(handlers) {
-    MUST(sigaction(SIGUSR1, &(struct sigaction){.sa_sigaction = describe, .sa_mask = *only(SIGHUP), .sa_flags = SA_SIGINFO}, NULL));
+    MUST(sigaction(SIGUSR1, &(struct sigaction){.sa_sigaction = describe, .sa_mask = *only(SIGHUP),
+            .sa_flags = SA_SIGINFO}, NULL));
     SHOW(kill(getpid(), SIGUSR1));
     SHOW(raise(SIGUSR1));
     SHOW(sigqueue(getpid(), SIGUSR1, (union sigval){42}));
@@ -111,7 +114,8 @@ CASE(waiting) {
     SHOW(sigtimedwait(only(SIGUSR1), &info, MILLISECONDS(2)));
     SHOW(sigtimedwait(only(SIGUSR1), &info, &(struct timespec){0, -1}));
     child = FORK(for (int i = 1; i < 3; i++) sigqueue(getppid(), SIGRTMIN, (union sigval){i}));
-    for (int i = 0; i < 2; i++) SHOW(sigwaitinfo(only(SIGRTMIN), &info) == SIGRTMIN && info.si_pid == child ? info.si_int : 0);
+    for (int i = 0; i < 2; i++)
+        SHOW(sigwaitinfo(only(SIGRTMIN), &info) == SIGRTMIN && info.si_pid == child ? info.si_int : 0);
     REAP(child);
     start_interrupting(count_signal, SA_RESTART);
     SHOW(sigwaitinfo(only(SIGUSR1), &info));
@@ -144,7 +148,8 @@ static void describe_stack(int signal) {
     stack_t now;
     char *here = __builtin_frame_address(0);
     sigaltstack(NULL, &now);
-    say("on the other stack: %d, flags %d", here > other_stack && here < other_stack + sizeof other_stack, now.ss_flags);
+    say("on the other stack: %d, flags %d",
+            here > other_stack && here < other_stack + sizeof other_stack, now.ss_flags);
     SHOW((uintptr_t)here % 16);
     if (now.ss_flags == SS_ONSTACK) SHOW(sigaltstack(&(stack_t){.ss_flags = SS_DISABLE}, NULL));
     if (signal == SIGSEGV) _exit(3);

@@ -222,7 +222,8 @@ CASE(options) {
     SHOW(option(fd, IPPROTO_TCP, TCP_MAXSEG) > 0 && option(fd, IPPROTO_TCP, TCP_KEEPIDLE) > 0);
     SHOW(option(fd, SOL_SOCKET, SO_REUSEADDR));
     SHOW(option(fd, IPPROTO_TCP, TCP_NODELAY));
-#define ROUND_TRIP(level, name, value) show(__LINE__, #name " " #value, set_option(fd, level, name, value) ?: option(fd, level, name))
+#define ROUND_TRIP(level, name, value) \
+    show(__LINE__, #name " " #value, set_option(fd, level, name, value) ?: option(fd, level, name))
     ROUND_TRIP(SOL_SOCKET, SO_REUSEADDR, 5);
     ROUND_TRIP(SOL_SOCKET, SO_REUSEPORT, 1);
     ROUND_TRIP(SOL_SOCKET, SO_KEEPALIVE, 5);

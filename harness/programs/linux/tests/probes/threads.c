@@ -128,7 +128,8 @@ CASE(across_processes) {
     int fd = file_with("file", "");
     MUST(ftruncate(fd, 2 * PAGE));
     char *whole = (char *)MUST(mmap(NULL, 2 * PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0));
-    child = FORK(_exit(futex(mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, PAGE), FUTEX_WAIT, 0, NULL, NULL, 0)));
+    child = FORK(_exit(futex(mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, PAGE), FUTEX_WAIT, 0, NULL,
+            NULL, 0)));
     while (MUST(futex(whole + PAGE, FUTEX_WAKE, 1, NULL, NULL, 0)) == 0) poll(NULL, 0, 1);
     REAP(child);
     // Equal addresses of private memory are different futexes.

@@ -112,7 +112,8 @@ CASE(several_messages) {
     SHOW(sendmmsg(sender, sent, 2, 0));
     SHOW(sent[1].msg_len);
     SHOW(recvmmsg(receiver, received, 2, 0, NULL));
-    for (int i = 0; i < 2; i++) say("%d bytes \"%s\", flags %d", received[i].msg_len, buffer + 10 * i, received[i].msg_hdr.msg_flags);
+    for (int i = 0; i < 2; i++)
+        say("%d bytes \"%s\", flags %d", received[i].msg_len, buffer + 10 * i, received[i].msg_hdr.msg_flags);
     SHOW(sendmmsg(sender, sent, 1, 0));
     SHOW(recvmmsg(receiver, received, 3, MSG_WAITFORONE, NULL));
 }

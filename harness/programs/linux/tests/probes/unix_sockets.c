@@ -213,7 +213,8 @@ CASE(named_datagrams) {
 
 static long send_descriptors(int fd, const char *text, int *fds, int count) {
     _Alignas(struct cmsghdr) char control[64] = {};
-    struct msghdr message = {.msg_iov = &(struct iovec){(char *)text, strlen(text)}, 1, control, CMSG_SPACE(count * sizeof(int))};
+    struct msghdr message = {.msg_iov = &(struct iovec){(char *)text, strlen(text)}, 1, control,
+            CMSG_SPACE(count * sizeof(int))};
     *CMSG_FIRSTHDR(&message) = (struct cmsghdr){CMSG_LEN(count * sizeof(int)), SOL_SOCKET, SCM_RIGHTS};
     memcpy(CMSG_DATA(CMSG_FIRSTHDR(&message)), fds, count * sizeof(int));
     return sendmsg(fd, &message, 0);
@@ -222,19 +223,22 @@ static long send_descriptors(int fd, const char *text, int *fds, int count) {
 // Receives a message with space for this many descriptors, prints them, and returns the first.
 static int receive_descriptors(int fd, int space, int flags) {
     _Alignas(struct cmsghdr) char control[64] = {};
-    struct msghdr message = {.msg_iov = &(struct iovec){buffer, 99}, 1, control, space ? CMSG_LEN(space * sizeof(int)) : 0};
+    struct msghdr message = {.msg_iov = &(struct iovec){buffer, 99}, 1, control,
+            space ? CMSG_LEN(space * sizeof(int)) : 0};
     DATA(recvmsg(fd, &message, flags));
     say("truncated: %d, %zu bytes of control", !!(message.msg_flags & MSG_CTRUNC), message.msg_controllen);
     struct cmsghdr *header = CMSG_FIRSTHDR(&message);
     if (!header) return -1;
     int *fds = (int *)CMSG_DATA(header);
-    for (size_t i = 0; CMSG_LEN(i * sizeof(int)) < header->cmsg_len; i++) say("descriptor %d, flags %d", fds[i], fcntl(fds[i], F_GETFD));
+    for (size_t i = 0; CMSG_LEN(i * sizeof(int)) < header->cmsg_len; i++)
+        say("descriptor %d, flags %d", fds[i], fcntl(fds[i], F_GETFD));
     return fds[0];
 }
 
 CASE(passing_descriptors) {
     open_pair(SOCK_STREAM);
-    pid_t child = FORK(int fd = file_with("file", "content"); lseek(fd, 3, SEEK_SET); send_descriptors(left, "a", &fd, 1));
+    pid_t child = FORK(int fd = file_with("file", "content"); lseek(fd, 3, SEEK_SET);
+            send_descriptors(left, "a", &fd, 1));
     REAP(child);
     int fd = receive_descriptors(right, 4, MSG_CMSG_CLOEXEC);
     DATA(read(fd, buffer, 9));
@@ -267,7 +271,8 @@ CASE(credentials) {
     struct ucred peer;
     MUST(with_name(SYS_bind, listener, "socket") | listen(listener, 1));
     pid_t child = FORK(int fd = local(SOCK_STREAM); MUST(with_name(SYS_connect, fd, "socket"));
-                       SHOW(getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) ?: peer.pid == getppid()));
+                       SHOW(getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer})
+                            ?: peer.pid == getppid()));
     REAP(child);
     SHOW(getsockopt(accept(listener, NULL, NULL), SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}));
     SHOW(peer.pid == child && peer.uid == geteuid() && peer.gid == getegid());
