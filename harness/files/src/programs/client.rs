@@ -90,7 +90,7 @@ pub enum Protocol {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Choice {
-    /// Each client begins with a node of its own, in its region if there is one. It moves to the next node after an error.
+    /// Each client begins with a node of its own, in its region if there is one. It follows redirects, and moves to the next node after an error.
     #[default]
     Sticky,
     /// Each operation goes to a random node.

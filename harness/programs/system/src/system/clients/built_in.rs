@@ -310,7 +310,12 @@ impl BuiltIn {
             Reply::Next(_) => {
                 return self.after(Reply::Refused("too many redirects".to_owned()), call, around, cx);
             }
-            Reply::Done(returned) => Outcome::Ok(returned),
+            Reply::Done(returned) => {
+                // After a redirect, going back to the first server would take two new connections for each operation.
+                let answering = self.servers.iter().position(|&server| Some(server) == self.peer());
+                self.current = answering.unwrap_or(self.current);
+                Outcome::Ok(returned)
+            }
             Reply::Refused(why) if around.settings.retry => {
                 self.move_on();
                 call.failed_attempts += 1;
