@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 use crate::options::{Bug, Options};
 use crate::wal::{Record, Saved};
 use leader::Leader;
-pub(crate) use messages::{Answer, Append, Call, Entry, Operation, Put, Request, Response};
+pub(crate) use messages::{Answer, Append, Call, Entry, Operation, Put, Request, Response, Vote};
 
 /// A follower waits between once and twice this time for its leader.
 const ELECTION_TIMEOUT: Duration = Duration::from_millis(400);
@@ -39,7 +39,7 @@ pub(crate) struct Raft {
 
 enum Role {
     Follower { leader: Option<usize> },
-    Candidate { votes: HashSet<usize> },
+    Candidate { asked: Vote, votes: HashSet<usize> },
     Leader(Leader),
 }
 
@@ -85,8 +85,8 @@ impl Raft {
 
     pub(crate) fn on_request(&mut self, request: Request) -> Response {
         match request {
-            Request::Vote { term, candidate, last } => {
-                let granted = self.vote(term, candidate, last);
+            Request::Vote(asked) => {
+                let granted = self.vote(asked);
                 Response { term: self.replica.saved.term, accepted: granted, matching: 0 }
             }
             Request::Append(append) if append.term < self.replica.saved.term => {
@@ -105,8 +105,8 @@ impl Raft {
             self.follow(response.term, None);
         }
         match (&mut self.role, &call.request) {
-            (Role::Candidate { votes }, &Request::Vote { term, .. })
-                if term == self.replica.saved.term && response.is_some_and(|response| response.accepted) =>
+            (Role::Candidate { asked, votes }, Request::Vote(answered))
+                if asked == answered && response.is_some_and(|response| response.accepted) =>
             {
                 votes.insert(call.to);
             }
@@ -124,12 +124,18 @@ impl Raft {
                 self.follow(self.replica.saved.term, None);
             }
             Role::Leader(_) => {}
-            _ if Instant::now() >= self.election_at => self.campaign(),
+            _ if Instant::now() >= self.election_at => self.campaign(true),
             _ => {}
         }
-        if matches!(&self.role, Role::Candidate { votes } if votes.len() >= self.replica.quorum()) {
-            crate::log(&format!("became leader in term {}", self.replica.saved.term));
-            self.role = Role::Leader(Leader::new(&mut self.replica));
+        while let Role::Candidate { asked, votes } = &self.role
+            && votes.len() >= self.replica.quorum()
+        {
+            if asked.is_trial {
+                self.campaign(false);
+            } else {
+                crate::log(&format!("became leader in term {}", asked.term));
+                self.role = Role::Leader(Leader::new(&mut self.replica));
+            }
         }
         if let Role::Leader(leader) = &mut self.role {
             leader.tick(&mut self.replica);
@@ -147,30 +153,36 @@ impl Raft {
         self.election_at += by;
     }
 
-    fn campaign(&mut self) {
+    /// Asks for votes. A trial comes first, so that a node which only misses heartbeats cannot depose the leader (§9.6).
+    fn campaign(&mut self, is_trial: bool) {
         let replica = &mut self.replica;
-        let (term, candidate, last) = (replica.saved.term + 1, replica.id, replica.last());
-        crate::log(&format!("became candidate in term {term}"));
-        replica.set_term(term, Some(candidate));
-        let calls = replica.others().map(|to| Call { to, request: Request::Vote { term, candidate, last } });
+        let asked =
+            Vote { term: replica.saved.term + 1, candidate: replica.id, last: replica.last(), is_trial };
+        if !is_trial {
+            crate::log(&format!("became candidate in term {}", asked.term));
+            replica.set_term(asked.term, Some(replica.id));
+        }
+        let calls = replica.others().map(|to| Call { to, request: Request::Vote(asked) });
         replica.output.calls.extend(calls);
-        self.role = Role::Candidate { votes: HashSet::from([candidate]) };
+        self.role = Role::Candidate { asked, votes: HashSet::from([replica.id]) };
         self.election_at = next_election();
     }
 
     /// Returns whether this node votes for the candidate (§3.4, §3.6.1).
-    fn vote(&mut self, term: u64, candidate: usize, last: (u64, usize)) -> bool {
+    fn vote(&mut self, Vote { term, candidate, last, is_trial }: Vote) -> bool {
         // A node that believes in a leader does not help to replace it (§4.2.3).
         if matches!(self.role, Role::Leader(_)) || self.heard_at.elapsed() < ELECTION_TIMEOUT {
             return false;
+        }
+        let is_up_to_date = last >= self.replica.last();
+        if is_trial {
+            return is_up_to_date && term > self.replica.saved.term;
         }
         if term > self.replica.saved.term {
             self.follow(term, None);
         }
         let saved = &self.replica.saved;
-        let granted = term == saved.term
-            && saved.vote.is_none_or(|vote| vote == candidate)
-            && last >= self.replica.last();
+        let granted = is_up_to_date && term == saved.term && saved.vote.is_none_or(|vote| vote == candidate);
         if granted {
             self.replica.set_term(term, Some(candidate));
             self.election_at = next_election();

@@ -45,13 +45,18 @@ pub(crate) struct Call {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Request {
-    Vote {
-        term: u64,
-        candidate: usize,
-        /// The term and index of the candidate's last entry.
-        last: (u64, usize),
-    },
+    Vote(Vote),
     Append(Append),
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Vote {
+    pub(crate) term: u64,
+    pub(crate) candidate: usize,
+    /// The term and index of the candidate's last entry.
+    pub(crate) last: (u64, usize),
+    /// Whether the candidate only asks if it would get the vote. That changes no term.
+    pub(crate) is_trial: bool,
 }
 
 #[derive(Serialize, Deserialize)]
