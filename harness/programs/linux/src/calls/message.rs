@@ -1,6 +1,6 @@
 //! Sends and receives on sockets, with addresses, flags and descriptors.
 
-use libc::{MSG_PEEK, MSG_TRUNC, POLLIN, POLLRDHUP};
+use libc::{MSG_PEEK, MSG_TRUNC, POLLIN};
 use nix::errno::Errno;
 use syscalls::Sysno;
 
@@ -8,7 +8,7 @@ use super::addresses::Address;
 use super::buffers::Buffers;
 use super::call::Call;
 use super::socket::{Socket, socket_of};
-use super::{Abort, Outcome, io};
+use super::{Abort, Outcome, io, netlink};
 use crate::descriptors::{self, FileId};
 
 /// The size of `struct cmsghdr`, and its level and type for descriptors.
@@ -116,6 +116,9 @@ pub(super) fn send(
             let to = envelope.address.as_ref().map(Address::inet).transpose()?;
             call.os.network.send_datagram(socket, to, bytes).map(|()| bytes.len())
         }
+        Socket::Unix(socket) if call.os.files.unix.get(socket).is_netlink => {
+            netlink::answer(call, socket, bytes)
+        }
         Socket::Unix(_) if is_stream && envelope.address.is_some() => Err(Errno::EISCONN),
         Socket::Unix(socket) => {
             let to = envelope.address.as_ref().map(|address| address.find_unix(call)).transpose()?;
@@ -201,7 +204,7 @@ fn receive_with_files(
         let (room, only_len) = (buffers.len() - done, |len| Received { len, ..Received::default() });
         let (bytes, mut received) = match take(call, socket, room, flags & MSG_PEEK != 0) {
             Ok(taken) => taken,
-            Err(Errno::EAGAIN) if would_wait_in_vain(call, id, flags) => return Ok(only_len(0)),
+            Err(Errno::EAGAIN) if io::would_wait_in_vain(call, id, flags) => return Ok(only_len(0)),
             Err(Errno::EAGAIN) => return io::wait(call, id, POLLIN, flags).map(only_len),
             Err(errno) if done > 0 => return Ok(only_len(io::end_early(call, id, errno))),
             Err(errno) => return Err(errno.into()),
@@ -222,12 +225,6 @@ fn receive_with_files(
     }
 }
 
-/// After a shutdown, a socket for datagrams ends only the reads that would block.
-fn would_wait_in_vain(call: &Call<'_>, id: FileId, flags: i32) -> bool {
-    let blocks = call.open(id).blocks() && flags & libc::MSG_DONTWAIT == 0;
-    blocks && descriptors::readiness(call.os, call.thread, id).of(POLLRDHUP) & POLLRDHUP != 0
-}
-
 /// Takes a whole datagram, or at most `most` bytes of a stream.
 fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result<(Vec<u8>, Received), Errno> {
     let (network, mut received) = (&mut call.os.network, Received::default());
@@ -242,7 +239,9 @@ fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result
         Socket::Unix(socket) => {
             let message = call.os.files.unix.receive(socket, most, keeps)?;
             call.os.files.changes += 1;
-            if !message.sender.is_empty() {
+            if call.os.files.unix.get(socket).is_netlink {
+                received.sender = netlink::address(netlink::KERNEL);
+            } else if !message.sender.is_empty() {
                 received.sender = Address::of_unix(&message.sender);
             }
             received.files = message.files;
