@@ -80,10 +80,12 @@ impl<'i> BlameSearch<'i> {
     /// Finds the decisive event, tests every fault, and computes the curve.
     pub(crate) fn blame(&self) -> Blame {
         self.with_pool(|active| {
-            let moment = active.moment();
+            // The forks of a costly system often do not suffice to find the moment, so its faults come first.
+            let moment = (!self.case.system.is_costly()).then(|| active.moment());
             let count = self.plan.faults.len();
             let faults: Vec<FaultImpact> =
                 (0..count).map_while(|index| active.without_fault(index)).collect();
+            let moment = moment.unwrap_or_else(|| active.moment());
             let (curve, missing) = active.curve(&moment);
             let mut unfinished = Vec::new();
             if faults.len() < count {

@@ -3,12 +3,14 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::Plan;
 
-use super::sketch::Style;
-use super::{CostlySearch, MARGINS, RUN};
-use crate::shrink::pass::{self, earlier, ending};
+use super::sketch::{Style, with_end};
+use super::{CostlySearch, RUN};
+use crate::shrink::pass::{self, earlier};
 
 /// The work for polishing, in runs of the original plan.
-const RUNS: u64 = 5;
+const RUNS: u64 = 8;
+/// How long the run continues after the violation.
+const MARGIN: Duration = Duration::from_secs(1);
 /// The longest gaps that are tried between two planned events.
 const GAPS: [Duration; 3] = [Duration::from_millis(100), Duration::from_secs(1), Duration::from_secs(3)];
 /// The steps to which times are rounded.
@@ -22,8 +24,7 @@ impl CostlySearch<'_> {
         self.anchor();
         self.search.run(pass::clients, 0);
         if !self.keeps_timeline {
-            let best = self.search.best.clone();
-            self.first(GAPS.map(|gap| squeezed(&best, self.ready, gap)).to_vec());
+            self.shorten_gaps();
         }
         let best = self.search.best.clone();
         self.first(STEPS.map(|step| pass::rounded(&best, step)).to_vec());
@@ -31,7 +32,7 @@ impl CostlySearch<'_> {
         for index in 0..self.search.best.faults.len() {
             pass::name_targets(&mut self.search, index);
         }
-        self.search.grant(2 * RUN);
+        self.search.grant(RUN);
         self.end_at_violation();
     }
 
@@ -57,24 +58,45 @@ impl CostlySearch<'_> {
         }
     }
 
+    /// Shortens all gaps at once. If the system needs one of them, for example for a failover, tries each long one alone.
+    fn shorten_gaps(&mut self) {
+        let (best, ready) = (self.search.best.clone(), self.ready);
+        let squeezed = |most| {
+            gaps(&best, ready)
+                .into_iter()
+                .rev()
+                .fold(Plan::clone(&best), |plan, gap| shortened(&plan, gap, most))
+        };
+        if self.first(GAPS.map(squeezed).to_vec()) {
+            return;
+        }
+        let mut long = gaps(&best, ready);
+        long.retain(|(from, until)| until.since(*from) > GAPS[2]);
+        // The latest comes first, so that the others stay in place.
+        for gap in long.into_iter().rev() {
+            self.first(vec![shortened(&self.search.best, gap, GAPS[1])]);
+        }
+    }
+
+    /// Ends the run soon after the violation. The margin lets the last operation complete even if a fixed system is a little slower.
     fn end_at_violation(&mut self) {
-        let best = self.search.best.clone();
         let Some(at) = self.search.finding.at.filter(|_| !self.keeps_timeline) else { return };
-        let round = |end: Time| Time::from_nanos(end.as_nanos().next_multiple_of(STEPS[0].as_nanos()));
-        let ends =
-            MARGINS.into_iter().map(|margin| round(at + margin)).filter(|&end| end < best.timeline.end);
-        self.first(ends.map(|end| ending(&best, end)).collect());
+        let end = Time::from_nanos((at + MARGIN).as_nanos().next_multiple_of(STEPS[0].as_nanos()));
+        self.first(vec![with_end(&self.search.best, end)]);
     }
 }
 
-/// The same plan, but from `ready` on at most the time `gap` passes between two planned events.
-fn squeezed(plan: &Plan, ready: Time, gap: Duration) -> Plan {
+/// The times between two planned events from `ready` on, in order. The last operation keeps its time until the end of the run.
+fn gaps(plan: &Plan, ready: Time) -> Vec<(Time, Time)> {
     let mut times: Vec<Time> = plan.operations.iter().map(|operation| operation.at).collect();
     times.extend(plan.faults.iter().flat_map(|fault| [fault.at, fault.until]));
-    // The last operation needs its time to complete.
     times.retain(|&time| time > ready && time < plan.timeline.end);
     times.push(ready);
     times.sort_unstable();
-    let long = times.windows(2).rev().filter(|pair| pair[1].since(pair[0]) > gap);
-    long.fold(plan.clone(), |plan, pair| earlier(&plan, pair[0] + gap, pair[1].since(pair[0] + gap)))
+    times.windows(2).map(|pair| (pair[0], pair[1])).collect()
+}
+
+/// The same plan, but this gap lasts at most for the time `most`.
+fn shortened(plan: &Plan, (from, until): (Time, Time), most: Duration) -> Plan {
+    earlier(plan, from + most, until.since(from).saturating_sub(most))
 }

@@ -307,7 +307,7 @@ fn set_target(fault: &mut Fault, target: Target) {
 }
 
 /// The same plan, but the run ends at `end`. The phases and faults that lasted until the old end last until the new one.
-fn with_end(plan: &Plan, end: Time) -> Plan {
+pub(super) fn with_end(plan: &Plan, end: Time) -> Plan {
     let mut plan = plan.clone();
     let (old, timeline) = (plan.timeline.end, &mut plan.timeline);
     let phases = [
