@@ -1,5 +1,6 @@
 //! The part of `/proc` and `/sys` that runtimes and servers read. All figures of memory are constants.
 
+use std::ffi::CString;
 use std::fmt::Write;
 
 use stormglass_tracer::{USER, arch};
@@ -190,7 +191,7 @@ fn process_text(os: &Os, id: Id, file: &str) -> Option<Vec<u8>> {
     let text = match file {
         "cmdline" => {
             return Some(
-                process.program.arguments.iter().flat_map(|it| it.as_bytes_with_nul()).copied().collect(),
+                process.program.arguments.iter().flat_map(CString::as_bytes_with_nul).copied().collect(),
             );
         }
         "comm" => format!("{name}\n"),

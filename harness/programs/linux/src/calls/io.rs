@@ -112,7 +112,7 @@ fn signal_record(info: Info) -> Vec<u8> {
         libc::SIGCHLD if info.code > 0 => fields[10] = info.value as u32,
         _ => {
             [fields[11], fields[12], fields[13]] =
-                [info.value as u32, info.value as u32, (info.value >> 32) as u32]
+                [info.value as u32, info.value as u32, (info.value >> 32) as u32];
         }
     }
     fields.into_iter().flat_map(u32::to_ne_bytes).collect()
@@ -137,13 +137,16 @@ fn write(
     }
 }
 
-/// Writes all bytes with `give`, which takes as many as fit. `flags` are those of `send`.
+/// Takes as many bytes as fit into a file, and returns their number.
+type Give<'a> = dyn FnMut(&mut Call<'_>, &[u8]) -> Result<usize, Errno> + 'a;
+
+/// Writes all bytes with `give`. `flags` are those of `send`.
 pub(super) fn write_stream(
     call: &mut Call<'_>,
     id: FileId,
     buffers: &Buffers,
     flags: i32,
-    give: &mut dyn FnMut(&mut Call<'_>, &[u8]) -> Result<usize, Errno>,
+    give: &mut Give<'_>,
 ) -> Outcome {
     loop {
         let done = call.progress.done as usize;

@@ -262,7 +262,7 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
     match target {
         _ if signals.ignores(info.signal) && !blocks(&first) => {}
         _ if is_taken && signals.action(info.signal).handler == DEFAULT => {
-            act_by_default(os, id, info.signal)
+            act_by_default(os, id, info.signal);
         }
         Target::Process(_) => os.tasks.process_mut(id).signals.queue.push(info),
         Target::Thread(thread) => os.tasks.thread_mut(thread).signals.queue.push(info),

@@ -39,8 +39,10 @@ fn all_writes(report: &Report, words: &[&str]) -> bool {
 }
 
 #[test]
-fn redirects_are_followed() {
-    assert_all_ok(&http(2, "rest", ""));
+fn redirects_are_followed_once() {
+    let report = http(2, "rest", "");
+    assert_all_ok(&report);
+    assert!(log(&report).len() < report.invoked / 4, "{:?}", log(&report));
 }
 
 #[test]
