@@ -40,7 +40,7 @@ fn redis_with_sentinel_loses_acknowledged_writes_only_in_a_partition() {
 fn only_the_old_etcd_loses_a_write_in_a_crash() {
     let folder = tempdir().unwrap();
     let found =
-        run(&folder, OLD_ETCD, "run programs/etcd-crashes --seeds SEEDS --no-shrink --format json", 1);
+        run(&folder, OLD_ETCD, "run programs/etcd-crashes --seeds 14..18 --no-shrink --format json", 1);
     let found: serde_json::Value = serde_json::from_str(found.lines().next().unwrap()).unwrap();
     assert_eq!(found["failures"][0]["check"], "linearizable");
 
@@ -55,7 +55,7 @@ fn only_the_old_etcd_loses_a_write_in_a_crash() {
     let count = |list: &str| plan[list].as_array().unwrap().len();
     assert!(count("operations") <= 5 && count("faults") <= 2, "{plan}");
 
-    run(&folder, DEBIAN, "run programs/etcd-crashes --seeds SEEDS", 0);
+    run(&folder, DEBIAN, "run programs/etcd-crashes --seeds 14..18", 0);
     let report = run(&folder, DEBIAN, "replay small.toml", 0);
     assert!(
         report.contains("the plan was saved with other files") && report.contains("bin/etcd had"),

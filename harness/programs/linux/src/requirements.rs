@@ -6,12 +6,11 @@ use stormglass_tracer::{Error, Image, Program, Tracer, arch};
 
 use crate::interface::Requirement;
 
-const NAMES: [&str; 5] = [
+const NAMES: [&str; 4] = [
     "turning off the randomization of addresses (personality)",
     "tracing child processes (ptrace)",
     "filtering system calls (seccomp)",
     "sharing memory and files with programs (memfd, /proc)",
-    "a processor with AVX2, so that runs equal those on other computers",
 ];
 
 /// Tests whether this computer can run programs. The list ends early if a missing requirement keeps the others from being tested.
@@ -19,11 +18,13 @@ const NAMES: [&str; 5] = [
 pub fn requirements() -> Vec<Requirement> {
     let met = |name| Requirement { name, missing: None };
     let Err(error) = try_program() else {
-        let mut all = NAMES.map(met);
-        let cure = "programs run, but a seed may give another run than on a newer processor";
-        all[4].missing =
-            (!arch::has_all_features()).then(|| ("some instructions are missing".to_owned(), cure));
-        return all.into();
+        let processor = match arch::has_all_features() {
+            true => "a processor with AVX2, so that runs equal those on other computers",
+            false => {
+                "a processor without AVX2: programs run, but a seed may give another run than on other computers"
+            }
+        };
+        return NAMES.into_iter().chain([processor]).map(met).collect();
     };
     let index = match error {
         Error::Personality(_) => 0,

@@ -53,6 +53,12 @@ pub(super) enum Kind {
 }
 
 impl Packet {
+    /// Whether it carries bytes of a program.
+    #[must_use]
+    pub const fn has_data(&self) -> bool {
+        matches!(&self.body, Body::Segment(Segment { kind: Kind::Data, .. }) | Body::Datagram(_))
+    }
+
     /// Whether it only acknowledges or probes.
     #[must_use]
     pub const fn is_acknowledgement(&self) -> bool {

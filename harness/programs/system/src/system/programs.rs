@@ -134,7 +134,7 @@ impl System for Programs {
     }
 
     fn has_payload(message: &Message) -> bool {
-        matches!(message, Message::Packet(packet) if !packet.is_acknowledgement())
+        matches!(message, Message::Packet(packet) if packet.has_data())
     }
 
     fn configured_roles(&self) -> Vec<Role> {
