@@ -12,14 +12,22 @@ use crate::installed::read;
 const DEBIAN: &str = "servers/usr/bin";
 const OLD_ETCD: &str = "etcd-3.4.16/bin";
 
-/// Runs the command with these programs first in its `PATH`. Asserts the exit code, and returns the output.
+/// The command with these programs in its `PATH`.
+fn command(folder: &TempDir, programs: &str, line: &str) -> Command {
+    let tools = PathBuf::from(env::var_os("STORMGLASS_TOOLS").expect("the recipe sets this"));
+    let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
+    command
+        .args(line.split(' '))
+        .current_dir(folder)
+        .env("CARGO_PKG_NAME", "other")
+        .env("PATH", tools.join(programs));
+    command
+}
+
+/// Asserts the exit code, and returns the output.
 #[track_caller]
 fn run(folder: &TempDir, programs: &str, line: &str, code: i32) -> String {
-    let programs =
-        PathBuf::from(env::var_os("STORMGLASS_TOOLS").expect("the recipe sets this")).join(programs);
-    let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
-    command.args(line.split(' ')).current_dir(folder).env("CARGO_PKG_NAME", "other").env("PATH", programs);
-    let output = command.output().unwrap();
+    let output = command(folder, programs, line).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{line}\n{text}");
     text
@@ -39,9 +47,14 @@ fn redis_with_sentinel_loses_acknowledged_writes_only_in_a_partition() {
 #[ignore = "needs two versions of etcd: just servers-test"]
 fn only_the_old_etcd_loses_a_write_in_a_crash() {
     let folder = tempdir().unwrap();
-    let found =
-        run(&folder, OLD_ETCD, "run programs/etcd-crashes --seeds 14..18 --no-shrink --format json", 1);
-    let found: serde_json::Value = serde_json::from_str(found.lines().next().unwrap()).unwrap();
+    // About one seed in twenty fails.
+    let sweep = |seeds: String| {
+        let line = format!("run programs/etcd-crashes --seeds {seeds} --no-shrink --format json");
+        let output = command(&folder, OLD_ETCD, &line).output().unwrap();
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        (report["outcome"] != "ok").then_some((seeds, report))
+    };
+    let (seeds, found) = (1..20).map(|tens| format!("{tens}0..{}0", tens + 1)).find_map(sweep).unwrap();
     assert_eq!(found["failures"][0]["check"], "linearizable");
 
     let seed = &found["failures"][0]["seed"];
@@ -55,7 +68,7 @@ fn only_the_old_etcd_loses_a_write_in_a_crash() {
     let count = |list: &str| plan[list].as_array().unwrap().len();
     assert!(count("operations") <= 5 && count("faults") <= 2, "{plan}");
 
-    run(&folder, DEBIAN, "run programs/etcd-crashes --seeds 14..18", 0);
+    run(&folder, DEBIAN, &format!("run programs/etcd-crashes --seeds {seeds}"), 0);
     let report = run(&folder, DEBIAN, "replay small.toml", 0);
     assert!(
         report.contains("the plan was saved with other files") && report.contains("bin/etcd had"),
