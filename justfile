@@ -76,7 +76,7 @@ alerts-test:
 # Runs real Redis and etcd as nodes, and expects their known results. Unpacks them under target, and starts no service.
 [group('test')]
 servers-test:
-    .ci/tools servers
+    .ci/tools servers npm
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers::
 
 # Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.

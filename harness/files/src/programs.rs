@@ -167,16 +167,16 @@ pub struct MayExit {
 pub struct Limits {
     /// The number of threads of all processes. Default: 256.
     pub threads: Option<u32>,
-    /// The real memory of all processes. Default: 2048.
+    /// The real memory of all processes, in MiB. Default: 2048.
     #[schemars(extend("x-unit" = "MiB"))]
     pub memory: Option<u32>,
-    /// What programs write to standard output and standard error, with at most 16,384 lines per MiB. Default: 16.
+    /// What programs write to standard output and standard error, in MiB, with at most 16,384 lines per MiB. Default: 16.
     #[schemars(extend("x-unit" = "MiB"))]
     pub output: Option<u32>,
-    /// The content of all files that programs have written. Default: 1024.
+    /// The content of all files that programs have written, in MiB. Default: 1024.
     #[schemars(extend("x-unit" = "MiB"))]
     pub files: Option<u32>,
-    /// The real processor time that a thread computes between two system calls. Default: 5 s.
+    /// The real processor time that a thread computes between two system calls, and the virtual time that it spins without any. Default: 5 s.
     pub computing: Option<Duration>,
 }
 

@@ -81,3 +81,9 @@ fn only_the_old_etcd_loses_a_write_in_a_crash() {
 fn three_etcd_pass_a_storm() {
     run(&tempdir().unwrap(), DEBIAN, "run programs/etcd --seeds 2", 0);
 }
+
+#[test]
+#[ignore = "needs Python and Node.js: just servers-test"]
+fn servers_in_python_and_node_pass_a_storm() {
+    crate::installed::run(&tempdir().unwrap(), "run programs/python programs/node --seeds 1..3", 0);
+}

@@ -131,6 +131,8 @@ pub enum Notice {
     Output(Job, Stream, Vec<u8>),
     /// The first process of this job has ended. Its children may still run.
     Exited(Job, Exit),
+    /// Another process, with this name, has aborted or has died of a [fault](Exit::is_fault).
+    Crashed(String, Exit),
     /// The last process of this job has ended.
     Ended(Job),
     /// A program has begun to listen on a TCP port, or has bound a UDP port of its choice.
@@ -165,6 +167,14 @@ pub enum Exit {
     Status(u8),
     /// The signal with this number has killed it.
     Signal(u8),
+}
+
+impl Exit {
+    /// Whether a wrong instruction or address has killed the process.
+    #[must_use]
+    pub const fn is_fault(self) -> bool {
+        matches!(self, Exit::Signal(signal) if matches!(signal as i32, libc::SIGSEGV | libc::SIGBUS | libc::SIGILL | libc::SIGFPE))
+    }
 }
 
 /// `exits with status 1`, `is killed by SIGSEGV`.

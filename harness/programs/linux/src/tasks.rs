@@ -109,6 +109,14 @@ pub(crate) struct Program {
     pub(crate) shared: Vec<futex::SharedMapping>,
 }
 
+impl Program {
+    /// The last part of its first argument.
+    pub(crate) fn name(&self) -> String {
+        let path = self.arguments.first().map(|path| path.to_string_lossy()).unwrap_or_default();
+        path.rsplit('/').next().unwrap_or_default().to_owned()
+    }
+}
+
 impl Thread {
     pub(crate) fn new(
         real: stormglass_tracer::Thread,
@@ -186,7 +194,6 @@ impl Tasks {
 
     /// `thread 103 of etcd`.
     pub(crate) fn describe(&self, id: Id) -> String {
-        let name = self.process_of(id).program.arguments.first().map(|name| name.to_string_lossy());
-        format!("thread {id} of {}", name.unwrap_or_default())
+        format!("thread {id} of {}", self.process_of(id).program.name())
     }
 }

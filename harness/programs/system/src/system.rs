@@ -17,7 +17,10 @@ mod event;
 mod computer;
 mod node;
 mod clients;
+mod life;
 mod monitors;
+mod excuses;
+mod progress;
 mod inputs;
 
 pub use subject::{requirements, save_files, subject};

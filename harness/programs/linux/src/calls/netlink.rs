@@ -49,7 +49,8 @@ pub(super) fn answer(call: &mut Call<'_>, socket: SocketId, request: &[u8]) -> R
         (libc::RTM_GETADDR, true) if wants_ipv4 => {
             interfaces.map(|it| message(libc::RTM_NEWADDR, &it.ipv4())).to_vec()
         }
-        (libc::RTM_GETADDR, true) => Vec::new(),
+        // The hosts are neighbours, so there is no route through a gateway.
+        (libc::RTM_GETADDR | libc::RTM_GETROUTE, true) => Vec::new(),
         _ => {
             call.os.report.refuse(format!("the netlink request {kind}"));
             return Err(Errno::EOPNOTSUPP);

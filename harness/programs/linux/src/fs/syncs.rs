@@ -136,6 +136,7 @@ impl FileSystem {
     /// The result of syncs that have ended.
     pub(crate) fn take_result(&mut self, syncs: &[SyncId]) -> Result<(), Errno> {
         let failures = syncs.iter().filter(|sync| self.syncs.failed.remove(sync)).count();
+        self.events.disk_failed |= failures > 0;
         if failures == 0 { Ok(()) } else { Err(Errno::EIO) }
     }
 

@@ -29,10 +29,13 @@ pub(super) fn remove_thread(os: &mut Os, id: Id) -> stormglass_tracer::Thread {
 }
 
 pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
-    let Some(family) = remove_process(os, id) else { return };
+    let name = os.tasks.processes.get(&id).map(|process| process.program.name());
+    let Some((family, name)) = remove_process(os, id).zip(name) else { return };
     os.tasks.zombies.insert(id, (family, exit));
     if family.job == Job(id) {
         os.report.notices.push(Notice::Exited(family.job, exit));
+    } else if exit.is_fault() || exit == Exit::Signal(libc::SIGABRT as u8) {
+        os.report.notices.push(Notice::Crashed(name, exit));
     }
     if os.tasks.processes.values().all(|other| other.family.job != family.job) {
         close_input(os, family.job);

@@ -77,6 +77,7 @@ pub(super) struct AnyClient {
     /// The nodes for which it still waits, and the operation that it holds back until then.
     unready: Vec<NodeId>,
     held: Option<KvOp>,
+    has_begun: bool,
     /// It is created for the first operation.
     driver: Option<Driver>,
 }
@@ -89,7 +90,7 @@ enum Driver {
 impl AnyClient {
     pub(super) fn new(member: Member) -> AnyClient {
         let unready = if member.programs.client.is_some() { member.layout.cluster.nodes() } else { &[] };
-        AnyClient { unready: unready.to_vec(), member, held: None, driver: None }
+        AnyClient { unready: unready.to_vec(), member, held: None, has_begun: false, driver: None }
     }
 
     /// Asks the nodes again, or stops waiting.
@@ -98,6 +99,9 @@ impl AnyClient {
         let left = wait.saturating_sub(cx.elapsed().since(Time::ZERO));
         if left.is_zero() || self.unready.is_empty() {
             self.unready.clear();
+            if !std::mem::replace(&mut self.has_begun, true) {
+                cx.emit(Event::Began);
+            }
             cx.cancel_timer(Timer::Proceed);
             return self.held.take().into_iter().for_each(|op| self.pass(Stimulus::Invoke(op), cx));
         }

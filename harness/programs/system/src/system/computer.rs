@@ -25,6 +25,8 @@ pub(super) enum Happening {
     Line(Job, Stream, String),
     Exited(Job, Exit),
     Ended(Job),
+    /// Another process than the first has crashed. The text says which one and how.
+    Crashed(String, Exit),
     Listening,
     DiskFailed,
     Synced(bool),
@@ -142,6 +144,10 @@ impl Computer {
         cx.emit(Event::Output(line));
     }
 
+    pub(super) fn last_lines(&self) -> Vec<String> {
+        self.last_lines.iter().cloned().collect()
+    }
+
     /// The last lines of the log since the previous call.
     pub(super) fn take_last_lines(&mut self) -> Vec<String> {
         self.unfinished.clear();
@@ -180,6 +186,9 @@ impl Computer {
             Notice::Ended(job) => {
                 self.finish_lines(job, out);
                 out.push(Happening::Ended(job));
+            }
+            Notice::Crashed(name, exit) => {
+                out.push(Happening::Crashed(format!("a process of `{name}` {exit}"), exit))
             }
             Notice::Listening(_) => out.push(Happening::Listening),
             Notice::DiskFailed => out.push(Happening::DiskFailed),

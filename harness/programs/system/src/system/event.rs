@@ -38,13 +38,17 @@ pub(super) enum Event {
     /// A line of a log.
     Output(String),
     Ready,
+    /// A client no longer waits for the nodes.
+    Began,
+    /// A call has failed because of a fault of the disk.
+    DiskFailed,
     Role(&'static str),
     /// A system call that the model does not support.
     Refused(String),
     /// A command has ended. `what` says which one and how.
     Exited {
         what: String,
-        is_explained: bool,
+        explanation: Explanation,
         last_lines: Vec<String>,
     },
     /// The program keeps exiting, so it is not started again.
@@ -52,7 +56,7 @@ pub(super) enum Event {
     Forbidden {
         pattern: String,
         line: String,
-        is_explained: bool,
+        explanation: Explanation,
     },
     /// A client has received something that is no answer to its request.
     Unreadable {
@@ -61,6 +65,16 @@ pub(super) enum Event {
     },
     /// The run cannot continue. This is no verdict on the programs.
     Error(String),
+}
+
+/// What can explain an exit or a forbidden line.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+pub(super) enum Explanation {
+    None,
+    /// An error of the disk since the program started, if it is recent enough.
+    DiskError,
+    /// `may-exit`.
+    Setting,
 }
 
 /// How reports show a record of this system.
@@ -89,6 +103,8 @@ impl fmt::Debug for Event {
         match self {
             Event::Output(line) => write!(f, "{OUTPUT}{line}"),
             Event::Ready => f.write_str("is ready"),
+            Event::Began => f.write_str("begins"),
+            Event::DiskFailed => f.write_str("got an error of its disk"),
             Event::Role(role) => write!(f, "became {role}"),
             Event::Refused(call) => write!(f, "made the unsupported call {call}"),
             Event::Exited { what, .. } => f.write_str(what),

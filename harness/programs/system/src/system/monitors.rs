@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
@@ -9,21 +10,27 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 
 use super::event::Event;
+use super::excuses::Excuses;
 use super::programs::Programs;
+use super::progress::{BecomesReady, FaultsMeetClients};
 
 /// An undecided verdict of this check stops the run.
 pub(super) const LIMITS: &str = "limits";
 
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
-    let mut monitors: Vec<Box<dyn Monitor<Programs>>> =
-        vec![Box::new(KeepsRunning), Box::new(Limits::default())];
+    let mut monitors: Vec<Box<dyn Monitor<Programs>>> = vec![
+        Box::new(KeepsRunning(Excuses::new())),
+        Box::new(BecomesReady::default()),
+        Box::new(Limits::default()),
+    ];
     let is_listed = programs.groups.is_empty();
     if is_listed || programs.groups.iter().any(|group| !group.never.is_empty()) {
-        monitors.push(Box::new(NoForbiddenLines));
+        monitors.push(Box::new(NoForbiddenLines(Excuses::new())));
     }
     if is_listed || programs.client.is_some() {
         monitors.push(Box::new(ReadableAnswers));
+        monitors.push(Box::new(FaultsMeetClients::new()));
     }
     monitors
 }
@@ -39,7 +46,7 @@ pub(super) fn quoted(lines: &[String]) -> Vec<String> {
 }
 
 #[derive(Clone)]
-struct KeepsRunning;
+struct KeepsRunning(Excuses);
 
 impl Monitor<Programs> for KeepsRunning {
     fn name(&self) -> &'static str {
@@ -51,8 +58,9 @@ impl Monitor<Programs> for KeepsRunning {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
-        match event {
-            Event::Exited { what, is_explained: false, last_lines } if !world.is_damaged(node) => violation(
+        let offence = if let Event::Exited { explanation, .. } = event { Some(*explanation) } else { None };
+        match (self.0.judge((at, node, event), offence, world), event) {
+            (true, Event::Exited { what, last_lines, .. }) => violation(
                 self.name(),
                 at,
                 format!("on {node}, {what}, and no fault explains it"),
@@ -61,10 +69,14 @@ impl Monitor<Programs> for KeepsRunning {
             _ => Verdict::Ok,
         }
     }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.0.coverage)
+    }
 }
 
 #[derive(Clone)]
-struct NoForbiddenLines;
+struct NoForbiddenLines(Excuses);
 
 impl Monitor<Programs> for NoForbiddenLines {
     fn name(&self) -> &'static str {
@@ -76,12 +88,18 @@ impl Monitor<Programs> for NoForbiddenLines {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
-        match event {
-            Event::Forbidden { line, is_explained: false, .. } if !world.is_damaged(node) => {
+        let offence =
+            if let Event::Forbidden { explanation, .. } = event { Some(*explanation) } else { None };
+        match (self.0.judge((at, node, event), offence, world), event) {
+            (true, Event::Forbidden { line, .. }) => {
                 violation(self.name(), at, format!("{node} {event:?}"), vec![format!("  {line}")])
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.0.coverage)
     }
 }
 

@@ -15,9 +15,10 @@ use stormglass_linux::net::Errno;
 use stormglass_linux::{Exit, Job};
 
 use super::computer::{Computer, Happening, Input, Storage, not_written};
-use super::event::{Event, Message, Timer};
+use super::event::{Event, Explanation, Message, Timer};
 use super::group::Group;
 use super::layout::{Member, ip_of};
+use super::life::Life;
 use super::programs::{Cx, Programs};
 
 /// The metadata of a disk has this key once its set-up is durable. Programs cannot see it.
@@ -50,18 +51,6 @@ struct Service {
     exits: (u32, u32),
 }
 
-/// What has happened since the last start.
-#[derive(Debug)]
-struct Life {
-    began: Time,
-    role: Role,
-    is_ready: bool,
-    has_disk_failed: bool,
-    has_announced_exit: bool,
-    /// Whether the first process has ended successfully, and has left others in the background.
-    is_detached: bool,
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Killed,
@@ -81,20 +70,6 @@ enum Action {
     SetUp(usize),
     Mark,
     Launch,
-}
-
-impl Life {
-    const fn new(began: Time, group: &Group) -> Life {
-        let role = Role(group.name);
-        Life {
-            began,
-            role,
-            is_ready: false,
-            has_disk_failed: false,
-            has_announced_exit: false,
-            is_detached: false,
-        }
-    }
 }
 
 impl Service {
@@ -143,6 +118,10 @@ impl ProgramNode {
         ProgramNode { member, group, computer: Computer::default(), service, waiting: Vec::new() }
     }
 
+    pub(super) fn has_ready_pattern(&self) -> bool {
+        self.group().ready.is_some()
+    }
+
     fn group(&self) -> &Group {
         &self.member.programs.groups[self.group]
     }
@@ -182,7 +161,11 @@ impl ProgramNode {
         for happening in happenings {
             match (happening, self.service.stage) {
                 (Happening::Line(_, _, line), _) => self.read(line, cx),
-                (Happening::DiskFailed, _) => self.service.life.has_disk_failed = true,
+                (Happening::DiskFailed, _) => self.service.life.note_disk_error(cx),
+                (Happening::Crashed(what, exit), _) => {
+                    let explanation = self.service.life.explanation(Some(exit), self.group());
+                    cx.emit(Event::Exited { what, explanation, last_lines: self.computer.last_lines() });
+                }
                 (Happening::Listening, Stage::Running(_)) if self.group().ready.is_none() => {
                     self.become_ready(cx);
                 }
@@ -229,7 +212,7 @@ impl ProgramNode {
             group.never.iter().find(|pattern| pattern.matches(&line)).map(|pattern| Event::Forbidden {
                 pattern: pattern.to_string(),
                 line: line.clone(),
-                is_explained: life.has_disk_failed,
+                explanation: life.disk_failed.map_or(Explanation::None, |_| Explanation::DiskError),
             });
         let is_running = matches!(self.service.stage, Stage::Running(_));
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
@@ -257,12 +240,10 @@ impl ProgramNode {
     fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
         let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
         let life = std::mem::replace(&mut service.life, Life::new(cx.elapsed(), group));
-        let is_explained = life.has_disk_failed
-            || life.has_announced_exit
-            || exit.is_some_and(|exit| group.launch.allows(exit));
+        let explanation = life.explanation(exit, group);
         let (all, unexplained) = if cx.elapsed().since(life.began) < STABLE { service.exits } else { (0, 0) };
-        service.exits = (all + 1, unexplained + u32::from(!is_explained));
-        cx.emit(Event::Exited { what, is_explained, last_lines: self.computer.take_last_lines() });
+        service.exits = (all + 1, unexplained + u32::from(explanation == Explanation::None));
+        cx.emit(Event::Exited { what, explanation, last_lines: self.computer.take_last_lines() });
         if service.exits.1 >= EXITS_MAX {
             service.stage = Stage::Stopped;
             cx.emit(Event::Stopped);

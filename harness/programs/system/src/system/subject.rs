@@ -24,13 +24,16 @@ use stormglass_subject::{
 
 use super::monitors::LIMITS;
 use super::programs::Programs;
+use super::progress::{ABOUT_EVERY_KIND, EVERY_KIND, every_kind_recovers};
 use super::{event, inputs};
 use crate::requirement::{PLATFORM, Requirement};
 
 /// The system `programs`, for a registry. Its clients use a key-value store, which must be linearizable.
 #[must_use]
 pub fn subject() -> Box<dyn Subject> {
-    let system: Arc<dyn AnySystem> = Arc::new(WithRealFiles(linearizable_kv::<Programs>().erased()));
+    let judged =
+        linearizable_kv::<Programs>().run_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
+    let system: Arc<dyn AnySystem> = Arc::new(WithRealFiles(judged.erased()));
     system.into()
 }
 

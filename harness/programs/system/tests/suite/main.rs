@@ -6,5 +6,6 @@ mod built_in_clients;
 mod client_programs;
 mod mistakes;
 mod nodes;
+mod progress;
 mod reports;
 mod support;

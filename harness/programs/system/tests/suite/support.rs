@@ -6,12 +6,13 @@ use stormglass_explore::{Case, Report};
 use stormglass_files::Source;
 use stormglass_plan::engine::Tracing;
 
-const HEAD: &str = "name = 'test'\nabout = 'A test.'\nsystem = 'programs'\n\
-                    phases = { warm-up = '1s', chaos = '2s', idle = '0s', settle = '2s', finish = '1s' }\n";
+const HEAD: &str = "name = 'test'\nabout = 'A test.'\nsystem = 'programs'\n";
+const PHASES: &str = "phases = { warm-up = '1s', chaos = '2s', idle = '0s', settle = '2s', finish = '1s' }\n";
 
 /// Prepares the scenario with these lines, or returns its error as the user sees it.
 pub(crate) fn prepare(text: &str) -> Result<Box<dyn Case>, String> {
-    let source = Source::new("test.toml", format!("{HEAD}{text}"));
+    let phases = if text.starts_with("phases") { "" } else { PHASES };
+    let source = Source::new("test.toml", format!("{HEAD}{phases}{text}"));
     let scenario = source.scenario(&["programs"]).map_err(|errors| errors.to_string())?;
     stormglass_programs::subject().case(&scenario).map_err(|problem| source.diagnose(&problem).to_string())
 }

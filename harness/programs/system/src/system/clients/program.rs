@@ -14,7 +14,7 @@ use stormglass_linux::{Exit, Job, Stream};
 use super::Stimulus;
 use super::protocol::{NOT_A_NUMBER, complete, excerpt};
 use crate::system::computer::{Computer, Happening};
-use crate::system::event::{Event, Timer};
+use crate::system::event::{Event, Explanation, Timer};
 use crate::system::launch::Launch;
 use crate::system::layout::Member;
 use crate::system::monitors::quoted;
@@ -115,7 +115,7 @@ impl ClientProgram {
         if self.open.take().is_some() {
             complete(Outcome::Info(what.clone().into()), cx);
         }
-        cx.emit(Event::Exited { what, is_explained: true, last_lines });
+        cx.emit(Event::Exited { what, explanation: Explanation::Setting, last_lines });
         cx.set_timer(Timer::Clean, Duration::ZERO);
     }
 }

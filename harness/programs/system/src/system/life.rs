@@ -1,0 +1,57 @@
+//! One life of a node's program, from its start to its exit.
+
+use stormglass_core::system::Role;
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::Exit;
+
+use super::event::{Event, Explanation};
+use super::group::Group;
+use super::programs::Cx;
+
+const REPORT_EVERY: Duration = Duration::from_millis(500);
+
+/// What has happened since the last start.
+#[derive(Debug)]
+pub(super) struct Life {
+    pub(super) began: Time,
+    pub(super) role: Role,
+    pub(super) is_ready: bool,
+    /// When it last reported an error of its disk.
+    pub(super) disk_failed: Option<Time>,
+    pub(super) has_announced_exit: bool,
+    /// Whether the first process has ended successfully, and has left others in the background.
+    pub(super) is_detached: bool,
+}
+
+impl Life {
+    pub(super) const fn new(began: Time, group: &Group) -> Life {
+        let role = Role(group.name);
+        Life {
+            began,
+            role,
+            is_ready: false,
+            disk_failed: None,
+            has_announced_exit: false,
+            is_detached: false,
+        }
+    }
+
+    /// Reports an error of the disk, unless it follows another one closely.
+    pub(super) fn note_disk_error(&mut self, cx: &mut Cx<'_>) {
+        if self.disk_failed.is_none_or(|last| cx.elapsed().since(last) >= REPORT_EVERY) {
+            self.disk_failed = Some(cx.elapsed());
+            cx.emit(Event::DiskFailed);
+        }
+    }
+
+    /// What can explain an exit. No error of the disk explains a wrong instruction or address.
+    pub(super) fn explanation(&self, exit: Option<Exit>, group: &Group) -> Explanation {
+        match self.disk_failed {
+            _ if self.has_announced_exit || exit.is_some_and(|exit| group.launch.allows(exit)) => {
+                Explanation::Setting
+            }
+            Some(_) if !exit.is_some_and(Exit::is_fault) => Explanation::DiskError,
+            _ => Explanation::None,
+        }
+    }
+}
