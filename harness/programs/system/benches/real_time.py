@@ -43,10 +43,10 @@ def children_cpu() -> float:
 
 def simulate(stormglass: str, name: str, seed: int, *options: str) -> Result:
     """One run on one core. The memory is the peak of the supervisor alone."""
-    core = {max(os.sched_getaffinity(0))}
+    one_core = ["taskset", "--cpu-list", str(max(os.sched_getaffinity(0)))]
     command = [stormglass, "--folder", str(SCENARIOS), "run", name, "--seeds", f"{seed}..{seed + 1}", "--format", "json"]
     began, cpu, memory = time.monotonic(), children_cpu(), 0
-    with subprocess.Popen([*command, *options], stdout=subprocess.PIPE, preexec_fn=lambda: os.sched_setaffinity(0, core)) as run:
+    with subprocess.Popen([*one_core, *command, *options], stdout=subprocess.PIPE) as run:
         while run.poll() is None:
             peak = re.search(r"VmHWM:\s*(\d+) kB", Path(f"/proc/{run.pid}/status").read_text())
             memory = int(peak[1]) * 1024 if peak else memory

@@ -188,7 +188,7 @@ impl Computer {
                 out.push(Happening::Ended(job));
             }
             Notice::Crashed(name, exit) => {
-                out.push(Happening::Crashed(format!("a process of `{name}` {exit}"), exit))
+                out.push(Happening::Crashed(format!("a process of `{name}` {exit}"), exit));
             }
             Notice::Listening(_) => out.push(Happening::Listening),
             Notice::DiskFailed => out.push(Happening::DiskFailed),

@@ -1,5 +1,7 @@
 """A client program for the store in http_server.py. With the argument `hang`, it never answers a write."""
-import json, socket, sys
+import json
+import socket
+import sys
 
 print("starts", file=sys.stderr, flush=True)
 connection = socket.create_connection(("n1", 80))

@@ -1,5 +1,9 @@
 """A key-value store in memory. The first argument is the address of the only node that serves, the second the style of the answers."""
-import binascii, json, socket, sys, threading
+import binascii
+import json
+import socket
+import sys
+import threading
 
 leader, style = sys.argv[1:]
 values, lock = {}, threading.Lock()

@@ -1,5 +1,7 @@
 """Speaks enough of the protocols of Redis and Sentinel for the built-in client. The argument is the name of the primary."""
-import socket, sys, threading
+import socket
+import sys
+import threading
 
 primary, values, lock = sys.argv[1], {}, threading.Lock()
 is_primary = socket.gethostname() == primary
