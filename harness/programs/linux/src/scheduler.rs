@@ -7,7 +7,7 @@ use stormglass_tracer::{Stop, TICK_NANOS};
 
 use crate::calls::{self, Pending, Wait};
 use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos, UPTIME};
-use crate::descriptors;
+use crate::descriptors::{self, Object};
 use crate::interface::Failure;
 use crate::os::Os;
 use crate::tasks::{Id, State, signals};
@@ -190,7 +190,10 @@ fn has_ended(os: &Os, id: Id, wait: &Wait) -> bool {
     let is_ready = |file, events| descriptors::readiness(os, id, file).of(events) != 0;
     match wait {
         Wait::Time | Wait::Futex { .. } | Wait::Vfork(_) => false,
-        Wait::File(file, events) => is_ready(*file, *events),
+        Wait::File(file, events) => match &os.files.get(*file).object {
+            Object::Epoll(epoll) => epoll.has_fired(os, id),
+            _ => is_ready(*file, *events),
+        },
         Wait::Edge(file, seen) => descriptors::readiness(os, id, *file).edges != *seen,
         Wait::Descriptors(watched) => {
             let table = &os.tasks.process_of(id).descriptors;

@@ -1,6 +1,6 @@
 //! One real thread: it runs to its next stop, and makes real calls for the tracer.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fs::File;
 use std::ops::Range;
 use std::os::fd::AsRawFd;
@@ -84,6 +84,8 @@ pub struct Thread {
     process: Rc<Process>,
     /// The registers with which it continues.
     registers: Registers,
+    /// The registers that it has in Linux.
+    present: Cell<Registers>,
 }
 
 /// What `waitpid` has reported.
@@ -98,7 +100,8 @@ impl Thread {
     pub(crate) fn executed(id: Pid) -> Result<Thread, Error> {
         let process = Rc::new(Process { threads: RefCell::new(vec![id]) });
         process.wait(id)?;
-        let thread = Thread { id, process, registers: Registers::load(id).map_err(Error::Ptrace)? };
+        let registers = Registers::load(id).map_err(Error::Ptrace)?;
+        let thread = Thread { id, process, registers, present: Cell::new(registers) };
         unblock_signals(id)?;
         Ok(thread)
     }
@@ -162,7 +165,12 @@ impl Thread {
             if is_thread { self.process.clone() } else { Rc::new(Process { threads: RefCell::default() }) };
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
-        let new = Thread { id, process, registers: self.registers };
+        let new = Thread {
+            id,
+            process,
+            registers: self.registers,
+            present: Cell::new(Registers::load(id).map_err(|_| Error::Lost)?),
+        };
         if !is_thread {
             // A new process does not inherit the timer.
             let ticks = [0, TICK_NANOS / 1000, 0, TICK_NANOS / 1000].map(u64::to_ne_bytes);
@@ -266,13 +274,14 @@ impl Thread {
     }
 
     fn run_from(&self, registers: &Registers) -> Result<(Status, Registers), Error> {
-        registers.store(self.id).and_then(|()| ptrace::cont(self.id, None)).map_err(|_| Error::Lost)?;
+        self.store(registers)?;
+        ptrace::cont(self.id, None).map_err(|_| Error::Lost)?;
         Ok((self.process.wait(self.id)?, self.real_registers()?))
     }
 
     /// Executes one instruction. Returns `false` if it has failed.
     pub(crate) fn step(&mut self) -> Result<bool, Error> {
-        self.registers.store(self.id).map_err(|_| Error::Lost)?;
+        self.store(&self.registers)?;
         loop {
             ptrace::step(self.id, None).map_err(|_| Error::Lost)?;
             let status = self.process.wait(self.id)?;
@@ -284,7 +293,14 @@ impl Thread {
     }
 
     fn real_registers(&self) -> Result<Registers, Error> {
-        Registers::load(self.id).map_err(|_| Error::Lost)
+        let mut registers = self.present.get();
+        registers.reload(self.id).map_err(|_| Error::Lost)?;
+        self.present.set(registers);
+        Ok(registers)
+    }
+
+    fn store(&self, registers: &Registers) -> Result<(), Error> {
+        registers.store(self.id, self.present.replace(*registers)).map_err(|_| Error::Lost)
     }
 
     /// `None` if no instruction of the thread has caused the signal.

@@ -72,6 +72,11 @@ impl Epoll {
         self.watches.retain(|watch| watch.file != file);
     }
 
+    /// Whether a wait would return. This is faster than its readiness.
+    pub(crate) fn has_fired(&self, os: &Os, thread: Id) -> bool {
+        self.watches.iter().rev().any(|watch| watch.fired(super::readiness(os, thread, watch.file)) != 0)
+    }
+
     pub(super) fn readiness(&self, os: &Os, thread: Id) -> Readiness {
         let (mut edges, mut has_fired) = (Edges::default(), false);
         for watch in &self.watches {

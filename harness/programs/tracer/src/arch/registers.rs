@@ -13,6 +13,9 @@ const NO_CALL: u64 = u64::MAX;
 /// The length of the instruction `syscall`.
 const CALL_LEN: u64 = 2;
 
+/// The number of registers before the pointers to thread-local storage. Programs change these only through a call.
+const CHANGING: usize = 21;
+
 /// The general registers of a stopped thread.
 #[derive(Clone, Copy, Debug)]
 pub struct Registers(pub(super) libc::user_regs_struct);
@@ -43,8 +46,32 @@ impl Registers {
         ptrace::getregs(thread).map(Registers)
     }
 
-    pub(crate) fn store(&self, thread: Pid) -> Result<(), Errno> {
-        ptrace::setregs(thread, self.0)
+    /// Loads the registers that a program can have changed. Each one costs time, and the segments most.
+    pub(crate) fn reload(&mut self, thread: Pid) -> Result<(), Errno> {
+        let mut words = [[0; 8]; CHANGING];
+        transfer(libc::PTRACE_GETREGSET, libc::NT_PRSTATUS, thread, words.as_flattened_mut())?;
+        for (field, word) in self.in_order().into_iter().zip(words) {
+            *field = u64::from_ne_bytes(word);
+        }
+        Ok(())
+    }
+
+    /// Stores the registers up to the last one that differs from `present`, which the thread has now.
+    pub(crate) fn store(mut self, thread: Pid, mut present: Registers) -> Result<(), Errno> {
+        let (new, old) = (self.in_order().map(|field| *field), present.in_order());
+        let Some(last) = new.iter().zip(old).rposition(|(new, old)| new != old) else { return Ok(()) };
+        let mut words = new.map(u64::to_ne_bytes);
+        transfer(libc::PTRACE_SETREGSET, libc::NT_PRSTATUS, thread, words[..=last].as_flattened_mut())
+            .map(drop)
+    }
+
+    /// The registers in the order of ptrace, without the selectors of data segments.
+    #[rustfmt::skip]
+    const fn in_order(&mut self) -> [&mut u64; CHANGING + 2] {
+        let libc::user_regs_struct {
+            r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi, orig_rax, rip, cs, eflags, rsp, ss, fs_base, gs_base, ..
+        } = &mut self.0;
+        [r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi, orig_rax, rip, cs, eflags, rsp, ss, fs_base, gs_base]
     }
 
     /// The stack pointer.
@@ -155,4 +182,18 @@ impl PartialEq for Registers {
     fn eq(&self, other: &Registers) -> bool {
         self.words() == other.words()
     }
+}
+
+/// Reads or writes the beginning of a set of registers. Returns the number of bytes.
+#[allow(unsafe_code, reason = "nix transfers only whole sets, and lacks the vector registers")]
+pub(super) fn transfer(
+    request: impl Into<i64>,
+    set: i32,
+    thread: Pid,
+    bytes: &mut [u8],
+) -> Result<usize, Errno> {
+    let mut vector = libc::iovec { iov_base: bytes.as_mut_ptr().cast(), iov_len: bytes.len() };
+    // SAFETY: both requests read or write at most `iov_len` bytes of `bytes`, and store their number in `vector`.
+    let result = unsafe { libc::ptrace(request.into() as _, thread.as_raw(), set as usize, &raw mut vector) };
+    Errno::result(result).map(|_| vector.iov_len)
 }

@@ -3,8 +3,11 @@
 use nix::errno::Errno;
 use nix::unistd::Pid;
 
+use super::registers::transfer;
 use crate::thread::Thread;
 
+/// `NT_X86_XSTATE`.
+const EXTENDED_SET: i32 = 0x202;
 /// Functions may use this many bytes below the stack pointer.
 const RED_ZONE: u64 = 128;
 /// The space for floating-point and vector registers, up to AVX-512.
@@ -76,7 +79,7 @@ impl Thread {
         // A handler begins with an empty x87 stack, and with the default rounding.
         extended[..5].copy_from_slice(&[0x7f, 0x03, 0, 0, 0]);
         extended[24..28].copy_from_slice(&0x1f80_u32.to_ne_bytes());
-        transfer_extended_state(libc::PTRACE_SETREGSET, memory.0, &mut extended)?;
+        transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, memory.0, &mut extended)?;
 
         let real = &mut self.registers_mut().0;
         (real.rip, real.rsp, real.rax) = (frame.handler, start, 0);
@@ -97,7 +100,7 @@ impl Thread {
             let mut extended = extended_state(memory.0)?;
             let len = extended.len().min(EXTENDED_SIZE);
             memory.read(words[EXTENDED_POINTER], &mut extended[..len])?;
-            transfer_extended_state(libc::PTRACE_SETREGSET, memory.0, &mut extended)?;
+            transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, memory.0, &mut extended)?;
         }
         for (field, &word) in self.registers_mut().fields().into_iter().zip(&words[REGISTERS..]) {
             *field = word;
@@ -110,17 +113,7 @@ impl Thread {
 /// The floating-point and vector registers of a thread, in the format of `xsave`.
 pub(crate) fn extended_state(thread: Pid) -> Result<Vec<u8>, Errno> {
     let mut state = vec![0; 1 << 14];
-    let len = transfer_extended_state(libc::PTRACE_GETREGSET, thread, &mut state)?;
+    let len = transfer(libc::PTRACE_GETREGSET, EXTENDED_SET, thread, &mut state)?;
     state.truncate(len);
     Ok(state)
-}
-
-#[allow(unsafe_code, reason = "nix lacks this set of registers")]
-fn transfer_extended_state(request: impl Into<i64>, thread: Pid, state: &mut [u8]) -> Result<usize, Errno> {
-    const NT_X86_XSTATE: usize = 0x202;
-    let mut vector = libc::iovec { iov_base: state.as_mut_ptr().cast(), iov_len: state.len() };
-    // SAFETY: both requests read or write at most `iov_len` bytes of `state`, and store their number in `vector`.
-    let result =
-        unsafe { libc::ptrace(request.into() as _, thread.as_raw(), NT_X86_XSTATE, &raw mut vector) };
-    Errno::result(result).map(|_| vector.iov_len)
 }
