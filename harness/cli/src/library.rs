@@ -144,15 +144,17 @@ impl Library {
     }
 
     fn skipped_and_other_names(&self) -> Result<(Vec<String>, Vec<String>), UsageError> {
-        if self.has_only_shipped() {
-            let is_skipped = |name: &String| self.shipped.scenario(name).is_some_and(names_programs);
-            return Ok(self.shipped.names().into_iter().partition(is_skipped));
+        let names = if self.has_only_shipped() { self.shipped.names() } else { self.own_names()? };
+        Ok(names.into_iter().partition(|name| self.is_skipped(name)))
+    }
+
+    pub(crate) fn is_skipped(&self, name: &str) -> bool {
+        match self.folders().find_map(|folder| scenario_file(folder, name)) {
+            Some(file) => {
+                self.skips_programs && std::fs::read_to_string(file).is_ok_and(|text| names_programs(&text))
+            }
+            None => self.shipped.scenario(name).is_some_and(names_programs),
         }
-        let text =
-            |name: &str| std::fs::read_to_string(self.folders().find_map(|it| scenario_file(it, name))?).ok();
-        let is_skipped =
-            |name: &String| self.skips_programs && text(name).is_some_and(|text| names_programs(&text));
-        Ok(self.own_names()?.into_iter().partition(is_skipped))
     }
 
     /// The names of the user's scenarios, followed by those of the shipped ones that they do not replace.

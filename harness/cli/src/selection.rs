@@ -134,6 +134,10 @@ impl App {
             Some(inside) => chosen(&self.library.own_names()?, &inside),
             None => chosen(names, word),
         };
+        // A pattern for all folders does not name a scenario whose program may be missing.
+        if word.starts_with('*') {
+            chosen.retain(|name| !self.library.is_skipped(name));
+        }
         if chosen.is_empty() && Path::new(word).is_file() {
             chosen.push(word.to_owned());
         }

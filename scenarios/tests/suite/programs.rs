@@ -106,3 +106,9 @@ fn files_are_saved_only_into_a_new_folder() {
         run(&folder, "replay raft/storm --seed 0 --at 1s --save-files raft", 2).contains("only programs")
     );
 }
+
+#[test]
+fn a_pattern_for_all_folders_leaves_out_shipped_programs() {
+    let list = run(&tempdir().unwrap(), "list scenarios */storm", 0);
+    assert!(list.contains("raft/storm") && !list.contains("programs/storm"), "{list}");
+}
