@@ -22,6 +22,8 @@ CONNECT_TIMEOUT = 0.5
 IDLE_TIMEOUT = 1.0
 # Consul promises that a session lives at least this long.
 SESSION = {"TTL": "2s", "LockDelay": "0s", "Checks": []}
+# A server answers this if its connection to the leader had broken, so that it could not send the request. It then makes a new one.
+NOT_FORWARDED = "500 rpc error making call: stream closed"
 
 Fields = dict[str, Any]
 
@@ -39,15 +41,25 @@ class Client:
     def execute(self, request: Fields) -> Fields:
         if time.monotonic() > self.deadline - OPERATION_TIMEOUT + IDLE_TIMEOUT:
             self.disconnect()
-        self.deadline, self.is_in_doubt = time.monotonic() + OPERATION_TIMEOUT, False
+        self.deadline = time.monotonic() + OPERATION_TIMEOUT
         try:
-            return {"type": "ok", **self.dispatch(request["f"], request.get("key"), request.get("value"))}
+            return {"type": "ok", **self.persist(request)}
         except (ConsulException, RequestException) as error:
             self.disconnect()
             self.index += 1
             is_in_doubt = self.is_in_doubt and not isinstance(error, ConnectTimeout)
             why = str(error) if isinstance(error, ConsulException) else type(error).__name__
             return {"type": "info" if is_in_doubt else "fail", "error": why}
+
+    def persist(self, request: Fields) -> Fields:
+        """Begins an operation again while the server says that it has not sent it to the leader."""
+        while True:
+            self.is_in_doubt = False
+            try:
+                return self.dispatch(request["f"], request.get("key"), request.get("value"))
+            except ConsulException as error:
+                if str(error) != NOT_FORWARDED:
+                    raise
 
     def dispatch(self, f: str, key: int | None, value: Any) -> Fields:
         if f == "add":
@@ -123,7 +135,13 @@ class Client:
         if lock not in self.held:
             return {"refused": True}
         self.is_in_doubt = True
-        self.server().session.destroy(self.held.pop(lock)[0])
+        session, token = self.held.pop(lock)
+        try:
+            self.server().session.destroy(session)
+        except ConsulException as error:
+            if str(error) == NOT_FORWARDED:
+                self.held[lock] = (session, token)
+            raise
         return {}
 
 
