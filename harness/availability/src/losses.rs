@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use stormglass_core::history::OperationId;
 use stormglass_core::time::{Duration, Time};
 
+use super::cluster_events::Cause;
 use super::measure::Measured;
 use super::sample::Sample;
 
@@ -60,6 +61,7 @@ pub(super) fn losses(
         writes.sort_unstable();
         writes
     };
+    add_writes_of_former_leaders(measured, samples);
     let mut losses = Vec::new();
     for failover in &mut measured.failovers {
         let loss = Loss::of(&revealed(&failover.lost_writes), failover.lost);
@@ -92,4 +94,31 @@ pub(super) fn losses(
         losses.push(loss);
     }
     losses
+}
+
+/// A leader that is cut off can acknowledge writes after its successor was elected. They are part of the same loss.
+fn add_writes_of_former_leaders(measured: &mut Measured, samples: &[Sample]) {
+    for index in 0..measured.failovers.len() {
+        let Some(until) = last_acknowledgement(measured, index) else { continue };
+        let elected = measured.failovers[index].elected;
+        let is_between = |sample: &&Sample| elected < sample.served() && sample.served() <= Some(until);
+        let between: BTreeSet<OperationId> =
+            samples.iter().filter(is_between).filter_map(|it| it.id).collect();
+        let (earlier, later) = measured.failovers.split_at_mut(index + 1);
+        let others = later.iter_mut().map(|failover| &mut failover.lost_writes);
+        for writes in others.chain([&mut measured.lost_without_failover]) {
+            earlier[index].lost_writes.extend(writes.extract_if(.., |id| between.contains(id)));
+        }
+    }
+}
+
+/// Until when the old leader of a failover may have acknowledged writes: while it ran under the fault that cost it the lead. `None` if a
+/// fault has also ended the term of a later leader in that time, because that one can have lost the same writes.
+fn last_acknowledgement(measured: &Measured, index: usize) -> Option<Time> {
+    let (failover, events) = (&measured.failovers[index], &measured.events);
+    let fault = failover.cause.filter(|cause| matches!(cause, Cause::Fault(_)))?;
+    let downs = events.downs.iter().filter(|down| down.node == failover.from && down.from >= failover.lost);
+    let until = downs.map(|down| down.from).fold(events.span(fault).1, Time::min);
+    let mut later = measured.failovers[index + 1..].iter();
+    (!later.any(|next| next.cause.is_some() && next.lost <= until)).then_some(until)
 }
