@@ -39,6 +39,7 @@ mod cluster_events;
 mod latency;
 mod limits;
 mod losses;
+mod attribution;
 mod measure;
 mod measures;
 mod recovery;

@@ -1,11 +1,11 @@
 //! Lost writes: those that the system reports, and those that reads reveal.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::time::{Duration, Time};
 
-use super::cluster_events::Cause;
+use super::attribution::{Culprit, attribute};
 use super::measure::Measured;
 use super::sample::Sample;
 
@@ -53,32 +53,20 @@ pub(super) fn losses(
     reported: &[Vec<(Time, OperationId)>],
 ) -> Vec<Loss> {
     let known: BTreeSet<OperationId> = reported.iter().flatten().map(|&(_, id)| id).collect();
-    let revealed = |ids: &[OperationId]| {
-        let new: BTreeSet<&OperationId> = ids.iter().filter(|id| !known.contains(id)).collect();
-        let writes =
-            samples.iter().filter_map(|sample| sample.served().zip(sample.id.filter(|id| new.contains(id))));
-        let mut writes: Vec<(Time, OperationId)> = writes.collect();
-        writes.sort_unstable();
-        writes
-    };
-    add_writes_of_former_leaders(measured, samples);
+    let mut revealed = attribute(measured, samples, &known);
     let mut losses = Vec::new();
-    for failover in &mut measured.failovers {
-        let loss = Loss::of(&revealed(&failover.lost_writes), failover.lost);
+    for (index, failover) in measured.failovers.iter_mut().enumerate() {
+        let loss = Loss::of(&revealed.remove(&Culprit::Failover(index)).unwrap_or_default(), failover.lost);
         (failover.lost_writes, failover.rpo) =
             loss.clone().map(|loss| (loss.writes, loss.period)).unwrap_or_default();
         losses.extend(loss);
     }
-    let events = &measured.events;
-    let mut by_next_fault: BTreeMap<Option<Time>, Vec<(Time, OperationId)>> = BTreeMap::new();
-    for (at, id) in revealed(&measured.lost_without_failover) {
-        let later = events.downs.iter().map(|down| down.from).filter(|&from| from >= at);
-        by_next_fault.entry(later.min()).or_default().push((at, id));
+    measured.lost_without_failover = revealed.values().flatten().map(|&(_, id)| id).collect();
+    measured.lost_without_failover.sort_unstable();
+    for (culprit, writes) in revealed {
+        losses
+            .extend(Loss::of(&writes, if let Culprit::Downtime(from) = culprit { from } else { Time::ZERO }));
     }
-    losses.extend(
-        by_next_fault.iter().filter_map(|(fault, writes)| Loss::of(writes, fault.unwrap_or(Time::ZERO))),
-    );
-    measured.lost_without_failover.retain(|id| !known.contains(id));
     for loss in reported.iter().filter_map(|writes| Loss::of(writes, Time::ZERO)) {
         let first = loss.acknowledged.map(|(first, _)| first);
         let next = measured
@@ -94,31 +82,4 @@ pub(super) fn losses(
         losses.push(loss);
     }
     losses
-}
-
-/// A leader that is cut off can acknowledge writes after its successor was elected. They are part of the same loss.
-fn add_writes_of_former_leaders(measured: &mut Measured, samples: &[Sample]) {
-    for index in 0..measured.failovers.len() {
-        let Some(until) = last_acknowledgement(measured, index) else { continue };
-        let elected = measured.failovers[index].elected;
-        let is_between = |sample: &&Sample| elected < sample.served() && sample.served() <= Some(until);
-        let between: BTreeSet<OperationId> =
-            samples.iter().filter(is_between).filter_map(|it| it.id).collect();
-        let (earlier, later) = measured.failovers.split_at_mut(index + 1);
-        let others = later.iter_mut().map(|failover| &mut failover.lost_writes);
-        for writes in others.chain([&mut measured.lost_without_failover]) {
-            earlier[index].lost_writes.extend(writes.extract_if(.., |id| between.contains(id)));
-        }
-    }
-}
-
-/// Until when the old leader of a failover may have acknowledged writes: while it ran under the fault that cost it the lead. `None` if a
-/// fault has also ended the term of a later leader in that time, because that one can have lost the same writes.
-fn last_acknowledgement(measured: &Measured, index: usize) -> Option<Time> {
-    let (failover, events) = (&measured.failovers[index], &measured.events);
-    let fault = failover.cause.filter(|cause| matches!(cause, Cause::Fault(_)))?;
-    let downs = events.downs.iter().filter(|down| down.node == failover.from && down.from >= failover.lost);
-    let until = downs.map(|down| down.from).fold(events.span(fault).1, Time::min);
-    let mut later = measured.failovers[index + 1..].iter();
-    (!later.any(|next| next.cause.is_some() && next.lost <= until)).then_some(until)
 }

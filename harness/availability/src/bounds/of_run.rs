@@ -7,7 +7,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 
 use super::{BoundScope, Bounds, Findings, judge_detection, judge_rto};
 use crate::measures::{availability_figure, errors_figure};
-use crate::{CHECK, Loss, Measures, Service};
+use crate::{CHECK, Cause, ClusterEvents, Failover, LeadershipChange, Loss, Measures, Service};
 
 impl Bounds {
     /// The verdict on a run. Unlike [`Bounds::judge`], it knows each client's recovery time and the losses that the system reports, and needs no
@@ -89,10 +89,14 @@ impl Bounds {
             if measured.events.leadership.is_empty() {
                 findings.unknowns.push("no node became leader: there is no failover to check".to_owned());
             }
-            measured
-                .failovers
-                .iter()
-                .for_each(|failover| judge_detection(failover, bound, measured, findings));
+            // The election of a successor shows that the loss had been detected.
+            let is_in_time = |failover: &&Failover| {
+                failover.detection.is_none() && failover.elected.is_some_and(|at| at <= failover.lost + bound)
+            };
+            for failover in measured.failovers.iter().filter(|failover| !is_in_time(failover)) {
+                judge_detection(failover, bound, measured, findings);
+            }
+            findings.unknowns.extend(unnoticed_loss(&measured.events, bound));
         }
         let Some(bound) = self.rto else { return };
         measured.failovers.iter().for_each(|failover| judge_rto(failover, bound, measured, findings));
@@ -144,6 +148,28 @@ impl Bounds {
             self.judge_unexplained_losses(measures.measured(), findings);
         }
     }
+}
+
+/// Describes a fault that paused or isolated the leader for longer than `bound`, and to which no other node reacted. It causes no failover.
+fn unnoticed_loss(events: &ClusterEvents, bound: Duration) -> Option<String> {
+    events.faults.iter().enumerate().find_map(|(index, fault)| {
+        let earlier = events.leadership.iter().filter(|lead| lead.at <= fault.begin);
+        let leader = earlier.rev().find_map(|lead| match lead.what {
+            LeadershipChange::BecameLeader(node) => Some(node),
+            LeadershipChange::SuspectedLoss(_) => None,
+        })?;
+        let is_lost = ["pause", "isolate"].contains(&fault.name.as_str()) && fault.nodes == [leader];
+        let is_noticed = events.leadership.iter().any(|lead| {
+            let (LeadershipChange::BecameLeader(node) | LeadershipChange::SuspectedLoss(node)) = lead.what;
+            node != leader && (fault.begin..=fault.end).contains(&lead.at)
+        });
+        (is_lost && !is_noticed && fault.end.since(fault.begin) > bound).then(|| {
+            format!(
+                "no node became a candidate while the leader was lost: {}",
+                events.describe(Cause::Fault(index))
+            )
+        })
+    })
 }
 
 fn violation(loss: &Loss, summary: String) -> Violation {

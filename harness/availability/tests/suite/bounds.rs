@@ -194,30 +194,21 @@ fn bounds_are_serializable() {
     assert!(typo.contains("unknown field `avialability`"), "{typo}");
 }
 
-/// The isolated leader n3 acknowledges writes from 2.205 s to 3.005 s, and n1 is leader from 2.6 s.
+/// An election within the bound shows a detection in time, and a loss to which no node reacts does not pass.
 #[test]
-fn the_late_writes_of_a_former_leader_are_one_loss_with_its_earlier_ones() {
-    let history = steady(|_, _| true);
-    let judge = |change: &dyn Fn(&mut ClusterEvents), rpo| {
-        let mut events =
-            ClusterEvents { lost: (22..=30).map(|step| OperationId(4 * step + 1)).collect(), ..events() };
-        change(&mut events);
-        let requests = Requests::of(&history, label, at(10_000)).unwrap();
+fn the_detection_bound_of_a_run_needs_a_reaction() {
+    let judge = |kept: &[usize], millis| {
+        let all = events();
+        let events =
+            ClusterEvents { leadership: kept.iter().map(|&index| all.leadership[index]).collect(), ..all };
+        let requests = Requests::of(&steady(outage), label, at(10_000)).unwrap();
         let measures = requests.measure(&events, &MeasurementSettings::default()).unwrap();
-        let counts: Vec<u64> = measures.losses().iter().map(|loss| loss.count).collect();
-        (counts, Bounds { rpo: Some(ms(rpo)), ..Bounds::default() }.judge_run(&measures).is_ok())
+        Bounds { detection: Some(ms(millis)), ..Bounds::default() }.judge_run(&measures)
     };
-    let third_leader = |events: &mut ClusterEvents| {
-        events.leadership.push(Leadership { at: at(3_500), what: LeadershipChange::BecameLeader(NodeId(2)) });
-    };
-    let down = |node, from| vec![Down { node: NodeId(node), from: at(from), until: None }];
-    assert_eq!([judge(&|_| (), 800), judge(&|_| (), 799)], [(vec![9], true), (vec![9], false)]);
-    assert_eq!(judge(&third_leader, 799), (vec![9], false));
-    // The old leader has not acknowledged anything after its crash, and its successor has lost writes without a failover.
-    assert_eq!(judge(&|events| events.downs = down(3, 2_500), 9_000), (vec![4, 5], false));
-    let second_crash = |events: &mut ClusterEvents| {
-        third_leader(events);
-        events.downs = down(1, 3_100);
-    };
-    assert_eq!(judge(&second_crash, 500), (vec![4, 5], true));
+    assert_eq!([judge(&[0, 2], 598), judge(&[0], 3_998)], [Verdict::Ok, Verdict::Ok]);
+    unknown_because(&judge(&[0, 2], 597), "it is unknown when the loss was detected");
+    unknown_because(
+        &judge(&[0], 3_997),
+        "no node became a candidate while the leader was lost: isolate on n3",
+    );
 }

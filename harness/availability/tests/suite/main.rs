@@ -2,6 +2,7 @@
 
 mod bounds;
 mod gaps;
+mod losses;
 mod measured;
 mod model;
 
