@@ -15,6 +15,7 @@ for line in sys.stdin:
         op["type"] = "fail" if wrong == "denies" and number % 2 else "ok"
     elif op["f"] == "read":
         op["value"] = total if sys.argv[2] == "counter" else elements[: -1 if wrong == "lags" and number < 40 else None]
+        op["type"] = "fail" if wrong == "hides" else "ok"
     elif op["f"] == "txn":
         before = {key: list(values) for key, values in lists.items()}
         for step in op["value"]:

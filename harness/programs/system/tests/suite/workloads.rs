@@ -69,6 +69,13 @@ fn lost_adds_and_appends_violate_a_bound() {
 }
 
 #[test]
+fn a_bound_on_losses_does_not_pass_without_a_final_read() {
+    let more = "workload.set.reads = '30%'\nchecks = ['-every-kind-recovers', '-recovers']\navailability.lost-writes = 0";
+    let verdict = toy("set", "hides", more).verdict.to_string();
+    assert!(verdict.starts_with("unknown: final-reads: no read succeeded after 0."), "{verdict}");
+}
+
+#[test]
 fn shares_must_follow_the_weights() {
     let weighted = |mistake, weights| {
         run(&scenario("echo", mistake, &format!("params.weights = {{ {weights} }}"))

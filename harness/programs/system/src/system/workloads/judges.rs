@@ -18,7 +18,9 @@ use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_l
 
 use super::{Answer, Operation, Promises, Returned, WorkloadKind, sets, weights};
 use crate::system::programs::Programs;
-use crate::system::progress::{ABOUT_EVERY_KIND, EVERY_KIND, every_kind_recovers};
+use crate::system::progress::{
+    ABOUT_EVERY_KIND, ABOUT_FINAL_READS, EVERY_KIND, FINAL_READS, every_kind_recovers, final_reads,
+};
 
 pub(super) type AnyHistory = History<Operation, Answer>;
 
@@ -28,6 +30,10 @@ const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads sh
 /// The system with the judges of these promises.
 pub(in crate::system) fn judged(promises: &Promises) -> SystemUnderTest<Programs> {
     let system = of_workload(promises).run_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
+    let system = match promises.workload {
+        WorkloadKind::Lock | WorkloadKind::Echo | WorkloadKind::UniqueIds => system,
+        _ => system.run_judged_by(FINAL_READS, ABOUT_FINAL_READS, final_reads),
+    };
     match promises.weights.is_empty() {
         true => system,
         false => system.partly_judged_by(weights::CHECK, weights::ABOUT, weights::judge),
