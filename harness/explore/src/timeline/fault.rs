@@ -35,6 +35,7 @@ fn begins(record: &Record, plan: &Plan, injected: &InjectedFault) -> String {
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()
         && !matches!(target, Target::All | Target::Clients(_))
+        && !on.is_empty()
     {
         *target = Target::Nodes(on.clone());
     }

@@ -9,7 +9,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_explore::shrink::{Effort, Options};
 use stormglass_explore::{Case, Registry, Report, SystemUnderTest, audited};
-use stormglass_plan::fault::{Clients, Direction, Fault, Isolate, Target};
+use stormglass_plan::fault::{Clients, Direction, Fault, Isolate, StaleClient, Target};
 use stormglass_plan::scenario::{Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
 
@@ -204,4 +204,12 @@ fn a_smaller_outage_still_has_a_connected_majority() {
     assert_eq!(minimized.change.after.nodes, 3, "{}", minimized.file);
     let evidence = &minimized.report.verdict.violation().expect("it still fails").evidence[0];
     assert!(evidence.contains("isolate on n1 from "), "{evidence}");
+}
+
+#[test]
+fn a_fault_of_clients_keeps_the_words_for_its_node() {
+    let stale = Fault::StaleClient(StaleClient { clients: 1, node: Target::Leader });
+    let fault = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(1)).inject(stale);
+    let lines = lines(&audited(&*case(&scenario().fault(fault)), Seed(1)).unwrap());
+    assert!(lines.contains(&"fault stale-client: 1 client reaches only leader".to_owned()), "{lines:#?}");
 }
