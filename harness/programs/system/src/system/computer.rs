@@ -159,6 +159,11 @@ impl Computer {
         self.last_lines.iter().cloned().collect()
     }
 
+    /// The output that no newline has followed yet.
+    pub(super) fn unfinished_lines(&self) -> impl Iterator<Item = String> {
+        self.unfinished.values().filter(|line| !line.is_empty()).map(|line| printable(line))
+    }
+
     /// The last lines of the log since the previous call.
     pub(super) fn take_last_lines(&mut self) -> Vec<String> {
         self.unfinished.clear();

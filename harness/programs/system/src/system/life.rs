@@ -55,6 +55,15 @@ impl Life {
         }
     }
 
+    /// The event for a line of the log, if it matches `never`.
+    pub(super) fn forbidden(&self, line: &str, group: &Group) -> Option<Event> {
+        group.never.iter().find(|pattern| pattern.matches(line)).map(|pattern| Event::Forbidden {
+            pattern: pattern.to_string(),
+            line: line.to_owned(),
+            explanation: self.disk_failed.map_or(Explanation::None, |_| Explanation::DiskError),
+        })
+    }
+
     /// What can explain an exit. No error of the disk explains a wrong instruction or address.
     pub(super) fn explanation(&self, exit: Option<Exit>, group: &Group) -> Explanation {
         match self.disk_failed {

@@ -103,6 +103,12 @@ impl Monitor<Programs> for NoForbiddenLines {
         }
     }
 
+    fn on_end(&mut self, at: Time, world: &dyn View<Programs>) -> Verdict {
+        let unfinished = |&node: &NodeId| Some((node, world.node(node)?.unfinished_forbidden_line()?));
+        let lines = world.cluster().nodes().iter().filter_map(unfinished);
+        lines.map(|(node, event)| self.on_event(at, node, &event, world)).fold(Verdict::Ok, Verdict::and)
+    }
+
     fn coverage(&self) -> Option<Coverage> {
         Some(self.0.coverage)
     }

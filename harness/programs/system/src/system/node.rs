@@ -75,6 +75,11 @@ impl ProgramNode {
         self.computer.last_lines()
     }
 
+    /// The event for output that matches `never`, and that no newline has followed yet.
+    pub(super) fn unfinished_forbidden_line(&self) -> Option<Event> {
+        self.computer.unfinished_lines().find_map(|line| self.service.life.forbidden(&line, self.group()))
+    }
+
     fn group(&self) -> &Group {
         &self.member.programs.groups[self.group]
     }
@@ -202,12 +207,7 @@ impl ProgramNode {
     fn read(&mut self, line: String, cx: &mut Cx<'_>) {
         let (group, life) = (&self.member.programs.groups[self.group], &mut self.service.life);
         life.has_announced_exit |= group.launch().announces_exit(&line);
-        let forbidden =
-            group.never.iter().find(|pattern| pattern.matches(&line)).map(|pattern| Event::Forbidden {
-                pattern: pattern.to_string(),
-                line: line.clone(),
-                explanation: life.disk_failed.map_or(Explanation::None, |_| Explanation::DiskError),
-            });
+        let forbidden = life.forbidden(&line, group);
         let is_running = matches!(self.service.stage, Stage::Running(_));
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
         let is_ready =
