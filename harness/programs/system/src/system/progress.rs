@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::history::{self, History, Outcome};
+use stormglass_core::history::{History, Outcome};
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::op::lock::LockRet;
@@ -178,33 +178,29 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, Programs>) -> Verdict {
 }
 
 pub(super) const FINAL_READS: &str = "final-reads";
-pub(super) const ABOUT_FINAL_READS: &str = "one of the reads with which the clients end succeeds; otherwise lost writes would go unnoticed, and the run is undecided";
+pub(super) const ABOUT_FINAL_READS: &str =
+    "reads succeed at the end; otherwise lost writes would go unnoticed, and the run is undecided";
 
-/// Only a read reveals a lost write.
+/// Only a read reveals a lost write. One that fails at the very end can be chance, if another has succeeded in the last phase.
 pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
-    let operations = run.history.operations();
-    let mut last: BTreeMap<ClientId, _> = operations.iter().map(|one| (one.client, one)).collect();
-    last.retain(|_, one| one.op.kind() == "read");
-    let errors = last.values().map(|one| match &one.outcome {
-        Outcome::Ok(_) => None,
-        Outcome::Fail(why) | Outcome::Info(why) => Some(why.as_str()),
-    });
-    let Some(error) = errors.collect::<Option<Vec<&str>>>().and_then(|mut errors| errors.pop()) else {
-        return Verdict::Ok;
-    };
-    let mut reads = operations.iter().filter(|one| one.op.kind() == "read" && one.outcome.ok().is_some());
-    // If no read has ever succeeded, `every-kind-recovers` says so.
-    let Some(since) = reads.next_back().map(|read| read.invoked.at) else { return Verdict::Ok };
-    if since >= run.plan.timeline.settle && !operations.iter().any(|one| is_write_after(one, since)) {
-        return Verdict::Ok;
+    let reads = run.history.operations().iter().filter(|operation| operation.op.kind() == "read");
+    let mut errors = Vec::new();
+    for read in reads.rev() {
+        match &read.outcome {
+            Outcome::Fail(why) | Outcome::Info(why) => errors.push(why.as_str()),
+            Outcome::Ok(_) => {
+                let since = read.invoked.at;
+                let is_enough = since >= run.plan.timeline.settle && errors.len() < FAILURES;
+                let Some(error) = errors.first().filter(|_| !is_enough) else { break };
+                let reason = format!(
+                    "no read succeeded after {since}, so later losses are unknown; the last error: {error}"
+                );
+                return Verdict::unknown(FINAL_READS, reason);
+            }
+        }
     }
-    let reason =
-        format!("no read succeeded after {since}, so later losses are unknown; the last error: {error}");
-    Verdict::unknown(FINAL_READS, reason)
-}
-
-fn is_write_after(one: &history::Operation<Operation, Answer>, since: Time) -> bool {
-    one.op.kind() != "read" && one.outcome.ok().is_some() && one.completed.is_some_and(|it| it.at > since)
+    // If no read has ever succeeded, `every-kind-recovers` says so.
+    Verdict::Ok
 }
 
 /// The ranks of the acquisitions that were refused although the last holder had been asked to release the lock. A plan can skip a
