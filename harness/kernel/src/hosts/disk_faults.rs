@@ -5,7 +5,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{FailSync, FailSyncOnce, Fault, LyingSync, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{Disks, Plan, PlannedFault};
+use stormglass_plan::plan::{Plan, PlannedFault};
 
 use crate::injected_faults::InjectedFaults;
 use crate::queue::FOLLOW_UP;
@@ -99,19 +99,20 @@ impl DiskFaults {
         delay
     }
 
-    /// Ends a sync that is due. `None` if a fault stalls it, or if a crash has aborted it.
+    /// Ends a sync that is due. `None` if a fault stalls it, or if a crash has aborted it. A sync that fails writes whole pages of
+    /// `page` bytes.
     pub(crate) fn end_sync(
         &mut self,
         disk: &mut Disk,
         sync: SyncId,
         id: CausalId,
-        disks: &Disks,
+        page: usize,
         faults: &mut InjectedFaults,
     ) -> Option<Result<(), DiskError>> {
         match self.sync_fate(disk, sync, id, faults)? {
             SyncFate::Failed => {
                 let mut draws = Draws::new(id.child(FOLLOW_UP), Purpose::Disk);
-                disk.fail_sync(sync, disks.atomic_write as usize, &mut draws)
+                disk.fail_sync(sync, page, &mut draws)
             }
             fate => disk.finish_sync(sync, fate),
         }

@@ -19,6 +19,9 @@ use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event};
 use crate::timers::Popped;
 
+/// The cache of Linux marks this many bytes at once as clean or dirty.
+const LINUX_PAGE: usize = 4096;
+
 impl<S: System> World<S> {
     /// A message arrives at a host. Most events are messages, so this path is short.
     #[inline(always)]
@@ -217,7 +220,9 @@ impl<S: System> World<S> {
     /// A sync is due.
     pub(super) fn end_sync(&mut self, host: u32, sync: SyncId, id: CausalId) {
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
-        let Some(result) = disk_faults.end_sync(disk, sync, id, &self.plan.disk, &mut self.faults) else {
+        let page =
+            (self.plan.disk.atomic_write as usize).max(if S::OPERATING_SYSTEM { LINUX_PAGE } else { 1 });
+        let Some(result) = disk_faults.end_sync(disk, sync, id, page, &mut self.faults) else {
             return;
         };
         if !self.hosts.is_node(host) {

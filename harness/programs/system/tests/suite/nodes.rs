@@ -1,8 +1,12 @@
 //! What a node does with its program: set-up, start, log, exit.
 
-use stormglass_core::trace::Kind;
+use std::collections::BTreeSet;
 
-use crate::support::{log, records, run, violated};
+use stormglass_core::random::Seed;
+use stormglass_core::trace::Kind;
+use stormglass_plan::engine::Tracing;
+
+use crate::support::{case, log, records, run, violated};
 
 fn crash(at: &str, unsynced: &str) -> String {
     format!(
@@ -147,6 +151,28 @@ fn a_disk_error_explains_an_exit_and_a_forbidden_line() {
     assert_eq!(log(&report).last().unwrap(), "n1 starts");
 }
 
+/// Linux writes whole pages of 4,096 bytes, so an append saves the rest of its page, and no earlier one.
+#[test]
+fn an_append_after_a_failed_sync_saves_its_own_page() {
+    let case = case(&format!(
+        r#"
+        [program.db]
+        nodes = 1
+        files.log = ""
+        command = ["sh", "-c", """
+          test -s log && tr -d '\\0' <log | wc -c && sleep 99
+          sleep 1.1; yes | head -c 7000 >>log; sync log 2>/dev/null; sleep 1; echo >>log; sync log; sleep 99"""]
+        [[fault]]
+        at = "1s"
+        lasts = "1s"
+        inject.fail-sync-once.target = "all"
+        {}"#,
+        crash("2800ms", "everything")
+    ));
+    let kept = (0..12).flat_map(|seed| log(&case.run(Seed(seed), Tracing::On).unwrap()));
+    assert_eq!(kept.collect::<BTreeSet<_>>(), ["n1 2905".to_owned(), "n1 7001".to_owned()].into());
+}
+
 #[test]
 fn a_program_that_refuses_a_damaged_disk_stops() {
     let report = run(&format!(
@@ -217,6 +243,16 @@ fn a_forbidden_line_is_a_violation() {
     );
     assert_eq!(violated(&report), ["no-forbidden-lines"]);
     assert_eq!(report.verdict.violation().unwrap().evidence, ["  panic: 7"]);
+}
+
+#[test]
+fn a_forbidden_line_needs_no_newline() {
+    for (script, expected) in [("printf fatal", 1), ("printf fatal; sleep 1; echo ism", 0)] {
+        let report = run(&format!(
+            "program.db = {{ never = ['fatal$'], command = ['sh', '-c', '{script}; sleep 99'] }}"
+        ));
+        assert_eq!(violated(&report).len(), expected, "{script}");
+    }
 }
 
 #[test]
