@@ -1,6 +1,6 @@
 """Finds and minimizes the failure of each scenario that expects one, and prints what that takes.
 
-Usage: server_bugs.py STORMGLASS PATTERN... After a scenario `known-NAME`, all seeds of `fixed-NAME` run, and must pass.
+Usage: server_bugs.py STORMGLASS PATTERN... If a scenario `known-NAME` has a `fixed-NAME`, all seeds of that one must pass.
 """
 
 import fnmatch
@@ -40,7 +40,8 @@ def row(stormglass: str, name: str) -> list[str]:
         _, minimizing = execute(stormglass, "replay", name, f"--seed={found['seed']}", "--shrink", f"--save={file}", status=1)
         plan = tomllib.loads(file.read_text())
     size = [str(len(plan[part])) for part in ("operations", "faults")]
-    fixed = f"{sweep(stormglass, name.replace('/known-', '/fixed-'))[0]['ok']} seeds" if "/known-" in name else ""
+    later = name.replace("/known-", "/fixed-")
+    fixed = f"{sweep(stormglass, later)[0]['ok']} seeds" if later != name and (SERVERS / f"{later}.toml").exists() else ""
     return [name, found["check"], str(report["seeds"]), f"{searching:.0f}", f"{minimizing:.0f}", *size, fixed]
 
 
