@@ -9,8 +9,9 @@ fn writes(steps: impl Iterator<Item = usize>) -> BTreeSet<OperationId> {
 
 /// The number of writes and the period in milliseconds of each loss, and the number of writes that no failover explains.
 fn losses(history: &TestHistory, events: &ClusterEvents) -> (Vec<(u64, u64)>, usize) {
-    let requests = Requests::of(history, label, at(10_000)).unwrap();
-    let measures = requests.measure(events, &MeasurementSettings::default()).unwrap();
+    let requests = Requests::of(history, label, at(10_000)).expect("the history has operations");
+    let measures =
+        requests.measure(events, &MeasurementSettings::default()).expect("requests have succeeded");
     let each = measures.losses().iter().map(|loss| (loss.count, loss.period.as_millis())).collect();
     (each, measures.measured().lost_without_failover.len())
 }

@@ -190,7 +190,8 @@ pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
             Outcome::Fail(why) | Outcome::Info(why) => errors.push(why.as_str()),
             Outcome::Ok(_) => {
                 let since = read.invoked.at;
-                let is_enough = since >= run.plan.timeline.settle && errors.len() < FAILURES;
+                let is_enough =
+                    since >= run.plan.timeline.settle && errors.len() < FAILURES && !lacks_exact_losses(run);
                 let Some(error) = errors.first().filter(|_| !is_enough) else { break };
                 let reason = format!(
                     "no read succeeded after {since}, so later losses are unknown; the last error: {error}"
@@ -201,6 +202,14 @@ pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
     }
     // If no read has ever succeeded, `every-kind-recovers` says so.
     Verdict::Ok
+}
+
+/// A bound on losses is about every write, so one client must end with a read that succeeds.
+fn lacks_exact_losses(run: &WholeRun<'_, Programs>) -> bool {
+    let is_bounded =
+        run.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
+    let last: BTreeMap<ClientId, _> = run.history.operations().iter().map(|one| (one.client, one)).collect();
+    is_bounded && !last.values().any(|one| one.op.kind() == "read" && one.outcome.ok().is_some())
 }
 
 /// The ranks of the acquisitions that were refused although the last holder had been asked to release the lock. A plan can skip a

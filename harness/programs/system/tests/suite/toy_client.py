@@ -1,6 +1,7 @@
 """A client that is its own server, for every workload. Its argument names the mistake that it makes in the 20th operation and later."""
 import json
 import sys
+import time
 
 mistake = sys.argv[1]
 elements, lists, total, token = [], {}, 0, 0
@@ -15,7 +16,8 @@ for line in sys.stdin:
         op["type"] = "fail" if wrong == "denies" and number % 2 else "ok"
     elif op["f"] == "read":
         op["value"] = total if sys.argv[2] == "counter" else elements[: -1 if wrong == "lags" and number < 40 else None]
-        op["type"] = "fail" if wrong == "hides" else "ok"
+        is_last = time.time() % 100 >= 5.5
+        op["type"] = "fail" if wrong == "hides" or (wrong == "hides-last" and is_last) else "ok"
     elif op["f"] == "txn":
         before = {key: list(values) for key, values in lists.items()}
         for step in op["value"]:

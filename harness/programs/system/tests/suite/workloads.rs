@@ -76,6 +76,13 @@ fn a_bound_on_losses_does_not_pass_without_a_final_read() {
 }
 
 #[test]
+fn one_failed_read_at_the_end_matters_only_for_a_bound_on_losses() {
+    let verdict = |more| toy("set", "hides-last", &format!("workload.set.reads = '30%'\n{more}")).verdict;
+    assert!(verdict("").is_ok());
+    assert_eq!(verdict("availability.lost-writes = 0").check(), "final-reads");
+}
+
+#[test]
 fn shares_must_follow_the_weights() {
     let weighted = |mistake, weights| {
         run(&scenario("echo", mistake, &format!("params.weights = {{ {weights} }}"))
