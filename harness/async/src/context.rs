@@ -152,6 +152,17 @@ impl<S: System> AsyncContext<S> {
         self.mailbox().step.with(|cx| cx.point(label));
     }
 
+    /// Names a condition that some runs should reach: see [`Context::sometimes`](stormglass_core::context::Context::sometimes).
+    pub fn sometimes(&self, name: &'static str, holds: bool) {
+        self.mailbox().step.with(|cx| cx.sometimes(name, holds));
+    }
+
+    /// Whether to do something rare now: see [`Context::buggify`](stormglass_core::context::Context::buggify).
+    #[must_use]
+    pub fn buggify(&self, name: &'static str) -> bool {
+        self.mailbox().step.with(|cx| cx.buggify(name))
+    }
+
     /// The local time of day. It can be wrong, and it can jump.
     #[must_use]
     pub fn wall_clock(&self) -> Time {

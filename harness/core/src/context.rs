@@ -15,6 +15,7 @@ use crate::disk::{Action, Disk, DiskError, FileId, SyncId, SyncTarget, WriteMark
 use crate::history::Outcome;
 use crate::id::Address;
 use crate::random::Draws;
+use crate::reach::Reach;
 use crate::system::System;
 use crate::time::{Duration, Time};
 
@@ -66,6 +67,7 @@ pub struct Context<'a, S: System> {
     disk: &'a mut Disk,
     effects: &'a mut Vec<Effect<S>>,
     work: Duration,
+    reach: Option<&'a mut Reach>,
 }
 
 impl<'a, S: System> Context<'a, S> {
@@ -78,7 +80,14 @@ impl<'a, S: System> Context<'a, S> {
         disk: &'a mut Disk,
         effects: &'a mut Vec<Effect<S>>,
     ) -> Self {
-        Context { now, clock, draws, disk, effects, work: Duration::ZERO }
+        Context { now, clock, draws, disk, effects, work: Duration::ZERO, reach: None }
+    }
+
+    /// Lets the step record its conditions in `reach`, and fire the points that are turned on there. Only engines call this.
+    #[inline]
+    #[must_use]
+    pub fn with_reach(self, reach: &'a mut Reach) -> Self {
+        Context { reach: Some(reach), ..self }
     }
 
     /// The local wall clock, in nanoseconds since 1970. It can be wrong, and it can jump forward and backward.
@@ -184,6 +193,25 @@ impl<'a, S: System> Context<'a, S> {
         self.effects.push(Effect::Point(label));
     }
 
+    /// Names a condition that some runs should reach. A sweep counts the runs in which it held, and names it if there were none. This
+    /// has no effect on the run. List it in [`System::conditions`] too, so that it is named even if this call never happens.
+    #[inline]
+    pub fn sometimes(&mut self, name: &'static str, holds: bool) {
+        if let Some(reach) = &mut self.reach {
+            reach.sometimes(name, holds);
+        }
+    }
+
+    /// Whether the code should now do something that is allowed but rare, such as timing out early or sending a small batch.
+    ///
+    /// A storm turns on some of the [`System::buggify_points`] for each seed, and each of them then fires at a share of its visits. No
+    /// point fires in the warm-up phase, or after the faults have ended.
+    #[inline]
+    #[must_use]
+    pub fn buggify(&mut self, name: &'static str) -> bool {
+        self.reach.as_mut().is_some_and(|reach| reach.visit(name, self.now, &self.draws))
+    }
+
     /// Runs a step of a system `T` that this system wraps. The step shares clocks, random numbers and work with this one, but uses
     /// `disk`. Its effects are added to `effects`, and the caller passes them on.
     pub fn nested<T: System>(
@@ -193,6 +221,7 @@ impl<'a, S: System> Context<'a, S> {
         step: impl FnOnce(&mut Context<'_, T>),
     ) {
         let mut inner = Context::new(self.now, self.clock, self.draws.clone(), disk, effects);
+        inner.reach = self.reach.as_deref_mut();
         step(&mut inner);
         self.work += inner.work;
         self.draws = inner.draws;

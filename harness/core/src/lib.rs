@@ -112,7 +112,7 @@
 //! | write a system | [`system`], [`context`], [`disk`], [`clock`], [`cluster`], [`id`], [`cost`], [`settings`] |
 //! | use time and randomness | [`time`], [`random`] |
 //! | reuse common parts | [`sorted`] and [`numbered`] (maps and sets), [`op`] (operations), [`retry`] (backoff), [`journal`] and [`durable_counters`] (storage) |
-//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`], [`coverage`], [`tolerance`] |
+//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`], [`coverage`], [`reach`], [`tolerance`] |
 //! | measure a run | [`figure`], [`metric`] |
 //! | plant bugs | [`bug`] |
 //!
@@ -139,6 +139,7 @@ pub mod trace;
 pub mod monitor;
 pub mod verdict;
 pub mod coverage;
+pub mod reach;
 pub mod tolerance;
 pub mod figure;
 pub mod metric;

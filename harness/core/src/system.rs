@@ -97,6 +97,17 @@ pub trait System: Clone + Send + Sync + 'static {
         Vec::new()
     }
 
+    /// The names of the conditions that a storm should reach with these settings: see [`Context::sometimes`]. A sweep names those that
+    /// no run has reached.
+    fn conditions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// The names of the points that a storm may turn on: see [`Context::buggify`]. The system must be correct however often they fire.
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// How many copies of its data a system of `nodes` nodes survives losing. A copy is lost when its disk is wiped or corrupted,
     /// or confirms a sync that it did not do. A crash that loses unsynced writes does not count. Faults stay within this budget.
     /// The default is 0.

@@ -67,12 +67,25 @@ impl PreparedCase {
     pub(crate) fn plan_of(&self, seed: Seed) -> Result<Arc<Plan>, Problem> {
         match &self.source {
             PlanSource::Scenario(scenario) => {
-                let plan = self.system.draw(scenario, seed)?;
+                let mut plan = self.system.draw(scenario, seed)?;
                 self.system.check_cluster(&plan)?;
+                self.turn_off_absent_points(&mut plan)?;
                 Ok(Arc::new(plan))
             }
             PlanSource::Plan(plan) => Ok(plan.clone()),
         }
+    }
+
+    /// A system may list a `buggify` point only with settings that this seed has changed.
+    fn turn_off_absent_points(&self, plan: &mut Plan) -> Result<(), Problem> {
+        let drawn = plan.buggify();
+        if !drawn.is_empty() {
+            let listed = self.subject.configure(&plan.params, plan.bug.as_deref())?.buggify_points();
+            for point in drawn.keys().filter(|point| !listed.contains(&&point[..])) {
+                plan.set_buggify(point, None);
+            }
+        }
+        Ok(())
     }
 
     /// The plan of a seed, and this case with the settings of that plan: each seed may draw its own settings.

@@ -253,6 +253,7 @@ impl SystemSubject {
             |bug| self.0.configure(&plan.params, bug).map_err(|problem| source.diagnose(&problem));
         let system = configure(plan.bug.as_deref())?;
         system.check_cluster(&plan).map_err(|problem| source.diagnose(&problem))?;
+        plan.check_buggify(&system.buggify_points()).map_err(|problem| source.diagnose(&problem))?;
         let faults = plan.faults.iter().map(|fault| &fault.inject);
         known_roles(self.name(), &self.roles_of(&*system), faults, |index| format!("faults[{index}].inject"))
             .map_err(|problem| source.diagnose(&problem))?;

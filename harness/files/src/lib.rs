@@ -53,7 +53,7 @@ pub mod parameters;
 pub mod draft;
 pub mod memory;
 mod size;
-mod triggers;
+mod reserved_keys;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use overrides::Override;

@@ -14,8 +14,8 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
+use crate::reserved_keys::FaultLine;
 use crate::source::Source;
-use crate::triggers::FaultLine;
 use crate::{memory, programs};
 
 /// The first lines of a saved plan.
@@ -82,6 +82,10 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {
         line(&mut text, "params", params)?;
+    }
+    let points = plan.buggify();
+    if !points.is_empty() {
+        line(&mut text, "buggify", &points)?;
     }
     line(&mut text, "cluster", cluster)?;
     if let Some(topology) = topology {

@@ -7,6 +7,7 @@ use stormglass_core::clock::LocalClock;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::reach::Reach;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::Plan;
@@ -51,6 +52,8 @@ pub(crate) struct Hosts<S: System> {
     watchers: u32,
     /// Whether the nodes stand for applications, which do in many steps what a state machine does in one.
     applications: bool,
+    /// The conditions and points of all hosts.
+    reach: Reach,
 }
 
 /// What every input needs to know about its host.
@@ -127,6 +130,7 @@ impl<S: System> Hosts<S> {
             slowed: false,
             watchers: u32::from(has_triggers),
             applications: false,
+            reach: nothing_reached(&system.conditions(), &system.buggify_points(), plan),
         }
     }
 
@@ -135,6 +139,10 @@ impl<S: System> Hosts<S> {
         self.nodes.end();
         self.clients.end();
         self.operating_systems.end();
+    }
+
+    pub(crate) const fn reach(&mut self) -> &mut Reach {
+        &mut self.reach
     }
 
     pub(crate) const fn run_applications(&mut self) {
@@ -215,7 +223,8 @@ impl<S: System> Hosts<S> {
         if let Some(node) = node {
             let machine = &mut self.machines[host as usize];
             let draws = Draws::new(id, Purpose::Node);
-            let mut cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
+            let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
+            let mut cx = cx.with_reach(&mut self.reach);
             step(node, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -234,7 +243,8 @@ impl<S: System> Hosts<S> {
         if let Some(state) = self.clients.get_mut(host as usize - self.nodes.len()) {
             let machine = &mut self.machines[host as usize];
             let draws = Draws::new(id, Purpose::Node);
-            let mut cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
+            let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
+            let mut cx = cx.with_reach(&mut self.reach);
             step(&mut state.client, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -343,4 +353,18 @@ impl<S: System> Hosts<S> {
     pub(crate) fn replace_node(&mut self, host: u32, node: S::Node) {
         self.nodes[host as usize] = Some(node);
     }
+}
+
+/// The conditions and points of a system before its first step. Points fire only while faults can be active.
+fn nothing_reached(conditions: &[&str], points: &[&str], plan: &Plan) -> Reach {
+    let mut reach = Reach::default();
+    conditions.iter().for_each(|condition| reach.sometimes(condition, false));
+    let rates = plan.buggify();
+    for &point in points {
+        reach.list_point(point);
+        if let Some(&rate) = rates.get(point) {
+            reach.turn_on(point, rate, plan.timeline.warm_up, plan.timeline.heal);
+        }
+    }
+    reach
 }

@@ -83,7 +83,8 @@ impl<S: System> MonitoredRun<S> {
     fn into_run(self, has_ended: bool) -> Run<S::Op, S::Ret> {
         let is_at_limit = self.monitors.is_at_limit();
         let (verdicts, figures, retractions) = self.monitors.finish(self.world.plan(), has_ended);
-        let mut run = Run { figures, ..self.world.into_run(verdicts, self.recovery) };
+        let mut run = self.world.into_run(verdicts, self.recovery);
+        run.figures.splice(..0, figures);
         retractions.iter().for_each(|retractions| run.history.retract(retractions));
         if is_at_limit {
             run.digest = Digest::NONE;

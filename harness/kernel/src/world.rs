@@ -188,6 +188,7 @@ impl<S: System> World<S> {
 
     /// Starts a new trace of all events.
     pub fn start_trace(&mut self) {
+        self.hosts.reach().take_fired();
         self.trace = TraceBuffer::new(Tracing::On).map(CompiledOnce);
     }
 
@@ -259,7 +260,15 @@ impl<S: System> World<S> {
         let trace = self.trace.map(|trace| trace.0.into_trace());
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end();
-        Run { verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
+        Run {
+            figures: self.hosts.reach().figures(),
+            verdicts,
+            injected_faults,
+            beyond_budget,
+            recovery,
+            trace,
+            ..run
+        }
     }
 
     /// Whether faults have destroyed more copies than the system survives.

@@ -24,6 +24,13 @@ pub trait PartContext<P: Part> {
     fn emit(&mut self, event: P::Event);
     /// See [`Context::point`].
     fn point(&mut self, label: &'static str);
+    /// See [`Context::sometimes`].
+    fn sometimes(&mut self, _name: &'static str, _holds: bool) {}
+    /// See [`Context::buggify`].
+    #[must_use]
+    fn buggify(&mut self, _name: &'static str) -> bool {
+        false
+    }
     /// See [`Context::work`].
     fn work(&mut self, span: Duration);
     /// See [`Context::elapsed`].
@@ -60,6 +67,14 @@ impl<P: Part, S: Embeds<P>> PartContext<P> for Context<'_, S> {
 
     fn point(&mut self, label: &'static str) {
         Context::point(self, label);
+    }
+
+    fn sometimes(&mut self, name: &'static str, holds: bool) {
+        Context::sometimes(self, name, holds);
+    }
+
+    fn buggify(&mut self, name: &'static str) -> bool {
+        Context::buggify(self, name)
     }
 
     fn work(&mut self, span: Duration) {

@@ -106,6 +106,16 @@ pub trait Protocol: Part {
         None
     }
 
+    /// The conditions that a storm should reach: see [`System::conditions`].
+    fn conditions(_settings: &Self::Settings) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// The points that a storm may turn on: see [`System::buggify_points`].
+    fn buggify_points(_settings: &Self::Settings) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// The request for an operation.
     fn request(sequence: Sequence, op: Op<Self>) -> Self::Message;
 
@@ -182,6 +192,14 @@ impl<P: Protocol> System for Replicated<P> {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings().drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        P::conditions(self.settings())
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        P::buggify_points(self.settings())
     }
 
     fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {

@@ -5,13 +5,13 @@ use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
-use crate::environment;
 use crate::nemesis::{Features, Participants, draw_faults, end_of};
 use crate::plan::{FORMAT, Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
 use crate::scenario::{Repeat, Scenario, TimedFault};
 use crate::workload::{DrawnOperations, Operations, Schedule};
+use crate::{buggify, environment};
 
 /// What a system declares that influences plans.
 struct Declared {
@@ -20,6 +20,7 @@ struct Declared {
     leaders: bool,
     /// Whether its messages have checksums.
     checksums: bool,
+    buggify_points: Vec<&'static str>,
 }
 
 /// Draws a plan for any system with these operations. Equal arguments give equal plans on every platform.
@@ -30,7 +31,7 @@ pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Prob
     draw(
         scenario,
         seed,
-        &Declared { settings: Vec::new(), leaders: true, checksums: false },
+        &Declared { settings: Vec::new(), leaders: true, checksums: false, buggify_points: Vec::new() },
         draw_operations::<O>,
     )
 }
@@ -46,8 +47,12 @@ where
 {
     let roles = system.configured_roles();
     let leaders = roles.is_empty() || roles.contains(&Role::LEADER);
-    let declared =
-        Declared { settings: system.drawn_settings(), leaders, checksums: system.checksum().is_some() };
+    let declared = Declared {
+        settings: system.drawn_settings(),
+        leaders,
+        checksums: system.checksum().is_some(),
+        buggify_points: system.buggify_points(),
+    };
     draw(scenario, seed, &declared, draw_operations::<S::Op>)
 }
 
@@ -97,7 +102,7 @@ fn draw(
     for (fault, count) in changed {
         faults[fault].operations = count;
     }
-    Ok(Plan {
+    let mut plan = Plan {
         format: FORMAT,
         scenario: scenario.name.clone(),
         system: scenario.system.clone(),
@@ -119,7 +124,13 @@ fn draw(
         timeline,
         faults,
         operations,
-    })
+    };
+    if scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty()) {
+        for (point, rate) in buggify::draw(&system.buggify_points, seed) {
+            plan.set_buggify(point, Some(rate));
+        }
+    }
+    Ok(plan)
 }
 
 /// The faults at fixed times. A repeated fault becomes several.

@@ -29,6 +29,8 @@ pub mod topology;
 pub mod plan;
 pub mod operation;
 pub mod trigger;
+mod buggify;
+mod reserved;
 pub mod draw;
 pub mod page;
 pub mod configure;

@@ -39,6 +39,10 @@ impl Display for Page<'_> {
             let heading = if index == 0 { "params" } else { "" };
             writeln!(f, "{heading:<9} {name} = {value}")?;
         }
+        for (index, (point, rate)) in plan.buggify().iter().enumerate() {
+            let heading = if index == 0 { "buggify" } else { "" };
+            writeln!(f, "{heading:<9} {point} at {rate} of its visits")?;
+        }
         if let Some(topology) = &plan.topology {
             regions(topology, f)?;
         }

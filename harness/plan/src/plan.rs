@@ -49,7 +49,8 @@ pub struct Plan {
     pub engine: Option<String>,
     /// Keys all random choices during the run.
     pub seed: Seed,
-    /// The settings of the system, and a reserved entry with the [triggers](crate::trigger) of faults. [`Plan::settings`] leaves that out.
+    /// The settings of the system, and a reserved entry with the [triggers](crate::trigger) of faults and the
+    /// [points that are turned on](Plan::buggify). [`Plan::settings`] leaves that out.
     #[serde(default, skip_serializing_if = "toml::Table::is_empty")]
     pub params: toml::Table,
     /// The nodes and clients.

@@ -15,10 +15,9 @@ use toml::{Table, Value};
 use crate::fault::Fault;
 use crate::plan::{Plan, PlannedFault};
 use crate::problem::Problem;
+use crate::reserved::{self, RESERVED};
 
-/// The entry of `params` that belongs to Stormglass.
-const RESERVED: &str = "stormglass";
-/// The table in it that has the triggers, by the ids of their faults.
+/// The table in the reserved entry that has the triggers, by the ids of their faults.
 const TRIGGERS: &str = "triggers";
 
 /// The event for which a fault waits.
@@ -80,7 +79,7 @@ impl Plan {
     /// The trigger of the fault with this id. `None` if the fault begins at its own time.
     #[must_use]
     pub fn trigger(&self, fault: u64) -> Option<Trigger> {
-        self.params.get(RESERVED)?.get(TRIGGERS)?.get(fault.to_string())?.clone().try_into().ok()
+        reserved::table(&self.params, TRIGGERS)?.get(&fault.to_string())?.clone().try_into().ok()
     }
 
     /// Sets or removes the trigger of the fault with this id.
@@ -88,14 +87,11 @@ impl Plan {
     /// # Panics
     /// If the trigger contains a number that TOML cannot represent.
     pub fn set_trigger(&mut self, fault: u64, trigger: Option<&Trigger>) {
-        let mut reserved = take_table(&mut self.params, RESERVED);
-        let mut triggers = take_table(&mut reserved, TRIGGERS);
-        match trigger.map(|trigger| Value::try_from(trigger).expect("ids are smaller than 2⁶³")) {
-            Some(trigger) => triggers.insert(fault.to_string(), trigger),
-            None => triggers.remove(&fault.to_string()),
-        };
-        put_table(&mut reserved, TRIGGERS, triggers);
-        put_table(&mut self.params, RESERVED, reserved);
+        let trigger = trigger.map(|trigger| Value::try_from(trigger).expect("ids are smaller than 2⁶³"));
+        reserved::change(&mut self.params, TRIGGERS, |triggers| match trigger {
+            Some(trigger) => drop(triggers.insert(fault.to_string(), trigger)),
+            None => drop(triggers.remove(&fault.to_string())),
+        });
     }
 
     /// The settings of the system: `params` without the reserved entry.
@@ -145,18 +141,4 @@ pub fn without_reserved(params: &Table) -> Cow<'_, Table> {
         settings.to_mut().remove(RESERVED);
     }
     settings
-}
-
-fn take_table(outer: &mut Table, key: &str) -> Table {
-    match outer.remove(key) {
-        Some(Value::Table(table)) => table,
-        _ => Table::new(),
-    }
-}
-
-/// An empty table is left out, so that a plan without triggers is equal to one that never had any.
-fn put_table(outer: &mut Table, key: &str, table: Table) {
-    if !table.is_empty() {
-        outer.insert(key.to_owned(), Value::Table(table));
-    }
 }

@@ -146,6 +146,11 @@ pub trait ConfiguredSystem: Send + Sync {
         None
     }
 
+    /// The `buggify` points that plans can turn on with these settings.
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// Whether it promises to recover after faults while `stopped` of `nodes` nodes have stopped permanently.
     fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool;
 

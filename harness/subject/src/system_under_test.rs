@@ -349,6 +349,10 @@ where
         Some(self.system.configured_roles())
     }
 
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.system.buggify_points()
+    }
+
     fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool {
         self.system.recovers_within(nodes, stopped).is_some()
     }

@@ -9,6 +9,7 @@ use crate::clock::LocalClock;
 use crate::context::{Context, Effect};
 use crate::disk::Disk;
 use crate::random::{CausalId, Draws, Purpose, Seed};
+use crate::reach::Reach;
 use crate::system::System;
 use crate::time::{Duration, Time};
 
@@ -20,6 +21,7 @@ pub struct OwnedContext<S: System> {
     disk: Disk,
     effects: Vec<Effect<S>>,
     work: Duration,
+    reach: Reach,
 }
 
 impl<S: System> OwnedContext<S> {
@@ -33,6 +35,7 @@ impl<S: System> OwnedContext<S> {
             disk: Disk::new(),
             effects: Vec::new(),
             work: Duration::ZERO,
+            reach: Reach::default(),
         }
     }
 
@@ -58,6 +61,11 @@ impl<S: System> OwnedContext<S> {
         }
         mem::swap(&mut self.effects, cx.effects);
         mem::swap(&mut self.work, &mut cx.work);
+        if let Some(reach) = &mut cx.reach
+            && !(self.reach.is_empty() && reach.is_empty())
+        {
+            mem::swap(&mut self.reach, reach);
+        }
     }
 
     /// Calls `act` with the context of the current step.
@@ -70,6 +78,7 @@ impl<S: System> OwnedContext<S> {
             disk: &mut self.disk,
             effects: &mut self.effects,
             work: self.work,
+            reach: Some(&mut self.reach),
         };
         let done = act(&mut cx);
         let Context { draws, work, .. } = cx;

@@ -76,6 +76,16 @@ pub trait Application: Clone + Send + Sync + 'static {
         Vec::new()
     }
 
+    /// The names of the conditions that a storm should reach. A sweep names those that no run has reached.
+    fn conditions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
+    /// The names of the `buggify` points that a storm may turn on.
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     /// Checks that the application can run on this cluster with these settings.
     ///
     /// # Errors

@@ -79,6 +79,17 @@ impl<A: Application, Id: Copy> Host<A, Id> {
         let unused = || Draws::new(CausalId::root(Seed(0), Purpose::Node), Purpose::Node);
         self.handle.step(|cx| cx.rng().clone()).unwrap_or_else(unused)
     }
+
+    /// Names a condition that some runs should reach: see [`Context::sometimes`].
+    pub fn sometimes(&self, name: &'static str, holds: bool) {
+        self.handle.shared_run().driver.sometimes(self.handle.index(), name, holds);
+    }
+
+    /// Whether to do something rare now: see [`Context::buggify`].
+    #[must_use]
+    pub fn buggify(&self, name: &'static str) -> bool {
+        self.handle.step(|cx| cx.buggify(name)).unwrap_or(false)
+    }
 }
 
 impl<A: Application> Host<A, NodeId> {

@@ -198,6 +198,13 @@ impl<S: System> HostDriver<S> {
         if self.is_over() { None } else { self.with(|world| world.client_mut(host).map(access)) }
     }
 
+    /// Records whether a condition holds, unless the host is gone or the run is over.
+    pub(crate) fn sometimes(&self, host: usize, name: &str, holds: bool) {
+        if !self.is_over() && !self.is_gone(host) {
+            self.with(|world| world.sometimes(name, holds));
+        }
+    }
+
     /// Whether the node is down or the client is dead.
     #[must_use]
     pub fn is_gone(&self, host: usize) -> bool {

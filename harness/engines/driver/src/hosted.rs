@@ -103,6 +103,14 @@ impl<A: Application> System for Hosted<A> {
         self.0.drawn_settings()
     }
 
+    fn conditions(&self) -> Vec<&'static str> {
+        self.0.conditions()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.0.buggify_points()
+    }
+
     fn roles() -> &'static [Role] {
         A::roles()
     }

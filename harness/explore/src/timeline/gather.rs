@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use stormglass_core::history::OperationId;
+use stormglass_core::reach::FIRED;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
@@ -145,6 +146,9 @@ impl<'g> ViolationContext<'g> {
             Kind::Start if record.at > Time::ZERO => {
                 (address, "restarted".to_owned(), self.is_relevant(record))
             }
+            Kind::Log if record.text.starts_with(FIRED) => {
+                (address, record.text.clone(), self.is_needed_firing(index))
+            }
             Kind::Log => (address, format!("logged {}", record.text), true),
             Kind::Event if is_cause || !self.is_boot(index) => {
                 (address, wording::event(&record.text), is_cause)
@@ -176,6 +180,13 @@ impl<'g> ViolationContext<'g> {
         }
         let text = wording::message(&record.text);
         Some(if is_late { format!("{text}   (sent {} earlier)", took.rounded()) } else { text })
+    }
+
+    /// Whether a `buggify` point fires here for the last time before the violation, or in a step that led to it.
+    fn is_needed_firing(&self, index: usize) -> bool {
+        let mut later = self.records[index + 1..].iter().take_while(|record| record.at <= self.violated_at);
+        self.parents[index].is_some_and(|step| self.path.causes.contains(&step))
+            || !later.any(|record| record.kind == Kind::Log && record.text == self.records[index].text)
     }
 
     /// Whether this is the beginning of a fault that affected no node or client.

@@ -131,6 +131,11 @@ impl<S: System> ExternalWorld<S> {
         self.run.world().is_fault_active(fault)
     }
 
+    /// Records whether a condition holds, as [`Context::sometimes`] does. This is no step, so it has no effect on the run.
+    pub fn sometimes(&mut self, name: &str, holds: bool) {
+        self.run.world_mut().hosts_mut().reach().sometimes(name, holds);
+    }
+
     /// Adds a verdict that the engine has found during the run.
     pub fn report_verdict(&mut self, verdict: Verdict) {
         self.run.report_verdict(verdict);

@@ -41,6 +41,9 @@ impl<S: System> World<S> {
     fn execute_effects_checked(&mut self, host: u32, id: CausalId) {
         let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
+        if self.trace.is_some() {
+            self.record_fired_points(host, id);
+        }
         let crash = self.hosts.crash_position(host, &effects);
         let end = crash.unwrap_or(effects.len());
         let first_undone = effects[end..].iter().find_map(|effect| match effect {

@@ -4,6 +4,7 @@ use stormglass_core::context::Effect;
 use stormglass_core::disk::{Disk, WriteMark};
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
+use stormglass_core::reach::FIRED;
 use stormglass_core::system::System;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_threads::panics;
@@ -11,6 +12,9 @@ use stormglass_threads::panics;
 use super::World;
 use super::effects::Step;
 use crate::trace_buffer::TraceBuffer;
+
+/// The ids of the records of fired points are the children of their step from this one on. No step has so many effects.
+const FIRED_POINTS: u64 = 1 << 48;
 
 impl<S: System> World<S> {
     /// Adds a record to the trace. `record` runs only if there is a trace.
@@ -65,12 +69,23 @@ impl<S: System> World<S> {
         }
     }
 
+    /// Records the `buggify` points that have fired in a step.
+    #[cold]
+    #[inline(never)]
+    pub(super) fn record_fired_points(&mut self, host: u32, step: CausalId) {
+        for (index, point) in (0..).zip(self.hosts.reach().take_fired()) {
+            let id = step.child(FIRED_POINTS + index);
+            self.record(|world| world.host_record(host, Kind::Log, id, step, format!("{FIRED}{point}")));
+        }
+    }
+
     /// Records the effects of a step that has panicked. They are never executed.
     #[cold]
     pub(super) fn record_unfinished_step(&mut self) {
         let effects = std::mem::take(&mut self.effects);
         let Some((address, id)) = self.trace.as_deref().and_then(TraceBuffer::step) else { return };
         let step = Step { host: self.index_of(address), address, id };
+        self.record_fired_points(step.host, id);
         for (index, effect) in effects.iter().enumerate() {
             self.record_effect(&step, id.child(index as u64), effect);
         }

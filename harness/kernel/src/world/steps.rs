@@ -165,6 +165,8 @@ impl<S: System> World<S> {
         }
         if !self.effects.is_empty() {
             self.execute_effects(host, id);
+        } else if self.trace.is_some() {
+            self.record_fired_points(host, id);
         }
     }
 
@@ -183,6 +185,8 @@ impl<S: System> World<S> {
         }
         if !self.effects.is_empty() {
             self.execute_effects(host, id);
+        } else if self.trace.is_some() {
+            self.record_fired_points(host, id);
         }
     }
 

@@ -9,6 +9,7 @@ mod members;
 mod narrow;
 mod noise;
 mod operations;
+mod points;
 mod start_times;
 mod thin;
 mod values;
@@ -41,9 +42,10 @@ pub(super) enum OtherSeeds {
 }
 
 /// The passes that remove something.
-pub(super) const REMOVING: [(OtherSeeds, Pass); 7] = [
+pub(super) const REMOVING: [(OtherSeeds, Pass); 8] = [
     (OtherSeeds::Later, cut),
     (OtherSeeds::Always, window),
+    (OtherSeeds::Later, points::turn_off),
     (OtherSeeds::Later, faults),
     (OtherSeeds::Never, start_times),
     (OtherSeeds::Later, operations),

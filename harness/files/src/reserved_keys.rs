@@ -1,6 +1,10 @@
-//! The triggers of a saved plan. The file has each in the line of its fault, so a program that does not know triggers rejects it.
+//! The keys of a saved plan that [`Plan`] has no field for: the trigger in the line of a fault, and `buggify`. A program that does not know
+//! them rejects the file.
+
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::random::Ratio;
 use stormglass_core::time::Time;
 use stormglass_plan::fault::Fault;
 use stormglass_plan::plan::{Plan, PlannedFault};
@@ -33,16 +37,22 @@ impl<'p> FaultLine<'p> {
 }
 
 impl Source {
-    /// Reads a plan with its triggers. Its operations have no type yet.
+    /// Reads a plan with these keys. Its operations have no type yet.
     pub(crate) fn parse_plan(&self) -> Result<Plan, Diagnostics> {
         let diagnose = |error| self.parse_error(&error);
         let mut document = DeTable::parse(&self.text).map_err(diagnose)?;
         let triggers = take_triggers(document.get_mut());
+        let points = document.get_mut().remove("buggify");
         let mut plan = Plan::deserialize(Deserializer::from(document)).map_err(diagnose)?;
         check_unreserved(&plan.params).map_err(|problem| self.diagnose(&problem))?;
         for (index, trigger) in triggers {
             let trigger = Trigger::deserialize(ValueDeserializer::from(trigger)).map_err(diagnose)?;
             plan.set_trigger(plan.faults[index].id, Some(&trigger));
+        }
+        if let Some(points) = points {
+            let points =
+                BTreeMap::<String, Ratio>::deserialize(ValueDeserializer::from(points)).map_err(diagnose)?;
+            points.into_iter().for_each(|(point, rate)| plan.set_buggify(&point, Some(rate)));
         }
         Ok(plan)
     }
