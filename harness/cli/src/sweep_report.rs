@@ -2,6 +2,8 @@
 
 mod drill;
 mod failures;
+#[cfg(feature = "report")]
+mod overview;
 #[cfg(feature = "fleet")]
 mod recorded;
 mod result;
@@ -39,7 +41,7 @@ pub(crate) struct ReportOptions {
     /// The output format
     #[arg(long, value_enum, default_value_t)]
     pub(crate) format: ReportFormat,
-    /// Also write an HTML page with a space-time diagram for each kind of failure into this folder
+    /// Also write HTML pages into this folder: an overview, and a space-time diagram for each kind of failure
     #[arg(long, value_name = "FOLDER")]
     pub(crate) html: Option<PathBuf>,
     /// Show failures as they were found, without minimizing them
@@ -137,10 +139,31 @@ impl SweepReport<'_> {
             log: self.log,
             html: html.as_deref(),
             minimized: BTreeMap::new(),
+            written: BTreeMap::new(),
         };
-        let Some(write) = self.options.writer()? else {
-            return self.print_text(side_failures, results, &mut pages, out);
-        };
+        let writer = self.options.writer()?;
+        match writer {
+            Some(write) => self.print_for_programs(write, (results, side_failures), &mut pages, out)?,
+            None => self.print_text(side_failures, results, &mut pages, out)?,
+        }
+        let totals = self.totals(results, side_failures);
+        #[cfg(feature = "report")]
+        if let Some(folder) = html {
+            let file = overview::write(folder, &totals, (results, side_failures), &pages)?;
+            if writer.is_none() {
+                print(out, &format!("\n overview {}", file.display()))?;
+            }
+        }
+        if writer.is_none() { print(out, &format!("\n{totals}")) } else { Ok(()) }
+    }
+
+    fn print_for_programs(
+        &self,
+        write: Writer,
+        (results, side_failures): (&[SweepResult], &[SideFailure]),
+        pages: &mut FailurePages<'_>,
+        out: &mut dyn Write,
+    ) -> Result<(), UsageError> {
         let results = results.iter().map(|result| pages.scenario_result(result));
         let results = results.chain(side_failures.iter().map(|failure| Ok(failure.result())));
         let tally = &Tally::default();
@@ -181,11 +204,15 @@ impl SweepReport<'_> {
             summary::print_example(results, pages, out)?;
             drill::print_drill(self.app, results, out)?;
         }
-        summary::print_side_failures(side_failures, out)?;
-        summary::print_totals(results, side_failures, &self.omissions(results), out)?;
-        let Some(scenarios) = self.stopped else { return Ok(()) };
+        summary::print_side_failures(side_failures, out)
+    }
+
+    /// How much ran, whether everything was as expected, and whether the sweep was stopped.
+    fn totals(&self, results: &[SweepResult], side_failures: &[SideFailure]) -> String {
+        let totals = summary::totals(results, side_failures, &self.omissions(results));
+        let Some(scenarios) = self.stopped else { return totals };
         let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
         let left = scenarios - results.len();
-        print(out, &format!("stopped after {runs} runs; {left} of {scenarios} scenarios were not started"))
+        format!("{totals}\nstopped after {runs} runs; {left} of {scenarios} scenarios were not started")
     }
 }

@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::Figure;
+use stormglass_core::reach::Reach;
 use stormglass_explore::report::TARGETS;
 use stormglass_plan::scenario::Scenario;
 
 use crate::figures::Figures;
 use crate::table::filled_columns;
+
+pub(crate) const HEADINGS: [&str; 5] = ["check", "cases", "judged", "excused", ""];
 
 /// The cases of all checks. Runs carry them as figures, so that sweeps add them up.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -28,10 +31,10 @@ struct Counts {
     excused: u64,
 }
 
-/// Whether a figure is a measurement, and not a count of the cases of a check.
+/// Whether a figure is a measurement, and not a count of the cases of a check or of what a run has reached.
 #[must_use]
 pub fn is_measurement(name: &str) -> bool {
-    Coverage::in_figure(name).is_none()
+    Coverage::in_figure(name).is_none() && Reach::in_figure(name).is_none()
 }
 
 impl Checked {
@@ -143,11 +146,11 @@ impl Checked {
     /// A table with a row for each check and kind of cases.
     #[must_use]
     pub fn table(&self) -> String {
-        filled_columns(&["check", "cases", "judged", "excused", ""], &self.rows())
+        filled_columns(&HEADINGS, &self.rows())
     }
 
     /// The cells of this table.
-    fn rows(&self) -> Vec<Vec<String>> {
+    pub(crate) fn rows(&self) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
         for (check, kinds) in &self.checks {
             for (of, &Counts { judged, excused }) in kinds {

@@ -12,6 +12,9 @@ pub mod figures;
 pub mod snapshot;
 #[cfg(feature = "html")]
 pub mod page;
+#[cfg(feature = "html")]
+pub mod overview;
+pub mod reach;
 pub mod result;
 pub mod summary;
 pub mod sweeps;

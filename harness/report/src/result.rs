@@ -15,6 +15,7 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use crate::availability::AvailabilitySummary;
 use crate::coverage::Checked;
 use crate::figures::Figures;
+use crate::reach::Reached;
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default)]
@@ -142,6 +143,23 @@ impl Tally {
             .iter()
             .filter(|(_, (_, effect))| effect.spared > 0 && Effect { spared: 0, ..*effect }.is_none());
         spared.map(|(&kind, &(faults, _))| (kind, faults))
+    }
+
+    /// A sentence for each fault or `buggify` point that tested less than it seems to.
+    #[must_use]
+    pub fn warnings(&self, scenario: &Scenario) -> Vec<String> {
+        let mut warnings = self.checked().warnings();
+        let spared: Vec<&str> = self.always_spared().map(|(kind, _)| kind.name()).collect();
+        if !spared.is_empty() {
+            warnings.push(format!("the `budget` spared every node from {}", spared.join(", ")));
+        }
+        for (kind, faults) in self.without_effect() {
+            let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
+            let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
+            warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));
+        }
+        warnings.extend(Reached::of(scenario, self).warnings());
+        warnings
     }
 
     /// What each check has judged and excused.

@@ -11,6 +11,8 @@ use crate::result::{Outcome, Tally};
 
 pub use crate::compat::table::*;
 
+pub(crate) const FAULT_HEADINGS: [&str; 4] = ["fault", "times", "operations during it", "effect"];
+
 /// The results of several scenarios, one row for each.
 #[must_use]
 pub fn results_table<'r>(results: impl IntoIterator<Item = (&'r Scenario, &'r Tally)>) -> String {
@@ -97,10 +99,14 @@ fn found_by(tally: &Tally) -> String {
 /// The effects of all faults of a sweep, one row for each kind.
 #[must_use]
 pub fn fault_table(tally: &Tally) -> String {
-    let rows = tally.effects.iter().map(|(kind, (faults, effect))| {
+    columns(FAULT_HEADINGS, fault_rows(tally))
+}
+
+/// The cells of this table.
+pub(crate) fn fault_rows(tally: &Tally) -> impl Iterator<Item = [String; 4]> {
+    tally.effects.iter().map(|(kind, (faults, effect))| {
         [kind.name().to_owned(), faults.to_string(), effect.overlapped.to_string(), effect.to_string()]
-    });
-    columns(["fault", "times", "operations during it", "effect"], rows)
+    })
 }
 
 /// A table with headings and aligned columns.

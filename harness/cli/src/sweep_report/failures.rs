@@ -1,8 +1,9 @@
 //! The pages of failures. The first failure of each kind is minimized.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use stormglass_core::random::Seed;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, Minimized, with_timeline};
@@ -32,6 +33,8 @@ pub(super) struct FailurePages<'a> {
     pub(super) html: Option<&'a Path>,
     /// The scenario and seed that show each minimized kind of failure.
     pub(super) minimized: BTreeMap<FailureKind, String>,
+    /// The HTML pages that have been written, by scenario and seed.
+    pub(super) written: BTreeMap<(String, Seed), PathBuf>,
 }
 
 impl FailurePages<'_> {
@@ -106,6 +109,13 @@ impl FailurePages<'_> {
         })
     }
 
+    /// The name of the HTML page of a run, if it has been written.
+    #[cfg(feature = "report")]
+    pub(super) fn file_name(&self, result: &SweepResult, seed: Seed) -> Option<String> {
+        let file = self.written.get(&(result.scenario.name.clone(), seed))?;
+        Some(file.file_name()?.to_string_lossy().into_owned())
+    }
+
     fn case(&self, scenario: &Scenario) -> Option<Box<dyn Case>> {
         let case = self.app.registry.get(&scenario.system)?.case(scenario).ok()?;
         Some(match self.log {
@@ -125,7 +135,7 @@ impl FailurePages<'_> {
 
     /// Writes the HTML page of a failure, and returns its path.
     fn write_html(
-        &self,
+        &mut self,
         result: &SweepResult,
         failure: &Failure<'_>,
         folder: &Path,
@@ -135,6 +145,7 @@ impl FailurePages<'_> {
         let case = subject.case(scenario).map_err(|problem| UsageError::new(problem.to_string()))?;
         let file = html_page::file_in(folder, &scenario.name, failure.report.seed);
         files::replace(&file, |out| html_page::write(self.app, &*case, failure, self.jobs, out))?;
+        self.written.insert((scenario.name.clone(), failure.report.seed), file.clone());
         Ok(file.display().to_string())
     }
 }

@@ -84,7 +84,7 @@ impl SweepReport<'_> {
             print(out, &format!("\n{}", failure.page))?;
         }
         print(out, &format!("\n{origin}"))?;
-        summary::print_totals(results, side_failures, &self.omissions(results), out)
+        print(out, &format!("\n{}", summary::totals(results, side_failures, &self.omissions(results))))
     }
 
     fn recorded_failure<'r>(

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::reach::Reached;
 use stormglass_report::table::{fault_table, long_time};
 use stormglass_report::{Outcome, columns, results_table};
 
@@ -78,25 +79,19 @@ pub(super) fn print_scenarios(
         if tally.settled() {
             continue;
         }
-        let (checked, spared) = (tally.checked(), tally.always_spared());
+        let (checked, reached) = (tally.checked(), Reached::of(scenario, tally));
         if results.len() == 1 && !checked.is_empty() {
             print(out, &format!("\nchecks of {name}\n{}", checked.table()))?;
         } else if !checked.idle().is_empty() {
             print(out, &format!("judged nothing in {name}: {}", checked.idle().join(", ")))?;
         }
-        let spared: Vec<&str> = spared.map(|(kind, _)| kind.name()).collect();
-        let spared = (!spared.is_empty())
-            .then(|| format!("the `budget` spared every node from {}", spared.join(", ")));
-        for warning in checked.warnings().into_iter().chain(spared) {
-            print(out, &format!("warning: {name}: {warning}"))?;
+        if results.len() == 1 && !reached.is_empty() {
+            print(out, &format!("\nreach of {name}\n{}", reached.table()))?;
+        } else if scenario.nemesis.is_some() && !reached.never().is_empty() {
+            print(out, &format!("never reached in {name}: {}", reached.never().join("; ")))?;
         }
-        for (kind, faults) in tally.without_effect() {
-            let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
-            let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
-            print(
-                out,
-                &format!("warning: {name}: {kind} was injected {times} and never had an effect{needs}"),
-            )?;
+        for warning in tally.warnings(scenario) {
+            print(out, &format!("warning: {name}: {warning}"))?;
         }
     }
     Ok(())
@@ -180,18 +175,13 @@ pub(super) fn print_side_failures(failures: &[SideFailure], out: &mut dyn Write)
     failures.try_for_each(|failure| print(out, &format!("\n{}", failure.page)))
 }
 
-/// Prints how much ran, and whether everything was as expected.
-pub(super) fn print_totals(
-    results: &[SweepResult],
-    side_failures: &[SideFailure],
-    omissions: &[String],
-    out: &mut dyn Write,
-) -> Result<(), UsageError> {
+/// How much ran, and whether everything was as expected.
+pub(super) fn totals(results: &[SweepResult], side_failures: &[SideFailure], omissions: &[String]) -> String {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
     let time = results.iter().fold(Duration::ZERO, |sum, result| sum + result.tally.virtual_time);
     let scenarios = count(results.len(), "scenario");
     let runs = count(runs as usize, "run");
-    let mut totals = format!("\n{scenarios}, {runs}, {} of virtual time", long_time(time));
+    let mut totals = format!("{scenarios}, {runs}, {} of virtual time", long_time(time));
     let planted: Vec<_> = results.iter().filter(|result| result.scenario.must_find_bug()).collect();
     if !planted.is_empty() {
         let found = planted.iter().filter(|result| result.outcome() == Outcome::Found).count();
@@ -214,5 +204,5 @@ pub(super) fn print_totals(
         }
     }
     totals.extend(omissions.iter().map(|omission| format!("; {omission}")));
-    print(out, &totals)
+    totals
 }

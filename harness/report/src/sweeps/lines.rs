@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
+use crate::reach::Reached;
 use crate::result::Outcome;
 use crate::summary::Summary;
 
@@ -13,6 +14,7 @@ use crate::summary::Summary;
 pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
     let lines = results.iter().map(|result| {
         let checks = result.tally.checked();
+        let reached = Reached::of(result.scenario, result.tally);
         let line = Line {
             scenario: &result.scenario.name,
             system: &result.scenario.system,
@@ -28,6 +30,8 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             checks: &checks,
             judged_nothing: checks.idle(),
             not_injected: checks.not_injected(),
+            never_reached: reached.never(),
+            reached,
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
             failures: result.failures.iter().map(failure).collect(),
         };
@@ -58,6 +62,10 @@ struct Line<'r> {
     /// The written faults that never hit anything.
     #[serde(rename = "not-injected")]
     not_injected: Vec<&'r str>,
+    /// For each condition and `buggify` point, the number of runs that reached it.
+    reached: Reached,
+    #[serde(rename = "never-reached")]
+    never_reached: Vec<String>,
     /// The same as `virtual-time`, for older scripts.
     #[serde(rename = "virtual-seconds")]
     virtual_seconds: f64,

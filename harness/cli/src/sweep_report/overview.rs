@@ -1,0 +1,43 @@
+//! The HTML page with the overview of a sweep.
+
+use std::path::{Path, PathBuf};
+
+use stormglass_report::overview::{Overview, Sweep};
+
+use super::failures::FailurePages;
+use super::result::SweepResult;
+use crate::exit::UsageError;
+use crate::files;
+use crate::side_failure::SideFailure;
+
+/// The name of the page. That of a failure always ends with its seed.
+const FILE: &str = "overview.html";
+
+/// Writes the overview into the folder that has the pages of the failures, and returns its path.
+///
+/// # Errors
+/// If it cannot be written.
+pub(super) fn write(
+    folder: &Path,
+    totals: &str,
+    (results, side_failures): (&[SweepResult], &[SideFailure]),
+    pages: &FailurePages<'_>,
+) -> Result<PathBuf, UsageError> {
+    let mut overview = Overview::new(totals);
+    side_failures.iter().for_each(|failure| overview.add_problem(&failure.page));
+    for result in results {
+        let mut sweep = Sweep::new(&result.scenario, &result.tally);
+        let failures = result.failures().into_iter().map(|failure| failure.report);
+        for report in failures.chain(&result.tally.found) {
+            let replay = pages.app.line(&format!("replay {} --seed {}", result.called, report.seed));
+            sweep.add_failure(report.seed, &report.verdict, replay, pages.file_name(result, report.seed));
+        }
+        overview.add(sweep);
+    }
+    let (file, html) = (folder.join(FILE), overview.html());
+    files::replace(&file, |out| {
+        out.write_all(html.as_bytes())
+            .map_err(|error| UsageError::new(format!("the overview cannot be written: {error}")))
+    })?;
+    Ok(file)
+}

@@ -1,0 +1,137 @@
+//! The overview of a sweep as one HTML file: verdicts, reach, what each check judged, the effects of faults, and links to failures.
+
+use askama::Template;
+use stormglass_core::random::Seed;
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::scenario::Scenario;
+
+use crate::reach::{self, Reached};
+use crate::result::{Outcome, Tally};
+use crate::{coverage, table};
+
+/// The page while it is put together. It needs no network.
+#[derive(Debug, Template)]
+#[template(path = "overview.html")]
+pub struct Overview {
+    totals: String,
+    /// Failures that belong to no sweep, each as a text page.
+    problems: Vec<String>,
+    sweeps: Vec<Sweep>,
+    style: &'static str,
+}
+
+/// The part of the page about one scenario.
+#[derive(Debug)]
+pub struct Sweep {
+    name: String,
+    about: String,
+    result: String,
+    /// The class of the result in the style sheet.
+    class: &'static str,
+    /// The numbers of runs that were ok, violated and unknown.
+    verdicts: [u64; 3],
+    /// The number of conditions and points that were never reached, and of all.
+    reach: (usize, usize),
+    warnings: Vec<String>,
+    failures: Vec<Failure>,
+    tables: Vec<Table>,
+}
+
+#[derive(Debug)]
+struct Failure {
+    seed: Seed,
+    verdict: String,
+    replay: String,
+    /// The name of its page, which is in the same folder.
+    file: Option<String>,
+}
+
+#[derive(Debug)]
+struct Table {
+    title: &'static str,
+    headings: &'static [&'static str],
+    rows: Vec<Vec<String>>,
+}
+
+impl Overview {
+    /// A page with this sentence about the whole sweep.
+    #[must_use]
+    pub fn new(totals: &str) -> Overview {
+        let style = concat!(
+            include_str!("../page/page.css"),
+            include_str!("../page/comparison.css"),
+            include_str!("../page/overview.css")
+        );
+        Overview { totals: totals.to_owned(), problems: Vec::new(), sweeps: Vec::new(), style }
+    }
+
+    /// Adds the text page of a failure that belongs to no sweep, such as that of a kept plan.
+    pub fn add_problem(&mut self, page: &str) {
+        self.problems.push(page.to_owned());
+    }
+
+    /// Adds a scenario.
+    pub fn add(&mut self, sweep: Sweep) {
+        self.sweeps.push(sweep);
+    }
+
+    /// The page. Scenarios that need attention come first.
+    #[must_use]
+    #[expect(clippy::missing_panics_doc, reason = "writing to a string cannot fail")]
+    pub fn html(mut self) -> String {
+        self.sweeps
+            .sort_by_key(|sweep| ["bad", "lost", "good"].iter().position(|class| *class == sweep.class));
+        self.render().expect("writing to a string cannot fail")
+    }
+}
+
+impl Sweep {
+    /// The results of a scenario, without its failures.
+    #[must_use]
+    pub fn new(scenario: &Scenario, tally: &Tally) -> Sweep {
+        let (checked, reached) = (tally.checked(), Reached::of(scenario, tally));
+        let is_complete =
+            checked.omissions().is_empty() && (scenario.alerts.is_none() || tally.alerts_checked > 0);
+        let class = match tally.outcome(scenario) {
+            Outcome::Found => "good",
+            Outcome::Ok if is_complete => "good",
+            Outcome::Ok | Outcome::Unknown => "lost",
+            Outcome::NotFound | Outcome::Violated => "bad",
+        };
+        let conditions = reached.rows();
+        let reach = (reached.never().len(), conditions.len());
+        let mut tables = vec![
+            Table { title: "Reach", headings: &reach::HEADINGS, rows: conditions },
+            Table { title: "Checks", headings: &coverage::HEADINGS, rows: checked.rows() },
+            Table {
+                title: "Faults",
+                headings: &table::FAULT_HEADINGS,
+                rows: table::fault_rows(tally).map(Vec::from).collect(),
+            },
+        ];
+        tables.retain(|table| !table.rows.is_empty());
+        Sweep {
+            name: scenario.name.clone(),
+            about: scenario.about.clone(),
+            result: table::result(scenario, tally),
+            class,
+            verdicts: [tally.ok, tally.violated, tally.unknown],
+            reach,
+            warnings: if tally.settled() { Vec::new() } else { tally.warnings(scenario) },
+            failures: Vec::new(),
+            tables,
+        }
+    }
+
+    /// Adds a failing run with the command that replays it. `file` is the name of its page in the same folder, if it has one.
+    pub fn add_failure(&mut self, seed: Seed, verdict: &Verdict, replay: String, file: Option<String>) {
+        self.failures.push(Failure { seed, verdict: verdict.to_string(), replay, file });
+    }
+}
+
+impl Table {
+    /// Whether a cell says that something was not tested.
+    fn is_warning(cell: &str) -> bool {
+        ["NEVER ", "NOT ", "judged nothing", "no effect"].iter().any(|start| cell.starts_with(start))
+    }
+}

@@ -1,0 +1,81 @@
+//! Which conditions the runs of a sweep have reached, and which `buggify` points have fired.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use stormglass_core::reach::{Reach, Subject};
+use stormglass_plan::scenario::Scenario;
+
+use crate::result::Tally;
+use crate::table::filled_columns;
+
+pub(crate) const HEADINGS: [&str; 3] = ["condition", "runs", ""];
+
+/// For each condition and point, the number of runs that reached it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Reached {
+    conditions: BTreeMap<String, u64>,
+    points: BTreeMap<String, u64>,
+    unlisted_points: Vec<String>,
+}
+
+impl Reached {
+    /// The counts of a sweep. Only a nemesis turns points on, so a scenario without one has none.
+    #[must_use]
+    pub fn of(scenario: &Scenario, tally: &Tally) -> Reached {
+        let mut reached = Reached::default();
+        for (figure, statistics) in &tally.figures.0 {
+            let runs = statistics.total().round() as u64;
+            match Reach::in_figure(figure) {
+                Some((Subject::Condition, name)) => drop(reached.conditions.insert(name.to_owned(), runs)),
+                _ if scenario.nemesis.is_none() => {}
+                Some((Subject::Point, name)) => drop(reached.points.insert(name.to_owned(), runs)),
+                Some((_, name)) => reached.unlisted_points.push(name.to_owned()),
+                None => {}
+            }
+        }
+        reached
+    }
+
+    /// Whether the system has neither conditions nor points.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.counts().next().is_none()
+    }
+
+    /// The conditions that no run has reached, and the points that never fired.
+    #[must_use]
+    pub fn never(&self) -> Vec<String> {
+        self.counts().filter(|&(_, runs)| runs == 0).map(|(name, _)| name).collect()
+    }
+
+    /// A sentence for each point that cannot fire.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<String> {
+        let warning =
+            |point| format!("the point `{point}` never fires, because `buggify_points` does not list it");
+        self.unlisted_points.iter().map(warning).collect()
+    }
+
+    /// A table with a row for each condition and point, the rarest first.
+    #[must_use]
+    pub fn table(&self) -> String {
+        filled_columns(&HEADINGS, &self.rows())
+    }
+
+    /// The cells of this table.
+    pub(crate) fn rows(&self) -> Vec<Vec<String>> {
+        let mut counts: Vec<(String, u64)> = self.counts().collect();
+        counts.sort_by_key(|&(_, runs)| runs);
+        let note = |runs| if runs == 0 { "NEVER reached" } else { "" };
+        counts.into_iter().map(|(name, runs)| vec![name, runs.to_string(), note(runs).to_owned()]).collect()
+    }
+
+    fn counts(&self) -> impl Iterator<Item = (String, u64)> {
+        let conditions = self.conditions.iter().map(|(name, &runs)| (name.clone(), runs));
+        let points = self.points.iter().map(|(name, &runs)| (name, runs));
+        let points = points.chain(self.unlisted_points.iter().map(|name| (name, 0)));
+        conditions.chain(points.map(|(name, runs)| (format!("the point {name} fires"), runs)))
+    }
+}
