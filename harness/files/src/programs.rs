@@ -128,6 +128,9 @@ pub struct Program {
     /// Patterns of log lines that are a violation, unless a fault of the node's disk explains them.
     #[serde(default)]
     pub never: Vec<String>,
+    /// Patterns of log lines that some runs should have. A sweep counts these runs, and names the patterns that never matched.
+    #[serde(default)]
+    pub sometimes: Vec<String>,
     /// Texts with an item for each node of the group, for use as placeholders: `peers = "{name}=http://{ip}:2380"`.
     #[serde(default)]
     pub lists: BTreeMap<String, TextOr<List>>,

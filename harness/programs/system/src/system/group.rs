@@ -26,6 +26,8 @@ pub(super) struct Group {
     pub(super) ready: Option<Pattern>,
     pub(super) roles: Vec<(Role, Pattern)>,
     pub(super) never: Vec<Pattern>,
+    /// The patterns that some runs should log, each with the name of its condition.
+    pub(super) sometimes: Vec<(&'static str, Pattern)>,
     pub(super) lists: BTreeMap<String, List>,
     pub(super) restart_after: Duration,
 }
@@ -77,6 +79,8 @@ impl Group {
                 &path,
             )?);
         }
+        let sometimes = Pattern::all(&settings.sometimes, &format!("{path}.sometimes"))?.into_iter();
+        let sometimes = sometimes.map(|pattern| (interned(&format!("{name} logs `{pattern}`")), pattern));
         Ok(Group {
             name: interned(name),
             nodes: settings.nodes.clone(),
@@ -88,6 +92,7 @@ impl Group {
                 .transpose()?,
             roles,
             never: Pattern::all(&settings.never, &format!("{path}.never"))?,
+            sometimes: sometimes.collect(),
             lists,
             restart_after: settings.restart_after,
         })

@@ -212,6 +212,9 @@ impl ProgramNode {
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
         let is_ready =
             is_running && !life.is_ready && group.ready.as_ref().is_some_and(|ready| ready.matches(&line));
+        for (condition, pattern) in &group.sometimes {
+            cx.sometimes(condition, pattern.matches(&line));
+        }
         self.computer.log(line, cx);
         forbidden.into_iter().for_each(|event| cx.emit(event));
         if let Some(&(role, _)) = role.filter(|(role, _)| *role != life.role) {

@@ -170,6 +170,10 @@ impl System for Programs {
             || matches!(message, Message::Maelstrom(_))
     }
 
+    fn conditions(&self) -> Vec<&'static str> {
+        self.groups.iter().flat_map(|group| &group.sometimes).map(|&(condition, _)| condition).collect()
+    }
+
     fn configured_roles(&self) -> Vec<Role> {
         let mut roles: Vec<Role> =
             self.groups.iter().flat_map(Group::all_roles).chain([Role::STOPPED]).collect();

@@ -98,3 +98,18 @@ fn a_saved_plan_repeats_its_run_and_says_which_files_have_changed() {
     );
     assert!(warning.contains("server had "), "{warning}");
 }
+
+#[test]
+fn a_pattern_is_reached_if_a_line_of_the_log_matches_it() {
+    let command = "command = ['/bin/sh', '-c', 'echo sent snapshot 7; sleep 99']";
+    let reached = |patterns: &str| {
+        let report = run(&format!("program.db = {{ nodes = 2, {command}, sometimes = [{patterns}] }}"));
+        let figures = report.figures.into_iter().filter(|figure| figure.name.starts_with("sometimes"));
+        (report.digest, figures.map(|figure| format!("{} {}", figure.name, figure.value)).collect::<Vec<_>>())
+    };
+    let (digest, figures) = reached("'snapshot [0-9]', 'compacted'");
+    let expected =
+        ["sometimes: db logs `snapshot [0-9]` reached 1", "sometimes: db logs `compacted` reached 0"];
+    assert_eq!(figures, expected);
+    assert_eq!(reached(""), (digest, Vec::new()));
+}
