@@ -42,6 +42,7 @@ mod replica;
 mod sequencer;
 mod delivery;
 mod view_change;
+mod conditions;
 mod bugs;
 mod monitors;
 

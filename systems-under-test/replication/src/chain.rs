@@ -45,6 +45,7 @@ mod master;
 mod replica;
 mod propagation;
 mod requests;
+mod conditions;
 mod bugs;
 mod monitors;
 

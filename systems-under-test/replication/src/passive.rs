@@ -52,6 +52,7 @@ mod primary;
 mod in_sync;
 mod stream;
 mod backup;
+mod conditions;
 mod bugs;
 mod monitors;
 

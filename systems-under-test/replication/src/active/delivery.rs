@@ -9,7 +9,7 @@ use stormglass_kit::{Command, Digest, Embeds, Index, Sequence, StateMachine, Ten
 
 use super::replica::{Replica, Status};
 use super::view_change::Suspicion;
-use super::{Active, ActiveBug, Event, Message};
+use super::{Active, ActiveBug, Event, Message, conditions};
 use crate::common::{Change, Transfer};
 
 /// A reply that waits until its entry is durable.
@@ -73,6 +73,8 @@ impl<M: StateMachine> Replica<M> {
         }
         self.tentative = stable.clone();
         cx.emit(S::event(Event::Restored { stable: stable.applied }));
+        cx.sometimes(conditions::ROLLED_BACK, change == Change::Rewound);
+        cx.sometimes(conditions::SNAPSHOT_INSTALLED, change == Change::Installed);
         cx.point("restored");
         Ok(())
     }
@@ -88,6 +90,9 @@ impl<M: StateMachine> Replica<M> {
                 && index > self.store.committed.applied
                 && log.term_at(index) == Some(self.view())
             {
+                if !self.tentative.state.executed() {
+                    cx.sometimes(conditions::RETRY_FROM_SESSION, true);
+                }
                 if self.setup.has(ActiveBug::RetryExecutedAgain) && !self.tentative.state.executed() {
                     ret = self.tentative.state.apply_again(op);
                 }

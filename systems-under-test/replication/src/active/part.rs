@@ -6,7 +6,7 @@ use stormglass_kit::{Boot, Embeds, Group, Part, Protocol, Response, Sequence, Se
 use super::message::{Message, MessageOf};
 use super::replica::Replica;
 use super::view_change::MAX_WAIT_FACTOR;
-use super::{ActiveBug, Event, Settings, monitors};
+use super::{ActiveBug, Event, Settings, conditions, monitors};
 use crate::common::Timer;
 
 /// The settings, and the planted bug.
@@ -107,6 +107,10 @@ impl<M: StateMachine> Protocol for Active<M> {
     fn recovers_within(settings: &Settings, nodes: usize, stopped: usize) -> Option<Duration> {
         let views = settings.view_timeout * MAX_WAIT_FACTOR * (stopped as u64 + 2);
         (stopped * 2 < nodes).then_some(views + settings.client_deadline)
+    }
+
+    fn conditions(_settings: &Settings) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {

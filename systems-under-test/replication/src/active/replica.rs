@@ -9,7 +9,7 @@ use super::message::MessageOf;
 use super::part::ActiveSetup;
 use super::sequencer::Sequencer;
 use super::view_change::{Suspicion, ViewChange};
-use super::{Active, ActiveBug, Event, Message};
+use super::{Active, ActiveBug, Event, Message, conditions};
 use crate::common::{Epoch, Execution, Storage, Store, Timer};
 
 /// A replica that has read its disk.
@@ -104,6 +104,7 @@ impl<M: StateMachine> Replica<M> {
             _ => false,
         };
         if view < self.view() && !unchecked {
+            cx.sometimes(conditions::OLD_VIEW_IGNORED, matches!(message, Message::Order { .. }));
             return;
         }
         match message {

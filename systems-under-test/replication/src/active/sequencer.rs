@@ -6,7 +6,7 @@ use stormglass_kit::{Command, Contacts, Embeds, Index, Sequence, StateMachine};
 
 use super::replica::{Replica, Status};
 use super::view_change::{MAX_WAIT_FACTOR, Suspicion};
-use super::{Active, ActiveBug, Event, Message};
+use super::{Active, ActiveBug, Event, Message, conditions};
 use crate::common::{Entry, Progress, Stream};
 
 /// The state that only the sequencer needs. It is new in every view.
@@ -108,6 +108,7 @@ impl<M: StateMachine> Replica<M> {
             > self.setup.settings.view_timeout * MAX_WAIT_FACTOR
         {
             self.status = Status::Waiting;
+            cx.sometimes(conditions::SEQUENCER_RESIGNED, true);
             return cx.emit(S::event(Event::Resigned { view: self.view() }));
         }
         self.send_orders(|_, _| true, cx);

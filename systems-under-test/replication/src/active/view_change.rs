@@ -8,7 +8,7 @@ use stormglass_kit::monitors::Claim;
 use stormglass_kit::{Embeds, Index, StateMachine, Votes};
 
 use super::replica::{Replica, Status};
-use super::{Active, ActiveBug, Event, Message};
+use super::{Active, ActiveBug, Event, Message, conditions};
 use crate::common::{Epoch, Position, Transfer};
 
 /// Each view that does not start gets more time than the one before. This is the maximum factor.
@@ -76,6 +76,7 @@ impl<M: StateMachine> Replica<M> {
             return;
         };
         *reported = true;
+        cx.sometimes(conditions::SECOND_VIEW_CHANGE, self.suspicion.views > 1);
         let (view, last) = (self.view(), self.store.log().last());
         cx.emit(S::event(Event::Claimed(Claim::Promised(view.0))));
         for peer in self.peers() {
@@ -127,10 +128,11 @@ impl<M: StateMachine> Replica<M> {
         transfer: Transfer<M::Command>,
         cx: &mut Context<'_, S>,
     ) {
-        if let Status::ViewChange(ViewChange { best: Some((best, _)), .. }) = self.status
-            && transfer.last() >= best
-            && self.accept(transfer, cx).is_ok()
-        {
+        let Status::ViewChange(ViewChange { best: Some((best, _)), .. }) = self.status else { return };
+        if transfer.last() < best {
+            cx.sometimes(conditions::FETCHED_LOG_BEHIND, true);
+        } else if self.accept(transfer, cx).is_ok() {
+            cx.sometimes(conditions::LOG_FETCHED, true);
             self.start_view(cx);
         }
     }

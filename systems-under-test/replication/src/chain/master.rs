@@ -10,7 +10,7 @@ use stormglass_kit::{DISK_RETRY, DirectorySync, DurableRegister, Embeds, Recover
 use super::message::MessageOf;
 use super::part::ChainSetup;
 use super::requests::redirect;
-use super::{Chain, ChainBug, Configuration, Event, Message, Report};
+use super::{Chain, ChainBug, Configuration, Event, Message, Report, conditions};
 use crate::common::{Epoch, Members, Timer};
 
 const FILE: &str = "chain";
@@ -48,6 +48,7 @@ impl Master {
         let configuration = Configuration { epoch: Epoch(epoch), length: length as u8, ranks };
         let chain = configuration.chain(&members);
         let joining = chain.last().copied().filter(|_| joining == 1);
+        cx.sometimes(conditions::MASTER_RESTARTED, joining.is_some());
         let (directory, leases) = (DirectorySync::start(cx), SortedMap::new());
         let mut master = Master {
             setup,
@@ -106,7 +107,7 @@ impl Master {
         cx: &mut Context<'_, S>,
     ) {
         cx.set_timer(S::timer(Timer::Heartbeat), next);
-        self.remove_expired(cx.elapsed());
+        self.remove_expired(cx);
     }
 
     pub(super) fn on_synced<M: StateMachine, S: Embeds<Chain<M>>>(
@@ -161,8 +162,8 @@ impl Master {
 
     /// Removes the members whose leases have ended, if a member with the whole log has reported recently. If none has, the master
     /// itself may be cut off.
-    fn remove_expired(&mut self, now: Time) {
-        let lease = self.setup.settings.lease;
+    fn remove_expired<S: System>(&mut self, cx: &mut Context<'_, S>) {
+        let (now, lease) = (cx.elapsed(), self.setup.settings.lease);
         let silence = |id: NodeId| self.leases.get(&id).map_or(Duration::ZERO, |&began| now.since(began));
         let hasty = self.stalled.filter(|_| self.setup.has(ChainBug::RemovedDuringLease));
         let stays = |&id: &NodeId| silence(id) <= lease && Some(id) != hasty;
@@ -173,8 +174,11 @@ impl Master {
         let complete = |id| self.joining != Some(id) || self.setup.has(ChainBug::NewTailLeftAlone);
         if self.chain.iter().any(|id| stays(id) && complete(*id) && silence(*id) <= lease / 2) {
             self.chain.retain(stays);
+            cx.sometimes(conditions::NEW_TAIL_REMOVED, self.joining.is_some_and(|id| !stays(&id)));
             self.joining = self.joining.filter(stays);
             self.start_epoch();
+        } else {
+            cx.sometimes(conditions::REMOVAL_POSTPONED, true);
         }
     }
 

@@ -6,7 +6,7 @@ use stormglass_kit::{Boot, Embeds, Group, Part, Protocol, Response, Sequence, Se
 use super::master::Master;
 use super::message::{Message, MessageOf};
 use super::replica::{Replica, SPARE, TAIL};
-use super::{ChainBug, Event, Settings, monitors};
+use super::{ChainBug, Event, Settings, conditions, monitors};
 use crate::common::{Members, Timer};
 
 /// The settings, and the planted bug.
@@ -123,6 +123,14 @@ impl<M: StateMachine> Protocol for Chain<M> {
     /// may be the master or the last member.
     fn recovers_within(settings: &Settings, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(settings.lease * 4 + settings.client_deadline)
+    }
+
+    fn conditions(_settings: &Settings) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
+    }
+
+    fn buggify_points(_settings: &Settings) -> Vec<&'static str> {
+        vec![conditions::EARLY_SNAPSHOT, conditions::NEEDLESS_QUERY]
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {

@@ -8,7 +8,7 @@ use stormglass_kit::monitors::{Claim, Disks};
 use stormglass_kit::{Command, Embeds, Index, StateMachine};
 
 use super::replica::Replica;
-use super::{Chain, ChainBug, Event, Message};
+use super::{Chain, ChainBug, Event, Message, conditions};
 use crate::common::{Change, Stream, Transfer};
 
 impl<M: StateMachine> Replica<M> {
@@ -61,7 +61,11 @@ impl<M: StateMachine> Replica<M> {
         }
         match self.store.accept(transfer) {
             Ok(Change::Extended) => {}
-            Ok(Change::Rewound | Change::Installed) => cx.point("restored"),
+            Ok(change @ (Change::Rewound | Change::Installed)) => {
+                cx.sometimes(conditions::LOG_REWOUND, change == Change::Rewound);
+                cx.sometimes(conditions::SNAPSHOT_INSTALLED, change == Change::Installed);
+                cx.point("restored");
+            }
             Err(until) => {
                 return cx
                     .send(from, S::message(Message::Mismatched { epoch: self.epoch(), previous, until }));
@@ -135,6 +139,11 @@ impl<M: StateMachine> Replica<M> {
             }
         }
         cx.emit(S::event(Event::Claimed(Claim::Applied(self.store.committed.digests(self.store.log())))));
-        self.store.compact_after(self.setup.settings.snapshot_after);
+        let usual = self.setup.settings.snapshot_after;
+        self.store.compact_after(if cx.buggify(conditions::EARLY_SNAPSHOT) {
+            usual.div_ceil(4)
+        } else {
+            usual
+        });
     }
 }

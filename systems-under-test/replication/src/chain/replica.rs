@@ -6,7 +6,7 @@ use stormglass_kit::{Command, Contacts, DISK_RETRY, Embeds, Index, RecoveryError
 
 use super::message::MessageOf;
 use super::part::ChainSetup;
-use super::{Chain, ChainBug, Configuration, Event, Message, Operation, Report};
+use super::{Chain, ChainBug, Configuration, Event, Message, Operation, Report, conditions};
 use crate::common::{Epoch, Members, Progress, Storage, Store, Stream, Timer};
 
 /// The role of the last member, unless it is also the head.
@@ -108,6 +108,7 @@ impl<M: StateMachine> Replica<M> {
                 self.configure(configuration, cx);
                 self.on_forward(from, transfer, committed, cx);
             }
+            Message::Forward { .. } => cx.sometimes(conditions::OLD_EPOCH_IGNORED, true),
             Message::Ack { epoch, matched, committed } if epoch == current => {
                 self.on_ack(from, matched, committed, cx);
             }
@@ -200,6 +201,7 @@ impl<M: StateMachine> Replica<M> {
         } else if let Some(successor) = self.place.streams.first()
             && self.place.successor_progress.stalled_for(successor.matched, durable, now) > settings.lease
         {
+            cx.sometimes(conditions::SUCCESSOR_STALLED, true);
             stalled = Some(successor.id);
         }
         if self.disk_progress.stalled_for(durable, self.store.log().last_index(), now) > settings.lease {

@@ -7,7 +7,7 @@ use stormglass_core::prelude::*;
 use stormglass_kit::{Command, Embeds, Index, OperationStatus, Sequence, StateMachine};
 
 use super::replica::Replica;
-use super::{Chain, ChainBug, Event, Message, Operation};
+use super::{Chain, ChainBug, Event, Message, Operation, conditions};
 use crate::common::Entry;
 
 /// Sends a client to a random member, which spreads the reads over the chain.
@@ -44,7 +44,7 @@ impl<M: StateMachine> Replica<M> {
         else {
             return self.relay(operation, cx);
         };
-        if self.is_tail() || !self.is_dirty(op) {
+        if self.is_tail() || !(self.is_dirty(op) || cx.buggify(conditions::NEEDLESS_QUERY)) {
             let up_to = if self.is_tail() { clean.applied } else { self.store.log().last_index() };
             cx.emit(S::event(Event::UsedLease { up_to }));
             self.reply(client, sequence, answer, cx);
@@ -78,6 +78,7 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         if !self.is_tail() || !self.may_read(cx) {
+            cx.sometimes(conditions::QUERY_RELAYED, true);
             return self.relay(read, cx);
         }
         let committed = self.store.committed.applied;

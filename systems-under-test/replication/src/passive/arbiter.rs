@@ -23,6 +23,7 @@ use stormglass_kit::{DISK_RETRY, DirectorySync, Embeds, RecoveryError, StateMach
 
 use super::Passive;
 use super::bugs::PassiveBug;
+use super::conditions;
 use super::configuration::StoredConfiguration;
 use super::event::Event;
 use super::message::{Configuration, Message, MessageOf, ReplicaRole, Timer};
@@ -80,6 +81,7 @@ impl Arbiter {
             wait_factor: 1,
         };
         if arbiter.stored.current().primary.is_none() {
+            cx.sometimes(conditions::ARBITER_RESTARTED, arbiter.stored.current().epoch > Epoch(0));
             arbiter.seal(arbiter.stored.current().epoch, cx);
         }
         let first = cx.first_period(arbiter.setup.settings.heartbeat_interval);
@@ -248,10 +250,14 @@ impl Arbiter {
         let ArbiterState::Sealing { answers, .. } = &self.state else { return };
         let (answers, answered) = (self.eligible(answers), self.answered_set(answers));
         let Some(primary) = self.most_advanced(&answers) else {
+            cx.sometimes(conditions::TOO_FEW_ANSWERS, true);
             self.wait_factor = (self.wait_factor * 2).min(MAX_WAIT_FACTOR);
             return self.seal(self.stored.current().epoch, cx);
         };
         let in_sync = self.answered_set(&answers);
+        if in_sync != answered {
+            cx.sometimes(conditions::ANSWER_PASSED_OVER, true);
+        }
         self.stored.appoint(primary, in_sync, answered);
         self.state = ArbiterState::Watching { last_report: cx.elapsed() };
         cx.cancel_timer(S::timer(Timer::SealTimeout));

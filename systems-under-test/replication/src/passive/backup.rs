@@ -7,6 +7,7 @@ use stormglass_kit::{Embeds, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::replica::{Replica, RoleState, replay};
@@ -23,6 +24,7 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         if self.is_outdated(epoch) {
+            cx.sometimes(conditions::OLD_EPOCH_REFUSED, true);
             return cx.send(from, S::message(Message::Outdated { epoch: self.epoch() }));
         }
         self.enter_epoch(epoch, cx);
@@ -92,6 +94,7 @@ impl<M: StateMachine> Replica<M> {
             self.machine = replay(&self.files.log);
         }
         cx.emit(S::event(Event::Rewound { kept: self.files.log.last(), from }));
+        cx.sometimes(conditions::LOG_REWOUND, true);
         cx.point("rewound");
     }
 

@@ -9,6 +9,7 @@ use stormglass_kit::{Embeds, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
+use super::conditions;
 use super::message::{Configuration, Message};
 use super::primary::Primary;
 use super::replica::{Replica, RoleState};
@@ -65,6 +66,9 @@ impl<M: StateMachine> Replica<M> {
                 true => fewer,
                 false => in_sync.recorded,
             };
+            if set != in_sync.recorded {
+                cx.sometimes(conditions::REMOVAL_REQUESTED, true);
+            }
             let set = set.or(self.backups_to_add(primary).without(lagging_backups));
             in_sync.requested = (set != in_sync.recorded).then_some(set);
         }

@@ -6,7 +6,7 @@ use stormglass_kit::{Boot, Embeds, Group, Part, Protocol, Response, Sequence, Se
 use super::arbiter::{Arbiter, MAX_WAIT_FACTOR};
 use super::message::{Message, MessageOf};
 use super::replica::Replica;
-use super::{Acknowledged, Event, PassiveBug, Settings, Timer, monitors};
+use super::{Acknowledged, Event, PassiveBug, Settings, Timer, conditions, monitors};
 use crate::common::Members;
 
 /// The settings, and the planted bug.
@@ -130,6 +130,10 @@ impl<M: StateMachine> Protocol for Passive<M> {
             *settings;
         let promotion = promotion_patience * (MAX_WAIT_FACTOR + 2);
         (stopped == 0).then_some(failover_after * 2 + promotion + in_sync_patience * 2 + client_deadline)
+    }
+
+    fn conditions(settings: &Settings) -> Vec<&'static str> {
+        conditions::all(settings.mode)
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {

@@ -13,6 +13,7 @@ use stormglass_kit::{Contacts, Embeds, OperationStatus, StateMachine};
 
 use super::Passive;
 use super::bugs::PassiveBug;
+use super::conditions;
 use super::event::Event;
 use super::in_sync::InSync;
 use super::message::{Configuration, Message};
@@ -153,6 +154,9 @@ impl<M: StateMachine> Replica<M> {
         if let RoleState::Primary(primary) = &mut self.role
             && !primary.pending.iter().any(|other| (other.client, other.sequence) == (client, sequence))
         {
+            if lsn < primary.opening {
+                cx.sometimes(conditions::RETRY_ACROSS_EPOCHS, true);
+            }
             primary.pending.push(one);
         }
     }
@@ -183,6 +187,9 @@ impl<M: StateMachine> Replica<M> {
             return;
         }
         for &(PendingReply { client, sequence, op, ret, lsn, .. }, level) in &done {
+            if lsn > reached {
+                cx.sometimes(conditions::REPLY_DEGRADED, true);
+            }
             let digest = self.files.log.digest(lsn).expect("the log contains all executed operations");
             cx.emit(S::event(Event::Acknowledged { epoch, lsn, digest, level, op }));
             cx.send(client, S::message(Message::Reply { sequence, answer: Acknowledged { ret, level } }));

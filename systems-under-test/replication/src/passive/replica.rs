@@ -9,6 +9,7 @@ use stormglass_kit::{DISK_RETRY, Embeds, ExactlyOnce, RecoveryError, StateMachin
 
 use super::Passive;
 use super::bugs::PassiveBug;
+use super::conditions;
 use super::event::Event;
 use super::message::{Configuration, Message, MessageOf, ReplicaRole, Timer};
 use super::part::PassiveSetup;
@@ -215,6 +216,8 @@ impl<M: StateMachine> Replica<M> {
             RoleState::Backup(_) if configuration.primary == Some(self.members.me) => {
                 if self.may_become_primary() {
                     self.become_primary(configuration, cx);
+                } else {
+                    cx.sometimes(conditions::APPOINTMENT_DECLINED, true);
                 }
             }
             RoleState::Backup(backup) => backup.primary = configuration.primary,
