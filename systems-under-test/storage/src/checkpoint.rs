@@ -28,6 +28,7 @@ mod server;
 mod store;
 mod recovery;
 mod monitors;
+mod conditions;
 mod bugs;
 
 pub use bugs::CheckpointBug;

@@ -36,6 +36,7 @@ mod layout;
 mod files;
 mod monitors;
 mod inner_monitor;
+mod conditions;
 mod bugs;
 #[cfg(test)]
 mod tests;

@@ -10,9 +10,11 @@
 //! | invalid | valid to its end | the mark was torn, and all entries count |
 //! | invalid | has an invalid entry | corrupt |
 
+use stormglass_core::context::Context;
+use stormglass_core::system::System;
 use stormglass_kit::{EncodedEntry, Index};
 
-use super::{CheckpointBug, Setup};
+use super::{CheckpointBug, Setup, conditions};
 use crate::sealed::{self, HEADER};
 
 /// The size of an entry in the log.
@@ -34,6 +36,20 @@ pub(super) struct Recovered<'a> {
     pub(super) last: Index,
     /// The length of the log without its tail, in bytes.
     pub(super) log_len: usize,
+}
+
+impl Recovered<'_> {
+    /// Records which traces of a crash recovery has found in these files.
+    pub(super) fn report_conditions<S: System>(&self, files: &Files, cx: &mut Context<'_, S>) {
+        if let Some(first_cut) = files.log.chunks(RECORD).nth(self.log_len / RECORD) {
+            let is_intact = sealed::verified(self.log_len as u64, first_cut).is_some();
+            cx.sometimes(conditions::TORN_ENTRY_CUT, !is_intact);
+            cx.sometimes(conditions::UNCOMMITTED_ENTRY_CUT, is_intact);
+        }
+        let is_mark_damaged = !files.mark.is_empty() && sealed::verified(0, &files.mark).is_none();
+        cx.sometimes(conditions::MARK_DAMAGED, is_mark_damaged);
+        cx.sometimes(conditions::ENTRIES_SKIPPED, self.log_len / RECORD > self.entries.len());
+    }
 }
 
 /// Finds the committed data, or says what is corrupt.

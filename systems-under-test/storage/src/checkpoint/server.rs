@@ -5,7 +5,7 @@ use stormglass_kit::{Command, Contacts, DISK_RETRY, ExactlyOnce, Index, Operatio
 
 use super::recovery::{self, Files};
 use super::store::{self, Store};
-use super::{CheckpointBug, Checkpointed, Event, Message, Setup, Timer};
+use super::{CheckpointBug, Checkpointed, Event, Message, Setup, Timer, conditions};
 
 /// How often the server asks the state machine for commands that are due.
 const PROPOSE_INTERVAL: Duration = Duration::from_millis(50);
@@ -54,7 +54,9 @@ impl<M: StateMachine> Node<Checkpointed<M>> for Server<M> {
         };
         self.contacts.hear(from, cx.elapsed());
         match (self.state.machine().read(op), self.state.status(client, sequence)) {
-            (Some(answer), _) | (None, OperationStatus::Done(_, answer)) => {
+            (Some(answer), _) => cx.send(client, Message::Reply(sequence, answer)),
+            (None, OperationStatus::Done(_, answer)) => {
+                cx.sometimes(conditions::RETRY_FROM_SESSION, true);
                 cx.send(client, Message::Reply(sequence, answer));
             }
             (None, OperationStatus::New) => self.submit(Command::Client { client, sequence, op }, cx),
@@ -77,7 +79,10 @@ impl<M: StateMachine> Node<Checkpointed<M>> for Server<M> {
         self.store.as_mut().expect("only the store syncs").on_synced(&result);
         match result {
             Ok(()) => self.advance(cx),
-            Err(_) => cx.set_timer(Timer::DiskRetry, DISK_RETRY),
+            Err(_) => {
+                cx.sometimes(conditions::SYNC_FAILED, true);
+                cx.set_timer(Timer::DiskRetry, DISK_RETRY);
+            }
         }
     }
 
@@ -128,6 +133,7 @@ impl<M: StateMachine> Server<M> {
             && let Err(why) = self.replay(&store::read(cx)?, cx)
         {
             self.status = Status::Stopped;
+            cx.sometimes(conditions::CORRUPTION_FOUND, true);
             cx.emit(Event::Corrupt(why));
         }
         while let Some(store) = &mut self.store
@@ -137,7 +143,9 @@ impl<M: StateMachine> Server<M> {
                 self.begin_serving(cx);
             } else if !self.batch.is_empty() {
                 self.apply_batch(cx);
-            } else if store.needs_checkpoint() {
+            } else if store.needs_checkpoint()
+                || store.has_entries() && cx.buggify(conditions::EARLY_CHECKPOINT)
+            {
                 self.checkpoint(cx);
             } else if !self.waiting.is_empty() {
                 std::mem::swap(&mut self.batch, &mut self.waiting);
@@ -163,6 +171,7 @@ impl<M: StateMachine> Server<M> {
             cx.work(cost::COMMAND);
         }
         self.applied = found.last;
+        found.report_conditions(files, cx);
         self.store = Some(Store::after_recovery(self.setup, files, &found));
         cx.emit(Event::Replayed { index: self.applied, digest: self.state.digest() });
         if self.setup.has(CheckpointBug::RecoveryNeedsSpace) {

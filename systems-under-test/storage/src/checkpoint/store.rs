@@ -9,7 +9,7 @@ use stormglass_core::prelude::*;
 use stormglass_kit::{EncodedEntry, Index};
 
 use super::recovery::{Files, RECORD, Recovered};
-use super::{CheckpointBug, Setup};
+use super::{CheckpointBug, Setup, conditions};
 use crate::sealed::{seal, words};
 
 pub(super) const MARK: &str = "commit-mark";
@@ -77,6 +77,10 @@ impl Store {
             self.log_len += RECORD;
         }
         self.steps.extend([Step::Write(LOG, offset, records), write_mark(self.last)]);
+    }
+
+    pub(super) fn has_entries(&self) -> bool {
+        self.log_len > 0
     }
 
     pub(super) fn needs_checkpoint(&self) -> bool {
@@ -149,7 +153,11 @@ impl Store {
             Step::RenameCheckpoint if disk.exists(NEW_CHECKPOINT) => {
                 disk.rename(NEW_CHECKPOINT, CHECKPOINT).map(|()| None)
             }
-            Step::RenameCheckpoint | Step::SyncNames => Ok(None),
+            Step::RenameCheckpoint => {
+                cx.sometimes(conditions::RENAME_REPEATED, true);
+                Ok(None)
+            }
+            Step::SyncNames => Ok(None),
         }
     }
 

@@ -10,7 +10,7 @@ use stormglass_kit::{
     ClientTimeouts, Command, Index, JoinedNames, LogClient, LogSystem, Response, Sequence, StateMachine,
 };
 
-use super::{CheckpointBug, Server, Setup, monitors};
+use super::{CheckpointBug, Server, Setup, conditions, monitors};
 
 const CLIENT_TIMEOUTS: ClientTimeouts = ClientTimeouts {
     attempt: Duration::from_millis(200),
@@ -139,6 +139,14 @@ impl<M: StateMachine> System for Checkpointed<M> {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         vec![DrawnSetting::count("checkpoint-after", 1..=128)]
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::all(&self.0.settings)
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        vec![conditions::EARLY_CHECKPOINT]
     }
 
     fn survives(&self, nodes: usize) -> usize {

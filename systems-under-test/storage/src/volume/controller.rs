@@ -14,7 +14,8 @@ use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use super::array::{Array, Write};
 use super::files::Files;
 use super::settings::DRIVES;
-use super::{Setup, VolumeBug, layout};
+use super::{Setup, VolumeBug, conditions, layout};
+use crate::sealed::HEADER;
 
 /// What a volume reports to monitors and timelines.
 #[derive(Clone, Debug, Serialize)]
@@ -58,6 +59,7 @@ pub(super) trait Host {
     fn read_cached(&mut self, drive: usize) -> Result<Vec<u8>, DiskError>;
     fn write(&mut self, write: &Write) -> Result<(), DiskError>;
     fn sync(&mut self, drive: usize) -> SyncId;
+    fn reached(&mut self, condition: &'static str);
     fn report_intact(&mut self);
     fn report(&mut self, event: VolumeEvent);
 }
@@ -196,7 +198,9 @@ impl Volume {
         let generation = array.generation();
         host.report(VolumeEvent::Assembled { generation, files: files.digest() });
         for drive in array.members().filter(|&drive| generation > 0 && drives[drive].is_empty()) {
-            host.report(match array.replace(drive) {
+            let has_spare = array.replace(drive);
+            host.reached(if has_spare { conditions::DRIVE_REBUILT } else { conditions::DRIVE_DROPPED });
+            host.report(match has_spare {
                 true => VolumeEvent::Rebuilding(DRIVES[drive]),
                 false => VolumeEvent::Degraded(DRIVES[drive]),
             });
@@ -224,6 +228,8 @@ impl Volume {
         });
         if let Ok(contents) = contents {
             self.repair(&contents.iter().map(Vec::as_slice).collect::<Vec<_>>(), host);
+        } else {
+            host.reached(conditions::SCRUB_SKIPPED);
         }
     }
 
@@ -233,6 +239,13 @@ impl Volume {
         if writes.is_empty() {
             return host.report_intact();
         }
+        if self.status == Status::Mounted {
+            host.reached(conditions::SCRUB_REPAIRS);
+        }
+        // A write that erases a chunk covers only its header.
+        if writes.iter().any(|write| write.bytes.len() == HEADER) {
+            host.reached(conditions::NEWER_CHUNK_ERASED);
+        }
         let job = self.job.insert(Job { writes, ..Job::default() });
         for drive in array.members() {
             let chunks = job.writes.iter().filter(|write| write.drive == drive).count();
@@ -240,6 +253,9 @@ impl Volume {
                 host.report(VolumeEvent::Repairing { drive: DRIVES[drive], chunks });
                 job.drives.push((drive, None));
             }
+        }
+        if job.drives.len() > 1 {
+            host.reached(conditions::SEVERAL_DRIVES_REPAIRED);
         }
     }
 
@@ -252,6 +268,7 @@ impl Volume {
 
     fn stop(&mut self, host: &mut dyn Host) {
         self.status = Status::Lost;
+        host.reached(conditions::VOLUME_LOST);
         host.report(VolumeEvent::Lost);
     }
 }

@@ -10,7 +10,7 @@ use stormglass_kit::DISK_RETRY;
 use super::array::Write;
 use super::controller::{Host, Status, Volume};
 use super::settings::DRIVES;
-use super::{Event, OnVolume, Setup, Timer, VolumeEvent};
+use super::{Event, OnVolume, Setup, Timer, VolumeEvent, conditions};
 
 type Cx<'a, S> = Context<'a, OnVolume<S>>;
 
@@ -103,6 +103,9 @@ impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Cx<'_, S>) {
         self.volume.on_synced(sync, &result);
+        if result.is_err() {
+            cx.sometimes(conditions::SYNC_FAILED, true);
+        }
         if self.volume.has_failed_drives() {
             return cx.set_timer(Timer::DriveRetry, DISK_RETRY);
         }
@@ -161,6 +164,10 @@ impl<S: System> Host for Cx<'_, S> {
         let file = self.disk().open_drive(DRIVES[drive]);
         self.point("drive-written");
         self.disk().sync(file)
+    }
+
+    fn reached(&mut self, condition: &'static str) {
+        self.sometimes(condition, true);
     }
 
     fn report_intact(&mut self) {

@@ -9,7 +9,7 @@ use stormglass_kit::JoinedNames;
 
 use super::inner_monitor::InnerMonitor;
 use super::monitors::{KeepsData, RedundancyRestored};
-use super::{Settings, Setup, VolumeBug, VolumeClient, VolumeEvent, VolumeNode};
+use super::{Settings, Setup, VolumeBug, VolumeClient, VolumeEvent, VolumeNode, conditions};
 
 /// The time that is allowed for mounting a volume, or for one repair. Both take a few syncs.
 pub(super) const REPAIR_TIME: Duration = Duration::from_millis(500);
@@ -95,6 +95,10 @@ impl<S: System> System for OnVolume<S> {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.inner.drawn_settings()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::all(&self.volume)
     }
 
     /// Faults may damage drives of all nodes. But with limited spares they could destroy a volume, which is beyond the budget.
