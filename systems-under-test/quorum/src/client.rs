@@ -6,7 +6,7 @@ use stormglass_core::prelude::*;
 
 use crate::message::{Cell, Message, Source, Timer};
 use crate::ring::Ring;
-use crate::{Mode, Quorum, QuorumBug, RegisterOp, RegisterRet};
+use crate::{Mode, Quorum, QuorumBug, RegisterOp, RegisterRet, conditions};
 
 /// A client of the system.
 #[derive(Clone, Debug)]
@@ -108,12 +108,16 @@ impl Coordinator {
         let (settings, latest) = (self.system.settings, round.latest(&self.system));
         let writes_back = settings.mode == Mode::Abd && !self.system.has(QuorumBug::NoWriteBack);
         let copies = round.answers.iter().filter(|&&(_, cell)| cell == latest).count();
+        self.report_conditions(&round, latest, cx);
         let put = match round.op.write {
             _ if round.put.is_some() => None,
             Some(content) => Some(Cell { version: self.next_version(round.clock, cx), content }),
             None => latest.filter(|_| writes_back && copies < settings.write_quorum as usize),
         };
         if put.is_some() {
+            if round.op.write.is_none() {
+                cx.sometimes(conditions::WRITTEN_BACK, true);
+            }
             round.put = put;
             round.answers.clear();
             return self.attempt(round, cx);
@@ -129,6 +133,22 @@ impl Coordinator {
         }
     }
 
+    /// Records what is rare about the answers that end a phase.
+    fn report_conditions(&self, round: &Round, latest: Option<Cell>, cx: &mut Context<'_, Quorum>) {
+        let is_value = |cell: Cell| !cell.content.is_tombstone();
+        if round.op.write.is_none()
+            && latest.is_some_and(|cell| cell.content.is_tombstone())
+            && round.answers.iter().any(|&(_, cell)| cell.is_some_and(is_value))
+        {
+            cx.sometimes(conditions::DELETED_VALUE_SEEN, true);
+        }
+        if self.system.settings.mode == Mode::Sloppy
+            && round.answers.iter().any(|&(node, _)| !self.ring.is_replica(node, round.op.key))
+        {
+            cx.sometimes(conditions::STAND_IN_COUNTED, true);
+        }
+    }
+
     fn next_version(&mut self, reported: u64, cx: &Context<'_, Quorum>) -> u64 {
         self.last_version = match self.system.bug {
             Some(QuorumBug::VersionFromOwnCounter) => self.last_version + 1,
@@ -140,7 +160,9 @@ impl Coordinator {
 
     fn attempt(&mut self, round: Round, cx: &mut Context<'_, Quorum>) {
         round.send(&self.ring, cx);
-        cx.set_timer(Timer::Attempt(round.id), self.system.settings.attempt_timeout);
+        let usual = self.system.settings.attempt_timeout;
+        let timeout = if cx.buggify(conditions::EARLY_TIMEOUT) { usual - usual / 2 } else { usual };
+        cx.set_timer(Timer::Attempt(round.id), timeout);
         self.open = Some(round);
     }
 
@@ -190,6 +212,7 @@ impl Client<Quorum> for Coordinator {
         if let Some(round) = self.open.take_if(|_| timer == Timer::Deadline) {
             let (why, may_have_written) =
                 ("no quorum in time".into(), round.op.write.and(round.put).is_some());
+            cx.sometimes(conditions::WRITE_IN_DOUBT, may_have_written);
             cx.complete(if may_have_written { Outcome::Info(why) } else { Outcome::Fail(why) });
         } else if let Some(mut round) = self.open.take_if(|round| is_due(round)) {
             if matches!((self.system.settings.mode, round.put), (Mode::Sloppy, _) | (Mode::Strict, Some(_))) {
@@ -198,7 +221,9 @@ impl Client<Quorum> for Coordinator {
             self.attempt(round, cx);
         } else if let Some(index) = self.completed.iter().position(is_due) {
             let round = self.completed.remove(index);
-            self.follow_up(round, cx);
+            if !cx.buggify(conditions::NO_FOLLOW_UP) {
+                self.follow_up(round, cx);
+            }
         }
     }
 }

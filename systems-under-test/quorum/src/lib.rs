@@ -30,6 +30,7 @@ mod storage;
 mod replica;
 mod horizon;
 mod system;
+mod conditions;
 mod bugs;
 mod monitors;
 mod judges;

@@ -8,7 +8,7 @@ use crate::horizon::{Horizon, Marks};
 use crate::message::{Cell, Event, Message, Source, Timer};
 use crate::ring::Ring;
 use crate::storage::{Change, Output, Storage};
-use crate::{Mode, Quorum, QuorumBug};
+use crate::{Mode, Quorum, QuorumBug, conditions};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Replica {
@@ -95,6 +95,7 @@ impl Replica {
     fn on_put(&mut self, from: Address, key: u64, cell: Cell, by: Source, cx: &mut Context<'_, Quorum>) {
         let is_sealed = by == Source::Write && cell.version <= self.storage.table.marks.sealed;
         if is_sealed && self.storage.get(key) < Some(cell) {
+            cx.sometimes(conditions::SEALED_WRITE_REFUSED, true);
             return;
         }
         self.merge(key, cell, by, cx);
@@ -108,16 +109,28 @@ impl Replica {
     fn merge(&mut self, key: u64, cell: Cell, by: Source, cx: &mut Context<'_, Quorum>) {
         let is_late =
             cell.version <= self.storage.table.marks.settled && !self.system.has(QuorumBug::LateCopyAccepted);
-        let wins = self.storage.get(key).is_none_or(|held| match self.system.bug {
+        let held = self.storage.get(key);
+        if let Some(held) = held {
+            if held.version == cell.version && held != cell {
+                cx.sometimes(conditions::VERSIONS_TIE, true);
+            } else if held.version > cell.version && by == Source::Write {
+                cx.sometimes(conditions::WRITE_OVERTAKEN, true);
+            }
+        }
+        let wins = held.is_none_or(|held| match self.system.bug {
             Some(QuorumBug::TieUnbroken) => cell.version > held.version,
             Some(QuorumBug::HintOverwrites) if by == Source::HandOff => true,
             _ => cell > held,
         });
         if wins && !is_late {
             cx.work(cost::COMMAND);
-            cx.emit(Event::Stored { key, cell, by, replaced: self.storage.get(key) });
+            cx.emit(Event::Stored { key, cell, by, replaced: held });
             self.storage.change(Change::Put(key, cell));
-            self.handed_off.remove(&key);
+            if self.handed_off.remove(&key).is_some() {
+                cx.sometimes(conditions::HINT_REPLACED, true);
+            }
+        } else if wins {
+            cx.sometimes(conditions::LATE_COPY_IGNORED, true);
         }
     }
 

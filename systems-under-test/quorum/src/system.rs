@@ -8,7 +8,7 @@ use crate::client::Coordinator;
 use crate::message::{Event, Message, Timer};
 use crate::replica::Replica;
 use crate::storage::Storage;
-use crate::{QuorumBug, RegisterOp, RegisterRet, Settings, monitors};
+use crate::{QuorumBug, RegisterOp, RegisterRet, Settings, conditions, monitors};
 
 /// Registers that are read and written by quorums.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -70,6 +70,14 @@ impl System for Quorum {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::all(self.settings.mode)
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        conditions::points(self.settings.mode)
     }
 
     /// There is no election. Operations from the time of the faults must end, and nodes must exchange their clocks.
