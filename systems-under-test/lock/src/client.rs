@@ -17,6 +17,7 @@ use stormglass_state_machines::{LockAnswer, LockCommand, LockTable, Session, Tok
 
 use crate::Lock;
 use crate::bugs::LockBug;
+use crate::conditions;
 use crate::message::{Message, Timer};
 
 /// A client of a lock service.
@@ -168,6 +169,8 @@ impl LockClient {
             matches!(self.operation, Some(Operation::Acquire { queued: Some((own, _)), .. }) if own == token);
         if current || self.system.has(LockBug::GrantOfOldRequest) {
             self.granted(lock, token, cx);
+        } else if let Some(Operation::Acquire { lock: wanted, queued: Some((own, _)) }) = self.operation {
+            cx.sometimes(conditions::OLD_GRANT_IGNORED, wanted == lock && token < own);
         }
     }
 
@@ -188,6 +191,7 @@ impl LockClient {
 
     /// Handles the end of the session: the client holds no lock any more.
     fn lose_session(&mut self, cx: &mut Context<'_, Lock>) {
+        cx.sometimes(conditions::HOLDER_LOSES_SESSION, self.held.is_some());
         self.session = None;
         self.until = Time::ZERO;
         self.held = None;
@@ -195,6 +199,7 @@ impl LockClient {
         match &mut self.operation {
             // The client opens a new session and joins the queue again.
             Some(Operation::Acquire { queued, .. }) => {
+                cx.sometimes(conditions::WAITER_LOSES_SESSION, queued.is_some());
                 *queued = None;
                 self.acquire(cx);
             }
@@ -247,6 +252,10 @@ impl Client<Lock> for LockClient {
                 cx.set_timer(Timer::Deadline, settings.deadline);
                 self.use_resource(cx);
             }
+            (LockOp::Use { .. }, Some(_)) => {
+                cx.sometimes(conditions::USE_WITHHELD, true);
+                cx.complete(Outcome::Ok(LockRet::Refused));
+            }
             (LockOp::Release { lock }, Some(_)) => {
                 self.operation = Some(Operation::Release { lock });
                 cx.set_timer(Timer::Deadline, settings.deadline);
@@ -269,6 +278,9 @@ impl Client<Lock> for LockClient {
             },
             Message::Used { number } if number == self.number => {
                 if let Some(Operation::Use(held)) = self.operation {
+                    if self.held.is_none() {
+                        cx.sometimes(conditions::LATE_USE_CONFIRMED, true);
+                    }
                     self.complete(Outcome::Ok(LockRet::UsedWith(held.token.0)), cx);
                 }
             }
@@ -288,6 +300,7 @@ impl Client<Lock> for LockClient {
             Timer::Beat => {
                 // Without an answer for so long, the client must assume that its session has ended.
                 if cx.elapsed() >= self.until {
+                    cx.sometimes(conditions::RELEASED_IN_DOUBT, self.held.is_some());
                     self.release_held(cx);
                 }
                 self.beat(self.system.settings().keep_alive, cx);

@@ -37,6 +37,7 @@ mod event;
 mod node;
 mod client;
 mod resource;
+mod conditions;
 mod bugs;
 mod monitors;
 mod judges;

@@ -16,6 +16,7 @@ use stormglass_state_machines::Token;
 
 use crate::Lock;
 use crate::bugs::LockBug;
+use crate::conditions;
 use crate::event::Event;
 use crate::message::{Message, Timer};
 use crate::node::LockNode;
@@ -107,6 +108,7 @@ impl Resource {
         for pending in std::mem::take(&mut self.waiting) {
             let PendingUse { client, number, lock, token } = pending;
             if token < self.greatest(lock) && !self.system.has(LockBug::ResourceIgnoresToken) {
+                cx.sometimes(conditions::OLD_TOKEN_REFUSED, true);
                 cx.send(client, Message::Stale { number });
             } else if self.is_durable(lock, token) {
                 cx.emit(Event::Accepted { lock, client, token });
@@ -140,6 +142,7 @@ impl Resource {
         if let Some(tokens) = &mut self.tokens
             && tokens.raise(lock, token.0, cx).is_err()
         {
+            cx.sometimes(conditions::TOKEN_WRITE_FAILED, true);
             cx.set_timer(Timer::Disk, DISK_RETRY);
         }
     }

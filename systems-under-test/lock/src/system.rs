@@ -15,6 +15,7 @@ use stormglass_state_machines::LockTable;
 
 use crate::bugs::LockBug;
 use crate::client::LockClient;
+use crate::conditions;
 use crate::event::Event;
 use crate::message::{Message, Timer};
 use crate::monitors;
@@ -114,6 +115,10 @@ impl System for Lock {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lock>>> {
