@@ -18,6 +18,7 @@ use stormglass_state_machines::{Directory, DirectoryCommand, View};
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
+use crate::conditions;
 use crate::detector::Observer;
 use crate::event::Event;
 use crate::members::{Members, majority};
@@ -172,13 +173,15 @@ impl Controller {
         };
         if self.believed_dead(primary, now)
             && let Some(next) = successor
-            && self.may_fail_over(epoch, now)
         {
-            if self.failovers.insert(epoch, now).is_none() {
-                tracing::warn!(from = %primary, to = %next, "the primary is believed to be dead");
-                cx.emit(Event::FailingOver { from: primary, to: next });
+            if self.may_fail_over(epoch, now) {
+                if self.failovers.insert(epoch, now).is_none() {
+                    tracing::warn!(from = %primary, to = %next, "the primary is believed to be dead");
+                    cx.emit(Event::FailingOver { from: primary, to: next });
+                }
+                return self.appoint(next, cx);
             }
-            return self.appoint(next, cx);
+            cx.sometimes(conditions::FAILOVER_LIMITED, true);
         }
         if self.statuses_of(primary, now).any(|status| status.serves == Some(self.announced_epoch())) {
             self.not_serving_since = None;
@@ -190,6 +193,7 @@ impl Controller {
         }
         if now >= since + self.system.settings().takeover && self.believed_alive(primary, now) {
             // The primary is alive but does not serve: it may have been fenced. It needs a new epoch.
+            cx.sometimes(conditions::PRIMARY_REAPPOINTED, true);
             return self.appoint(primary, cx);
         }
         cx.send(primary, Message::Promote { epoch: self.announced_epoch() });

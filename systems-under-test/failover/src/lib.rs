@@ -44,6 +44,7 @@ mod replica;
 mod resource;
 mod log;
 mod client;
+mod conditions;
 mod bugs;
 mod monitors;
 

@@ -19,6 +19,7 @@ use stormglass_kit::Votes;
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
+use crate::conditions;
 use crate::event::Event;
 use crate::members::{Members, majority};
 use crate::message::{Boot, Epoch, Message, Status, Store, Timer, Version, Write};
@@ -197,6 +198,7 @@ impl Replica {
             false => version > mount.version,
         };
         if later {
+            cx.sometimes(conditions::LATER_VERSION_FOUND, mount.version != Version::default());
             (mount.version, mount.content) = (version, content);
         }
         let needed =
@@ -230,6 +232,7 @@ impl Replica {
     /// happened.
     fn step_down(&mut self, cx: &mut Context<'_, Failover>) {
         if let State::Primary(primary) = &self.state {
+            cx.sometimes(conditions::BATCH_IN_DOUBT, primary.in_flight.is_some());
             for &Request { client, number, .. } in &primary.waiting {
                 cx.send(client, Message::Refused { number });
             }

@@ -10,6 +10,7 @@ use stormglass_core::sorted::SortedMap;
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
+use crate::conditions;
 use crate::event::Event;
 use crate::log::{Log, Record, Unreadable};
 use crate::message::{Boot, Epoch, Message, Store, Timer, Version, Write};
@@ -83,6 +84,7 @@ impl Resource {
             return;
         }
         if !self.may_mount(wanted) {
+            cx.sometimes(conditions::SECOND_INCARNATION_FENCED, wanted.epoch == self.owner.epoch);
             return cx.send(from, Message::Fenced { epoch: wanted.epoch });
         }
         let Owner { epoch, boot } = wanted;
@@ -109,6 +111,7 @@ impl Resource {
     fn store(&mut self, from: NodeId, store: &Store, cx: &mut Context<'_, Failover>) {
         let (version, epoch) = (store.version, store.version.epoch);
         if epoch < self.owner.epoch && !self.has(FailoverBug::NoFence) {
+            cx.sometimes(conditions::STORE_FENCED, true);
             return cx.send(from, Message::Fenced { epoch });
         }
         if epoch == self.version.epoch && version <= self.version {
@@ -124,6 +127,7 @@ impl Resource {
         let mut records = Vec::new();
         if epoch > self.owner.epoch {
             // This copy has missed the mount, but a majority has confirmed it.
+            cx.sometimes(conditions::MOUNT_MISSED, true);
             records.push(Record::Mount { epoch, boot: store.boot });
         }
         if store.replaces {
@@ -185,6 +189,8 @@ impl Resource {
             };
             if epoch == self.owner.epoch || self.has(FailoverBug::NoFence) {
                 self.send_ack(to, ack, cx);
+            } else {
+                cx.sometimes(conditions::ACK_WITHHELD, true);
             }
         }
     }

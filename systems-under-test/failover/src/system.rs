@@ -15,6 +15,7 @@ use stormglass_state_machines::Directory;
 
 use crate::bugs::FailoverBug;
 use crate::client::FailoverClient;
+use crate::conditions;
 use crate::event::Event;
 use crate::message::{Message, Timer};
 use crate::monitors;
@@ -105,6 +106,10 @@ impl System for Failover {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {
