@@ -40,6 +40,7 @@
 //! | the nodes of this system | `dispatcher`, `server` |
 //! | load sharing between servers | `server::sharing` |
 //! | a client, which is also an operator | `client` |
+//! | rare situations that storms should reach | `conditions` |
 //! | planted bugs | `bugs` |
 //! | invariants, checked during the run | `monitors` |
 //!
@@ -66,6 +67,7 @@ mod queue;
 mod reporter;
 mod server;
 mod client;
+mod conditions;
 mod bugs;
 mod monitors;
 

@@ -6,6 +6,7 @@ use stormglass_core::time::{Duration, Time};
 
 use super::budget::Tokens;
 use super::bugs::BalancingBug;
+use super::conditions;
 use super::event::{Event, Failure, Limit};
 use super::host::Host;
 use super::message::{AttemptId, Message, Timer};
@@ -157,6 +158,7 @@ impl<T: Clone> Balancer<T> {
         } else if self.tokens.spend(failure, system) {
             self.attempt(call, Some(to), cx)
         } else {
+            cx.sometimes(conditions::BUDGET_SPENT, true);
             refuse(call.request, Limit::RetryBudget, cx)
         })
     }

@@ -14,6 +14,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::bugs::BalancingBug;
+use super::conditions;
 use super::event::{Event, Failure};
 use super::host::Host;
 use super::message::AttemptId;
@@ -128,8 +129,14 @@ impl Breakers {
             cx.emit(Event::BreakerClosed { server });
         } else if decides {
             self.failures.remove(&server);
-            self.tripped.insert(server, Tripped { until, trial: None });
+            if self.tripped.insert(server, Tripped { until, trial: None }).is_some() {
+                cx.sometimes(conditions::BREAKER_REOPENS, true);
+            }
             cx.emit(Event::BreakerOpened { server });
+        } else if ok && self.tripped.contains_key(&server) {
+            cx.sometimes(conditions::SUCCESS_IGNORED, true);
+        } else if !ok && self.failures.get(&server).is_some_and(|&failures| failures >= settings.failures) {
+            cx.sometimes(conditions::BREAKER_HELD_CLOSED, true);
         }
         decides
     }

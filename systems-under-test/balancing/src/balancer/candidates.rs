@@ -22,7 +22,7 @@ pub(super) struct Candidates {
     pub(super) servers: Vec<(NodeId, u64)>,
     /// Whether health is ignored.
     pub(super) panic: bool,
-    accepting: usize,
+    pub(super) accepting: usize,
     pub(super) healthy: usize,
 }
 

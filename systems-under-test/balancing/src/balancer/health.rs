@@ -10,6 +10,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::bugs::BalancingBug;
+use super::conditions;
 use super::event::Event;
 use super::host::Host;
 use super::message::Message;
@@ -90,6 +91,9 @@ impl Health {
     pub(super) fn probe(&mut self, first: u64, cx: &mut dyn Host) {
         self.probes = self.probes.max(first) + 1;
         let now = cx.elapsed();
+        if self.servers.values().any(|state| state.up && !self.is_fresh(state, now)) {
+            cx.sometimes(conditions::PROBE_TOO_OLD, true);
+        }
         for (&server, state) in &mut self.servers {
             state.open = Some((self.probes, now));
             cx.send(server.into(), Message::Probe { probe: self.probes });

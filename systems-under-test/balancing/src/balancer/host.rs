@@ -27,6 +27,8 @@ pub trait Host {
     fn cancel_timer(&mut self, timer: Timer);
     /// See [`Context::emit`].
     fn emit(&mut self, event: Event);
+    /// See [`Context::sometimes`]. By default, it does nothing.
+    fn sometimes(&mut self, _name: &'static str, _holds: bool) {}
 }
 
 impl<S: System<Message: From<Message>, Timer: From<Timer>, Event: From<Event>>> Host for Context<'_, S> {
@@ -52,6 +54,10 @@ impl<S: System<Message: From<Message>, Timer: From<Timer>, Event: From<Event>>> 
 
     fn cancel_timer(&mut self, timer: Timer) {
         Context::cancel_timer(self, timer.into());
+    }
+
+    fn sometimes(&mut self, name: &'static str, holds: bool) {
+        Context::sometimes(self, name, holds);
     }
 
     fn emit(&mut self, event: Event) {

@@ -9,6 +9,7 @@ use stormglass_core::time::{Duration, Time};
 use super::breaker::Breakers;
 use super::bugs::BalancingBug;
 use super::candidates::Candidates;
+use super::conditions;
 use super::event::{Event, Failure};
 use super::health::Health;
 use super::host::Host;
@@ -188,10 +189,16 @@ impl Pool {
             return;
         }
         if candidates.differs(&self.candidates) {
+            if candidates.panic && !self.candidates.panic && self.candidates.healthy > 0 {
+                cx.sometimes(conditions::PANIC_BEGINS, true);
+            }
             self.generation += 1;
             self.tally.clear();
             self.chooser.changed(&candidates.servers, &self.system);
             cx.emit(candidates.event(self.generation));
+        }
+        if candidates.accepting == 0 {
+            cx.sometimes(conditions::ALL_DRAINING, true);
         }
         self.candidates = candidates;
     }

@@ -7,6 +7,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
+use super::conditions;
 use super::event::Event;
 use super::fleet::Fleet;
 use super::load::Loads;
@@ -122,8 +123,11 @@ impl Server {
         cx.emit(Event::Finished { request: job.request, took: now.since(began) });
         cx.send(job.balancer, Message::Served { attempt: job.attempt });
         if let Some((worker, waited)) = self.queue.start_next(now)
-            && let Some(&Job { work, patience, .. }) = self.queue.job(worker)
+            && let Some(&Job { work, patience, moved, .. }) = self.queue.job(worker)
         {
+            if moved {
+                cx.sometimes(conditions::MOVED_AND_QUEUED, true);
+            }
             cx.emit(Event::Served { waited, patience });
             self.serve(worker, work, cx);
         }

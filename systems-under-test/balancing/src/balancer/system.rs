@@ -12,6 +12,7 @@ use stormglass_core::time::Duration;
 
 use super::bugs::BalancingBug;
 use super::client::FleetClient;
+use super::conditions;
 use super::event::Event;
 use super::fleet::Fleet;
 use super::message::{Message, Timer};
@@ -111,6 +112,10 @@ impl System for Balancing {
     /// Health checks detect that servers are back, and waiting clients get a reply or give up.
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
         Some(self.settings.readmission_bound() + self.settings.client_deadline)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn roles() -> &'static [Role] {
