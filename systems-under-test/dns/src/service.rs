@@ -18,6 +18,7 @@ mod node;
 mod authority;
 mod enactor;
 mod client;
+mod conditions;
 mod monitors;
 
 pub(crate) use system::Dns;

@@ -7,8 +7,8 @@ use stormglass_kit::Protocol;
 
 use super::message::{Event, Message, Timer};
 use super::settings::{Jobs, Settings};
-use super::{Dns, SERVICE};
-use crate::{Endpoint, NameServer, Packet, Query, Zone};
+use super::{Dns, SERVICE, conditions};
+use crate::{Answer, Endpoint, Endpoints, NameServer, Packet, Query, Zone, ZoneCommand};
 
 #[derive(Clone, Debug)]
 pub(super) struct Authority {
@@ -46,7 +46,10 @@ impl Authority {
     pub(super) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Dns>) {
         match message {
             Message::Zone(message) => self.zone.on_message(from, message, cx),
-            Message::Enact(command) => self.zone.propose(command, cx),
+            Message::Enact(command) => {
+                self.note_command(command, cx);
+                self.zone.propose(command, cx);
+            }
             Message::Dns(Packet::Forwarded(query)) => self.answer(from, query, cx),
             Message::Healthy(sent) => {
                 if let Some(place) = self.jobs.endpoints.iter().position(|&node| from == node.into()) {
@@ -85,10 +88,24 @@ impl Authority {
         }
     }
 
+    /// Notes the commands against which the zone must defend its active plan.
+    fn note_command(&self, command: ZoneCommand, cx: &mut Context<'_, Dns>) {
+        let (Some(_), Some(zone)) = (self.zone.leads(), self.zone.machine()) else { return };
+        let Some(active) = zone.active_version(SERVICE) else { return };
+        match command {
+            ZoneCommand::Publish { version, .. } => cx.sometimes(conditions::STALE_PLAN, version < active),
+            ZoneCommand::CleanUp { before, .. } => {
+                cx.sometimes(conditions::CLEAN_UP_OF_ACTIVE_PLAN, active < before)
+            }
+            ZoneCommand::Create { .. } | ZoneCommand::Edit { .. } => {}
+        }
+    }
+
     fn answer(&mut self, to: Address, query: Query, cx: &mut Context<'_, Dns>) {
         let healthy = (0..).zip(&self.healthy_until).filter(|&(_, &until)| cx.elapsed() < until);
         let healthy = healthy.map(|(place, _)| Endpoint(place)).collect();
         let reply = self.server.reply(self.zone.machine(), query, healthy);
+        note_answer(reply.answer, healthy, cx);
         let tally = self.tally();
         for (endpoint, _) in reply.answer.records().iter() {
             let (_, _, answers) = &mut tally.sent[usize::from(endpoint.0)];
@@ -109,4 +126,17 @@ impl Authority {
         }
         &mut self.tally
     }
+}
+
+/// Notes the answers that a name server gives only as a last resort.
+fn note_answer(answer: Answer, healthy: Endpoints, cx: &mut Context<'_, Dns>) {
+    let condition = match answer {
+        Answer::ServerFailure => conditions::ZONE_NOT_LOADED,
+        Answer::Records(..) if healthy == Endpoints::NONE => conditions::NONE_HEALTHY,
+        Answer::Records(_, records) if records.iter().any(|(_, record)| record.is_backup()) => {
+            conditions::ONLY_BACKUPS
+        }
+        Answer::Records(..) | Answer::NoSuchName => return,
+    };
+    cx.sometimes(condition, true);
 }

@@ -4,12 +4,12 @@ use stormglass_core::op::request::RequestRet;
 use stormglass_core::prelude::*;
 use stormglass_kit::Protocol;
 
-use super::Dns;
 use super::authority::Authority;
 use super::enactor::Enactor;
 use super::message::{Event, Message, Timer};
 use super::settings::rotated;
-use crate::{DnsBug, Endpoint, Packet, Resolver};
+use super::{Dns, conditions};
+use crate::{Answer, DnsBug, Endpoint, Packet, Resolver};
 
 pub(super) const ENDPOINT: Role = Role("endpoint");
 pub(super) const RESOLVER: Role = Role("resolver");
@@ -49,11 +49,22 @@ impl DnsNode {
         let now = if self.bug == Some(DnsBug::WallClockExpiry) { cx.wall_clock() } else { cx.elapsed() };
         let packets = match packet {
             Packet::Query(query) | Packet::Forwarded(query) => resolver.on_query(from, query, now),
-            Packet::Reply(reply) => resolver.on_reply(reply, now),
+            Packet::Reply(reply) => {
+                if !reply.ttl.is_zero() && now.since(reply.query.sent) >= reply.ttl {
+                    cx.sometimes(conditions::EXPIRED_ON_ITS_WAY, true);
+                }
+                resolver.on_reply(reply, now)
+            }
         };
         for (to, packet) in packets {
             if let Packet::Reply(reply) = packet {
-                cx.emit(Event::Resolved { to, reply, stale: resolver.has_failed(reply.query.name) });
+                let stale = resolver.has_failed(reply.query.name);
+                match reply.answer {
+                    Answer::Records(..) if stale => cx.sometimes(conditions::STALE_ANSWER, true),
+                    Answer::ServerFailure => cx.sometimes(conditions::NO_ANSWER, true),
+                    Answer::Records(..) | Answer::NoSuchName => {}
+                }
+                cx.emit(Event::Resolved { to, reply, stale });
             }
             cx.send(to, Message::Dns(packet));
         }

@@ -8,6 +8,7 @@ use stormglass_core::system::Checksum;
 use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
 
 use super::client::DnsClient;
+use super::conditions;
 use super::message::{Event, Message, Timer};
 use super::monitors;
 use super::node::{DnsNode, ENACTOR, ENDPOINT, RESOLVER};
@@ -87,6 +88,10 @@ impl System for Dns {
 
     fn checksum(&self) -> Option<Checksum> {
         Raft::<Zone>::checksum(&self.raft_setup())
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn roles() -> &'static [Role] {
