@@ -27,6 +27,11 @@ impl ObserverClock {
         (self.shown, self.ticked) = (self.read(now), now);
     }
 
+    /// How much of the time since the last tick this clock does not count.
+    pub(crate) fn skipped(&self, now: Time) -> Duration {
+        now.since(self.ticked).saturating_sub(self.period)
+    }
+
     /// What this clock shows when the monotonic clock shows `now`.
     #[must_use]
     pub fn read(&self, now: Time) -> Time {

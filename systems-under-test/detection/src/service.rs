@@ -11,6 +11,7 @@ mod node;
 mod direct;
 mod gossip;
 mod client;
+mod conditions;
 mod monitors;
 
 pub(crate) use system::Detection;

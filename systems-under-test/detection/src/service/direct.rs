@@ -16,7 +16,7 @@ use stormglass_core::sorted::SortedMap;
 
 use super::message::{Event, Message, Stamp};
 use super::settings::Method;
-use super::{Detection, NORMAL_WEIGHT};
+use super::{Detection, NORMAL_WEIGHT, conditions};
 use crate::{DetectionBug, Detector, ObserverClock};
 
 #[derive(Clone, Debug)]
@@ -61,6 +61,7 @@ impl Direct {
     }
 
     pub(super) fn on_round(&mut self, cx: &mut Context<'_, Detection>) {
+        let skipped = self.clock.skipped(cx.elapsed());
         self.clock.tick(cx.elapsed());
         self.round.count += 1;
         let now = now(&self.system, self.clock, cx);
@@ -68,7 +69,10 @@ impl Direct {
             let unwatched = peer.newest.is_none() && self.system.has(DetectionBug::UnheardNeverSuspected);
             if peer.trusted && peer.detector.suspects(now) && !unwatched {
                 peer.trusted = false;
+                cx.sometimes(conditions::NEVER_HEARD, peer.newest.is_none());
                 cx.emit(Event::DeclaredFailed { peer: id });
+            } else if peer.trusted && skipped >= self.system.settings.period {
+                cx.sometimes(conditions::OWN_PAUSE, peer.detector.suspects(now + skipped));
             }
             cx.point("between-peers");
             match self.system.settings.method {
@@ -93,10 +97,20 @@ impl Direct {
             _ => stamp > newest,
         });
         if !is_new {
+            cx.sometimes(conditions::OVERTAKEN_HEARTBEAT, Some(stamp) < peer.newest);
+            cx.sometimes(
+                conditions::EARLIER_BOOT,
+                peer.newest.is_some_and(|newest| stamp.boot < newest.boot),
+            );
             return;
         }
         if !peer.trusted {
+            cx.sometimes(conditions::TRUSTED_AGAIN, true);
             cx.emit(Event::TrustedAgain { peer: from });
+        } else if self.system.settings.method != Method::Probes
+            && peer.newest.is_some_and(|newest| newest.boot < stamp.boot)
+        {
+            cx.sometimes(conditions::UNNOTICED_RESTART, true);
         }
         peer.detector.heard(now(&self.system, self.clock, cx));
         (peer.newest, peer.trusted, peer.weight) = (Some(stamp), true, weight);

@@ -16,7 +16,7 @@
 use stormglass_core::prelude::*;
 
 use super::message::{Event, Message, News, Probe, Stamp, Status, Timer};
-use super::{Detection, NORMAL_WEIGHT};
+use super::{Detection, NORMAL_WEIGHT, conditions};
 use crate::DetectionBug;
 
 #[derive(Clone, Debug)]
@@ -62,6 +62,9 @@ impl Gossip {
     pub(super) fn on_round(&mut self, cx: &mut Context<'_, Detection>) {
         self.round.count += 1;
         if let Some((_, target)) = self.open.take() {
+            if self.list[self.place(target.member)].incarnation > target.incarnation {
+                cx.sometimes(conditions::FAILED_PROBE_OUTDATED, true);
+            }
             self.update(
                 self.place(target.member),
                 News { status: Status::Suspect, ..target },
@@ -90,6 +93,7 @@ impl Gossip {
         let alive = self.list.iter().filter(|news| news.status == Status::Alive).map(|news| news.member);
         let mut relays: Vec<NodeId> =
             alive.filter(|&member| member != probe.origin && member != probe.target).collect();
+        cx.sometimes(conditions::NO_RELAY, relays.is_empty());
         cx.rng().shuffle(&mut relays);
         for &relay in relays.iter().take(self.system.settings.relays as usize) {
             cx.send(relay, Message::Ping(probe, self.list.clone()));
@@ -113,6 +117,9 @@ impl Gossip {
     pub(super) fn on_ack(&mut self, probe: Probe, list: &[News], cx: &mut Context<'_, Detection>) {
         self.merge(list, cx);
         if probe.origin == self.list[self.me].member {
+            if self.open.is_some_and(|(open, _)| probe.stamp < open.stamp) {
+                cx.sometimes(conditions::WRONG_ACK, true);
+            }
             self.open.take_if(|(open, _)| *open == probe || self.system.has(DetectionBug::AnyAckCounts));
         } else if !self.system.has(DetectionBug::RelayDropsAck) {
             cx.send(probe.origin, Message::Ack(probe, self.list.clone()));
@@ -126,6 +133,8 @@ impl Gossip {
             } else if news.rank() > self.list[place].rank()
                 && !self.system.has(DetectionBug::RefutedWithoutIncrement)
             {
+                cx.sometimes(conditions::SUSPICION_REFUTED, news.status == Status::Suspect);
+                cx.sometimes(conditions::DEATH_REFUTED, news.status == Status::Dead);
                 // The refutation: this member is alive in a later incarnation.
                 self.list[place].incarnation =
                     Stamp { count: news.incarnation.count + 1, ..news.incarnation };
@@ -151,6 +160,9 @@ impl Gossip {
         };
         if !overrides {
             return;
+        }
+        if news.status == Status::Alive && self.deadlines[place] == Some(self.round.count + 1) {
+            cx.sometimes(conditions::REFUTED_IN_LAST_ROUND, true);
         }
         self.list[place] = news;
         cx.emit(event(news));

@@ -9,7 +9,7 @@ use super::direct::Direct;
 use super::gossip::Gossip;
 use super::message::{Event, Message, Timer};
 use super::settings::Method;
-use super::{Detection, NORMAL_WEIGHT};
+use super::{Detection, NORMAL_WEIGHT, conditions};
 use crate::DetectionBug;
 
 /// The role of a member until the number of its boot is durable.
@@ -58,6 +58,7 @@ impl Member {
         let Boot::Running(counters) = &mut self.counters else { return };
         let (system, boot) = (self.system, self.tally.boot);
         if counters.raise(BOOTS, boot, cx).is_err() {
+            cx.sometimes(conditions::BOOT_RETRIED, true);
             cx.set_timer(Timer::Disk, DISK_RETRY);
         }
         if self.watcher.is_none()

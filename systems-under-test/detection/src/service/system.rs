@@ -5,6 +5,7 @@ use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 
 use super::client::DetectionClient;
+use super::conditions;
 use super::message::{Event, Message, Timer};
 use super::monitors;
 use super::node::{Member, STARTING};
@@ -63,6 +64,10 @@ impl System for Detection {
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Detection>>> {
         monitors::all(self.settings)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::of(self.settings.method)
     }
 
     fn roles() -> &'static [Role] {
