@@ -150,6 +150,8 @@ pub trait Host {
     fn emit(&mut self, event: Event);
     /// See [`Context::point`].
     fn point(&mut self, label: &'static str);
+    /// See [`Context::sometimes`]. By default, it does nothing.
+    fn sometimes(&mut self, _name: &'static str, _holds: bool) {}
     /// See [`Context::elapsed`].
     fn elapsed(&self) -> Time;
     /// See [`Context::wall_clock`].
@@ -181,6 +183,10 @@ impl<S: Embeds<ObjectStore>> Host for Context<'_, S> {
 
     fn point(&mut self, label: &'static str) {
         Context::point(self, label);
+    }
+
+    fn sometimes(&mut self, name: &'static str, holds: bool) {
+        Context::sometimes(self, name, holds);
     }
 
     fn elapsed(&self) -> Time {

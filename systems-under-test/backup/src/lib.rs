@@ -13,6 +13,7 @@ mod host;
 pub mod store;
 pub mod archive;
 pub mod service;
+mod conditions;
 mod bugs;
 
 pub use archive::{BackupSettings, Point, Restored, Restorer, Saved, State, Target, Writer, monitors};

@@ -7,9 +7,9 @@ use stormglass_kit::{InvalidSnapshot, StateMachine};
 
 use super::BackupSetup;
 use super::manifest::{Commands, Kind, MANIFEST, Manifest, PIECES, Piece, Point};
-use crate::BackupBug;
 use crate::host::{Event, Host, Job, Message, Timer, up_to};
 use crate::store::{Body, Response, StoreConnection};
+use crate::{BackupBug, conditions};
 
 /// The state to restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -214,8 +214,11 @@ impl Restorer {
 
     /// Chooses the last base that is not after the target, and its increments.
     fn choose_pieces(&mut self, manifest: &Manifest, cx: &mut dyn Host) -> Result<(), RestoreError> {
-        if let Some(key) = self.missing.take().filter(|key| manifest.lists(key)) {
-            return Err(RestoreError::Damaged(key));
+        if let Some(key) = self.missing.take() {
+            if manifest.lists(&key) {
+                return Err(RestoreError::Damaged(key));
+            }
+            cx.sometimes(conditions::PIECE_EXPIRED, true);
         }
         let pieces = &manifest.pieces;
         let (first, last) = pieces.first().zip(pieces.last()).ok_or(RestoreError::Empty)?;

@@ -6,9 +6,9 @@ use stormglass_kit::Index;
 
 use super::BackupSetup;
 use super::manifest::{Commands, Kind, MANIFEST, Manifest, Owner, PIECES, Piece, Point, epoch_of, key_of};
-use crate::BackupBug;
 use crate::host::{Event, Host, Job, Message, Timer, up_to};
 use crate::store::{Body, Condition, Object, Response, StoreConnection, Tag};
+use crate::{BackupBug, conditions};
 
 /// If more commands wait for a backup, they are dropped, and the next backup is a base.
 const COMMANDS_MAX: usize = 100_000;
@@ -287,12 +287,22 @@ impl Writer {
         let found = object.and_then(|object| object.body.decode::<Manifest>());
         if let (Some(object), Some(found)) = (object, &found) {
             if found.owner == me && found.sequence == self.manifest.sequence {
+                cx.sometimes(conditions::OWN_MANIFEST_FOUND, true);
                 return self.on_written(object.tag, cx);
             }
             let rival = found.owner.epoch == me.epoch && found.owner != me;
             if found.owner.epoch > me.epoch || (rival && !self.setup.has(BackupBug::EpochShared)) {
+                if rival {
+                    cx.sometimes(conditions::EPOCH_RACE_LOST, true);
+                }
+                if self.claimed {
+                    cx.sometimes(conditions::FENCED_AFTER_CLAIM, true);
+                }
                 return self.stop(cx);
             }
+        }
+        if self.claimed && found.is_none() {
+            cx.sometimes(conditions::MANIFEST_DESTROYED, true);
         }
         // The manifest belongs to an earlier writer, or the store has lost data. The next backup is a base.
         (self.manifest.time, self.manifest.pieces) =
@@ -309,6 +319,9 @@ impl Writer {
             epoch_of(key) > Some(self.manifest.owner.epoch)
                 && !self.setup.has(BackupBug::CleanupDeletesSuccessor)
         };
+        if keys.iter().any(|key| of_successor(key)) {
+            cx.sometimes(conditions::SUCCESSOR_SPARED, true);
+        }
         keys.retain(|key| !self.manifest.lists(key) && !of_successor(key));
         self.connection.delete(keys, cx);
     }

@@ -9,7 +9,7 @@ use super::standby::Standby;
 use super::system::Layout;
 use super::{Backup, ServiceEvent, ServiceMessage, ServiceTimer};
 use crate::archive::RestoreError;
-use crate::{BackupBug, Message, Point, Restored, Restorer, Target};
+use crate::{BackupBug, Message, Point, Restored, Restorer, Target, conditions};
 
 /// What does not change while a server runs.
 #[derive(Clone, Debug)]
@@ -133,6 +133,10 @@ impl Server {
     fn on_restored(&mut self, result: Result<Restored, RestoreError>, cx: &mut Context<'_, Backup>) {
         let Config { system, layout, .. } = &self.config;
         let tried = self.restorer.take().map(|restorer| restorer.store());
+        cx.sometimes(
+            conditions::RESTORED_FROM_LOCAL,
+            result.is_ok() && tried.is_some_and(|store| store != layout.vault),
+        );
         let (mut point, mut machine) = match (result, layout.local.filter(|_| tried == Some(layout.vault))) {
             (Ok(restored), _) => (restored.point, replay(&restored, cx)),
             (Err(RestoreError::Empty), Some(local)) => {
@@ -147,6 +151,7 @@ impl Server {
             if index == point.index.next()
                 && (epoch == point.epoch || system.has(BackupBug::JournalOfOldEpoch))
             {
+                cx.sometimes(conditions::JOURNAL_REPLAYED, true);
                 machine.apply(index, command);
                 point.index = index;
             }

@@ -11,7 +11,7 @@ use super::{
     client_recovery, monitors, prediction,
 };
 use crate::archive::BackupSetup;
-use crate::{BackupBug, Event, Message, ObjectStore, Timer};
+use crate::{BackupBug, Event, Message, ObjectStore, Timer, conditions};
 
 /// A key-value service with backups in two locations.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -129,6 +129,10 @@ impl System for Backup {
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
         let Settings { detection, watch_interval, request_timeout, .. } = self.settings;
         Some(detection + watch_interval * 2 + request_timeout * 12)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn roles() -> &'static [Role] {

@@ -6,7 +6,9 @@
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 
-use super::{Body, Condition, Object, ObjectStores, Response, StoreBug, StoreConnection, SystemTimer};
+use super::{
+    Body, Condition, Object, ObjectStores, Response, StoreBug, StoreConnection, SystemTimer, conditions,
+};
 use crate::host::{Job, Message};
 
 /// How long a client tries an operation.
@@ -104,7 +106,10 @@ impl Operation {
             (Response::NotFound, None) => self.on_read(None, cx),
             (Response::Found(object), None) => self.on_read(Some(&object), cx),
             (Response::Stored(_), Some(write)) => Some(write.ret),
-            (Response::Found(object), Some(write)) if object.body == write.body => Some(write.ret),
+            (Response::Found(object), Some(write)) if object.body == write.body => {
+                cx.sometimes(conditions::OWN_WRITE_FOUND, true);
+                Some(write.ret)
+            }
             (Response::PreconditionFailed, Some(write))
                 if system.bug != Some(StoreBug::ErrorMeansNotApplied) =>
             {

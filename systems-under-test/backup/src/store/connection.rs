@@ -2,7 +2,7 @@
 
 use stormglass_core::prelude::*;
 
-use super::{Body, Condition, Request, Response};
+use super::{Body, Condition, Request, Response, conditions};
 use crate::BackupBug;
 use crate::host::{Host, Job, Message, Timer, up_to};
 
@@ -143,6 +143,7 @@ impl StoreConnection {
             (Request::Complete { .. }, Response::NotFound) | (Request::Get { .. }, Response::Found(_))
                 if self.upload.is_some() =>
             {
+                cx.sometimes(conditions::UPLOAD_RESTARTED, true);
                 let upload = self.upload.as_mut()?;
                 (upload.id, upload.stored) = (cx.rng().next(), Vec::new());
                 self.upload_from(0, cx);

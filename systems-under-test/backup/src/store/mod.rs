@@ -28,6 +28,7 @@ mod server;
 mod connection;
 mod system;
 mod client;
+mod conditions;
 mod bugs;
 
 pub use bugs::StoreBug;

@@ -8,7 +8,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::{Boot, DISK_RETRY, Embeds, Part, Setup, bytes_as_records};
 
 use super::bucket::Bucket;
-use super::{Body, Condition, Object, Request, Response, StoreBug, StoreSettings};
+use super::{Body, Condition, Object, Request, Response, StoreBug, StoreSettings, conditions};
 use crate::host::{Event, Host, Message, Timer, up_to};
 
 /// The words of a record in the journal. A request fills one or more records, and the first word of each has these flags.
@@ -79,8 +79,15 @@ impl ObjectStore {
     pub fn on_start<S: Embeds<ObjectStore>>(&mut self, cx: &mut Context<'_, S>) {
         self.bucket = Bucket::new(self.setup);
         let mut request = Body::default();
-        let journal =
-            Journal::open(&format!("{}objects", S::FOLDER), cx, |record| self.replay(record, &mut request));
+        let (mut unfinished, mut torn) = (false, false);
+        let journal = Journal::open(&format!("{}objects", S::FOLDER), cx, |record: &[u64; WORDS]| {
+            torn |= unfinished && record[0] & FIRST != 0;
+            unfinished = record[0] & LAST == 0;
+            self.replay(record, &mut request)
+        });
+        if journal.is_ok() && (torn || unfinished) {
+            cx.sometimes(conditions::TORN_REQUEST, true);
+        }
         self.journal = Boot::after(journal, S::timer(Timer::Disk), S::event(Event::Unreadable), cx);
         self.flush(cx);
     }
@@ -161,6 +168,7 @@ impl ObjectStore {
     ) -> Result<(), Response> {
         let (settings, now) = (self.setup.settings, cx.elapsed());
         if self.rate_used > now + BURST {
+            cx.sometimes(conditions::THROTTLED, true);
             return Err(Response::SlowDown);
         }
         self.rate_used =
@@ -199,11 +207,15 @@ impl ObjectStore {
         // If the other change has made the condition false, the store may report either.
         let conflicts = |(key, condition)| self.bucket.satisfies(key, condition) || cx.rng().below(2) == 0;
         let response = if contended && request.condition().is_some_and(conflicts) {
+            cx.sometimes(conditions::CONFLICT, true);
             cx.point("conflict");
             self.bucket.conflict(&request)
         } else {
             self.bucket.execute(&request, now, now + up_to(settings.listing_lag, cx.rng()))
         };
+        if matches!(response, Response::BadChecksum) {
+            cx.sometimes(conditions::BAD_CHECKSUM, true);
+        }
         let changed = matches!(response, Response::Stored(_) | Response::Done);
         let in_memory =
             self.setup.has(StoreBug::PartsNotDurable) && matches!(request, Request::PutPart { .. });
@@ -224,6 +236,9 @@ impl ObjectStore {
             self.unsynced.push_back((journal.end(), request));
         }
         let response = if cx.rng().chance(settings.ambiguous) { Response::InternalError } else { response };
+        if changed && matches!(response, Response::InternalError) {
+            cx.sometimes(conditions::APPLIED_BUT_FAILED, true);
+        }
         let response = Message::Response(id, response);
         if self.setup.has(if changed { StoreBug::AckBeforeSync } else { StoreBug::ReadBeforeSync }) {
             return self.responses.push_front((Position::default(), from, response));
@@ -234,6 +249,9 @@ impl ObjectStore {
     fn flush<S: Embeds<ObjectStore>>(&mut self, cx: &mut Context<'_, S>) {
         let Boot::Running(journal) = &mut self.journal else { return };
         if journal.flush(cx).is_err() {
+            if !self.responses.is_empty() {
+                cx.sometimes(conditions::RESPONSES_WAIT_FOR_DISK, true);
+            }
             cx.set_timer(S::timer(Timer::Disk), DISK_RETRY);
         }
         while self.unsynced.pop_front_if(|(end, _)| *end <= journal.durable()).is_some() {}

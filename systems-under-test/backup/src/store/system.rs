@@ -6,7 +6,7 @@ use stormglass_core::prelude::*;
 use stormglass_kit::{Embeds, Setup};
 
 use super::client::DEADLINE;
-use super::{ObjectClient, ObjectStore, StoreBug, StoreSettings};
+use super::{ObjectClient, ObjectStore, StoreBug, StoreSettings, conditions};
 use crate::host::{Event, Message, Timer};
 
 /// An object store on each node. Clients keep each key of their workload in an object, and spread the objects over the stores.
@@ -68,6 +68,10 @@ impl System for ObjectStores {
     /// Stores serve as soon as they have read their disks. Clients first finish their open operations.
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(DEADLINE)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn roles() -> &'static [Role] {
