@@ -13,7 +13,7 @@ use stormglass_core::time::Time;
 
 use crate::{
     Appointment, CrossRegionBug, Epoch, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
-    StoreEvent, StoreMessage, StoreSetup,
+    StoreEvent, StoreMessage, StoreSetup, conditions,
 };
 use link::Link;
 use serving::Service;
@@ -29,6 +29,8 @@ pub(crate) struct Step<'a> {
     pub(crate) events: Vec<StoreEvent>,
     pub(crate) messages: Vec<(Address, StoreMessage)>,
     pub(crate) commands: Vec<RegionCommand>,
+    /// The conditions that have held in this step.
+    pub(crate) reached: Vec<&'static str>,
 }
 
 impl Step<'_> {
@@ -106,8 +108,12 @@ impl Gateway {
         }
         for (index, stream) in state.streams.iter().enumerate() {
             let last = stream.lineage.last();
-            if self.seen[index].replace(last) == Some(last) {
+            let before = self.seen[index].replace(last);
+            if before == Some(last) {
                 continue;
+            }
+            if before.is_some_and(|id| id.position > 0 && !stream.lineage.contains(id)) {
+                step.reached.push(conditions::REWINDS);
             }
             let origin = if step.setup.settings.mode == Mode::ActiveActive { index } else { primary };
             step.events.push(StoreEvent::Stored { region, epoch, origin, last });
@@ -158,7 +164,10 @@ impl Gateway {
                 shipping::on_shipment(link, &shipment, step);
             }
             // The sender learns from the answer that it is fenced.
-            StoreMessage::Ship(_) if old => shipping::send_cursor(link, step),
+            StoreMessage::Ship(_) if old => {
+                step.reached.push(conditions::OLD_SHIPMENT);
+                shipping::send_cursor(link, step);
+            }
             StoreMessage::Cursor(_, lineage) if current => shipping::on_cursor(link, lineage, step),
             StoreMessage::Fetch(_, lineage) if current => shipping::on_fetch(link, &lineage, step),
             _ => {}
@@ -170,6 +179,9 @@ impl Gateway {
         let Appointment { epoch, primary, takeover } = appointment;
         let possible = step.setup.settings.mode != Mode::ActiveActive && primary < step.regions.count();
         if possible && epoch > self.epoch.max(self.proposed) {
+            if step.state.is_appointed() && !step.state.is_active() {
+                step.reached.push(conditions::TAKEOVER_OVERTAKEN);
+            }
             self.proposed = epoch;
             step.commands.push(RegionCommand::Appoint { epoch, primary: primary as u64, takeover });
         }

@@ -36,6 +36,7 @@ mod message;
 mod event;
 mod gateway;
 mod store;
+mod conditions;
 mod bugs;
 mod monitors;
 mod promises;

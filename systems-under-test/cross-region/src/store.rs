@@ -192,9 +192,13 @@ impl Store {
             events: Vec::new(),
             messages: Vec::new(),
             commands: Vec::new(),
+            reached: Vec::new(),
         };
         gateway.step(input, &mut step);
-        let Step { events, messages, commands, .. } = step;
+        let Step { events, messages, commands, reached, .. } = step;
+        for condition in reached {
+            cx.sometimes(condition, true);
+        }
         for event in events {
             cx.emit(<S as Embeds<Store>>::event(event));
         }

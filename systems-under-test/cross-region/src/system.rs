@@ -14,7 +14,9 @@ use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
 use stormglass_kit::{Embeds, Protocol};
 
-use crate::{CrossRegionBug, RegionRaft, Regions, Store, StoreEvent, StoreMessage, StoreSetup, StoreTimer};
+use crate::{
+    CrossRegionBug, RegionRaft, Regions, Store, StoreEvent, StoreMessage, StoreSetup, StoreTimer, conditions,
+};
 use client::RegionClient;
 use node::RegionNode;
 
@@ -96,6 +98,10 @@ impl System for CrossRegion {
 
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(self.settings.rto)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::of(self.settings.store.mode)
     }
 
     fn roles() -> &'static [Role] {

@@ -11,7 +11,7 @@ use super::Step;
 use super::link::Link;
 use crate::{
     Acknowledgement, ConflictRule, CrossRegionBug, Mode, Refusal, RegionCommand, Request, StoreEvent,
-    StoreMessage,
+    StoreMessage, conditions,
 };
 
 /// The requests of one leader in one epoch.
@@ -74,11 +74,15 @@ impl Service {
             });
         }
         self.serving = serving;
+        let limit = confirmed + u64::from(settings.rpo_writes);
+        if settings.mode == Mode::Asynchronous && serving && !alone && stream.len() > limit {
+            step.reached.push(conditions::TOO_FAR_AHEAD);
+        }
         match settings.mode {
             _ if !serving => {}
             _ if alone => self.acknowledge(stream.len(), step),
             Mode::Synchronous if !step.has(CrossRegionBug::AckLocal) => self.acknowledge(confirmed, step),
-            _ => self.acknowledge(confirmed + u64::from(settings.rpo_writes), step),
+            _ => self.acknowledge(limit, step),
         }
     }
 

@@ -4,7 +4,10 @@
 
 use super::Step;
 use super::link::Link;
-use crate::{CrossRegionBug, Lineage, Mode, Record, RecordId, Region, RegionCommand, Shipment, StoreMessage};
+use crate::{
+    CrossRegionBug, Lineage, Mode, Record, RecordId, Region, RegionCommand, Shipment, StoreMessage,
+    conditions,
+};
 
 pub(super) fn ship_to_all(links: &mut [Link], step: &mut Step<'_>) {
     for region in step.regions.others(step.state.region) {
@@ -21,6 +24,9 @@ fn ship(link: &mut Link, step: &mut Step<'_>) {
     };
     link.cursor = link.cursor.max(step.state.own_stream().lineage.common(lineage));
     link.sent = send_records(link, link.cursor, step.setup.settings.batch, step);
+    if link.sent < step.state.own_stream().len() {
+        step.reached.push(conditions::BEYOND_ONE_BATCH);
+    }
     if step.has(CrossRegionBug::CursorOnSend) {
         link.cursor = link.sent;
     }
@@ -49,6 +55,9 @@ pub(super) fn on_cursor(link: &mut Link, lineage: Lineage, step: &mut Step<'_>) 
     };
     link.report = Some((lineage, step.now()));
     if step.state.is_active() {
+        if confirmed < link.cursor {
+            step.reached.push(conditions::OLD_CURSOR);
+        }
         link.cursor = link.cursor.max(confirmed);
         if link.sent <= link.cursor && link.cursor < stream.len() {
             ship(link, step);

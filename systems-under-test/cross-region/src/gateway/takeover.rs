@@ -15,7 +15,9 @@ use stormglass_core::time::Time;
 
 use super::link::Link;
 use super::{Step, shipping};
-use crate::{CrossRegionBug, RecordId, Region, RegionCommand, Shipment, StoreEvent, StoreMessage, Takeover};
+use crate::{
+    CrossRegionBug, RecordId, Region, RegionCommand, Shipment, StoreEvent, StoreMessage, Takeover, conditions,
+};
 
 /// How far a takeover has come.
 #[derive(Clone, Debug, Default)]
@@ -61,10 +63,14 @@ impl Progress {
         match self.source {
             Some(_) if self.fetched_after == Some(own.last()) => {}
             Some(source) => {
+                step.reached.push(conditions::FETCHES);
                 self.fetched_after = Some(own.last());
                 links[source].send(StoreMessage::Fetch(appointment, own.clone()), step);
             }
             None => {
+                if fenced.len() < step.regions.fencing_quorum() {
+                    step.reached.push(conditions::PROMOTED_WITHOUT_QUORUM);
+                }
                 self.promoted = true;
                 step.events.push(StoreEvent::Promoted(appointment, fenced));
                 step.commands.push(RegionCommand::Begin { epoch: appointment.epoch });

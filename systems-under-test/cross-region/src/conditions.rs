@@ -1,0 +1,24 @@
+//! The rare situations that storms should reach in each mode of the store.
+
+use crate::Mode;
+
+pub(crate) const BEYOND_ONE_BATCH: &str = "a region lacks more records than one shipment holds";
+pub(crate) const OLD_CURSOR: &str = "a region reports a cursor below the one it has confirmed";
+pub(crate) const OLD_SHIPMENT: &str = "a shipment of an old epoch is refused";
+pub(crate) const FETCHES: &str = "a new primary fetches records from another region";
+pub(crate) const TAKEOVER_OVERTAKEN: &str = "a region learns of a later epoch during its takeover";
+pub(crate) const REWINDS: &str = "a region rewinds its stream";
+pub(crate) const TOO_FAR_AHEAD: &str =
+    "a serving primary has more unconfirmed records than a failover may lose";
+pub(crate) const PROMOTED_WITHOUT_QUORUM: &str = "a region is promoted without fencing a quorum";
+
+pub(crate) fn of(mode: Mode) -> Vec<&'static str> {
+    let mut names = vec![BEYOND_ONE_BATCH, OLD_CURSOR];
+    if mode != Mode::ActiveActive {
+        names.extend([OLD_SHIPMENT, FETCHES, TAKEOVER_OVERTAKEN, REWINDS]);
+    }
+    if mode == Mode::Asynchronous {
+        names.extend([TOO_FAR_AHEAD, PROMOTED_WITHOUT_QUORUM]);
+    }
+    names
+}
