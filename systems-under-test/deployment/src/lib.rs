@@ -36,6 +36,7 @@ mod parts;
 mod system;
 mod monitors;
 mod measurement;
+mod conditions;
 mod bugs;
 
 pub use bugs::DeploymentBug;

@@ -16,7 +16,8 @@ use stormglass_cross_region::{CrossRegionBug, StoreSetup};
 
 use crate::layout::Layout;
 use crate::{
-    DeploymentBug, DeploymentClient, DeploymentNode, Event, Message, Settings, Timer, monitors, node,
+    DeploymentBug, DeploymentClient, DeploymentNode, Event, Message, Settings, Timer, conditions, monitors,
+    node,
 };
 
 /// The context of a step.
@@ -107,6 +108,10 @@ impl System for Deployment {
 
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(self.settings.rto)
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::of(self.settings.replication)
     }
 
     fn roles() -> &'static [Role] {

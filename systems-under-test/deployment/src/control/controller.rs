@@ -5,7 +5,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
 use stormglass_core::sorted::SortedMap;
 use stormglass_cross_region::{Appointment, Epoch, Region, StoreMessage};
-use stormglass_dns::{NameServer, Packet, Version};
+use stormglass_dns::{Answer, NameServer, Packet, Version};
 use stormglass_kit::{Protocol, StateMachine};
 
 use super::alerts::PendingAlerts;
@@ -15,7 +15,7 @@ use super::votes::Votes;
 use super::{Change, Directory, Report, traffic};
 use crate::layout::Layout;
 use crate::system::Cx;
-use crate::{DeploymentBug, Event, Message, Timer};
+use crate::{DeploymentBug, Event, Message, Timer, conditions};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Controller {
@@ -29,7 +29,7 @@ pub(crate) struct Controller {
     announced: Directory,
     /// How many appointments this incarnation has announced. Only a monitor and a planted bug read it.
     pub(crate) announcements: u64,
-    /// The latest epoch that this incarnation has proposed. Only a planted bug reads it.
+    /// The latest epoch that this incarnation has proposed. Only a condition and a planted bug read it.
     proposed: Epoch,
 }
 
@@ -84,6 +84,9 @@ impl Controller {
                 let zone = self.directory.machine().map(|directory| &directory.zone);
                 let reply =
                     NameServer::new(layout.settings().dns()).reply(zone, query, self.observer.healthy());
+                if self.directory.leader().is_none() && matches!(reply.answer, Answer::Records(..)) {
+                    cx.sometimes(conditions::ANSWER_WITHOUT_LEADER, true);
+                }
                 cx.send(from, Message::Dns(Packet::Reply(reply)));
             }
             _ => {}
@@ -129,6 +132,9 @@ impl Controller {
         let mut changes = self.alerts.changes(directory, &votes, cx.elapsed());
         if !directory.is_verified() && self.ignores(directory.appointment, layout) {
             return changes;
+        }
+        if !directory.is_verified() && directory.appointment.epoch > self.proposed {
+            cx.sometimes(conditions::TAKEOVER_RESUMED, true);
         }
         changes.extend(match layout.settings().is_active_active() {
             true => drain_or_restore(directory, &votes, cx),

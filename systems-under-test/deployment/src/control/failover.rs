@@ -10,7 +10,7 @@ use super::votes::Votes;
 use super::{Change, Directory};
 use crate::layout::Layout;
 use crate::system::Cx;
-use crate::{DeploymentBug, Event, Message};
+use crate::{DeploymentBug, Event, Message, conditions};
 
 /// The region that is primary whenever it is healthy.
 const HOME: Region = Appointment::FIRST.primary;
@@ -73,13 +73,17 @@ impl Failover {
         let (layout, now) = (votes.layout, cx.elapsed());
         let Appointment { epoch, primary, .. } = self.appointment;
         self.recent.retain(|&at| now.since(at) < layout.settings().flap_window);
-        if self.has_failed(directory, votes, now)
-            && let Some(change) = self.replace_primary(votes)
-        {
-            cx.emit(Event::FailingOver(layout.name(primary)));
-            return Some(change);
+        if self.has_failed(directory, votes, now) {
+            if let Some(change) = self.replace_primary(votes) {
+                cx.sometimes(conditions::UNVERIFIED_REPLACED, !directory.is_verified());
+                cx.sometimes(conditions::FAILOVER_WHILE_FLAPPING, self.is_flapping(layout));
+                cx.emit(Event::FailingOver(layout.name(primary)));
+                return Some(change);
+            }
+            cx.sometimes(conditions::NO_SUCCESSOR, true);
         }
         if let Some(change) = self.adjust_quorum(votes) {
+            cx.sometimes(conditions::QUORUM_REGAINED, self.appointment.takeover == Takeover::Forced);
             return Some(change);
         }
         if directory.is_verified() {
@@ -137,7 +141,11 @@ impl Failover {
     /// Returns to the home region when it is stable and has caught up.
     fn fail_back(&self, votes: &Votes<'_>, cx: &mut Cx<'_>) -> Option<Change> {
         let (layout, from, now) = (votes.layout, self.appointment.primary, cx.elapsed());
-        if from == HOME || self.is_flapping(layout) || !votes.stable(HOME) || !votes.reachable(from) {
+        if from == HOME || !votes.stable(HOME) || !votes.reachable(from) {
+            return None;
+        }
+        if self.is_flapping(layout) {
+            cx.sometimes(conditions::FAILBACK_DAMPED, true);
             return None;
         }
         if self.caught_up.is_none_or(|at| now.since(at) > layout.settings().report_valid()) {
@@ -159,11 +167,15 @@ impl Failover {
 pub(super) fn drain_or_restore(directory: &Directory, votes: &Votes<'_>, cx: &mut Cx<'_>) -> Option<Change> {
     let (layout, active) = (votes.layout, directory.active(votes.layout));
     if let Some(&region) = directory.drained.iter().find(|&&region| votes.stable(region)) {
+        cx.sometimes(conditions::REGION_RESTORED, true);
         cx.emit(Event::FailingBack(layout.name(region)));
         return Some(Change::Restore { region: region as u64 });
     }
     let &region = active.iter().find(|&&region| votes.failed(region, layout.settings().detection))?;
-    active.iter().any(|&other| other != region && votes.reachable(other)).then(|| {
+    let other_answers = active.iter().any(|&other| other != region && votes.reachable(other));
+    cx.sometimes(conditions::DRAIN_WITHHELD, !other_answers);
+    other_answers.then(|| {
+        cx.sometimes(conditions::SECOND_DRAIN, !directory.drained.is_empty());
         cx.emit(Event::FailingOver(layout.name(region)));
         Change::Drain { region: region as u64 }
     })

@@ -10,7 +10,7 @@ use crate::control::is_probe;
 use crate::layout::Layout;
 use crate::message::Answer;
 use crate::system::Cx;
-use crate::{Message, Timer};
+use crate::{Message, Timer, conditions};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Server {
@@ -69,6 +69,9 @@ impl Server {
         let requests = self.queue.in_service().map(|(worker, job)| (worker, job.request));
         let waiting: Vec<_> =
             requests.filter(|(_, it)| (it.client, it.sequence) == (client, sequence)).collect();
+        if waiting.len() > 1 {
+            cx.sometimes(conditions::SHARED_REPLY, true);
+        }
         for (worker, request) in waiting {
             if layout.region_of(from) == self.region {
                 self.on_local_result(from, worker, request, result, layout, cx);
