@@ -61,6 +61,7 @@ mod own_commands;
 mod client;
 mod term_and_vote;
 mod bugs;
+mod conditions;
 mod monitors;
 mod no_effect;
 

@@ -7,6 +7,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_kit::{Embeds, StateMachine, Votes};
 
 use super::bugs::RaftBug;
+use super::conditions;
 use super::event::Event;
 use super::message::{Ballot, Message, Timer};
 use super::part::Raft;
@@ -49,6 +50,9 @@ impl<M: StateMachine> Replica<M> {
         // and end the elections of the others.
         if !self.may_campaign() || !self.term_is_durable() {
             return;
+        }
+        if !self.is_voter(self.members.me) {
+            cx.sometimes(conditions::REMOVED_SERVER_CAMPAIGNS, true);
         }
         if self.setup.settings.pre_vote {
             self.start_pre_vote(cx);
@@ -143,6 +147,9 @@ impl<M: StateMachine> Replica<M> {
                 self.observe_term(term, cx);
                 let free = self.term_and_vote.vote().is_none_or(|vote| vote == candidate);
                 if term < self.term() || !free || !self.is_up_to_date(last) {
+                    if term == self.term() && !free {
+                        cx.sometimes(conditions::SECOND_VOTE_REFUSED, true);
+                    }
                     return self.deny_vote(candidate, ballot, cx);
                 }
                 self.term_and_vote.give_vote(candidate);

@@ -5,6 +5,7 @@ use stormglass_core::id::NodeId;
 use stormglass_kit::{Embeds, StateMachine};
 
 use super::bugs::RaftBug;
+use super::conditions;
 use super::event::Event;
 use super::membership::admin_op;
 use super::message::{Entries, Message};
@@ -83,6 +84,10 @@ impl<M: StateMachine> Replica<M> {
         }
         let first = previous.plus(matching as u64).next();
         if first <= self.log.last_index() {
+            cx.sometimes(conditions::LOG_TRUNCATED, true);
+            if M::ADMINISTERED && first <= self.members.changed_at {
+                cx.sometimes(conditions::CHANGE_TRUNCATED, true);
+            }
             self.log.truncate(first);
             cx.emit(S::event(Event::Truncated { from: first }));
             if !self.has(RaftBug::TruncateKeepsConfiguration) {

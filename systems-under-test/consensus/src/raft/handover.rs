@@ -10,6 +10,7 @@ use stormglass_core::time::Time;
 use stormglass_kit::{AdminAction, Embeds, StateMachine};
 
 use super::bugs::RaftBug;
+use super::conditions;
 use super::event::Event;
 use super::membership::admin_op;
 use super::message::{Ballot, Message};
@@ -50,6 +51,7 @@ impl<M: StateMachine> Replica<M> {
             return;
         };
         if cx.elapsed() >= deadline && !self.setup.has(RaftBug::TransferNeverAborted) {
+            cx.sometimes(conditions::TRANSFER_ABORTED, true);
             leader.handover = None;
             // The lease stays revoked, because TimeoutNow can still arrive.
             if self.setup.has(RaftBug::LeaseAfterAbortedTransfer) {

@@ -16,6 +16,7 @@ use stormglass_kit::{
 
 use super::bugs::RaftBug;
 use super::client;
+use super::conditions;
 use super::event::Event;
 use super::membership::Members;
 use super::message::{Message, MessageOf, Timer};
@@ -218,6 +219,10 @@ impl<M: StateMachine> Protocol for Raft<M> {
         // If the members change, any server can be the only voter.
         let has_majority = if M::ADMINISTERED { stopped == 0 } else { stopped * 2 < nodes };
         has_majority.then_some(wait)
+    }
+
+    fn conditions(_settings: &Settings) -> Vec<&'static str> {
+        conditions::all(M::ADMINISTERED)
     }
 
     fn checksum(setup: &RaftSetup) -> Option<Checksum> {

@@ -7,6 +7,7 @@ use stormglass_core::system::{Awaited, Role};
 use stormglass_kit::{DirectorySync, Embeds, ExactlyOnce, LOG_FILE, RecoveryError, StateMachine, Votes};
 
 use super::bugs::RaftBug;
+use super::conditions;
 use super::election::ElectionTimer;
 use super::event::Event;
 use super::follower::Acknowledgement;
@@ -88,7 +89,11 @@ impl<M: StateMachine> Replica<M> {
         };
         // Entries of a new term can become durable before the term itself. The server has not sent anything in that term yet.
         if term_and_vote.term() < log.last().term {
+            cx.sometimes(conditions::LOG_AHEAD_OF_TERM, true);
             term_and_vote.enter(log.last().term, None);
+        }
+        if term_and_vote.vote().is_some() {
+            cx.sometimes(conditions::RESTART_WITH_VOTE, true);
         }
         cx.emit(S::event(Event::Started {
             term: term_and_vote.term(),

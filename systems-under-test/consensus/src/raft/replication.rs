@@ -9,6 +9,7 @@ use stormglass_kit::{Embeds, Log, MachineCommand, OperationStatus, StateMachine}
 
 use super::admin::AdminQueue;
 use super::bugs::RaftBug;
+use super::conditions;
 use super::event::Event;
 use super::handover::Handover;
 use super::lease::Lease;
@@ -141,7 +142,10 @@ impl<M: StateMachine> Replica<M> {
             return self.on_read(client, sequence, op, cx);
         }
         match self.machine.status(client, sequence) {
-            OperationStatus::Done(_, ret) => cx.send(client, S::message(Message::Reply { sequence, ret })),
+            OperationStatus::Done(_, ret) => {
+                cx.sometimes(conditions::RETRY_ANSWERED, true);
+                cx.send(client, S::message(Message::Reply { sequence, ret }));
+            }
             OperationStatus::Superseded => {}
             OperationStatus::New => self.submit(Command::Client { client, sequence, op }, op, cx),
         }
@@ -234,6 +238,9 @@ impl<M: StateMachine> Replica<M> {
         cx: &mut Context<'_, S>,
     ) {
         if !self.is_current_response(term) {
+            if self.is_leader() {
+                cx.sometimes(conditions::OLD_ACKNOWLEDGEMENT, true);
+            }
             return;
         }
         let RoleState::Leader(leader) = &mut self.role else {
@@ -319,6 +326,8 @@ impl<M: StateMachine> Replica<M> {
             self.commit_index = index;
             let (term, digest) = (self.term(), self.log.digest(index).unwrap_or_default());
             cx.emit(S::event(Event::Committed { index, term, digest }));
+        } else if index > self.commit_index {
+            cx.sometimes(conditions::COMMIT_HELD_BACK, true);
         }
     }
 

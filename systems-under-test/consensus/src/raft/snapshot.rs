@@ -11,6 +11,7 @@ use stormglass_core::random::mix;
 use stormglass_kit::{Embeds, ExactlyOnce, Snapshot, StateMachine};
 
 use super::bugs::RaftBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::part::{Raft, RaftSetup};
@@ -116,6 +117,10 @@ impl<M: StateMachine> Replica<M> {
         }
         self.follow_leader(leader, cx);
         let index = chunk.part.index;
+        let is_other = |incoming: &Incoming| incoming.index != index && !incoming.state.is_empty();
+        if index > self.commit_index && self.incoming.as_ref().is_some_and(is_other) {
+            cx.sometimes(conditions::SNAPSHOTS_OVERLAP, true);
+        }
         let received = match index <= self.commit_index {
             // The log already has these entries. They are final, so they are equal.
             true => chunk.length,
@@ -181,6 +186,7 @@ impl<M: StateMachine> Replica<M> {
         if self.has(RaftBug::SnapshotSetsTerm) {
             self.term_and_vote.enter(part.entry.term, None);
         }
+        cx.sometimes(conditions::SNAPSHOT_INSTALLED, true);
         let digest = mix(part.digest, self.machine.digest());
         cx.emit(S::event(Event::Installed { index: part.index, digest }));
         true
