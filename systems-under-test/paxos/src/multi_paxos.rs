@@ -59,6 +59,7 @@ mod learner;
 mod trimming;
 mod reconfiguration;
 mod bugs;
+mod conditions;
 mod monitors;
 
 pub use bugs::MultiPaxosBug;

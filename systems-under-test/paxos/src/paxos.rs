@@ -46,6 +46,7 @@ mod acceptor;
 mod proposer;
 mod client;
 mod bugs;
+mod conditions;
 mod monitors;
 pub(crate) mod judge;
 

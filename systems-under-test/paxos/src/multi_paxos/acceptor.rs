@@ -4,6 +4,7 @@
 
 use stormglass_kit::{DurableOutbox, MachineCommand, RecoveryError, bytes_as_records};
 
+use super::conditions;
 use super::prelude::*;
 
 /// The file of the acceptor, in the folder of its part.
@@ -143,6 +144,7 @@ impl<M: StateMachine> Replica<M> {
             return self.refuse(from, cx);
         }
         if first <= self.acceptor.memory.trimmed && !self.has(MultiPaxosBug::PromiseOmitsTrimmed) {
+            cx.sometimes(conditions::SNAPSHOT_FOR_PROMISE, true);
             return self.send_snapshot(from, cx);
         }
         if from != self.me {
@@ -181,6 +183,7 @@ impl<M: StateMachine> Replica<M> {
             // An outdated leader must not replace a chosen command. This server can have learned it from a leader of later acceptors,
             // without promising the ballot that chose it.
             if last <= *chosen && held.is_some_and(|held| held.command != command) {
+                cx.sometimes(conditions::CHOSEN_COMMAND_KEPT, true);
                 return;
             }
             // A trimmed instance needs no record, because no promise of this acceptor will cover it again.

@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 
 use stormglass_kit::{Contacts, OperationStatus, Sequence, Votes};
 
+use super::conditions;
 use super::prelude::*;
 
 /// The state of a leader.
@@ -89,7 +90,10 @@ impl<M: StateMachine> Replica<M> {
         }
         let command = Command::Client { client, sequence, op };
         match self.learner.machine.status(client, sequence) {
-            OperationStatus::Done(_, ret) => cx.send(client, Message::Reply { sequence, ret }),
+            OperationStatus::Done(_, ret) => {
+                cx.sometimes(conditions::RETRY_ANSWERED, true);
+                cx.send(client, Message::Reply { sequence, ret });
+            }
             OperationStatus::New if !leader.waiting.contains(&command) => leader.waiting.push_back(command),
             OperationStatus::New | OperationStatus::Superseded => {}
         }
@@ -105,10 +109,12 @@ impl<M: StateMachine> Replica<M> {
         let (ballot, chosen, first) = (*ballot, *chosen, *next);
         let (settings, configurations) = (&self.setup.settings, &self.learner.configurations);
         let known = self.learner.applied.plus(settings.window.into());
+        let is_single = waiting.len() > 1 && cx.buggify(conditions::BATCH_OF_ONE);
+        let batch = if is_single { 1 } else { settings.max_commands_per_message };
         while (!waiting.is_empty() || *next < configurations.latest().0)
             && (*next <= known || self.setup.has(MultiPaxosBug::ProposeBeyondWindow))
             && configurations.at(*next) == acceptors
-            && *next < first.plus(settings.max_commands_per_message.into())
+            && *next < first.plus(batch.into())
         {
             let command = waiting.pop_front().unwrap_or(Command::Noop);
             cx.emit(Event::Proposed { index: *next, proposal: Proposal { ballot, command } });
@@ -136,6 +142,7 @@ impl<M: StateMachine> Replica<M> {
         let (majority, setup) = (self.majority(), self.setup);
         let RoleState::Leader(leader) = &mut self.role else { return };
         if ballot != leader.ballot && !setup.has(MultiPaxosBug::StaleAccepted) {
+            cx.sometimes(conditions::OLD_ACCEPTANCE, true);
             return;
         }
         if !leader.acceptors.contains(&acceptor) && !setup.has(MultiPaxosBug::LearnerCounted) {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::random::mix;
 use stormglass_kit::{Configuration, ExactlyOnce};
 
+use super::conditions;
 use super::prelude::*;
 use super::reconfiguration::Configurations;
 
@@ -52,6 +53,9 @@ impl<M: StateMachine> Replica<M> {
         self.learn(ballot, chosen, cx);
         let known = self.acceptor.memory.chosen;
         let missing = (known < chosen).then(|| known.next());
+        if missing.is_some_and(|index| self.acceptor.memory.accepted.contains_key(&index)) {
+            cx.sometimes(conditions::OTHER_BALLOT_HELD, true);
+        }
         cx.send(leader, Message::Following { ballot, missing });
     }
 

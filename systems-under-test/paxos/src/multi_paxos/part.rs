@@ -2,6 +2,7 @@
 
 use stormglass_kit::{Boot, Group, Part, Protocol, Response, Sequence, Setup};
 
+use super::conditions;
 use super::monitors;
 use super::prelude::*;
 
@@ -114,6 +115,14 @@ impl<M: StateMachine> Protocol for MultiPaxos<M> {
         let acceptors =
             if M::ADMINISTERED { 1 } else { nodes.saturating_sub(settings.spares as usize).max(1) };
         (stopped * 2 < acceptors).then_some(wait)
+    }
+
+    fn conditions(_settings: &Settings) -> Vec<&'static str> {
+        conditions::all(M::ADMINISTERED)
+    }
+
+    fn buggify_points(_settings: &Settings) -> Vec<&'static str> {
+        conditions::POINTS.to_vec()
     }
 
     fn request(sequence: Sequence, op: M::Command) -> MessageOf<M> {

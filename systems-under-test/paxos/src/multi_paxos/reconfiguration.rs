@@ -14,6 +14,7 @@
 use serde::{Deserialize, Serialize};
 use stormglass_kit::AdminAction;
 
+use super::conditions;
 use super::prelude::*;
 
 /// Sets of acceptors, each with its first instance, in ascending order.
@@ -93,6 +94,7 @@ impl<M: StateMachine> Replica<M> {
             if self.setup.has(MultiPaxosBug::KeepOldPromises) {
                 return leader.acceptors = acceptors.to_vec();
             }
+            cx.sometimes(conditions::ACCEPTORS_CHANGE, true);
             self.become_follower(None, cx);
             self.take_over(cx);
         }

@@ -8,6 +8,7 @@ use std::mem;
 
 use stormglass_kit::Votes;
 
+use super::conditions;
 use super::prelude::*;
 
 /// The promises that a candidate has received.
@@ -73,6 +74,9 @@ impl<M: StateMachine> Replica<M> {
         if acceptor == me || !setup.has(MultiPaxosBug::OwnLogOnly) {
             for &(index, proposal) in accepted.as_slice() {
                 let highest = take_over.accepted.entry(index).or_insert(proposal);
+                if proposal.command != highest.command {
+                    cx.sometimes(conditions::COMMANDS_DIFFER, true);
+                }
                 if proposal.ballot > highest.ballot {
                     *highest = proposal;
                 }
@@ -93,6 +97,9 @@ impl<M: StateMachine> Replica<M> {
         let last = take_over.accepted.last_key_value().map_or(chosen, |(&index, _)| index);
         let open =
             (chosen.next().0..=last.0).map(|index| self.command_for(Index(index), &take_over)).collect();
+        if (chosen.next().0..=last.0).any(|index| !take_over.accepted.contains_key(&Index(index))) {
+            cx.sometimes(conditions::GAP_FILLED, true);
+        }
         self.become_leader(take_over.ballot, open, cx);
     }
 

@@ -3,6 +3,7 @@
 //! Each server trims by itself, and does not wait for servers that lag behind. It cannot report a trimmed instance any more, neither to
 //! a learner nor in a promise. So it sends its state instead.
 
+use super::conditions;
 use super::learner::Learner;
 use super::prelude::*;
 
@@ -10,9 +11,11 @@ impl<M: StateMachine> Replica<M> {
     /// Trims if the server has executed enough commands since the last time. After a disk error, the next input tries again.
     pub(super) fn trim<S: Embeds<MultiPaxos<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let after = u64::from(self.setup.settings.snapshot_after);
+        let (applied, trimmed) = (self.learner.applied, self.acceptor.memory.trimmed);
         if after > 0
-            && self.learner.applied >= self.acceptor.memory.trimmed.plus(after)
+            && applied > trimmed
             && !self.acceptor.outbox.is_replacing()
+            && (applied >= trimmed.plus(after) || cx.buggify(conditions::EARLY_SNAPSHOT))
         {
             let _ = self.acceptor.trim(&self.snapshot(), &self.setup, cx);
         }
@@ -38,6 +41,7 @@ impl<M: StateMachine> Replica<M> {
             && self.acceptor.trim(snapshot, &self.setup, cx).is_ok()
         {
             self.learner = learner;
+            cx.sometimes(conditions::SNAPSHOT_INSTALLED, true);
             cx.emit(S::event(Event::Installed { index: snapshot.index, digest: self.learner.digest() }));
             // A candidate has asked for other instances, and perhaps other acceptors.
             self.role = RoleState::Follower;

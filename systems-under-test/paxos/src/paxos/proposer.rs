@@ -80,6 +80,11 @@ impl Proposer {
         (count >= majority).then_some(*value)
     }
 
+    /// Whether the proposer is in phase 1, and a promise has reported another value than this one.
+    pub(super) fn knows_other_than(&self, value: u64) -> bool {
+        matches!(&self.phase, Phase::Prepare { reported, .. } if reported.iter().any(|one| one.value != value))
+    }
+
     /// What the proposer waits for.
     pub(super) fn awaits(&self, majority: usize) -> String {
         let (votes, what) = match &self.phase {

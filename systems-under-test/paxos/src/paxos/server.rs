@@ -15,6 +15,7 @@ use stormglass_kit::DurableOutbox;
 use super::Paxos;
 use super::acceptor::{Acceptor, Proposal};
 use super::bugs::PaxosBug;
+use super::conditions;
 use super::event::Event;
 use super::message::{Message, Step, Timer};
 use super::operation::{Chosen, Propose};
@@ -51,6 +52,9 @@ impl Server {
             acceptors.insert(decree, Acceptor::decode(state));
             Some(())
         })?;
+        if acceptors.values().any(|acceptor| acceptor.accepted.is_none()) {
+            cx.sometimes(conditions::RESTART_WITH_PROMISE, true);
+        }
         cx.point("recovered");
         let mut server = Server { paxos, me, cluster, acceptors, proposers: SortedMap::new(), outbox };
         server.persist_and_respond(cx);
@@ -74,7 +78,10 @@ impl Server {
         let Propose { decree, value } = propose;
         let clients = match self.proposers.get_mut(&decree) {
             Some(proposer) if !proposer.clients.contains(&client) => return proposer.clients.push(client),
-            Some(proposer) => mem::take(&mut proposer.clients),
+            Some(proposer) => {
+                cx.sometimes(conditions::PROPOSER_STARTS_AGAIN, true);
+                mem::take(&mut proposer.clients)
+            }
             None => vec![client],
         };
         self.prepare(decree, value, clients, cx);
@@ -109,10 +116,14 @@ impl Server {
             }
             Step::Accept(proposal) => {
                 let response = self.acceptor(decree, cx, |acceptor| acceptor.on_accept(proposal, paxos));
+                if matches!(response, Step::Refused(_)) {
+                    cx.sometimes(conditions::PROPOSAL_REFUSED, true);
+                }
                 cx.point("accepted");
                 self.send_when_durable(from, decree, response, cx);
             }
             Step::Promise(ballot, accepted) => {
+                self.note_response(decree, step, cx);
                 if let Some(proposer) = self.proposers.get_mut(&decree)
                     && let Some(value) = proposer.on_promise(from, ballot, accepted, majority, paxos)
                 {
@@ -125,6 +136,7 @@ impl Server {
                 }
             }
             Step::Accepted(ballot) => {
+                self.note_response(decree, step, cx);
                 if let Some(proposer) = self.proposers.get_mut(&decree)
                     && let Some(value) = proposer.on_accepted(from, ballot, majority, paxos)
                 {
@@ -150,6 +162,20 @@ impl Server {
         }
     }
 
+    /// Records the conditions that the response of an acceptor shows, before the proposer handles it.
+    fn note_response(&self, decree: u64, response: Step, cx: &mut Context<'_, Paxos>) {
+        let Some(proposer) = self.proposers.get(&decree) else { return };
+        let condition = match response {
+            Step::Promise(ballot, _) if ballot < proposer.ballot => conditions::OLD_PROMISE,
+            Step::Promise(_, Some(accepted)) if proposer.knows_other_than(accepted.value) => {
+                conditions::VALUES_DIFFER
+            }
+            Step::Accepted(ballot) if ballot < proposer.ballot => conditions::OLD_ACCEPTANCE,
+            _ => return,
+        };
+        cx.sometimes(condition, true);
+    }
+
     /// Gives a request to an acceptor, and adds its new state to the journal. Returns the response.
     fn acceptor(
         &mut self,
@@ -161,6 +187,14 @@ impl Server {
         let before = *acceptor;
         let response = request(acceptor);
         if *acceptor != before {
+            if let Some(accepted) = acceptor.accepted {
+                if accepted.ballot > before.promised {
+                    cx.sometimes(conditions::ACCEPTED_WITHOUT_PROMISE, true);
+                }
+                if before.accepted.is_some_and(|old| old.value != accepted.value) {
+                    cx.sometimes(conditions::VALUE_REPLACED, true);
+                }
+            }
             let [promised, ballot, value] = acceptor.encode();
             if self.paxos.has(PaxosBug::AcceptedInTwoWrites) {
                 let [.., old_value] = before.encode();

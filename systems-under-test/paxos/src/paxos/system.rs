@@ -11,6 +11,7 @@ use stormglass_core::time::Duration;
 
 use super::bugs::PaxosBug;
 use super::client::PaxosClient;
+use super::conditions;
 use super::event::Event;
 use super::message::{Message, Timer};
 use super::monitors;
@@ -89,6 +90,10 @@ impl System for Paxos {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Paxos>>> {
