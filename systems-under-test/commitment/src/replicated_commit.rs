@@ -54,6 +54,7 @@ mod shard;
 mod participant;
 mod client;
 mod bugs;
+mod conditions;
 mod monitors;
 
 pub use bugs::ReplicatedCommitBug;

@@ -77,6 +77,7 @@ mod termination;
 mod client;
 mod record;
 mod bugs;
+mod conditions;
 mod monitors;
 #[cfg(test)]
 mod tests;

@@ -58,6 +58,7 @@ mod session;
 mod client;
 mod record;
 mod bugs;
+mod conditions;
 mod monitors;
 #[cfg(test)]
 mod tests;

@@ -13,6 +13,7 @@ use stormglass_kit::{Protocol, StateMachine};
 use stormglass_state_machines::Transaction;
 
 use super::bugs::ReplicatedCommitBug;
+use super::conditions;
 use super::decisions::{DecisionCommand, Decisions, Record};
 use super::event::Event;
 use super::layout::Layout;
@@ -78,7 +79,12 @@ impl Coordinator {
                 .send(client, Message::Reply { sequence, leader: self.me, ret: Some(BankRet::Declined) });
         };
         match decisions.known(client, sequence) {
-            Some(record) => self.reply(record, Vec::new(), cx),
+            Some(record) => {
+                if record.sequence == sequence && record.status != Status::Open {
+                    cx.sometimes(conditions::RETRY_ANSWERED, true);
+                }
+                self.reply(record, Vec::new(), cx);
+            }
             None => self.raft.propose(DecisionCommand::Begin { client, sequence, op }, cx),
         }
     }
@@ -138,6 +144,10 @@ impl Coordinator {
         for (&txn, round) in &self.rounds {
             let waited = cx.elapsed().since(round.began);
             if matches!(round.command, ShardCommand::Prepare { .. }) && waited >= vote_timeout {
+                match round.missing.is_empty() {
+                    true => cx.sometimes(conditions::TIMEOUT_AFTER_VOTES, true),
+                    false => cx.sometimes(conditions::VOTE_TIMEOUT, true),
+                }
                 // A commit may be in the log already. Then this abort changes nothing.
                 self.raft.propose(DecisionCommand::Decide { txn, outcome: Status::Aborted }, cx);
             } else if waited >= resend_interval {
@@ -155,6 +165,9 @@ impl Coordinator {
     /// Runs after every input of Raft: starts the rounds that the replicated state requires.
     pub(super) fn advance(&mut self, cx: &mut Context<'_, ReplicatedCommit>) {
         if self.term != self.raft.leads() {
+            if self.rounds.values().any(|round| !round.missing.is_empty()) {
+                cx.sometimes(conditions::DEPOSED_IN_ROUND, true);
+            }
             (self.term, self.handled) = (self.raft.leads(), None);
             self.rounds.clear();
             cx.set_timer(Timer::Resend, self.system.settings().resend_interval);
@@ -220,6 +233,9 @@ impl Coordinator {
     fn announce(&mut self, txn: Transaction, record: Record, cx: &mut Context<'_, ReplicatedCommit>) {
         let outcome = record.status;
         cx.emit(Event::Announced { txn, outcome });
+        if !self.rounds.contains_key(&txn) {
+            cx.sometimes(conditions::OUTCOME_RESUMED, true);
+        }
         let votes = self.rounds.remove(&txn).filter(|round| round.missing.is_empty());
         self.reply(record, votes.map(|round| round.balances).unwrap_or_default(), cx);
         cx.point("client told");
@@ -237,6 +253,9 @@ impl Coordinator {
         let ret = match (record.status, record.op) {
             (Status::Open, _) => return,
             (Status::Committed, Operation::Read) => {
+                if balances.is_empty() {
+                    cx.sometimes(conditions::READ_LOST, true);
+                }
                 (!balances.is_empty()).then_some(BankRet::Balances(balances))
             }
             (Status::Committed, Operation::Transfer { .. }) => Some(BankRet::Transferred),

@@ -10,6 +10,7 @@ use stormglass_kit::Protocol;
 use stormglass_state_machines::Transaction;
 
 use super::bugs::ReplicatedCommitBug;
+use super::conditions;
 use super::event::Event;
 use super::layout::Layout;
 use super::message::Message;
@@ -89,10 +90,18 @@ impl Participant {
                     None if early(ReplicatedCommitBug::VoteNotReplicated) => Vote::Yes(shard.balances(op)),
                     None => return false,
                     Some(Status::Open) => Vote::Yes(shard.balances(op)),
-                    Some(Status::Aborted) => Vote::No(Refusal::Busy),
+                    Some(Status::Aborted) => {
+                        if request.proposed.is_none() {
+                            cx.sometimes(conditions::PREPARE_AFTER_ABORT, true);
+                        }
+                        Vote::No(Refusal::Busy)
+                    }
                     Some(Status::Declined) => Vote::No(Refusal::Declined),
                     // The coordinator needs no vote any more, and the balances may have changed.
-                    Some(Status::Committed) => return true,
+                    Some(Status::Committed) => {
+                        cx.sometimes(conditions::PREPARE_AFTER_COMMIT, true);
+                        return true;
+                    }
                 };
                 if let Vote::Yes(_) = vote {
                     cx.emit(Event::VotedYes { txn });
@@ -103,6 +112,7 @@ impl Participant {
             ShardCommand::Finish { txn, outcome } => {
                 let finished = match shard.status(txn) {
                     None => {
+                        cx.sometimes(conditions::UNKNOWN_FINISH, true);
                         outcome != Status::Committed && self.system.has(ReplicatedCommitBug::ZombiePrepare)
                     }
                     Some(Status::Open) => early(ReplicatedCommitBug::FinishNotReplicated),

@@ -14,6 +14,7 @@ use stormglass_kit::Protocol;
 
 use super::bugs::ReplicatedCommitBug;
 use super::client::ClientSession;
+use super::conditions;
 use super::event::Event;
 use super::message::{Message, Timer};
 use super::node::{GroupNode, SHARD_LEADER};
@@ -94,6 +95,10 @@ impl System for ReplicatedCommit {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ReplicatedCommit>>> {

@@ -11,6 +11,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::bugs::ThreePhaseBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::termination::Sites;
@@ -121,6 +122,7 @@ impl Coordinator {
             return self.follow(txn, decision, Refusal::Busy, cx);
         }
         if report.elected > running.election {
+            cx.sometimes(conditions::COORDINATOR_YIELDS, true);
             // The coordinator that was elected later continues.
             self.running.remove(&txn);
             return;
@@ -150,6 +152,12 @@ impl Coordinator {
         if !own_is_enough && !self.sites.enough(&transaction.op, answers, waited) {
             return;
         }
+        if waited {
+            cx.sometimes(conditions::SILENT_SITES_SKIPPED, true);
+        }
+        if *phase == Phase::Collecting {
+            self.note_reports(answers, cx);
+        }
         match *phase {
             Phase::Voting => {}
             Phase::Collecting => match self.sites.proposal(answers) {
@@ -159,6 +167,22 @@ impl Coordinator {
                 decision => self.propose(txn, decision, cx),
             },
             Phase::Proposing(decision) => self.choose(txn, decision, *election, cx),
+        }
+    }
+
+    /// Records the conditions that a backup coordinator finds in the states of the sites.
+    fn note_reports(&self, answers: &SortedMap<NodeId, Report>, cx: &mut Cx<'_>) {
+        let proposal = self.sites.proposal(answers);
+        match proposal {
+            Decision::Commit => cx.sometimes(conditions::BACKUP_PROPOSES_COMMIT, true),
+            Decision::Abort => cx.sometimes(conditions::BACKUP_PROPOSES_ABORT, true),
+        }
+        let differs = |report: &Report| match report.state {
+            SiteState::Ready { decision, .. } => decision != proposal,
+            SiteState::Waiting | SiteState::Decided(_) => false,
+        };
+        if answers.values().any(differs) {
+            cx.sometimes(conditions::PROPOSALS_DIFFER, true);
         }
     }
 
@@ -204,6 +228,7 @@ impl Coordinator {
             (Decision::Commit, BankOp::Transfer { .. }) => Ok(BankRet::Transferred),
             // What was read is lost with the coordinator that had the votes. The client can read again.
             (Decision::Commit, BankOp::Read) if running.yes.len() < self.sites.participants(&op).len() => {
+                cx.sometimes(conditions::READ_LOST, true);
                 Err(Refusal::Busy)
             }
             (Decision::Commit, BankOp::Read) => {

@@ -25,6 +25,7 @@ use stormglass_core::system::Awaited;
 use stormglass_core::time::{Duration, Time};
 
 use super::bugs::ThreePhaseBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::node::DISK_RETRY;
@@ -109,6 +110,9 @@ impl Site {
             }
             Some(())
         })?;
+        if undecided.values().any(|one| matches!(one.report.state, SiteState::Ready { .. })) {
+            cx.sometimes(conditions::RESTART_READY, true);
+        }
         let (asked, outbox) = (SortedMap::new(), VecDeque::new());
         let mut site = Site { bank, me, sites, journal, accounts, asked, undecided, decided, outbox };
         cx.emit(Event::Started);
@@ -222,6 +226,9 @@ impl Site {
         cx: &mut Cx<'_>,
     ) {
         let (txn, obeys_all) = (transaction.id, self.bank.has(ThreePhaseBug::OldCoordinatorReturns));
+        if self.undecided.get(&txn).is_some_and(|one| election < one.report.elected) {
+            cx.sometimes(conditions::OLD_PROPOSAL, true);
+        }
         if let Some(one) = self.undecided_or_abort(transaction, cx)
             && (election >= one.report.elected || obeys_all)
         {
@@ -241,6 +248,7 @@ impl Site {
         let txn = transaction.id;
         if !self.undecided.contains_key(&txn) && !self.decided.contains_key(&txn) {
             if self.sites.work_at(self.me, &transaction.op).is_some() {
+                cx.sometimes(conditions::ABORT_BEFORE_VOTE, true);
                 self.refuse(txn);
                 return None;
             }

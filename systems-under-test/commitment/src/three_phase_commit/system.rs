@@ -12,6 +12,7 @@ use stormglass_core::time::Duration;
 
 use super::bugs::ThreePhaseBug;
 use super::client::ClientRequests;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::monitors;
@@ -104,6 +105,10 @@ impl System for ThreePhaseCommit {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::all(self.settings.variant)
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {

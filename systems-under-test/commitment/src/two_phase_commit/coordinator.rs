@@ -18,6 +18,7 @@ use stormglass_core::time::Time;
 
 use super::TwoPhaseCommit;
 use super::bugs::CommitBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::node::DISK_RETRY;
@@ -182,7 +183,10 @@ impl Coordinator {
             RequestStatus::Committed(_) if self.bank.has(CommitBug::AmbiguousRetry) => {
                 self.reply(client, sequence, Err(Refusal::Busy), cx);
             }
-            RequestStatus::Committed(ret) => self.reply(client, sequence, Ok(ret), cx),
+            RequestStatus::Committed(ret) => {
+                cx.sometimes(conditions::RETRY_ANSWERED, true);
+                self.reply(client, sequence, Ok(ret), cx);
+            }
             RequestStatus::Aborted(refusal) => self.reply(client, sequence, Err(refusal), cx),
             RequestStatus::Running | RequestStatus::Superseded => {}
         }
@@ -216,6 +220,9 @@ impl Coordinator {
         let (Some(index), Some(running)) = (index, self.running.get_mut(&txn)) else {
             return;
         };
+        if matches!(vote, Vote::No(_)) && running.yes.contains(index) {
+            cx.sometimes(conditions::NO_AFTER_YES, true);
+        }
         if running.deciding || running.yes.contains(index) && matches!(vote, Vote::Yes(_)) {
             return;
         }
@@ -293,11 +300,15 @@ impl Coordinator {
     }
 
     fn on_inquiry(&mut self, from: NodeId, txn: TxnId, cx: &mut Context<'_, TwoPhaseCommit>) {
+        if self.running.get(&txn).is_some_and(|running| running.deciding) {
+            cx.sometimes(conditions::INQUIRY_WHILE_DECIDING, true);
+        }
         let decision = if self.committed.contains_key(&txn) {
             Decision::Commit
         } else if self.is_undecided(txn) {
             return;
         } else {
+            cx.sometimes(conditions::ABORT_PRESUMED, true);
             cx.emit(Event::Presumed { txn });
             Decision::Abort
         };
@@ -342,6 +353,9 @@ impl Coordinator {
         self.ready = true;
         cx.emit(Event::Started);
         cx.point("coordinator recovered");
+        if !self.committed.is_empty() {
+            cx.sometimes(conditions::RESTART_WITH_COMMIT, true);
+        }
         let unfinished: Vec<_> = self.committed.iter().map(|(&txn, one)| (txn, one.unacknowledged)).collect();
         for &(txn, unacknowledged) in &unfinished {
             self.send_outcome(txn, unacknowledged, Decision::Commit, cx);

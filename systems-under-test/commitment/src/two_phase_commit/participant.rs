@@ -18,6 +18,7 @@ use stormglass_core::time::Time;
 
 use super::TwoPhaseCommit;
 use super::bugs::CommitBug;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::node::DISK_RETRY;
@@ -134,7 +135,11 @@ impl Participant {
         if self.handle_repeated_prepare(txn, cx) {
             return;
         }
-        match self.accounts.request(txn, request) {
+        let admission = match cx.buggify(conditions::VOTE_NO) {
+            true => Admission::Refused(Refusal::Busy),
+            false => self.accounts.request(txn, request),
+        };
+        match admission {
             Admission::Waits => {}
             Admission::Refused(refusal) => {
                 self.finish(txn, Decision::Abort);
@@ -155,6 +160,9 @@ impl Participant {
     fn handle_repeated_prepare(&mut self, txn: TxnId, cx: &mut Context<'_, TwoPhaseCommit>) -> bool {
         if self.bank.has(CommitBug::VoteAgain) {
             return false;
+        }
+        if self.prepared.get(&txn).is_some_and(|prepared| !prepared.voted) {
+            cx.sometimes(conditions::PREPARE_BEFORE_SYNC, true);
         }
         if self.prepared.get(&txn).is_some_and(|prepared| self.may_repeat_yes(prepared)) {
             self.vote_yes(txn, cx);
@@ -208,6 +216,9 @@ impl Participant {
     fn on_outcome(&mut self, txn: TxnId, decision: Decision, cx: &mut Context<'_, TwoPhaseCommit>) {
         if !self.done.contains_key(&txn) && (decision == Decision::Abort || self.prepared.contains_key(&txn))
         {
+            if !self.prepared.contains_key(&txn) && !self.accounts.is_waiting(txn) {
+                cx.sometimes(conditions::UNKNOWN_ABORT, true);
+            }
             self.finish(txn, decision);
         }
         if decision == Decision::Commit {
@@ -254,6 +265,7 @@ impl Participant {
                 prepared.inquiries += 1;
                 prepared.last_inquiry = now;
                 if prepared.inquiries == INQUIRIES_UNTIL_BLOCKED {
+                    cx.sometimes(conditions::BLOCKED, true);
                     cx.emit(Event::Blocked { txn });
                 }
                 cx.send(self.coordinator, Message::Inquire { txn });
@@ -305,6 +317,9 @@ impl Participant {
     fn start_serving(&mut self, cx: &mut Context<'_, TwoPhaseCommit>) {
         self.ready = true;
         cx.emit(Event::Started);
+        if !self.prepared.is_empty() {
+            cx.sometimes(conditions::RESTART_PREPARED, true);
+        }
         for (&txn, prepared) in &mut self.prepared {
             prepared.voted = !self.bank.has(CommitBug::InquiresOnce);
             cx.send(self.coordinator, Message::Inquire { txn });

@@ -12,6 +12,7 @@ use stormglass_core::time::Duration;
 
 use super::bugs::CommitBug;
 use super::client::ClientSession;
+use super::conditions;
 use super::event::Event;
 use super::message::Message;
 use super::monitors;
@@ -103,6 +104,14 @@ impl System for TwoPhaseCommit {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         self.settings.drawn()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        conditions::ALL.to_vec()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        conditions::POINTS.to_vec()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {

@@ -8,6 +8,7 @@ use super::{Coordinator, Running};
 use crate::bank::{Decision, ParticipantSet, Refusal, Timer};
 use crate::two_phase_commit::TwoPhaseCommit;
 use crate::two_phase_commit::bugs::CommitBug;
+use crate::two_phase_commit::conditions;
 use crate::two_phase_commit::types::TxnId;
 
 /// PREPARE is sent up to this many times before the coordinator gives up on a vote.
@@ -48,7 +49,10 @@ impl Coordinator {
     }
 
     fn give_up_on_votes(&mut self, cx: &mut Context<'_, TwoPhaseCommit>) {
-        let (now, patience) = (cx.elapsed(), self.bank.settings().vote_timeout);
+        let is_early = self.running.values().any(|running| !running.deciding)
+            && cx.buggify(conditions::EARLY_VOTE_TIMEOUT);
+        let patience = if is_early { Duration::ZERO } else { self.bank.settings().vote_timeout };
+        let now = cx.elapsed();
         let late =
             |(_, running): &(&TxnId, &Running)| !running.deciding && now.since(running.since) >= patience;
         let late: Vec<TxnId> = self.running.iter().filter(late).map(|(&txn, _)| txn).collect();
