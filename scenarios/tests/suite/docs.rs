@@ -130,6 +130,11 @@ fn the_guide_to_debugging_works() {
 }
 
 #[test]
+fn the_guide_to_reach_works() {
+    follow("reach.md");
+}
+
+#[test]
 fn the_guides_to_pages_and_new_crates_work() {
     follow("page.md");
     follow("your-crate.md");

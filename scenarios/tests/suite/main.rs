@@ -36,6 +36,7 @@ mod programs;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod servers;
 mod raft;
+mod reach;
 mod reference;
 mod relations;
 mod released_files;

@@ -95,7 +95,7 @@ impl Authority {
         match command {
             ZoneCommand::Publish { version, .. } => cx.sometimes(conditions::STALE_PLAN, version < active),
             ZoneCommand::CleanUp { before, .. } => {
-                cx.sometimes(conditions::CLEAN_UP_OF_ACTIVE_PLAN, active < before)
+                cx.sometimes(conditions::CLEAN_UP_OF_ACTIVE_PLAN, active < before);
             }
             ZoneCommand::Create { .. } | ZoneCommand::Edit { .. } => {}
         }

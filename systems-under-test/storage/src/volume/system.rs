@@ -98,7 +98,11 @@ impl<S: System> System for OnVolume<S> {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::all(&self.volume)
+        [conditions::all(&self.volume), self.inner.conditions()].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.inner.buggify_points()
     }
 
     /// Faults may damage drives of all nodes. But with limited spares they could destroy a volume, which is beyond the budget.

@@ -1,0 +1,23 @@
+//! The conditions and `buggify` points of the shipped systems.
+
+use serde_json::Value;
+
+use crate::drawn::storms;
+use crate::support::stormglass;
+
+/// A point that is listed but never visited would test nothing, and so would one that is visited but not listed.
+#[test]
+fn every_storm_reaches_conditions_and_fires_all_its_points() {
+    for (system, storm) in storms().into_iter().filter(|(system, _)| system.name() != "programs") {
+        let has_points = !system.configure(&storm.params, None).unwrap().buggify_points().is_empty();
+        let seeds = if has_points { "50" } else { "8" };
+        let (line, _) = stormglass(&["run", &storm.name, "--seeds", seeds, "--format", "json"]).unwrap();
+        let reached = &serde_json::from_str::<Value>(&line).unwrap()["reached"];
+        let runs = |of: &str| -> Vec<u64> {
+            reached[of].as_object().unwrap().values().filter_map(Value::as_u64).collect()
+        };
+        assert!(runs("conditions").iter().any(|&runs| runs > 0), "{}: {reached}", storm.name);
+        assert!(!runs("points").contains(&0), "{}: {reached}", storm.name);
+        assert_eq!(reached["unlisted-points"], Value::Array(Vec::new()), "{}", storm.name);
+    }
+}
