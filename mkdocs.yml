@@ -43,6 +43,7 @@ nav:
       - programs.md
       - maelstrom.md
       - monitors.md
+      - reach.md
       - composing.md
   - Failures and CI:
       - page.md

@@ -12,4 +12,6 @@ mod guides {
     struct Ci;
     #[doc = include_str!("checks.md")]
     struct Checks;
+    #[doc = include_str!("reach.md")]
+    struct Reach;
 }
