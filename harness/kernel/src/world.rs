@@ -207,9 +207,7 @@ impl<S: System> World<S> {
 
     /// Removes and returns the records of the trace so far. If a step has panicked, they end with its effects up to the panic.
     pub fn take_records(&mut self) -> Vec<Record> {
-        if !self.effects.is_empty() {
-            self.record_unfinished_step();
-        }
+        self.record_unfinished_step();
         self.trace.as_deref_mut().map(TraceBuffer::take_records).unwrap_or_default()
     }
 

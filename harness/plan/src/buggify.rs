@@ -9,7 +9,7 @@ use stormglass_core::random::{Purpose, Ratio, Seed};
 use toml::Value;
 
 use crate::plan::Plan;
-use crate::problem::Problem;
+use crate::problem::{Part, Problem};
 use crate::random::{self, weighted};
 use crate::reserved;
 
@@ -40,7 +40,8 @@ impl Plan {
     /// The first other point, which could never fire.
     pub fn check_buggify(&self, listed: &[&str]) -> Result<(), Problem> {
         self.buggify().into_keys().find(|point| !listed.contains(&&point[..])).map_or(Ok(()), |point| {
-            Err(Problem::unknown(format!("{BUGGIFY}.\"{point}\""), "buggify point", &point, listed))
+            let problem = Problem::unknown(format!("{BUGGIFY}.\"{point}\""), "buggify point", &point, listed);
+            Err(Problem { part: Part::Key, ..problem })
         })
     }
 }

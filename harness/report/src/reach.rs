@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
+use stormglass_core::figure::Figure;
 use stormglass_core::reach::{Reach, Subject};
+use stormglass_explore::sweep::ABORT;
 use stormglass_plan::scenario::Scenario;
 
 use crate::result::Tally;
@@ -18,13 +20,18 @@ pub struct Reached {
     conditions: BTreeMap<String, u64>,
     points: BTreeMap<String, u64>,
     unlisted_points: Vec<String>,
+    /// The number of runs that panicked or aborted, and so have no counts.
+    uncounted_runs: u64,
 }
 
 impl Reached {
     /// The counts of a sweep. Only a nemesis turns points on, so a scenario without one has none.
     #[must_use]
     pub fn of(scenario: &Scenario, tally: &Tally) -> Reached {
-        let mut reached = Reached::default();
+        let groups = tally.failure_groups.groups().iter();
+        let without_result = groups.filter(|group| ["panic", ABORT].contains(&&group.signature.check[..]));
+        let uncounted_runs = without_result.map(|group| group.seeds).sum();
+        let mut reached = Reached { uncounted_runs, ..Reached::default() };
         for (figure, statistics) in &tally.figures.0 {
             let runs = statistics.total().round() as u64;
             match Reach::in_figure(figure) {
@@ -50,12 +57,18 @@ impl Reached {
         self.counts().filter(|&(_, runs)| runs == 0).map(|(name, _)| name).collect()
     }
 
-    /// A sentence for each point that cannot fire.
+    /// A sentence for each point that cannot fire, and one about runs that are not counted.
     #[must_use]
     pub fn warnings(&self) -> Vec<String> {
         let warning =
             |point| format!("the point `{point}` never fires, because `buggify_points` does not list it");
-        self.unlisted_points.iter().map(warning).collect()
+        let uncounted = (self.uncounted_runs > 0 && !self.is_empty()).then(|| {
+            format!(
+                "conditions and points are not counted in the runs that panicked or aborted: {}",
+                self.uncounted_runs
+            )
+        });
+        self.unlisted_points.iter().map(warning).chain(uncounted).collect()
     }
 
     /// A table with a row for each condition and point, the rarest first.
@@ -77,5 +90,18 @@ impl Reached {
         let points = self.points.iter().map(|(name, &runs)| (name, runs));
         let points = points.chain(self.unlisted_points.iter().map(|name| (name, 0)));
         conditions.chain(points.map(|(name, runs)| (format!("the point {name} fires"), runs)))
+    }
+}
+
+/// Leaves one figure for each condition of a run. Its nodes and its monitors may use the same name.
+pub(crate) fn merge_conditions(figures: &mut Vec<Figure>) {
+    for index in (1..figures.len()).rev() {
+        let (earlier, rest) = figures.split_at_mut(index);
+        if Reach::in_figure(&rest[0].name).is_some()
+            && let Some(same) = earlier.iter_mut().find(|figure| figure.name == rest[0].name)
+        {
+            same.value = same.value.max(rest[0].value);
+            drop(figures.remove(index));
+        }
     }
 }

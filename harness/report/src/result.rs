@@ -15,7 +15,7 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use crate::availability::AvailabilitySummary;
 use crate::coverage::Checked;
 use crate::figures::Figures;
-use crate::reach::Reached;
+use crate::reach::{Reached, merge_conditions};
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default)]
@@ -79,7 +79,7 @@ pub enum Outcome {
 
 impl Tally {
     /// Adds a report. Reports must be added in order of seed.
-    pub fn add(&mut self, report: Report, expect: &Expect) {
+    pub fn add(&mut self, mut report: Report, expect: &Expect) {
         self.runs += 1;
         self.events += report.stats.events;
         if let Some(loss) = &report.expected_loss {
@@ -91,6 +91,7 @@ impl Tally {
             summary.add(report.seed, run);
             summary.add_figures(report.seed, &report.common_figures);
         }
+        merge_conditions(&mut report.figures);
         self.figures.add(&report.figures);
         self.common_figures.add(&report.common_figures);
         self.alerts_checked += u64::from(report.alerts_checked);

@@ -9,7 +9,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use stormglass::async_nodes::{AsyncContext, AsyncProcess};
 use stormglass::cli::exit::ExitStatus;
+use stormglass::core::figure::Figure;
 use stormglass::core::op::kv::{KvOp, KvRet};
+use stormglass::core::reach::Reach;
 use stormglass::core::settings::DrawnSetting;
 use stormglass::prelude::*;
 use stormglass::{App, Library, Registry, linearizable_kv};
@@ -35,6 +37,8 @@ struct Cache {
     loses: bool,
     /// Whether the code has no conditions and no points.
     plain: bool,
+    /// Whether an eviction panics.
+    panics: bool,
     /// Whether seeds draw `plain`.
     draws: bool,
 }
@@ -67,7 +71,9 @@ impl Node<Cache> for Store {
         let Message::Request(op) = message else { return };
         if !self.system.plain {
             assert!(!cx.buggify("forgotten"), "a point fires that the system does not list");
-            if cx.buggify("evict") && self.system.loses {
+            let evicts = cx.buggify("evict");
+            assert!(!(evicts && self.system.panics), "the cache is gone");
+            if evicts && self.system.loses {
                 self.values.clear();
             }
         }
@@ -90,6 +96,30 @@ async fn client(cx: AsyncContext<Cache>, is_plain: bool) {
     }
 }
 
+/// Has a condition of its own, and one that the nodes have too.
+#[derive(Clone, Default)]
+struct Watcher(Reach);
+
+impl Monitor<Cache> for Watcher {
+    fn name(&self) -> &'static str {
+        "watcher"
+    }
+
+    fn on_event(&mut self, _: Time, _: NodeId, (): &(), _: &dyn View<Cache>) -> Verdict {
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, _: Time, world: &dyn View<Cache>) -> Verdict {
+        self.0.sometimes("the run ends", true);
+        self.0.sometimes("a second node starts", world.cluster().nodes().len() > 1);
+        Verdict::Ok
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.0.figures()
+    }
+}
+
 impl System for Cache {
     const NAME: &'static str = "cache";
     const COPIES: bool = false;
@@ -107,6 +137,10 @@ impl System for Cache {
 
     fn client(&self, _id: ClientId, _cluster: &Cluster) -> AsyncProcess<Cache> {
         AsyncProcess::new((), |cx| client(cx, self.plain))
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Cache>>> {
+        vec![Box::new(Watcher::default())]
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
@@ -168,6 +202,7 @@ fn a_sweep_counts_the_runs_that_reach_each_condition_and_names_the_others() {
     let result = project.json("1");
     let (conditions, points) = (&result["reached"]["conditions"], &result["reached"]["points"]);
     assert_eq!(conditions["a second node starts"], with("2 nodes"));
+    assert_eq!(conditions["the run ends"], 60);
     assert!((1..=with("evict at")).contains(&points["evict"].as_u64().unwrap()), "{points}");
     assert!((1..=with("hesitate at")).contains(&points["hesitate"].as_u64().unwrap()), "{points}");
     assert_eq!(conditions["the client hesitates"], points["hesitate"]);
@@ -239,6 +274,18 @@ fn a_minimized_plan_keeps_only_the_point_that_it_needs() {
         let error = replay_with(wrong).unwrap_err();
         assert!(error.contains(expected) && error.contains(wrong), "{error}");
     }
+}
+
+#[test]
+fn the_story_of_a_panic_has_its_point_and_the_sweep_says_that_the_run_is_not_counted() {
+    let project = Project::new("params.panics = true");
+    let panics = &project.json("1")["violated"];
+    let text = project.text(&["run", "cache/storm"]);
+    assert!(
+        text.contains(&format!("not counted in the runs that panicked or aborted: {panics}\n")),
+        "{text}"
+    );
+    assert!(text.contains("the cache is gone") && text.contains("n1  buggify: evict"), "{text}");
 }
 
 #[test]

@@ -116,7 +116,7 @@ fn seeds_draw_settings_within_their_ranges() {
             system.drawn_settings().into_iter().map(|setting| (setting.name, setting.range)).collect();
         let mut values: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for seed in 0..500 {
-            for (setting, value) in drawn(system, &storm(system, None), seed).params {
+            for (setting, value) in drawn(system, &storm(system, None), seed).settings().into_owned() {
                 let within = match &ranges[&setting[..]] {
                     SettingRange::Span(range) => {
                         value.as_str().is_some_and(|text| range.contains(&text.parse::<Duration>().unwrap()))

@@ -314,9 +314,9 @@ fn a_sweep_writes_a_page_for_each_kind_of_failure() {
         [&scenario, &pages].map(|path| path.to_str().expect("a temporary path is text").to_owned());
     let (text, status) = stormglass(&["run", &scenario, "--seeds", "4", "--html", &to]).expect("it runs");
     assert_eq!(status, ExitStatus::Violated, "{text}");
-    let files: Vec<_> =
-        std::fs::read_dir(&pages).expect("the folder is made").map(|file| file.unwrap().path()).collect();
-    assert!(!files.is_empty());
+    let files = std::fs::read_dir(&pages).expect("the folder is made").map(|file| file.unwrap().path());
+    let (overviews, files): (Vec<_>, Vec<_>) = files.partition(|file| file.ends_with("overview.html"));
+    assert!(overviews.len() == 1 && !files.is_empty());
     for file in files {
         assert!(text.contains(&format!(" page     {}", file.display())), "{text}");
         let page = std::fs::read_to_string(&file).expect("it has been written");

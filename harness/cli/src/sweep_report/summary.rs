@@ -87,7 +87,7 @@ pub(super) fn print_scenarios(
         }
         if results.len() == 1 && !reached.is_empty() {
             print(out, &format!("\nreach of {name}\n{}", reached.table()))?;
-        } else if scenario.nemesis.is_some() && !reached.never().is_empty() {
+        } else if expects_conditions(scenario) && !reached.never().is_empty() {
             print(out, &format!("never reached in {name}: {}", reached.never().join("; ")))?;
         }
         for warning in tally.warnings(scenario) {
@@ -95,6 +95,11 @@ pub(super) fn print_scenarios(
         }
     }
     Ok(())
+}
+
+/// A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
+fn expects_conditions(scenario: &Scenario) -> bool {
+    scenario.nemesis.is_some() || scenario.system == stormglass_files::programs::SYSTEM
 }
 
 /// An expected violation has no page. This prints the command that shows it.

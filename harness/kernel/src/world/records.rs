@@ -79,7 +79,7 @@ impl<S: System> World<S> {
         }
     }
 
-    /// Records the effects of a step that has panicked. They are never executed.
+    /// Records the points and effects of a step that has panicked. The effects are never executed. After other steps, there are none.
     #[cold]
     pub(super) fn record_unfinished_step(&mut self) {
         let effects = std::mem::take(&mut self.effects);
