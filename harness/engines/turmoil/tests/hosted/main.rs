@@ -3,6 +3,7 @@
 
 mod echo;
 mod panics;
+mod reach;
 
 use std::sync::Arc;
 
