@@ -76,7 +76,7 @@ impl PreparedCase {
         }
     }
 
-    /// A system may list a `buggify` point only with settings that this seed has changed.
+    /// Turns off the `buggify` points that the system no longer lists with the settings that this seed has drawn.
     fn turn_off_absent_points(&self, plan: &mut Plan) -> Result<(), Problem> {
         let drawn = plan.buggify();
         if !drawn.is_empty() {
