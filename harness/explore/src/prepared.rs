@@ -17,6 +17,7 @@ use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::trigger::{Trigger, without_reserved};
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo, FinishedRun, Simulation};
 
 use crate::blame::{Blame, Forks};
@@ -67,9 +68,19 @@ impl PreparedCase {
     pub(crate) fn plan_of(&self, seed: Seed) -> Result<Arc<Plan>, Problem> {
         match &self.source {
             PlanSource::Scenario(scenario) => {
-                let mut plan = self.system.draw(scenario, seed)?;
-                self.system.check_cluster(&plan)?;
+                let scenario = scenario.with_drawn_modes(seed, self.system.is_costly());
+                let system = match &scenario {
+                    Cow::Borrowed(_) => self.system.clone(),
+                    Cow::Owned(scenario) => self.subject.configure(&scenario.params, scenario.bug.as_deref())?,
+                };
+                let mut plan = system.draw(&scenario, seed)?;
+                system.check_cluster(&plan)?;
                 self.turn_off_absent_points(&mut plan)?;
+                if !self.subject.engines().kernel {
+                    for index in 0..plan.faults.len() {
+                        plan.set_trigger(plan.faults[index].id, None);
+                    }
+                }
                 Ok(Arc::new(plan))
             }
             PlanSource::Plan(plan) => Ok(plan.clone()),
@@ -95,7 +106,7 @@ impl PreparedCase {
             PlanSource::Scenario(scenario) => &scenario.params,
             PlanSource::Plan(plan) => &plan.params,
         };
-        if plan.params == *mine {
+        if plan.settings() == without_reserved(mine) {
             return Ok((Cow::Borrowed(self), plan));
         }
         let system = self.subject.configure(&plan.params, plan.bug.as_deref())?;
@@ -108,9 +119,11 @@ impl PreparedCase {
     /// Returns an error if the plan has a fault that the engine cannot inject.
     fn reject_unsupported(&self, plan: &Plan) -> Result<(), Problem> {
         for (index, fault) in plan.faults.iter().enumerate() {
-            if self.engine.is_some() && plan.trigger(fault.id).is_some() {
+            // Other engines show the steps of state machines to the world, but not what applications send.
+            let is_unseen = |trigger: Trigger| trigger.operation().is_some() || !self.subject.engines().kernel;
+            if self.engine.is_some() && plan.trigger(fault.id).is_some_and(is_unseen) {
                 let what =
-                    format!("a fault cannot wait for an event on {}, only in the kernel", self.engine_name());
+                    format!("a fault cannot wait for this event on {}, only in the kernel", self.engine_name());
                 return Err(Problem::new(format!("faults[{index}].after"), what)
                     .help("remove `after`, or the engine"));
             }

@@ -197,6 +197,8 @@ impl SystemSubject {
         }
         let correct_version =
             scenario.bug.as_ref().map(|_| self.0.configure(&scenario.params, None)).transpose()?;
+        self.check_modes(scenario)?;
+        let drawn_from = self.without_unsupported_faults(scenario).with_timers_of(&self.settings());
         let case = PreparedCase {
             subject: self.0.clone(),
             system,
@@ -204,7 +206,7 @@ impl SystemSubject {
             measures: false,
             logs: None,
             checks: scenario.checks.clone(),
-            source: PlanSource::Scenario(Arc::new(self.without_unsupported_faults(scenario))),
+            source: PlanSource::Scenario(Arc::new(drawn_from)),
             engine: self.0.engines().choose(scenario.engine.as_deref())?,
             warnings,
         };
@@ -215,6 +217,18 @@ impl SystemSubject {
             |seed| case.plan_of(Seed(seed)).is_ok_and(|plan| case.system.may_lose_a_copy(&plan));
         written_faults::reject_spared(scenario, || (0..32).any(may_lose_a_copy))?;
         Ok(Box::new(case))
+    }
+
+    /// Checks the settings of each mode alone.
+    fn check_modes(&self, scenario: &Scenario) -> Result<(), Problem> {
+        for (group, modes) in &scenario.modes() {
+            for (name, mode) in modes {
+                let Some(scenario) = scenario.with_only(mode) else { continue };
+                let in_mode = |problem: Problem| Problem { path: format!("modes.{group}.{name}.{}", problem.path), ..problem };
+                self.0.configure(&scenario.params, None).map_err(in_mode)?;
+            }
+        }
+        Ok(())
     }
 
     fn roles_of(&self, system: &dyn ConfiguredSystem) -> Vec<Role> {

@@ -1,5 +1,5 @@
-//! The keys of a saved plan that [`Plan`] has no field for: the trigger in the line of a fault, and `buggify`. A program that does not know
-//! them rejects the file.
+//! The keys that [`Plan`] and `Scenario` have no fields for. In a saved plan they are the trigger in the line of a fault, and `buggify`. In a
+//! scenario they are `modes`, and the shapes and timers of the nemesis. A program that does not know them rejects the file.
 
 use std::collections::BTreeMap;
 
@@ -8,6 +8,7 @@ use stormglass_core::random::Ratio;
 use stormglass_core::time::Time;
 use stormglass_plan::fault::Fault;
 use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::problem::Problem;
 use stormglass_plan::trigger::{Trigger, check_unreserved};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Deserializer, ValueDeserializer};
@@ -68,4 +69,29 @@ fn take_triggers<'t>(document: &mut DeTable<'t>) -> Vec<(usize, Spanned<DeValue<
         _ => None,
     });
     triggers.collect()
+}
+
+/// Moves the keys of a scenario into the reserved entry of its `params`. They keep their places in the text.
+pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> {
+    let mut moved = Vec::new();
+    moved.extend(document.remove_entry("modes").map(|entry| (&[][..], entry)));
+    if let Some(DeValue::Table(nemesis)) = document.get_mut("nemesis").map(Spanned::get_mut) {
+        let entries = ["shapes", "timers"].into_iter().filter_map(|key| nemesis.remove_entry(key));
+        moved.extend(entries.map(|entry| (&["nemesis"][..], entry)));
+    }
+    for (within, (key, value)) in moved {
+        if within.is_empty() && !value.get_ref().is_table() {
+            return Err(Problem::new("modes", "this is not a table").expected("groups such as [modes.reads]"));
+        }
+        let mut table = &mut *document;
+        for name in ["params", "stormglass"].iter().chain(within) {
+            let empty = Spanned::new(key.span(), DeValue::Table(DeTable::new()));
+            match table.entry(Spanned::new(key.span(), (*name).into())).or_insert(empty).get_mut() {
+                DeValue::Table(inner) => table = inner,
+                _ => return Err(Problem::new("params", "this is not a table of settings").expected("[params]")),
+            }
+        }
+        table.insert(key, value);
+    }
+    Ok(())
 }

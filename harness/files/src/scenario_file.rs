@@ -10,7 +10,7 @@ use toml::de::{DeTable, Deserializer};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::source::Source;
-use crate::{memory, programs};
+use crate::{memory, programs, reserved_keys};
 
 impl Source {
     /// Reads the scenario in this text. Its system must be one of `systems`.
@@ -23,6 +23,7 @@ impl Source {
         if has_programs {
             programs::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
         }
+        reserved_keys::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
         let cluster = document.get_ref().get("cluster");
         let counts_nodes = cluster.is_some_and(|cluster| cluster.get_ref().get("nodes").is_some());
         let mut scenario =

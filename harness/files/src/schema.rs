@@ -12,6 +12,8 @@ use schemars::transform::{Transform, transform_subschemas};
 use schemars::{JsonSchema, Schema};
 use serde_json::Value;
 
+use stormglass_plan::modes::Modes;
+use stormglass_plan::nemesis::Variety;
 use stormglass_plan::scenario::Scenario;
 
 use crate::programs::{Change, Client, Program, ProgramWorkload};
@@ -26,6 +28,12 @@ pub fn scenario() -> Value {
     let mut programs = of::<ProgramTables>();
     for part in ["properties", "definitions"] {
         if let (Some(all), Some(more)) = (value[part].as_object_mut(), programs[part].as_object_mut()) {
+            all.append(more);
+        }
+    }
+    let mut variety = of::<Variety>();
+    for (to, from) in [("/definitions/Nemesis/properties", "/properties"), ("/definitions", "/definitions")] {
+        if let (Some(Value::Object(all)), Some(Value::Object(more))) = (value.pointer_mut(to), variety.pointer_mut(from)) {
             all.append(more);
         }
     }
@@ -51,6 +59,8 @@ struct ProgramTables {
     extends: Option<String>,
     /// Keys of the base that this scenario does not take: `["nemesis", "program.etcd.never"]`.
     without: Option<Vec<String>>,
+    /// Groups of modes, by name: features of the system that only some seeds turn on. Each seed draws one mode of each group.
+    modes: Modes,
     /// For the system `programs`: the groups of nodes, by name.
     program: BTreeMap<String, Program>,
     /// For the system `programs`: how clients execute operations.

@@ -10,6 +10,7 @@ use stormglass_core::disk::Disk;
 use crate::hosts::{DiskFaults, HostClock};
 use crate::injected_faults::InjectedFaults;
 use crate::network::Network;
+use crate::node_events::NodeEvents;
 use crate::trace_buffer::TraceBuffer;
 use crate::triggers::Triggers;
 
@@ -27,7 +28,7 @@ macro_rules! clone {
     )*};
 }
 
-clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer, Triggers);
+clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer, Triggers, NodeEvents);
 
 impl<T> Deref for CompiledOnce<T> {
     type Target = T;

@@ -109,7 +109,7 @@ impl<S: System> Ledger<S> {
         now.since(down.from)
     }
 
-    /// Records the role of a node. Returns `true` if the node has just become leader.
+    /// Records the role of a node. Returns `true` if it has changed.
     pub(crate) fn update_role(&mut self, host: usize, node: NodeId, role: Role, now: Time) -> bool {
         if std::mem::replace(&mut self.roles[host], role) == role {
             return false;
@@ -117,10 +117,10 @@ impl<S: System> Ledger<S> {
         let what = match role {
             Role::LEADER => LeadershipChange::BecameLeader(node),
             Role::CANDIDATE => LeadershipChange::SuspectedLoss(node),
-            _ => return false,
+            _ => return true,
         };
         self.leadership.push(Leadership { at: now, what });
-        role == Role::LEADER
+        true
     }
 
     /// The node that became leader last.

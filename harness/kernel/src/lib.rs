@@ -99,6 +99,8 @@ mod network;
 mod encoding;
 mod injected_faults;
 mod triggers;
+mod node_events;
+mod message_kind;
 mod ledger;
 mod digest;
 mod trace_buffer;

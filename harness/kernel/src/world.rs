@@ -34,6 +34,7 @@ use crate::hosts::Hosts;
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Ledger;
 use crate::network::{HeldMessages, Network, Reset};
+use crate::node_events::NodeEvents;
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event, Schedule};
 use crate::trace_buffer::TraceBuffer;
@@ -44,6 +45,7 @@ mod effects;
 mod messages;
 mod operations;
 mod faults;
+mod noticing;
 mod host_events;
 mod roles;
 mod records;
@@ -62,8 +64,10 @@ pub struct World<S: System> {
     network: CompiledOnce<Network>,
     held: HeldMessages<S>,
     faults: CompiledOnce<InjectedFaults>,
-    /// Only if the plan has triggers, or if the minimizer may add some.
+    /// Only if a fault waits for an answer, or if the minimizer may add one that does.
     triggers: Option<CompiledOnce<Triggers>>,
+    /// Only if a fault waits for an event of a node.
+    node_events: Option<CompiledOnce<NodeEvents>>,
     ledger: Ledger<S>,
     trace: Option<CompiledOnce<TraceBuffer>>,
     causes: Causes<S::Timer>,
@@ -95,14 +99,16 @@ impl<S: System> World<S> {
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
         let plan = plan.placed();
         let cluster = &plan.cluster;
-        let has_triggers = S::COSTLY || any_trigger(&plan);
+        let has_triggers = S::COSTLY || waits_for_answers(&plan);
+        let node_events = NodeEvents::of(&plan).map(CompiledOnce);
         let mut world = World {
             schedule: first_events(&plan),
-            hosts: Hosts::new(&system, &plan, has_triggers),
+            hosts: Hosts::new(&system, &plan, has_triggers || node_events.is_some()),
             network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
+            node_events,
             ledger: Ledger::new(plan.seed, cluster),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
             causes: Causes::default(),
@@ -229,8 +235,8 @@ impl<S: System> World<S> {
         self.faults.all()
     }
 
-    /// The answers to the operations that have succeeded. They are recorded only for [costly](System::COSTLY) systems, and for plans with
-    /// triggers.
+    /// The answers to the operations that have succeeded. They are recorded only for [costly](System::COSTLY) systems, and for plans in
+    /// which a fault waits for one.
     #[must_use]
     pub fn answers(&self) -> &[Answer] {
         self.triggers.as_ref().map_or(&[], |triggers| triggers.answers())
@@ -328,8 +334,8 @@ impl<S: System> View<S> for World<S> {
     }
 }
 
-fn any_trigger(plan: &Plan) -> bool {
-    plan.faults.iter().any(|fault| plan.trigger(fault.id).is_some())
+fn waits_for_answers(plan: &Plan) -> bool {
+    plan.faults.iter().any(|fault| plan.trigger(fault.id).is_some_and(|trigger| trigger.operation().is_some()))
 }
 
 /// The events that the plan determines: boots, faults and the heal phase. Operations are added one after another.

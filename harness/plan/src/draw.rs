@@ -5,7 +5,7 @@ use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
-use crate::nemesis::{Features, Participants, draw_faults, end_of};
+use crate::nemesis::{DrawnFault, FaultSource, Features, Participants, Storm, end_of};
 use crate::plan::{FORMAT, Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
@@ -21,6 +21,9 @@ struct Declared {
     /// Whether its messages have checksums.
     checksums: bool,
     buggify_points: Vec<&'static str>,
+    is_costly: bool,
+    /// Whether its code can have crash points.
+    points: bool,
 }
 
 /// Draws a plan for any system with these operations. Equal arguments give equal plans on every platform.
@@ -28,12 +31,15 @@ struct Declared {
 /// # Errors
 /// The first of [`Scenario::problems`], or a workload that does not match the operations.
 pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
-    draw(
-        scenario,
-        seed,
-        &Declared { settings: Vec::new(), leaders: true, checksums: false, buggify_points: Vec::new() },
-        draw_operations::<O>,
-    )
+    let declared = Declared {
+        settings: Vec::new(),
+        leaders: true,
+        checksums: false,
+        buggify_points: Vec::new(),
+        is_costly: false,
+        points: true,
+    };
+    draw(scenario, seed, &declared, &|_| 1, draw_operations::<O>)
 }
 
 /// Draws a plan for this system, which already has the settings of the scenario. Its other settings are drawn from the ranges that the
@@ -52,22 +58,25 @@ where
         leaders,
         checksums: system.checksum().is_some(),
         buggify_points: system.buggify_points(),
+        is_costly: S::COSTLY,
+        points: !S::OPERATING_SYSTEM,
     };
-    draw(scenario, seed, &declared, draw_operations::<S::Op>)
+    draw(scenario, seed, &declared, &|nodes| system.survives(nodes), draw_operations::<S::Op>)
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
 type DrawOperations =
-    fn(&Scenario, Seed, &Timeline, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
+    fn(&Scenario, Seed, &Storm, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
     scenario: &Scenario,
     seed: Seed,
-    timeline: &Timeline,
+    storm: &Storm,
     clients: u32,
     faults: &[PlannedFault],
 ) -> Result<DrawnOperations, Problem> {
-    let mut schedule = Schedule::<O>::new(seed, timeline, clients, faults);
+    let timeline = storm.phases.timeline();
+    let mut schedule = Schedule::<O>::new(seed, &timeline, storm.thinning, clients, faults);
     if let Some(workload) = &scenario.workload {
         O::draw(workload, &mut schedule)?;
     }
@@ -78,27 +87,36 @@ fn draw(
     scenario: &Scenario,
     seed: Seed,
     system: &Declared,
+    survives: &dyn Fn(usize) -> usize,
     draw_operations: DrawOperations,
 ) -> Result<Plan, Problem> {
     if let Some(problem) = scenario.problems().into_iter().next() {
         return Err(problem);
     }
-    let cluster = environment::cluster(&scenario.members(), seed);
-    let timeline = scenario.phases.timeline();
+    let scenario = &*scenario.with_drawn_modes(seed, system.is_costly);
+    let storm = &Storm::draw(scenario, seed, system.is_costly);
+    let cluster = environment::cluster(&storm.members, seed);
+    let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
+    let mut triggers = Vec::new();
     if let Some(nemesis) = &scenario.nemesis {
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
         let features = Features { wire: scenario.wire && system.checksums, ..scenario.features() };
-        let participants = Participants { nodes, clients, leaders: system.leaders, features };
-        faults.extend(draw_faults(nemesis, seed, &timeline, participants));
+        let Declared { leaders, points, .. } = *system;
+        let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
+        let participants = Participants { nodes, clients, leaders, points, may_lose_a_copy, features };
+        for DrawnFault { planned, trigger } in (FaultSource { nemesis, seed, storm, timeline, participants }).draw() {
+            triggers.extend(trigger.map(|trigger| (planned.id, trigger)));
+            faults.push(planned);
+        }
     }
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
         faults.extend(outages.draw(topology, seed, &timeline));
     }
     faults.sort_by_key(|fault| (fault.at, fault.id));
-    let (operations, changed) = draw_operations(scenario, seed, &timeline, clients, &faults)?;
+    let (operations, changed) = draw_operations(scenario, seed, storm, clients, &faults)?;
     for (fault, count) in changed {
         faults[fault].operations = count;
     }
@@ -125,6 +143,9 @@ fn draw(
         faults,
         operations,
     };
+    for (fault, trigger) in triggers {
+        plan.set_trigger(fault, Some(&trigger));
+    }
     if scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty()) {
         for (point, rate) in buggify::draw(&system.buggify_points, seed) {
             plan.set_buggify(point, Some(rate));

@@ -11,6 +11,7 @@ use crate::latency::Latency;
 use crate::plan::{Disks, Link, Network, SECTOR};
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
 use crate::scenario::{DiskSettings, Ids, Members, Scenario};
+use crate::trigger::without_reserved;
 
 /// A cluster of up to this size has no majority without one of its nodes.
 const SMALL: u32 = 2;
@@ -21,13 +22,13 @@ fn draws(seed: Seed, name: &str) -> Draws {
 
 /// The settings of the system. If there is a nemesis, about a third of the settings that the scenario leaves open are drawn.
 pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], seed: Seed) -> toml::Table {
-    let mut settings = scenario.params.clone();
+    let mut settings = without_reserved(&scenario.params).into_owned();
     if scenario.nemesis.is_none() {
         return settings;
     }
     for DrawnSetting { name, range } in open {
         let mut draws = draws(seed, &format!("params.{name}"));
-        if settings.contains_key(*name) || draws.below(3) > 0 {
+        if draws.below(3) > 0 {
             continue;
         }
         let value = match range {
@@ -41,22 +42,26 @@ pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], seed: Seed) -
             }
             SettingRange::Switch => (draws.below(2) == 0).into(),
         };
-        settings.insert((*name).to_owned(), value);
+        set_if_open(&mut settings, name, value);
     }
     settings
 }
 
+/// Sets a setting that has no value yet. The settings of embedded parts have a path: `raft.pre-vote`.
+fn set_if_open(settings: &mut toml::Table, path: &str, value: toml::Value) {
+    match path.split_once('.') {
+        None => drop(settings.entry(path).or_insert(value)),
+        Some((part, rest)) => {
+            if let Some(inner) = settings.entry(part).or_insert(toml::Table::new().into()).as_table_mut() {
+                set_if_open(inner, rest, value);
+            }
+        }
+    }
+}
+
 /// The nodes and clients.
 pub(crate) fn cluster(members: &Members, seed: Seed) -> Cluster {
-    let count = |range: Count, name| draws(seed, name).between(range.min.into(), range.max.into()) as u32;
-    let clients = count(members.clients, "clients");
-    let nodes = members.nodes;
-    // Clusters of one or two nodes have few bugs, but some that larger ones do not have. So they are drawn less often.
-    let nodes = match nodes.min <= SMALL && nodes.max > SMALL {
-        false => count(nodes, "nodes"),
-        true if draws(seed, "small").below(8) == 0 => count(Count { max: SMALL, ..nodes }, "nodes"),
-        true => count(Count { min: SMALL + 1, ..nodes }, "nodes"),
-    };
+    let (nodes, clients) = (node_count(members, seed), count(members.clients, "clients", seed));
     let sparse = match members.ids {
         Ids::Dense => false,
         Ids::Sparse => true,
@@ -66,6 +71,20 @@ pub(crate) fn cluster(members: &Members, seed: Seed) -> Cluster {
         false => Cluster::dense(nodes, clients),
         true => Cluster::new(sparse_ids(nodes, seed), clients),
     }
+}
+
+/// The number of nodes. Clusters of one or two nodes have few bugs, but some that larger ones do not have. So they are drawn less often.
+pub(crate) fn node_count(&Members { nodes, .. }: &Members, seed: Seed) -> u32 {
+    let range = match nodes.min <= SMALL && nodes.max > SMALL {
+        false => nodes,
+        true if draws(seed, "small").below(8) == 0 => Count { max: SMALL, ..nodes },
+        true => Count { min: SMALL + 1, ..nodes },
+    };
+    count(range, "nodes", seed)
+}
+
+fn count(range: Count, name: &str, seed: Seed) -> u32 {
+    draws(seed, name).between(range.min.into(), range.max.into()) as u32
 }
 
 /// Ascending ids with gaps of up to twenty.

@@ -20,6 +20,7 @@ pub mod builder;
 pub mod count;
 pub mod workload;
 pub mod nemesis;
+pub mod modes;
 pub mod outages;
 pub mod alerts;
 pub mod fault;

@@ -1,29 +1,33 @@
 //! The nemesis draws the faults of each seed.
 //!
-//! It uses *swarm testing* (Groce et al., *Swarm Testing*, ISSTA 2012): each seed leaves out about half of the kinds, because some bugs only
-//! appear without certain faults. Each seed draws frequency, strength and duration for each kind, then time, target and parameters for each
-//! fault. The draws of a kind are keyed by its name, so adding or removing another kind does not change its faults.
+//! A seed first draws the [`Shape`] of its storm. Each shape has a module that draws its faults.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use stormglass_core::random::{Draws, Purpose, Seed};
+use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
 use crate::fault::{DrawContext, Strength};
 use crate::kind::{Family, Kind};
 use crate::plan::{PlannedFault, Timeline};
 use crate::random;
-
-use follow_up::follow_up;
-use late_messages::late_messages;
-use targets::adapt_targets;
+use crate::trigger::Trigger;
 
 pub use profile::Profile;
+pub use shape::Shape;
+pub(crate) use shape::Storm;
+pub(crate) use variety::NEMESIS;
+pub use variety::Variety;
 
+mod dense;
 mod follow_up;
 mod late_messages;
+mod long;
 mod profile;
+mod shape;
+mod spread;
 mod targets;
+mod variety;
 
 /// The faults that can be drawn, and how many. In files `[nemesis]`; all settings have defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -121,110 +125,90 @@ pub(crate) struct Participants {
     pub(crate) clients: u32,
     /// Whether a node of the system can be a leader.
     pub(crate) leaders: bool,
+    /// Whether the code of nodes can have crash points.
+    pub(crate) points: bool,
+    /// Whether faults may destroy the data of a node.
+    pub(crate) may_lose_a_copy: bool,
     pub(crate) features: Features,
 }
 
-/// The faults of one seed, ordered by time.
-pub(crate) fn draw_faults(
-    nemesis: &Nemesis,
-    seed: Seed,
-    timeline: &Timeline,
-    participants: Participants,
-) -> Vec<PlannedFault> {
-    let mut faults = Vec::new();
-    for &kind in &draw_kinds(nemesis, participants.features, seed) {
-        FaultSchedule::draw(nemesis, seed, kind, timeline).add_faults(nemesis, participants, &mut faults);
+impl Participants {
+    /// Whether a fault of this kind can have an effect on them.
+    const fn feel(self, kind: Kind) -> bool {
+        match kind {
+            Kind::Ring => self.nodes >= 4,
+            Kind::Sever | Kind::StaleClient => self.nodes >= 2,
+            Kind::CrashAtPoint => self.points,
+            _ => true,
+        }
     }
-    faults.extend(late_messages(&nemesis.kinds(participants.features), seed, timeline));
-    faults.sort_by_key(|fault| (fault.at, fault.id));
-    faults
 }
 
-/// About half of the kinds, and at least one. The profile `everything` is so large that a sixth is enough.
-fn draw_kinds(nemesis: &Nemesis, features: Features, seed: Seed) -> Vec<Kind> {
-    let share = match (&nemesis.faults, nemesis.profile) {
-        (None, Profile::Everything) => u64::MAX / 6,
-        _ => u64::MAX / 2,
-    };
-    let mut kinds = nemesis.kinds(features);
-    kinds.sort_unstable();
-    kinds.dedup();
-    let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
-    let fallback = kinds.iter().copied().min_by_key(|&kind| number(kind));
-    kinds.retain(|&kind| number(kind) < share);
-    if kinds.is_empty() {
-        kinds.extend(fallback);
+/// A fault, and the event for which it waits.
+pub(crate) struct DrawnFault {
+    pub(crate) planned: PlannedFault,
+    pub(crate) trigger: Option<Trigger>,
+}
+
+impl From<PlannedFault> for DrawnFault {
+    fn from(planned: PlannedFault) -> DrawnFault {
+        DrawnFault { planned, trigger: None }
     }
-    kinds
 }
 
-/// How the faults of one kind are drawn in one run.
-struct FaultSchedule<'t> {
-    kind: Kind,
-    seed: Seed,
-    timeline: &'t Timeline,
-    /// The mean time between two faults.
-    gap: Duration,
-    strength: Strength,
+/// All that the faults of one seed depend on.
+#[derive(Clone, Copy)]
+pub(crate) struct FaultSource<'s> {
+    pub(crate) nemesis: &'s Nemesis,
+    pub(crate) seed: Seed,
+    pub(crate) storm: &'s Storm,
+    pub(crate) timeline: Timeline,
+    pub(crate) participants: Participants,
 }
 
-impl<'t> FaultSchedule<'t> {
-    fn draw(nemesis: &Nemesis, seed: Seed, kind: Kind, timeline: &'t Timeline) -> FaultSchedule<'t> {
-        let cause = random::cause(seed, Purpose::Nemesis, kind.name());
-        let mut draws = Draws::new(cause.child(0), Purpose::Nemesis);
-        let span = timeline.heal.since(timeline.warm_up);
-        let (most, strength) = match nemesis.intensity {
-            Intensity::Light => (8, draws.between(1, 2)),
-            Intensity::Moderate => (16, draws.between(1, 4)),
-            Intensity::Heavy => (32, draws.between(3, 4)),
+impl FaultSource<'_> {
+    /// The faults, ordered by time.
+    pub(crate) fn draw(&self) -> Vec<DrawnFault> {
+        let mut kinds = self.nemesis.kinds(self.participants.features);
+        kinds.sort_unstable();
+        kinds.dedup();
+        // A scenario that names only faults without effect gets them, and a warning.
+        if kinds.iter().any(|&kind| self.participants.feel(kind)) {
+            kinds.retain(|&kind| self.participants.feel(kind));
+        }
+        // Spread storms have the kinds that the budget spares, so that a report can say so.
+        let is_felt = |kind: &Kind| self.participants.may_lose_a_copy || !kind.destroys();
+        let felt: Vec<Kind> = kinds.iter().copied().filter(is_felt).collect();
+        let mut faults = match self.storm.shape {
+            Shape::Spread => Vec::new(),
+            Shape::Dense => dense::draw(self, &felt),
+            Shape::Long => long::draw(self, &felt),
         };
-        FaultSchedule {
-            kind,
-            seed,
-            timeline,
-            gap: random::log_uniform_span(&mut draws, span / most, span * 8 / (most * 2)),
-            strength: Strength::new(strength),
+        let is_mixed = self.storm.shape == Shape::Long && random::draws(self.seed, Purpose::Nemesis, "mixed").below(2) == 0;
+        if faults.is_empty() || is_mixed {
+            faults.extend(spread::draw(self, &kinds));
         }
+        faults.sort_by_key(|fault| (fault.planned.at, fault.planned.id));
+        faults
     }
 
-    fn add_faults(&self, nemesis: &Nemesis, participants: Participants, faults: &mut Vec<PlannedFault>) {
-        let Participants { nodes, clients, .. } = participants;
-        let cx = DrawContext { strength: self.strength, clocks: nemesis.clocks, nodes, clients };
-        let Timeline { warm_up, heal, .. } = *self.timeline;
-        let span = heal.since(warm_up);
-        let cause = random::cause(self.seed, Purpose::Nemesis, self.kind.name());
-        let mut from = warm_up;
-        for number in 1..=FAULTS_MAX {
-            let mut draws = Draws::new(cause.child(number), Purpose::Nemesis);
-            let mut gap = self.gap * 2 * draws.below(1_000) / 1_000;
-            if number == 1 {
-                // A drawn kind has at least one fault.
-                gap = gap.min(span / 4 * 3);
-            }
-            let at = from + Duration::from_micros(gap.as_nanos() / 1_000);
-            if at >= heal {
-                return;
-            }
-            let until = (at + self.lasts(&mut draws, span)).min(heal);
-            let mut inject = self.kind.draw(&cx, &mut draws);
-            adapt_targets(&mut inject, participants, &mut draws);
-            let id = self.kind as u64 * 10_000 + number;
-            let planned = PlannedFault { id, at, until, operations: 0, inject };
-            faults.extend(follow_up(&planned, cause.child(number), self.timeline));
-            faults.push(planned);
-            from = until;
-        }
+    const fn context(&self, strength: Strength) -> DrawContext {
+        let Participants { nodes, clients, .. } = self.participants;
+        DrawContext { strength, clocks: self.nemesis.clocks, nodes, clients }
     }
+}
 
-    fn lasts(&self, draws: &mut Draws, span: Duration) -> Duration {
-        match self.kind.lasts() {
-            None => Duration::ZERO,
-            Some((min, max)) => {
-                let max = self.strength.of_span(min, max).min(span / 4);
-                random::log_uniform_span(draws, min.min(max), max)
-            }
-        }
-    }
+/// The id of a drawn fault, from its number among those of its kind.
+const fn fault_id(kind: Kind, number: u64) -> u64 {
+    kind as u64 * 10_000 + number
+}
+
+fn knob(name: &str, default: u64) -> u64 {
+    static KNOBS: std::sync::LazyLock<Vec<(String, u64)>> = std::sync::LazyLock::new(|| {
+        let text = std::env::var("KNOBS").unwrap_or_default();
+        text.split(',').filter_map(|one| one.split_once('=')).filter_map(|(k, v)| Some((k.to_owned(), v.parse().ok()?))).collect()
+    });
+    KNOBS.iter().find(|(k, _)| k == name).map_or(default, |(_, v)| *v)
 }
 
 /// When a fault at a fixed time ends. `lasts` is its duration in the scenario, if it has one.
@@ -233,109 +217,5 @@ pub(crate) fn end_of(at: Time, lasts: Option<Duration>, kind: Kind, heal: Time) 
         (Some(lasts), _) => (at + lasts).min(heal),
         (None, kind) if kind.lasts().is_none() => at,
         (None, _) => heal,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::scenario::Phases;
-
-    const PARTICIPANTS: Participants = Participants {
-        nodes: 5,
-        clients: 3,
-        leaders: true,
-        features: Features { wire: false, regions: false, clients: true },
-    };
-
-    /// The most common kinds of faults.
-    fn common() -> Nemesis {
-        Nemesis { faults: Some(Kind::ALL.iter().copied().take(11).collect()), ..Nemesis::default() }
-    }
-
-    /// The drawn faults of a seed without [`late_messages`].
-    pub(super) fn drawn(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
-        let mut faults = draw_faults(nemesis, Seed(seed), &Phases::default().timeline(), PARTICIPANTS);
-        faults.retain(|fault| fault.id != late_messages::ID);
-        faults
-    }
-
-    /// Every seed has faults, about half of the seeds have each kind, and all faults are between warm-up and heal.
-    #[test]
-    fn every_seed_draws_about_half_of_the_kinds() {
-        let nemesis = common();
-        let timeline = Phases::default().timeline();
-        let mut seeds_with = vec![0; Kind::ALL.len() + 1];
-        for seed in 0..2_000 {
-            let faults = drawn(&nemesis, seed);
-            assert!(!faults.is_empty(), "seed {seed} has no faults");
-            assert!(faults.is_sorted_by_key(|fault| fault.at));
-            for &kind in Kind::ALL {
-                let has = faults.iter().any(|fault| fault.inject.kind() == kind);
-                seeds_with[kind as usize] += usize::from(has);
-            }
-            for fault in &faults {
-                assert!(
-                    timeline.warm_up <= fault.at && fault.at <= fault.until && fault.until <= timeline.heal
-                );
-            }
-        }
-        for kind in nemesis.kinds(PARTICIPANTS.features) {
-            let seeds = seeds_with[kind as usize];
-            assert!((900..=1_100).contains(&seeds), "{kind} in {seeds} of 2,000 seeds");
-        }
-    }
-
-    #[test]
-    fn a_profile_draws_all_of_its_kinds_and_no_others() {
-        let features = Features { wire: true, regions: true, clients: true };
-        let participants = Participants { features, ..PARTICIPANTS };
-        for profile in Profile::ALL {
-            let nemesis = Nemesis { profile, ..Nemesis::default() };
-            let mut drawn = std::collections::BTreeMap::new();
-            for seed in 0..10_000 {
-                for fault in draw_faults(&nemesis, Seed(seed), &Phases::default().timeline(), participants) {
-                    *drawn.entry(fault.inject.kind()).or_insert(0u64) += 1;
-                }
-            }
-            let kinds: Vec<Kind> = profile.kinds().collect();
-            assert_eq!(drawn.keys().copied().collect::<Vec<_>>(), kinds, "{profile}");
-            assert!(drawn.values().all(|&faults| faults >= 5_000), "{profile}: {drawn:?}");
-        }
-    }
-
-    /// This does not hold if the removed kind was the only one.
-    #[test]
-    fn removing_a_kind_does_not_change_faults_of_other_kinds() {
-        let all = common();
-        for removed in [Kind::Partition, Kind::Crash, Kind::ClockDrift] {
-            let mut kinds = all.kinds(PARTICIPANTS.features);
-            kinds.retain(|&kind| kind != removed);
-            kinds.reverse();
-            let fewer = Nemesis { faults: Some(kinds), ..all.clone() };
-            for seed in 0..200 {
-                let mut expected = drawn(&all, seed);
-                expected.retain(|fault| fault.inject.kind() != removed);
-                if !expected.is_empty() {
-                    assert_eq!(drawn(&fewer, seed), expected, "seed {seed} without {removed}");
-                }
-            }
-        }
-    }
-
-    /// The average is about a half, one and two.
-    #[test]
-    fn intensity_sets_the_number_of_simultaneous_faults() {
-        let simultaneous = |intensity| {
-            let nemesis = Nemesis { intensity, ..common() };
-            let lengths = (0..500).flat_map(|seed| drawn(&nemesis, seed));
-            let total: f64 = lengths.map(|fault| fault.until.since(fault.at).as_secs_f64()).sum();
-            total / (500.0 * 22.0)
-        };
-        let [light, moderate, heavy] =
-            [Intensity::Light, Intensity::Moderate, Intensity::Heavy].map(simultaneous);
-        assert!((0.2..0.7).contains(&light), "{light}");
-        assert!((0.7..1.4).contains(&moderate), "{moderate}");
-        assert!((1.4..3.0).contains(&heavy), "{heavy}");
     }
 }

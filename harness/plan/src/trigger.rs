@@ -35,6 +35,46 @@ pub enum Trigger {
         #[serde(default = "first", skip_serializing_if = "is_first")]
         message: u32,
     },
+    /// A node has done something. The fault begins at that time, after the step. If its target leaves a choice, as `one` and `minority`
+    /// do, this node is chosen first.
+    #[non_exhaustive]
+    Event {
+        /// What the node has done.
+        kind: NodeEvent,
+        /// Which of these events it is, from 1. Those of all nodes count, from the time of the fault on.
+        #[serde(default = "first", skip_serializing_if = "is_first")]
+        nth: u32,
+    },
+}
+
+/// Something that a node does, after which a fault is most likely to show a bug.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum NodeEvent {
+    /// It has taken another role.
+    RoleChange,
+    /// It has asked for a sync, which has not completed.
+    UnsyncedWrite,
+    /// It has sent a message to a client.
+    Reply,
+    /// It has started again after a crash.
+    Restart,
+    /// It has sent a message to a node, and none of its last 16 such messages was of this kind. The variants of enums are the kinds.
+    UnusualMessage,
+}
+
+/// `a node changes its role`.
+impl fmt::Display for NodeEvent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            NodeEvent::RoleChange => "a node changes its role",
+            NodeEvent::UnsyncedWrite => "a node asks for a sync",
+            NodeEvent::Reply => "a node replies to a client",
+            NodeEvent::Restart => "a node restarts",
+            NodeEvent::UnusualMessage => "a node sends an unusual message",
+        })
+    }
 }
 
 const fn first() -> u32 {
@@ -52,11 +92,18 @@ impl Trigger {
         Trigger::Answer { operation, message }
     }
 
+    /// Waits until nodes have done this `nth` times.
+    #[must_use]
+    pub const fn event(kind: NodeEvent, nth: u32) -> Trigger {
+        Trigger::Event { kind, nth }
+    }
+
     /// The id of the operation that the trigger needs, if any.
     #[must_use]
     pub const fn operation(&self) -> Option<u64> {
         match self {
             Trigger::Answer { operation, .. } => Some(*operation),
+            Trigger::Event { .. } => None,
         }
     }
 }
@@ -71,6 +118,8 @@ impl fmt::Display for Trigger {
             Trigger::Answer { operation, message } => {
                 write!(f, "just after message {message} of the answer to operation {operation} is sent")
             }
+            Trigger::Event { kind, nth: 1 } => write!(f, "just after {kind}"),
+            Trigger::Event { kind, nth } => write!(f, "just after {kind}, once that has happened {nth} times"),
         }
     }
 }
@@ -102,12 +151,19 @@ impl Plan {
 
     /// What is wrong with the trigger of a fault, which has this path.
     pub(crate) fn trigger_problem(&self, path: &str, fault: &PlannedFault) -> Option<Problem> {
-        let Trigger::Answer { operation, message } = self.trigger(fault.id)?;
+        let trigger = self.trigger(fault.id)?;
         if matches!(fault.inject, Fault::Surge(_) | Fault::HotKey(_)) {
             let what =
                 format!("{} cannot wait, because its operations have fixed times", fault.inject.name());
             return Some(Problem::new(format!("{path}.after"), what).help("remove `after`"));
         }
+        let (operation, message) = match trigger {
+            Trigger::Answer { operation, message } => (operation, message),
+            Trigger::Event { nth, .. } => {
+                let problem = Problem::new(format!("{path}.after.event.nth"), "events are counted from 1");
+                return (nth == 0).then(|| problem.expected("at least 1"));
+            }
+        };
         if message == 0 {
             let problem = Problem::new(format!("{path}.after.answer.message"), "messages are counted from 1");
             return Some(problem.expected("at least 1"));

@@ -157,6 +157,8 @@ pub struct Schedule<'p, O> {
     seed: Seed,
     root: CausalId,
     timeline: &'p Timeline,
+    /// Until the end of the chaos phase, the rate of operations is divided by this.
+    thinning: u32,
     clients: u32,
     next_id: u64,
     operations: Vec<PlannedOperation>,
@@ -206,6 +208,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
     pub(crate) fn new(
         seed: Seed,
         timeline: &'p Timeline,
+        thinning: u32,
         clients: u32,
         faults: &[PlannedFault],
     ) -> Schedule<'p, O> {
@@ -222,6 +225,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
             seed,
             root: CausalId::root(seed, Purpose::Workload),
             timeline,
+            thinning,
             clients,
             next_id: 1,
             operations: Vec::new(),
@@ -267,21 +271,22 @@ impl<'p, O: Operations> Schedule<'p, O> {
     }
 
     /// Adds `rate` operations per second, for all clients together, as a Poisson process. They are invoked in the warm-up and chaos phases, and
-    /// in the first half of the last phase. `op` returns the content of each operation. If there would be too many operations for one run,
-    /// drawing the plan fails.
+    /// in the first half of the last phase. Some dense and long storms have a lower rate. `op` returns the content of each operation. If there
+    /// would be too many operations for one run, drawing the plan fails.
     pub fn traffic(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws) -> O) {
         let Timeline { chaos, settle, end, .. } = *self.timeline;
         let finish = end.since(settle) / 2;
-        let all = self.operations.len() as u128 + operation_count(chaos.since(Time::ZERO) + finish, rate);
+        let busy = chaos.since(Time::ZERO) / u64::from(self.thinning) + finish;
+        let all = self.operations.len() as u128 + operation_count(busy, rate);
         if let Some(problem) = too_many_operations("workload", all) {
             self.too_many = Some(problem);
             return;
         }
-        let expected = (chaos.since(Time::ZERO) + finish).as_nanos() as f64 * f64::from(rate) / 1e9;
+        let expected = busy.as_nanos() as f64 * f64::from(rate) / 1e9;
         // Four standard deviations more, so that the list almost never grows.
         self.operations.reserve((expected + 4.0 * libm::sqrt(expected)) as usize + 1);
-        self.poisson(rate, Time::ZERO, chaos, &mut op);
-        self.poisson(rate, settle, settle + finish, &mut op);
+        self.poisson(f64::from(rate) / f64::from(self.thinning), Time::ZERO, chaos, &mut op);
+        self.poisson(rate.into(), settle, settle + finish, &mut op);
         self.surges(rate, &mut op);
     }
 
@@ -297,7 +302,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
             self.next_id = (id + 1) * SURGE_IDS;
             let before = self.operations.len();
             let rate = rate.saturating_mul(factor.saturating_sub(1));
-            self.poisson(rate, from, until.min(self.timeline.chaos), op);
+            self.poisson(rate.into(), from, until.min(self.timeline.chaos), op);
             self.load_faults[index].changed = (self.operations.len() - before) as u64;
         }
         self.next_id = next_id;
@@ -319,15 +324,15 @@ impl<'p, O: Operations> Schedule<'p, O> {
 
     fn poisson(
         &mut self,
-        rate: u32,
+        rate: f64,
         from: Time,
         until: Time,
         op: &mut impl FnMut(OperationSlot, &mut Draws) -> O,
     ) {
-        if rate == 0 || self.clients == 0 {
+        if rate == 0.0 || self.clients == 0 {
             return;
         }
-        let mean = 1e9 / f64::from(rate);
+        let mean = 1e9 / rate;
         let mut exact = from;
         loop {
             let mut draws = Draws::new(self.root.child(self.next_id), Purpose::Workload);

@@ -42,6 +42,12 @@ pub(crate) struct Bugs {
     /// How many searches there are for each bug, each from another first seed
     #[arg(long, alias = "bases", value_name = "N", default_value_t = 10, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)))]
     searches: u64,
+    /// Search in the general storm of each system, also if a bug has its own scenario. Every violation counts
+    #[arg(long)]
+    storm: bool,
+    /// Also end a search after this many CPU seconds. The result then depends on the speed of the machine
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
+    cpu: Option<u64>,
     /// Search for each bug once, minimize the failure, and print how small it becomes
     #[arg(long, conflicts_with = "searches")]
     shrink: bool,
@@ -78,7 +84,11 @@ impl Bugs {
             app.library.names_with_shipped()?.iter().map(load).collect::<Result<Vec<_>, UsageError>>()?;
         let (own, shipped) = scenarios.split_at(app.library.own_names()?.len());
         let targets = bugs
-            .map(|(subject, bug)| Target::new(app, own, shipped, subject, bug))
+            .filter(|(subject, _)| !self.storm || !self.names.is_empty() || storm_of(&scenarios, *subject).is_some())
+            .map(|(subject, bug)| {
+                let find = |scenarios| scenario_for(scenarios, subject, bug, self.storm);
+                Target::new(app, find(own).or_else(|_| find(shipped))?, subject, bug)
+            })
             .collect::<Result<Vec<_>, _>>()?;
         let names: BTreeSet<String> = targets.iter().map(|target| target.scenario.name.clone()).collect();
         app.announce_shipped(&Vec::from_iter(names))?;
@@ -102,7 +112,7 @@ impl Bugs {
         out: &mut dyn Write,
     ) -> Result<ExitStatus, UsageError> {
         let mut rows = Vec::new();
-        let mut status = ExitStatus::Ok;
+        let mut missed = 0;
         for target in targets {
             let indexes = (0..self.searches).take_while(|_| !stoppable.requested());
             let searches =
@@ -110,22 +120,24 @@ impl Bugs {
             if stoppable.requested() {
                 break;
             }
-            if searches.iter().any(|search| search.found.is_none()) {
-                status = ExitStatus::Violated;
-            }
+            missed += usize::from(searches.iter().any(|search| search.found.is_none()));
             rows.push([
                 target.name(),
                 target.scenario.name.clone(),
-                seeds(&searches, self.limit),
+                seeds(&searches),
                 cpu_seconds(&searches),
                 found_by(&searches),
             ]);
         }
+        let all = rows.len();
         print(
             out,
             &columns(["bug", "scenario", "seeds to first detection", "CPU seconds", "found by"], rows),
         )?;
-        Ok(status)
+        if self.storm {
+            print(out, &format!("\nthe storms found {} of {all} bugs in every search", all - missed))?;
+        }
+        Ok(if missed == 0 { ExitStatus::Ok } else { ExitStatus::Violated })
     }
 
     /// Prints how small the failure of each bug becomes.
@@ -155,7 +167,8 @@ impl Bugs {
         let start = ProcessTime::now();
         let swept = sweep.run(&*target.case, |report| {
             tally.add(report, &target.scenario.expect);
-            let done = tally.settled() || stoppable.requested();
+            let is_late = self.cpu.is_some_and(|limit| start.elapsed().as_secs() >= limit);
+            let done = tally.settled() || stoppable.requested() || is_late;
             if done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         swept.map_err(|problem| target.error(&problem))?;
@@ -173,8 +186,9 @@ impl Bugs {
     }
 
     fn minimize(&self, target: &Target<'_>, found: Option<&Report>) -> Result<Row, UsageError> {
+        let expect = if self.storm { Expect::Violated } else { Expect::ViolatedBy(caught_by(target.bug)) };
         let failure = found.and_then(|report| {
-            Some((report.seed, check_to_minimize(report, &Expect::ViolatedBy(caught_by(target.bug)))?))
+            Some((report.seed, check_to_minimize(report, &expect)?))
         });
         let Some((seed, check)) = failure else {
             return Ok(Row { bug: target.name(), seed: None, minimized: None, cpu: Duration::ZERO });
@@ -190,12 +204,10 @@ impl Bugs {
 impl<'a> Target<'a> {
     fn new(
         app: &'a App,
-        own: &[Scenario],
-        shipped: &[Scenario],
+        scenario: Scenario,
         subject: &'a dyn Subject,
         bug: &'static Bug,
     ) -> Result<Target<'a>, UsageError> {
-        let scenario = scenario_for(own, subject, bug).or_else(|_| scenario_for(shipped, subject, bug))?;
         let case = subject.case(&scenario).map_err(|problem| error(&scenario, &problem))?;
         Ok(Target { app, subject, bug, scenario, case })
     }
@@ -214,27 +226,24 @@ fn error(scenario: &Scenario, problem: &Problem) -> UsageError {
 }
 
 /// The scenario that should find a bug: its own, or the storm of its system.
-fn scenario_for(scenarios: &[Scenario], subject: &dyn Subject, bug: &Bug) -> Result<Scenario, UsageError> {
-    let mut storm = None;
-    for scenario in scenarios {
-        match &scenario.bug {
-            _ if scenario.system != subject.name() => {}
-            Some(planted) if planted == bug.name => return Ok(scenario.clone()),
-            None if scenario.name.ends_with("/storm") => storm = Some(scenario),
-            _ => {}
-        }
+fn scenario_for(scenarios: &[Scenario], subject: &dyn Subject, bug: &Bug, only_storm: bool) -> Result<Scenario, UsageError> {
+    let (name, system) = (bug.name, subject.name());
+    let has_bug = |scenario: &&Scenario| scenario.system == system && scenario.bug.as_deref() == Some(name);
+    if let Some(own) = scenarios.iter().find(has_bug).filter(|_| !only_storm) {
+        return Ok(own.clone());
     }
-    let Some(storm) = storm else {
-        let (bug, system) = (bug.name, subject.name());
-        return Err(UsageError::new(format!(
-            "no scenario has the planted bug `{bug}`, and {system} has no scenario with the name `storm`"
-        )));
-    };
-    Ok(Scenario {
-        bug: Some(bug.name.to_owned()),
-        expect: Expect::ViolatedBy(caught_by(bug)),
-        ..storm.clone()
-    })
+    let lacking = format!("{system} has no scenario with the name `storm`");
+    let storm = storm_of(scenarios, subject).ok_or_else(|| match only_storm {
+        true => UsageError::new(lacking),
+        false => UsageError::new(format!("no scenario has the planted bug `{name}`, and {lacking}")),
+    })?;
+    let expect = if only_storm { Expect::Violated } else { Expect::ViolatedBy(caught_by(bug)) };
+    Ok(Scenario { bug: Some(name.to_owned()), expect, ..storm.clone() })
+}
+
+fn storm_of<'s>(scenarios: &'s [Scenario], subject: &dyn Subject) -> Option<&'s Scenario> {
+    let is_storm = |scenario: &&Scenario| scenario.bug.is_none() && scenario.name.ends_with("/storm");
+    scenarios.iter().filter(is_storm).rfind(|scenario| scenario.system == subject.name())
 }
 
 /// The checks that should find a bug.
@@ -243,11 +252,10 @@ fn caught_by(bug: &Bug) -> Vec<String> {
 }
 
 /// The median number of seeds, and the largest.
-fn seeds(searches: &[Search], limit: u64) -> String {
-    let runs = |search: &Search| if search.found.is_some() { search.runs } else { u64::MAX };
-    let mut runs: Vec<u64> = searches.iter().map(runs).collect();
+fn seeds(searches: &[Search]) -> String {
+    let mut runs: Vec<(bool, u64)> = searches.iter().map(|search| (search.found.is_none(), search.runs)).collect();
     runs.sort_unstable();
-    let shown = |runs: u64| if runs == u64::MAX { format!("> {limit}") } else { runs.to_string() };
+    let shown = |(is_missed, runs): (bool, u64)| if is_missed { format!("> {runs}") } else { runs.to_string() };
     match (runs.get(runs.len() / 2), runs.last()) {
         (Some(&median), Some(&longest)) if runs.len() > 1 => {
             format!("{} (longest of {}: {})", shown(median), runs.len(), shown(longest))

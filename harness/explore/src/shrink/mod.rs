@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  plan ─▶ cut · window · thin ─▶ passes, repeated until none finds a smaller plan ─▶ minimized plan
-//!            cut · window · points · faults · start times · operations · members · gaps · noise · narrow · values
+//!            cut · window · points · faults · start times · operations · members · gaps · triggers · noise · narrow · values
 //!            each: candidates ─▶ run ─▶ same violation? ─▶ the first that shows it is the new best plan
 //! ```
 //!

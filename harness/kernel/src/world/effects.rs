@@ -21,7 +21,10 @@ pub(super) struct Step {
 impl<S: System> World<S> {
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
         if self.hosts.are_watched() || self.trace.is_some() {
-            return self.execute_effects_checked(host, id);
+            if self.trace.is_some() || self.triggers.is_some() || self.hosts.pending_crash(host).is_some() {
+                return self.execute_effects_checked(host, id);
+            }
+            self.notice_effects(host);
         }
         let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
@@ -51,6 +54,9 @@ impl<S: System> World<S> {
             _ => None,
         });
         effects.truncate(end);
+        self.effects = effects;
+        self.notice_effects(host);
+        let mut effects = std::mem::take(&mut self.effects);
         for (index, effect) in effects.iter_mut().enumerate() {
             let id = step.id.child(index as u64);
             self.record_effect(step, id, effect);

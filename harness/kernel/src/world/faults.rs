@@ -10,6 +10,7 @@ use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::PlannedFault;
+use stormglass_plan::trigger::Trigger;
 
 use super::{World, key_of};
 use crate::hosts::HostClock;
@@ -36,11 +37,12 @@ impl<S: System> World<S> {
         }
         let PlannedFault { at, until, ref inject, .. } = self.plan.faults[index];
         let healing = at >= self.plan.timeline.heal;
-        if let Some(triggers) = &mut self.triggers
-            && let Some(trigger) = self.plan.trigger(self.plan.faults[index].id)
-        {
-            if !healing {
-                triggers.wait(trigger, index, id);
+        if let Some(trigger) = self.plan.trigger(self.plan.faults[index].id) {
+            match (trigger, &mut self.node_events, &mut self.triggers) {
+                _ if healing => {}
+                (Trigger::Event { kind, nth, .. }, Some(events), _) => events.wait(kind, nth, index, id),
+                (trigger, _, Some(triggers)) => triggers.wait(trigger, index, id),
+                (trigger, ..) => unreachable!("the world has not prepared for a fault {trigger}"),
             }
             return;
         }
@@ -73,7 +75,13 @@ impl<S: System> World<S> {
         }
         let PlannedFault { at, until, .. } = self.plan.faults[index];
         let until = (self.now() + until.since(at)).min(self.plan.timeline.heal);
+        if let Some(events) = &mut self.node_events {
+            events.preferred = events.node_of(index);
+        }
         self.begin_fault(index, id);
+        if let Some(events) = &mut self.node_events {
+            events.preferred = None;
+        }
         let end = ControlEvent::EndFault { fault: index as u32 };
         self.schedule.push_control(until, id.child(0), end);
     }
@@ -160,6 +168,9 @@ impl<S: System> World<S> {
         if let Some(triggers) = &mut self.triggers {
             triggers.end_waiting();
         }
+        if let Some(events) = &mut self.node_events {
+            events.end_waiting();
+        }
         for index in 0..self.plan.faults.len() {
             self.end_fault(index, id.child(self.plan.faults[index].id));
         }
@@ -205,7 +216,8 @@ impl<S: System> World<S> {
         for node in self.hosts.nodes() {
             roles.push(node.as_ref().map(S::Node::role));
         }
-        Targets { plan: self.plan.clone(), roles, last_leader: self.ledger.last_leader() }
+        let preferred = self.node_events.as_ref().and_then(|events| events.preferred);
+        Targets { plan: self.plan.clone(), roles, last_leader: self.ledger.last_leader(), preferred }
     }
 
     /// The hosts that a target means now, in ascending order.

@@ -4,6 +4,7 @@ use stormglass_core::system::{Awaited, Node as _, Role, System};
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Recovery;
 use stormglass_plan::fault::Release;
+use stormglass_plan::trigger::NodeEvent;
 
 use super::{Observation, World};
 use crate::schedule::ControlEvent;
@@ -15,11 +16,14 @@ impl<S: System> World<S> {
     pub(super) fn update_roles(&mut self) {
         let now = self.now();
         let mut elected = false;
-        for observation in &self.observations {
-            let Observation::Emitted(node, _) = observation else { continue };
-            let host = self.index_of((*node).into()) as usize;
-            let Some(state) = &self.hosts.nodes()[host] else { continue };
-            elected |= self.ledger.update_role(host, *node, state.role(), now);
+        for index in 0..self.observations.len() {
+            let Observation::Emitted(node, _) = self.observations[index] else { continue };
+            let host = self.index_of(node.into()) as usize;
+            let Some(role) = self.hosts.nodes()[host].as_ref().map(S::Node::role) else { continue };
+            if self.ledger.update_role(host, node, role, now) {
+                elected |= role == Role::LEADER;
+                self.notice(NodeEvent::RoleChange, host);
+            }
         }
         if elected && !self.held.is_empty() {
             self.release(&|_, until| *until == Release::Leader);

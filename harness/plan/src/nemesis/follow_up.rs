@@ -40,7 +40,7 @@ pub(super) fn follow_up(first: &PlannedFault, cause: CausalId, timeline: &Timeli
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nemesis::tests::drawn;
+    use crate::nemesis::spread::tests::drawn;
     use crate::nemesis::{Nemesis, Profile};
 
     #[test]

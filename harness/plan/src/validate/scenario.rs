@@ -7,11 +7,10 @@ use super::size::RUN_MAX;
 use crate::count::Count;
 use crate::fault::Target;
 use crate::kind::{Family, Kind};
-use crate::nemesis::{self, Profile};
+use crate::nemesis::{self, ClockBounds, Profile};
 use crate::plan::Timeline;
 use crate::problem::Problem;
 use crate::scenario::{Expect, Scenario, TimedFault};
-use crate::trigger::check_unreserved;
 use crate::workload::Workload;
 
 /// Numbers in TOML files are smaller than 2⁶³.
@@ -31,7 +30,7 @@ impl Scenario {
             return problems;
         }
         self.check_expectations(&mut problems);
-        problems.extend(check_unreserved(&self.params).err());
+        self.check_reserved(&mut problems);
         self.check_members(&mut problems);
         self.check_topology(&mut problems);
         self.check_workload(&mut problems);
@@ -252,20 +251,23 @@ impl Scenario {
                 problems.push(Problem::new(format!("nemesis.faults[{index}]"), what).expected(needs));
             }
         }
-        let drift = nemesis.clocks.drift_ppm_max;
-        if drift > 500_000 {
-            problems.push(
-                Problem::new("nemesis.clocks.drift-ppm-max", format!("a drift of {drift} ppm is too large"))
-                    .expected("at most 500000"),
-            );
-        }
-        let jump = nemesis.clocks.jump_max;
-        if jump > RUN_MAX / 4 {
-            problems.push(
-                Problem::new("nemesis.clocks.jump-max", format!("a jump of {jump} is too long"))
-                    .expected("less than 100 years"),
-            );
-        }
+        check_clocks("nemesis.clocks", nemesis.clocks, problems);
+    }
+}
+
+pub(super) fn check_clocks(path: &str, clocks: ClockBounds, problems: &mut Vec<Problem>) {
+    let ClockBounds { jump_max: jump, drift_ppm_max: drift } = clocks;
+    if drift > 500_000 {
+        problems.push(
+            Problem::new(format!("{path}.drift-ppm-max"), format!("a drift of {drift} ppm is too large"))
+                .expected("at most 500000"),
+        );
+    }
+    if jump > RUN_MAX / 4 {
+        problems.push(
+            Problem::new(format!("{path}.jump-max"), format!("a jump of {jump} is too long"))
+                .expected("less than 100 years"),
+        );
     }
 }
 

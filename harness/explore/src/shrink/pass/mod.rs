@@ -12,6 +12,7 @@ mod operations;
 mod points;
 mod start_times;
 mod thin;
+mod triggers;
 mod values;
 mod weaker;
 mod window;
@@ -54,7 +55,8 @@ pub(super) const REMOVING: [(OtherSeeds, Pass); 8] = [
 ];
 
 /// The passes that simplify what is left.
-pub(super) const SIMPLIFYING: [(OtherSeeds, Pass); 3] = [
+pub(super) const SIMPLIFYING: [(OtherSeeds, Pass); 4] = [
+    (OtherSeeds::Later, triggers::simplify),
     (OtherSeeds::Later, noise::remove),
     (OtherSeeds::Never, narrow::narrow),
     (OtherSeeds::Never, values::simplify),

@@ -6,6 +6,7 @@ use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, Fault, RollingRestart, Slow};
+use stormglass_plan::trigger::NodeEvent;
 
 use crate::hosts::{CrashTrigger, Input, PendingCrash, RecoveryPosition, RepeatedCrash};
 use crate::queue::FOLLOW_UP;
@@ -224,6 +225,7 @@ impl<S: System> World<S> {
         if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
             self.notify(host, id, HostEvent::Paused);
         }
+        self.notice(NodeEvent::Restart, host as usize);
         self.accept(host, id, Input::Start);
     }
 }

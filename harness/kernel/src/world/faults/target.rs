@@ -19,12 +19,14 @@ pub(super) struct Targets {
     pub(super) roles: Vec<Option<Role>>,
     /// The node that became leader last.
     pub(super) last_leader: Option<NodeId>,
+    /// The node that is chosen first if there is a choice.
+    pub(super) preferred: Option<usize>,
 }
 
 impl Targets {
     /// The hosts that `target` means, in ascending order. Empty if there is none.
     pub(super) fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
-        resolve(target, &self.roles, self.last_leader, &self.plan, draws)
+        resolve(target, self, draws)
     }
 
     /// All clients.
@@ -48,20 +50,15 @@ impl Targets {
     }
 }
 
-fn resolve(
-    target: &Target,
-    roles: &[Option<Role>],
-    last_leader: Option<NodeId>,
-    plan: &Plan,
-    draws: &mut Draws,
-) -> Vec<usize> {
+fn resolve(target: &Target, targets: &Targets, draws: &mut Draws) -> Vec<usize> {
+    let Targets { ref plan, ref roles, last_leader, preferred } = *targets;
     let (cluster, topology) = (&plan.cluster, plan.topology.as_ref());
     let count = roles.len();
     let role = |node: usize| roles[node];
     let mut some = |wanted: usize, fits: &dyn Fn(usize) -> bool| {
         let mut found: Vec<usize> = (0..count).filter(|&node| fits(node)).collect();
         draws.shuffle(&mut found);
-        sort_by_number(&mut found, |&node| u64::from(roles[node].is_none()));
+        sort_by_number(&mut found, |&node| u64::from(preferred != Some(node)) * (1 + u64::from(roles[node].is_none())));
         found.truncate(wanted);
         found
     };
@@ -90,7 +87,10 @@ fn resolve(
         Target::Random(wanted) => some(*wanted as usize, &|_| true),
         Target::Role(name) => some(count, &|node| role(node).is_some_and(|role| role.0 == name)),
         Target::OneRegion | Target::Region(_) | Target::OneZone | Target::Zone(_) => {
-            topology.map_or_else(Vec::new, |topology| in_region(target, topology, count, draws))
+            topology.map_or_else(Vec::new, |topology| {
+                let drawn = draws.below(count.max(1) as u64) as usize;
+                in_region(target, topology, count, preferred.unwrap_or(drawn))
+            })
         }
         Target::Clients(wanted) => {
             let mut clients: Vec<usize> = (count..cluster.len()).collect();
@@ -104,10 +104,9 @@ fn resolve(
     found
 }
 
-/// The nodes of a region or zone. If the target does not name it, a random one that has nodes.
-fn in_region(target: &Target, topology: &Topology, nodes: usize, draws: &mut Draws) -> Vec<usize> {
+/// The nodes of a region or zone. If the target does not name it, that of the node `drawn`.
+fn in_region(target: &Target, topology: &Topology, nodes: usize, drawn: usize) -> Vec<usize> {
     let places = &topology.places()[..nodes];
-    let drawn = draws.below(nodes.max(1) as u64) as usize;
     let is_in_target = |place: Place| match target {
         Target::Region(name) => topology.regions[place.region].name == *name,
         Target::Zone(name) => topology.zone_name(place) == *name,

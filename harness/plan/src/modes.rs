@@ -1,0 +1,144 @@
+//! Modes: features of a system that only some seeds turn on.
+//!
+//! A scenario has groups of modes, and each seed draws one mode of each group. A plan has the resulting settings, and no modes.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use stormglass_core::random::{Purpose, Seed};
+use toml::{Table, Value};
+
+use crate::kind::Kind;
+use crate::nemesis::{ClockBounds, Storm};
+use crate::plan::is_zero;
+use crate::scenario::{Scenario, is_false};
+use crate::{environment, random, reserved};
+
+/// The table in the reserved entry that has the modes.
+pub(crate) const MODES: &str = "modes";
+
+/// The modes of a scenario, by group and name.
+pub type Modes = BTreeMap<String, BTreeMap<String, Mode>>;
+
+/// What changes in the seeds that draw this mode.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Mode {
+    /// Settings of the system. A mode that contradicts the `[params]` of the scenario is never drawn.
+    #[serde(skip_serializing_if = "Table::is_empty")]
+    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
+    pub params: Table,
+    /// The mode is drawn only for clusters of at least this many nodes.
+    #[serde(skip_serializing_if = "is_zero")]
+    #[schemars(!skip_serializing_if)]
+    pub min_nodes: u64,
+    /// Whether messages are encoded to bytes in this mode.
+    #[serde(skip_serializing_if = "is_false")]
+    #[schemars(!skip_serializing_if)]
+    pub wire: bool,
+    /// Kinds of faults that the nemesis leaves out, because the mode does not promise to survive them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<Kind>,
+    /// The largest errors of clocks in this mode. Default: those of the nemesis.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub clocks: Option<ClockBounds>,
+}
+
+impl Mode {
+    /// A mode with these settings of the system.
+    #[must_use]
+    pub fn new<N: Into<String>, V: Into<Value>>(params: impl IntoIterator<Item = (N, V)>) -> Mode {
+        let params = params.into_iter().map(|(name, value)| (name.into(), value.into()));
+        Mode { params: params.collect(), ..Mode::default() }
+    }
+}
+
+impl Scenario {
+    /// Adds a mode to a group. Each seed draws one mode of each group.
+    ///
+    /// # Panics
+    /// If the mode contains a number that TOML cannot represent.
+    #[must_use]
+    pub fn mode(mut self, group: &str, name: &str, mode: &Mode) -> Scenario {
+        let mode = Value::try_from(mode).expect("numbers are smaller than 2⁶³");
+        let added = Table::from_iter([(group.to_owned(), Table::from_iter([(name.to_owned(), mode)]).into())]);
+        reserved::change(&mut self.params, MODES, |groups| merge(groups, &added));
+        self
+    }
+
+    /// The modes, by group and name.
+    #[must_use]
+    pub fn modes(&self) -> Modes {
+        let modes = reserved::table(&self.params, MODES).and_then(|modes| modes.clone().try_into().ok());
+        modes.unwrap_or_default()
+    }
+
+    /// The scenario without modes, and with the changes of those that this seed draws. `is_costly` is
+    /// [`System::COSTLY`](stormglass_core::system::System::COSTLY).
+    #[must_use]
+    pub fn with_drawn_modes(&self, seed: Seed, is_costly: bool) -> Cow<'_, Scenario> {
+        let groups = self.modes();
+        if groups.is_empty() {
+            return Cow::Borrowed(self);
+        }
+        let nodes = environment::node_count(&Storm::draw(self, seed, is_costly).members, seed);
+        let mut scenario = self.without_modes();
+        for (group, modes) in &groups {
+            let fits = |mode: &Mode| mode.min_nodes <= nodes.into() && agree(&scenario.params, &mode.params);
+            let number = |name: &str| random::draws(seed, Purpose::Settings, &format!("modes.{group}.{name}")).next();
+            let drawn = modes.iter().filter(|(_, mode)| fits(mode)).min_by_key(|(name, _)| number(name));
+            if let Some((_, mode)) = drawn {
+                scenario.apply(mode);
+            }
+        }
+        Cow::Owned(scenario)
+    }
+
+    /// The scenario with the changes of this mode alone. `None` if the mode contradicts its settings.
+    #[must_use]
+    pub fn with_only(&self, mode: &Mode) -> Option<Scenario> {
+        let mut scenario = self.without_modes();
+        agree(&scenario.params, &mode.params).then(|| {
+            scenario.apply(mode);
+            scenario
+        })
+    }
+
+    fn without_modes(&self) -> Scenario {
+        let mut scenario = self.clone();
+        reserved::change(&mut scenario.params, MODES, Table::clear);
+        scenario
+    }
+
+    fn apply(&mut self, mode: &Mode) {
+        merge(&mut self.params, &mode.params);
+        self.wire |= mode.wire;
+        let Some(nemesis) = &mut self.nemesis else { return };
+        nemesis.clocks = mode.clocks.unwrap_or(nemesis.clocks);
+        match &mut nemesis.faults {
+            Some(kinds) => kinds.retain(|kind| !mode.except.contains(kind)),
+            None => nemesis.except.extend(nemesis.profile.kinds().filter(|kind| mode.except.contains(kind))),
+        }
+    }
+}
+
+/// Whether no setting has one value here and another there.
+fn agree(one: &Table, other: &Table) -> bool {
+    other.iter().all(|(key, value)| match (one.get(key), value) {
+        (Some(Value::Table(one)), Value::Table(other)) => agree(one, other),
+        (known, _) => known.is_none_or(|known| known == value),
+    })
+}
+
+/// Merges tables key by key, and replaces all other values.
+pub(crate) fn merge(base: &mut Table, added: &Table) {
+    for (key, value) in added {
+        match (base.get_mut(key), value) {
+            (Some(Value::Table(base)), Value::Table(added)) => merge(base, added),
+            _ => drop(base.insert(key.clone(), value.clone())),
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The shape of a storm: how long it lasts, and how close together its faults are. Each seed draws one.
+
+use std::ops::RangeInclusive;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use stormglass_core::random::{Draws, Purpose, Seed};
+use stormglass_core::time::Duration;
+
+use super::{Intensity, Variety, knob};
+use crate::count::Count;
+use crate::random::{self, log_uniform, log_uniform_span, weighted};
+use crate::scenario::{Members, Phases, Scenario};
+
+/// How long a storm lasts, and how close together its faults are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Shape {
+    /// Faults of many kinds are spread over the phases of the scenario, and seldom coincide.
+    Spread,
+    /// A shorter run, often of a small cluster, in which faults of a few kinds follow each other and the events of nodes closely.
+    Dense,
+    /// A few faults that outlast a timer of the system several times. The run is as long as they need.
+    Long,
+}
+
+/// Chaos phases of other lengths cannot be divided or stretched, so their storms are spread.
+const CHAOS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(86_400 * 30);
+/// A long storm lasts at most this many times as long as the chaos phase of its scenario.
+const STRETCH_MAX: u64 = 30;
+/// A long storm lasts at least this many times as long as its timer.
+const TIMERS_PER_STORM: u64 = 8;
+/// The smallest cluster that has a majority without one of its nodes.
+const THREE: u32 = 3;
+
+/// The storm of one seed.
+#[derive(Clone, Debug)]
+pub(crate) struct Storm {
+    pub(crate) shape: Shape,
+    pub(crate) phases: Phases,
+    pub(crate) members: Members,
+    /// The timer of the system that most faults of this seed follow.
+    pub(crate) timer: Duration,
+    /// Until the end of the chaos phase, the rate of operations is divided by this.
+    pub(crate) thinning: u32,
+}
+
+impl Storm {
+    /// The storm of a seed. `is_costly` says whether a run of the system takes seconds.
+    pub(crate) fn draw(scenario: &Scenario, seed: Seed, is_costly: bool) -> Storm {
+        let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
+        let (phases, members) = (scenario.phases, scenario.members());
+        let spread = Storm { shape: Shape::Spread, phases, members, timer: Duration::ZERO, thinning: 1 };
+        let Variety { shapes, timers } = scenario.variety();
+        let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
+        let timers = timers.unwrap_or_default();
+        let weights = [(knob("spread", 3) as u32, Shape::Spread), (knob("dense", 6) as u32, Shape::Dense), (knob("long", 1) as u32, Shape::Long)];
+        let weights: Vec<_> = weights.into_iter().filter(|(_, shape)| shapes.contains(shape)).collect();
+        if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
+            return spread;
+        }
+        match weighted(&mut draws, &weights) {
+            Shape::Spread => spread,
+            Shape::Dense => spread.dense(&timers, scenario.faults.is_empty(), &mut draws),
+            Shape::Long => spread.long(&timers, &mut draws),
+        }
+    }
+
+    /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
+    fn dense(mut self, timers: &[Duration], may_shorten: bool, draws: &mut Draws) -> Storm {
+        let Phases { warm_up, chaos, .. } = self.phases;
+        let fits = |timer: &Duration| (chaos / 500..=chaos / 4).contains(timer);
+        let timers: Vec<Duration> = timers.iter().copied().filter(fits).collect();
+        let unknown = log_uniform_span(draws, chaos / 200, chaos / 10);
+        self.timer = draws.pick(&timers).copied().unwrap_or(unknown);
+        if may_shorten {
+            let shortest = (self.timer * TIMERS_PER_STORM).max(chaos / knob("shortest", 4)).min(chaos);
+            self.phases.chaos = log_uniform_span(draws, shortest, chaos).rounded().min(chaos);
+            self.phases.warm_up = if draws.below(4) == 0 { Duration::ZERO } else { warm_up };
+        }
+        let nodes = self.members.nodes;
+        if draws.below(100) < knob("small", 50) {
+            self.members.nodes = Count::from(THREE.clamp(nodes.min, nodes.max));
+        }
+        if draws.below(100) < knob("thin", 40) {
+            self.thinning = log_uniform(draws, 2, 8) as u32;
+        }
+        Storm { shape: Shape::Dense, ..self }
+    }
+
+    fn long(mut self, timers: &[Duration], draws: &mut Draws) -> Storm {
+        let Phases { chaos, settle, .. } = self.phases;
+        let longest = chaos * STRETCH_MAX / TIMERS_PER_STORM;
+        let fits = |timer: &Duration| (chaos / 20..=longest).contains(timer);
+        let timers: Vec<Duration> = timers.iter().copied().filter(fits).collect();
+        self.timer = draws.pick(&timers).copied().unwrap_or(chaos / TIMERS_PER_STORM);
+        self.phases.chaos = chaos.max(self.timer * TIMERS_PER_STORM);
+        if self.phases.chaos > chaos {
+            // A system that needs a timer to notice a fault needs it again to notice its end.
+            self.phases.settle = settle.max(self.timer * 3);
+        }
+        // The number of operations stays about the same.
+        self.thinning = (self.phases.chaos.as_nanos() / chaos.as_nanos()) as u32;
+        Storm { shape: Shape::Long, ..self }
+    }
+}
+
+/// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
+/// has too few seeds to share.
+fn default_shapes(scenario: &Scenario, is_costly: bool) -> Vec<Shape> {
+    let has_bounds = scenario.availability.is_some() || scenario.alerts.is_some();
+    match &scenario.nemesis {
+        None => Vec::new(),
+        Some(_) if has_bounds || is_costly => vec![Shape::Spread],
+        Some(nemesis) if nemesis.intensity == Intensity::Light => vec![Shape::Spread, Shape::Long],
+        Some(_) => vec![Shape::Spread, Shape::Dense, Shape::Long],
+    }
+}

@@ -1,0 +1,64 @@
+//! Checks what a scenario keeps in the reserved entry of `params`: its modes, and the shapes and timers of its nemesis.
+
+use toml::Value;
+
+use crate::configure::settings;
+use crate::modes::{MODES, Modes};
+use crate::nemesis::{NEMESIS, Variety};
+use crate::problem::Problem;
+use crate::reserved::RESERVED;
+use crate::scenario::Scenario;
+use crate::trigger::check_unreserved;
+
+impl Scenario {
+    pub(super) fn check_reserved(&self, problems: &mut Vec<Problem>) {
+        let Some(reserved) = self.params.get(RESERVED) else { return };
+        let Some(tables) = reserved.as_table().filter(|tables| !tables.is_empty()) else {
+            return problems.extend(check_unreserved(&self.params).err());
+        };
+        for (name, table) in tables {
+            let checked = match (&name[..], table) {
+                (MODES, Value::Table(table)) => settings(MODES, table).map(|modes| Scenario::check_modes(&modes, problems)),
+                (NEMESIS, Value::Table(table)) => {
+                    settings(NEMESIS, table).map(|variety| self.check_variety(&variety, problems))
+                }
+                _ => check_unreserved(&self.params),
+            };
+            problems.extend(checked.err());
+        }
+    }
+
+    fn check_modes(groups: &Modes, problems: &mut Vec<Problem>) {
+        for (group, modes) in groups {
+            if modes.is_empty() {
+                let problem = Problem::new(format!("modes.{group}"), "this group has no modes");
+                problems.push(problem.expected("modes such as `off = {}` and `on = { params.cache = true }`"));
+            }
+            for (name, mode) in modes {
+                let path = format!("modes.{group}.{name}");
+                problems.extend(check_unreserved(&mode.params).err().map(|problem| Problem {
+                    path: format!("{path}.{}", problem.path),
+                    ..problem
+                }));
+                if let Some(clocks) = mode.clocks {
+                    super::scenario::check_clocks(&format!("{path}.clocks"), clocks, problems);
+                }
+            }
+        }
+    }
+
+    fn check_variety(&self, variety: &Variety, problems: &mut Vec<Problem>) {
+        if self.nemesis.is_none() {
+            let problem = Problem::new("nemesis", "shapes and timers have no effect without a nemesis");
+            problems.push(problem.help("add a nemesis, or remove them"));
+        }
+        if variety.shapes.as_ref().is_some_and(Vec::is_empty) {
+            let problem = Problem::new("nemesis.shapes", "the list of shapes is empty");
+            problems.push(problem.expected("at least one of \"spread\", \"dense\" and \"long\""));
+        }
+        if let Some(index) = variety.timers.iter().flatten().position(|timer| timer.is_zero()) {
+            let problem = Problem::new(format!("nemesis.timers[{index}]"), "a timer takes some time");
+            problems.push(problem.expected("more than 0, such as 30s"));
+        }
+    }
+}
