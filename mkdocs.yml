@@ -43,6 +43,7 @@ nav:
       - programs.md
       - maelstrom.md
       - monitors.md
+      - storms.md
       - reach.md
       - composing.md
   - Failures and CI:

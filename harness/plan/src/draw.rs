@@ -127,7 +127,7 @@ fn draw(
         bug: scenario.bug.clone(),
         engine: scenario.engine.clone(),
         seed,
-        params: environment::settings(scenario, &system.settings, seed),
+        params: environment::settings(scenario, &system.settings, storm.drawn_thirds(seed), seed),
         network: environment::network(scenario, seed),
         disk: environment::disk(scenario, seed),
         wire: scenario.wire,

@@ -20,15 +20,15 @@ fn draws(seed: Seed, name: &str) -> Draws {
     random::draws(seed, Purpose::Settings, name)
 }
 
-/// The settings of the system. If there is a nemesis, about a third of the settings that the scenario leaves open are drawn.
-pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], seed: Seed) -> toml::Table {
+/// The settings of the system. If there is a nemesis, about `thirds` of three settings that the scenario leaves open are drawn.
+pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], thirds: u64, seed: Seed) -> toml::Table {
     let mut settings = without_reserved(&scenario.params).into_owned();
     if scenario.nemesis.is_none() {
         return settings;
     }
     for DrawnSetting { name, range } in open {
         let mut draws = draws(seed, &format!("params.{name}"));
-        if draws.below(3) > 0 {
+        if draws.below(3) >= thirds {
             continue;
         }
         let value = match range {

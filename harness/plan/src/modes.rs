@@ -23,7 +23,7 @@ pub(crate) const MODES: &str = "modes";
 pub type Modes = BTreeMap<String, BTreeMap<String, Mode>>;
 
 /// What changes in the seeds that draw this mode.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Mode {
@@ -31,6 +31,8 @@ pub struct Mode {
     #[serde(skip_serializing_if = "Table::is_empty")]
     #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
     pub params: Table,
+    /// How often the mode is drawn, compared with the others of its group.
+    pub weight: u32,
     /// The mode is drawn only for clusters of at least this many nodes.
     #[serde(skip_serializing_if = "is_zero")]
     #[schemars(!skip_serializing_if)]
@@ -45,6 +47,13 @@ pub struct Mode {
     /// The largest errors of clocks in this mode. Default: those of the nemesis.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clocks: Option<ClockBounds>,
+}
+
+impl Default for Mode {
+    /// A mode that changes nothing.
+    fn default() -> Mode {
+        Mode { params: Table::new(), weight: 1, min_nodes: 0, wire: false, except: Vec::new(), clocks: None }
+    }
 }
 
 impl Mode {
@@ -88,9 +97,13 @@ impl Scenario {
         let mut scenario = self.without_modes();
         for (group, modes) in &groups {
             let fits = |mode: &Mode| mode.min_nodes <= nodes.into() && agree(&scenario.params, &mode.params);
-            let number = |name: &str| random::draws(seed, Purpose::Settings, &format!("modes.{group}.{name}")).next();
-            let drawn = modes.iter().filter(|(_, mode)| fits(mode)).min_by_key(|(name, _)| number(name));
-            if let Some((_, mode)) = drawn {
+            // The modes race with exponential times, so a new mode only takes seeds from the others.
+            let time = |name: &str, mode: &Mode| {
+                let mut draws = random::draws(seed, Purpose::Settings, &format!("modes.{group}.{name}"));
+                random::exponential(&mut draws) / f64::from(mode.weight)
+            };
+            let times = modes.iter().filter(|(_, mode)| fits(mode)).map(|(name, mode)| (time(name, mode), mode));
+            if let Some((_, mode)) = times.min_by(|one, other| one.0.total_cmp(&other.0)) {
                 scenario.apply(mode);
             }
         }

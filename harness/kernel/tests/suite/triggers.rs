@@ -1,15 +1,15 @@
-//! Faults that wait for the answer to an operation.
+//! Faults that wait for the answer to an operation, or for an event of a node.
 
 use std::sync::Arc;
 
 use stormglass_core::prelude::*;
 use stormglass_kernel::MonitoredRun;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::fault::Fault;
+use stormglass_plan::fault::{Fault, Target};
 use stormglass_plan::plan::Plan;
-use stormglass_plan::trigger::Trigger;
+use stormglass_plan::trigger::{NodeEvent, Trigger};
 
-use crate::common::{Probe, ms, nodes, plan, run, run_traced, with_operations};
+use crate::common::{Probe, RECORD, ms, nodes, plan, run, run_traced, with_operations};
 
 /// Two clients ask n1 in turn. It crashes for 200 ms, after the trigger and not before `at`.
 fn crashing(at: u64, trigger: &Trigger) -> Plan {
@@ -40,4 +40,43 @@ fn a_fault_never_begins_if_its_trigger_is_too_early_too_late_or_missing() {
         let seen = run(&Probe::default(), crashing(at, &Trigger::answer(operation, message)));
         assert_eq!(seen.run.injected_faults, []);
     }
+}
+
+/// When and where one of three nodes goes down, if a crash of 5 ms waits from `at` on for an event. c0 asks n2 at 500 ms, and c1 asks n3 at
+/// 700 ms. n2 restarts at 1,003 ms.
+fn crash_after(probe: &Probe, at: u64, event: NodeEvent, nth: u32) -> Option<(Time, usize)> {
+    let faults = [(at, at + 5, Fault::crash(Target::One)), (990, 1_003, Fault::crash(nodes(&[2])))];
+    let mut plan = with_operations(2, &[(500, 0, 2), (700, 1, 3)], plan(3, faults));
+    plan.set_trigger(0, Some(&Trigger::event(event, nth)));
+    let seen = run(probe, plan.clone());
+    assert_eq!(run_traced(probe, plan, Tracing::On).run.digest, seen.run.digest);
+    let crash = seen.run.injected_faults.iter().find(|injected| injected.fault == 0)?;
+    assert_eq!(crash.until, Some(crash.at + Duration::from_millis(5)));
+    Some((crash.at, crash.on[0]))
+}
+
+#[test]
+fn a_fault_hits_the_node_of_its_event() {
+    let probe = Probe { leader: Some(NodeId(2)), ..Probe::default() };
+    let after = |at, event, nth| crash_after(&probe, at, event, nth);
+    assert!(after(100, NodeEvent::Reply, 1).is_some_and(|(at, host)| host == 1 && (ms(500)..ms(511)).contains(&at)));
+    assert!(after(100, NodeEvent::Reply, 2).is_some_and(|(at, host)| host == 2 && (ms(700)..ms(711)).contains(&at)));
+    assert_eq!(after(100, NodeEvent::Reply, 3), None);
+    assert_eq!(after(100, NodeEvent::Restart, 1), Some((ms(1_003), 1)));
+    assert_eq!(after(100, NodeEvent::RoleChange, 1), Some((ms(1_003), 1)));
+    assert_eq!(after(100, NodeEvent::UnsyncedWrite, 1), None);
+}
+
+#[test]
+fn only_the_first_of_many_equal_messages_is_unusual() {
+    let after = |at, nth| crash_after(&Probe::default(), at, NodeEvent::UnusualMessage, nth).map(|(at, _)| at);
+    assert_eq!([after(5, 1), after(5, 3), after(5, 4), after(15, 1)], [Some(ms(10)), Some(ms(10)), None, None]);
+}
+
+#[test]
+fn a_crash_after_an_unsynced_write_loses_it() {
+    let mut plan = plan(1, [(105, 115, Fault::crash(Target::One))]);
+    plan.set_trigger(0, Some(&Trigger::event(NodeEvent::UnsyncedWrite, 1)));
+    let seen = run(&Probe { durable: true, ..Probe::default() }, plan);
+    assert_eq!((seen.run.downs[0].from, seen.effect(0).bytes), (ms(110), RECORD as u64));
 }

@@ -4,7 +4,7 @@
 //! for an event of a node. Restarts can be faster than a message. Other kinds are mild, and last for the whole storm.
 
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::random::{Draws, Purpose, Ratio, Seed};
+use stormglass_core::random::{CausalId, Draws, Purpose, Ratio, Seed};
 use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
@@ -22,7 +22,7 @@ const FAULTS_MAX: u64 = 60;
 pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> {
     let mut faults = Vec::new();
     for kind in draw_kinds(kinds, source.seed) {
-        add_series(source, kind, &mut faults);
+        Series::draw(source, kind).add_faults(source, &mut faults);
     }
     faults.extend(kinds.iter().filter_map(|&kind| background(source, kind)));
     faults
@@ -33,8 +33,9 @@ fn draw_kinds(kinds: &[Kind], seed: Seed) -> Vec<Kind> {
     let percent = |kind: Kind| match kind {
         Kind::Crash => knob("crash", 70),
         Kind::Isolate => knob("isolate", 55),
-        Kind::Partition | Kind::Pause | Kind::StallDisk => knob("second", 25),
-        _ => (knob("others", 250) / kinds.len() as u64).min(50),
+        Kind::Partition | Kind::Pause => knob("second", 45),
+        Kind::StallDisk | Kind::CrashAtPoint => knob("third", 25),
+        _ => (knob("others", 300) / kinds.len() as u64).min(50),
     };
     let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).below(100);
     let mut drawn: Vec<Kind> = kinds.iter().copied().filter(|&kind| number(kind) < percent(kind)).collect();
@@ -44,42 +45,92 @@ fn draw_kinds(kinds: &[Kind], seed: Seed) -> Vec<Kind> {
     drawn
 }
 
-/// Adds the faults of one kind. They share their pace, their event and whether they are brief.
-fn add_series(source: &FaultSource<'_>, kind: Kind, faults: &mut Vec<DrawnFault>) {
-    let Timeline { warm_up, heal, .. } = source.timeline;
-    let (span, timer) = (heal.since(warm_up), source.storm.timer);
-    let cause = random::cause(source.seed, Purpose::Nemesis, kind.name());
-    let mut draws = Draws::new(cause.child(0), Purpose::Nemesis);
-    let shortest = (span / FAULTS_MAX).max(timer * knob("gapmin", 50) / 100);
-    let gap = log_uniform_span(&mut draws, shortest.min(span / 4), (span / knob("fewest", 6)).max(shortest));
-    let event = draw_event(kind, &mut draws);
-    let aimed = *weighted(&mut draws, &[(knob("aim0", 2) as u32, 0), (knob("aim1", 1) as u32, 50), (knob("aim2", 1) as u32, 100)]);
-    let brief = match kind {
-        Kind::Crash => *weighted(&mut draws, &[(knob("brief0", 1) as u32, 0), (1, 50), (knob("brief2", 1) as u32, 100)]),
-        _ => 0,
-    };
-    let strength = Strength::new(draws.between(2, 4));
-    let mut from = warm_up;
-    for number in 1..=FAULTS_MAX {
-        let mut draws = Draws::new(cause.child(number), Purpose::Nemesis);
-        let at = from + (gap / 500 * draws.below(1_000)).min(span / 2).rounded();
-        if at >= heal {
-            return;
-        }
-        let lasts = match kind.lasts() {
-            None => Duration::ZERO,
-            Some(_) if draws.below(100) < brief => {
-                log_uniform_span(&mut draws, Duration::from_micros(100), Duration::from_millis(20))
-            }
-            Some(_) => log_uniform_span(&mut draws, timer * knob("lastmin", 50) / 100, timer * knob("lastmax", 400) / 100).min(span / 3),
+/// What the faults of one kind share in one seed. Many bugs need the same thing to go wrong twice in a row.
+struct Series {
+    kind: Kind,
+    cause: CausalId,
+    /// The timer that their durations follow.
+    timer: Duration,
+    /// The mean time from the end of one to the beginning of the next.
+    gap: Duration,
+    strength: Strength,
+    event: Option<NodeEvent>,
+    /// The share that waits for the event.
+    aimed: Ratio,
+    /// The share that begins as soon as the one before has ended.
+    chained: Ratio,
+    /// The share that is over within milliseconds.
+    brief: Ratio,
+    /// The share that has the same target and parameters.
+    alike: Ratio,
+}
+
+impl Series {
+    fn draw(source: &FaultSource<'_>, kind: Kind) -> Series {
+        let span = source.timeline.heal.since(source.timeline.warm_up);
+        let cause = random::cause(source.seed, Purpose::Nemesis, kind.name());
+        let draws = &mut Draws::new(cause.child(0), Purpose::Nemesis);
+        let share = |draws: &mut Draws, [none, half, all]: [u64; 3]| {
+            Ratio::from_percent(*weighted(draws, &[(none as u32, 0), (half as u32, 50), (all as u32, 100)]))
         };
-        let until = (at + lasts).min(heal);
-        let mut inject = kind.draw(&source.context(strength), &mut draws);
-        adapt_targets(&mut inject, source.participants, &mut draws);
-        let trigger = event.filter(|_| draws.below(100) < aimed).map(|event| aim(&mut inject, event, &mut draws));
-        let planned = PlannedFault { id: fault_id(kind, number), at, until, operations: 0, inject };
-        faults.push(DrawnFault { planned, trigger });
-        from = until;
+        let timers = &source.storm.timers;
+        let timer = if draws.below(100) < knob("owntimer", 50) { timers[draws.below(timers.len() as u64) as usize] } else { source.storm.timer };
+        let shortest = (span / FAULTS_MAX).max(timer * knob("gapmin", 50) / 100).min(span / 4);
+        Series {
+            kind,
+            cause,
+            timer,
+            gap: log_uniform_span(draws, shortest, span / knob("fewest", 6)),
+            strength: Strength::new(draws.between(2, 4)),
+            event: draw_event(kind, draws),
+            aimed: share(draws, [knob("aim0", 2), knob("aim1", 1), knob("aim2", 1)]),
+            chained: share(draws, [knob("chain0", 1), knob("chain1", 1), knob("chain2", 0)]),
+            brief: if kind == Kind::Crash { share(draws, [knob("brief0", 2), 2, knob("brief2", 1)]) } else { Ratio::ZERO },
+            alike: share(draws, [knob("alike0", 1), knob("alike1", 1), knob("alike2", 1)]),
+        }
+    }
+
+    fn add_faults(&self, source: &FaultSource<'_>, faults: &mut Vec<DrawnFault>) {
+        let Timeline { warm_up, heal, .. } = source.timeline;
+        let span = heal.since(warm_up);
+        let mut from = warm_up;
+        for number in 1..=FAULTS_MAX {
+            let draws = &mut Draws::new(self.cause.child(number), Purpose::Nemesis);
+            let gap = if number > 1 && draws.chance(self.chained) { self.timer / 8 } else { self.gap * 2 };
+            let at = from + (gap / 1_000 * draws.below(1_000)).rounded();
+            if at >= heal {
+                return;
+            }
+            let until = (at + self.lasts(draws).min(span / 3).rounded()).min(heal);
+            let mut inject = self.fault(source, if draws.chance(self.alike) { 0 } else { number });
+            let trigger = self.event.filter(|_| draws.chance(self.aimed)).map(|event| aim(&mut inject, event, draws));
+            let planned = PlannedFault { id: fault_id(self.kind, number), at, until, operations: 0, inject };
+            faults.push(DrawnFault { planned, trigger });
+            from = until;
+        }
+    }
+
+    fn lasts(&self, draws: &mut Draws) -> Duration {
+        match self.kind.lasts() {
+            None => Duration::ZERO,
+            Some(_) if draws.chance(self.brief) => {
+                log_uniform_span(draws, Duration::from_micros(100), Duration::from_millis(20))
+            }
+            Some(_) => log_uniform_span(draws, self.timer * knob("lastmin", 50) / 100, self.timer * knob("lastmax", 400) / 100),
+        }
+    }
+
+    /// The target and parameters with this number.
+    fn fault(&self, source: &FaultSource<'_>, number: u64) -> Fault {
+        let draws = &mut Draws::new(self.cause.child(number).child(0), Purpose::Nemesis);
+        let mut fault = self.kind.draw(&source.context(self.strength), draws);
+        adapt_targets(&mut fault, source.participants, draws);
+        // The clocks of clients are no better than those of nodes.
+        let reaches_clients = self.kind.family() == Family::Clock && self.kind.reaches_clients();
+        if reaches_clients && source.participants.clients > 0 && draws.below(4) == 0 {
+            fault.targets_mut().into_iter().for_each(|target| *target = Target::Clients(1));
+        }
+        fault
     }
 }
 
@@ -88,7 +139,7 @@ fn draw_event(kind: Kind, draws: &mut Draws) -> Option<NodeEvent> {
     let events = [
         (knob("unusual", 3) as u32, NodeEvent::UnusualMessage),
         (knob("role", 3) as u32, NodeEvent::RoleChange),
-        (knob("write", 1) as u32, NodeEvent::UnsyncedWrite),
+        (knob("write", 3) as u32, NodeEvent::UnsyncedWrite),
         (knob("reply", 1) as u32, NodeEvent::Reply),
         (knob("restart", 1) as u32, NodeEvent::Restart),
     ];
@@ -121,19 +172,19 @@ fn background(source: &FaultSource<'_>, kind: Kind) -> Option<DrawnFault> {
     let cause = random::cause(source.seed, Purpose::Nemesis, kind.name());
     let mut draws = Draws::new(cause.child(FAULTS_MAX + 1), Purpose::Nemesis);
     let (from, to) = (Target::All, Target::All);
-    let rate = Ratio::from_percent(log_uniform(&mut draws, 1, knob("rate", 20)) as u32);
+    let rate = Ratio::from_percent(log_uniform(&mut draws, 1, knob("rate", 30)) as u32);
     let (percent, inject) = match kind {
         Kind::Delay => {
             let timer = source.storm.timer;
             let max = log_uniform_span(&mut draws, timer, timer * knob("late", 6)).rounded();
             let add = Latency::Uniform { min: Duration::ZERO, max };
-            (knob("delay", 60), Fault::Delay(Delay { add, rate, from, to }))
+            (knob("delay", 70), Fault::Delay(Delay { add, rate, from, to }))
         }
         Kind::Hold if source.participants.leaders => {
             (knob("hold", 15), Fault::Hold(Hold { rate, until: Release::Leader, from, to }))
         }
-        Kind::Duplicate => (knob("dup", 30), Fault::Duplicate(Duplicate { rate, from, to })),
-        Kind::Loss => (knob("loss", 20), Fault::Loss(Loss { rate, from, to })),
+        Kind::Duplicate => (knob("dup", 50), Fault::Duplicate(Duplicate { rate, from, to })),
+        Kind::Loss => (knob("loss", 45), Fault::Loss(Loss { rate, from, to })),
         _ => return None,
     };
     let Timeline { warm_up, heal, .. } = source.timeline;

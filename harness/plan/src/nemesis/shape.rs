@@ -42,6 +42,8 @@ pub(crate) struct Storm {
     pub(crate) members: Members,
     /// The timer of the system that most faults of this seed follow.
     pub(crate) timer: Duration,
+    /// In a dense storm: all timers that faults may follow.
+    pub(crate) timers: Vec<Duration>,
     /// Until the end of the chaos phase, the rate of operations is divided by this.
     pub(crate) thinning: u32,
 }
@@ -51,7 +53,7 @@ impl Storm {
     pub(crate) fn draw(scenario: &Scenario, seed: Seed, is_costly: bool) -> Storm {
         let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
         let (phases, members) = (scenario.phases, scenario.members());
-        let spread = Storm { shape: Shape::Spread, phases, members, timer: Duration::ZERO, thinning: 1 };
+        let spread = Storm { shape: Shape::Spread, phases, members, timer: Duration::ZERO, timers: Vec::new(), thinning: 1 };
         let Variety { shapes, timers } = scenario.variety();
         let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
         let timers = timers.unwrap_or_default();
@@ -70,10 +72,12 @@ impl Storm {
     /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
     fn dense(mut self, timers: &[Duration], may_shorten: bool, draws: &mut Draws) -> Storm {
         let Phases { warm_up, chaos, .. } = self.phases;
-        let fits = |timer: &Duration| (chaos / 500..=chaos / 4).contains(timer);
-        let timers: Vec<Duration> = timers.iter().copied().filter(fits).collect();
-        let unknown = log_uniform_span(draws, chaos / 200, chaos / 10);
-        self.timer = draws.pick(&timers).copied().unwrap_or(unknown);
+        let fits = |timer: &Duration| (chaos / knob("finest", 500)..=chaos / 4).contains(timer);
+        self.timers = timers.iter().copied().filter(fits).collect();
+        if self.timers.is_empty() {
+            self.timers = vec![chaos / 200, chaos / 50, chaos / 12];
+        }
+        self.timer = self.timers[draws.below(self.timers.len() as u64) as usize];
         if may_shorten {
             let shortest = (self.timer * TIMERS_PER_STORM).max(chaos / knob("shortest", 4)).min(chaos);
             self.phases.chaos = log_uniform_span(draws, shortest, chaos).rounded().min(chaos);
@@ -83,10 +87,18 @@ impl Storm {
         if draws.below(100) < knob("small", 50) {
             self.members.nodes = Count::from(THREE.clamp(nodes.min, nodes.max));
         }
-        if draws.below(100) < knob("thin", 40) {
-            self.thinning = log_uniform(draws, 2, 8) as u32;
+        if draws.below(100) < knob("thin", 65) {
+            self.thinning = log_uniform(draws, 2, knob("thinmax", 8)) as u32;
         }
         Storm { shape: Shape::Dense, ..self }
+    }
+
+    /// Of three settings that the scenario leaves open, how many are drawn. Some bugs need two features to be off at once.
+    pub(crate) fn drawn_thirds(&self, seed: Seed) -> u64 {
+        match self.shape {
+            Shape::Dense => random::draws(seed, Purpose::Settings, "share").between(knob("thirds", 1), 3),
+            Shape::Spread | Shape::Long => 1,
+        }
     }
 
     fn long(mut self, timers: &[Duration], draws: &mut Draws) -> Storm {

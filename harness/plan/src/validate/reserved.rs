@@ -40,6 +40,10 @@ impl Scenario {
                     path: format!("{path}.{}", problem.path),
                     ..problem
                 }));
+                if mode.weight == 0 {
+                    let problem = Problem::new(format!("{path}.weight"), "a mode without weight is never drawn");
+                    problems.push(problem.expected("at least 1"));
+                }
                 if let Some(clocks) = mode.clocks {
                     super::scenario::check_clocks(&format!("{path}.clocks"), clocks, problems);
                 }

@@ -4,3 +4,4 @@
 
 mod drawn_plans;
 mod page;
+mod storms;
