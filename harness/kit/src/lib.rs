@@ -10,14 +10,13 @@
 //! | whether the names of the files are durable | `directory_sync` |
 //! | the log that a disk would hold after a power failure, for monitors | `durable_log` |
 //! | monitors for any replicated log: equal states, durable entries and promises | [`monitors`] |
-//! | a node that has not read its disk yet | `boot` |
 //! | replies that count only if enough replicas agree | `tentative` |
 //! | the servers that have voted for a leader or a proposal | `votes` |
 //! | a checksum for messages | `checksum` |
 //! | a map with a digest, to compare the states of replicas | `digest_map` |
 //! | a client that finds the leader or primary; a connection for larger systems | `client`, `connection` |
 //! | state machines that protocols replicate, their commands, and exactly-once execution | `state_machine`, `machine_command`, `exactly_once` |
-//! | protocols as parts of larger systems, with their monitors | `part`, `part_context`, `setup`, `part_monitor`, `merged_monitors` |
+//! | protocols as parts of larger systems, with their monitors, settings and bugs; the start of a node | `part` |
 //! | administrative operations, and the configuration of a group | `admin` |
 //! | a complete system from a protocol and a state machine | `replicated` |
 //!
@@ -26,7 +25,6 @@
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
 
 mod admin;
-mod boot;
 mod checksum;
 mod client;
 mod command;
@@ -42,13 +40,9 @@ mod log;
 mod log_file;
 mod file_switch;
 mod machine_command;
-mod merged_monitors;
 mod part;
-mod part_context;
-mod part_monitor;
 mod record;
 mod replicated;
-mod setup;
 mod snapshot;
 mod state_machine;
 mod tentative;
@@ -60,7 +54,6 @@ pub mod monitors;
 pub use stormglass_core::journal::RecoveryError;
 
 pub use admin::{AdminAction, AdminAnswer, AdminOp, Configuration, MemberStatus};
-pub use boot::{Boot, DISK_RETRY};
 pub use checksum::crc32c;
 pub use client::{ClientTimeouts, LogClient, LogSystem, Response};
 pub use command::{Command, EncodedEntry, LogEntry};
@@ -74,21 +67,23 @@ pub use entries::Entries;
 pub use exactly_once::{ExactlyOnce, OperationStatus};
 pub use log::Log;
 pub use machine_command::{MachineCommand, Word};
-pub use merged_monitors::merge_monitors;
+pub use part::boot::{Boot, DISK_RETRY};
+pub use part::context::PartContext;
+pub use part::event_log::{EventLog, FindLog};
+pub use part::groups::{Groups, merge_monitors};
+pub use part::monitor::{Group, GroupView, PartMonitor};
+pub use part::setup::{ProtocolSettings, Setup};
 pub use part::{Embeds, Part};
-pub use part_context::PartContext;
-pub use part_monitor::{Group, GroupView, PartMonitor};
 pub use replicated::{JoinedNames, Protocol, Replicated, ReplicatedNode};
-pub use setup::{ProtocolSettings, Setup};
 pub use snapshot::Snapshot;
 pub use state_machine::{Contacts, InvalidSnapshot, StateMachine};
 pub use tentative::{TentativeReplies, TentativeReply};
 pub use values::{Index, Sequence};
 pub use votes::Votes;
 
-// `commands!` and `numbers!` use it.
+// The macros use them.
 #[doc(hidden)]
-pub use serde;
+pub use {serde, stormglass_core};
 
 /// The usual name of the file of the log.
 pub const LOG_FILE: &str = "log";

@@ -15,6 +15,8 @@ mod entries_on_disks;
 mod promises_on_disk;
 mod replicas_catch_up;
 
+use std::fmt::Display;
+
 use serde::Serialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::Monitor;
@@ -95,6 +97,11 @@ pub fn all<P: Monitored, S: Embeds<P>>(lag: Duration, group: &Group) -> Vec<Box<
 }
 
 /// A violation that concerns one subject, such as a node or an entry.
+pub fn violation(check: &str, at: Time, subject: impl Display, summary: String) -> Verdict {
+    violated(check, at, subject.to_string(), summary, Vec::new())
+}
+
+/// The same with lines of evidence.
 pub fn violated(check: &str, at: Time, subject: String, summary: String, evidence: Vec<String>) -> Verdict {
     Verdict::Violated(Violation {
         subject: Some(subject),

@@ -4,6 +4,13 @@
 //! messages, timers and events with [`Embeds`]. This costs nothing at run time. A system that consists of one part embeds it like any
 //! other system.
 
+pub(crate) mod context;
+pub(crate) mod setup;
+pub(crate) mod boot;
+pub(crate) mod monitor;
+pub(crate) mod groups;
+pub(crate) mod event_log;
+
 use std::fmt::Debug;
 
 use serde::Serialize;
@@ -26,7 +33,7 @@ pub trait Part: Clone + Debug + 'static {
     type Event: Clone + Debug + Serialize + Send + 'static;
 }
 
-/// A system whose nodes run the part `P`.
+/// A system whose nodes run the part `P`. [`embed!`](crate::embed) writes most of its methods.
 pub trait Embeds<P: Part>: System {
     /// The folder of the part's files on the disk of a node, with a slash at its end. Parts in the same node need different folders.
     const FOLDER: &'static str = "";
@@ -60,4 +67,35 @@ pub trait Embeds<P: Part>: System {
 
     /// The part in a node, for monitors; `None` if the node does not run it, or has not read its disk yet.
     fn part_of(node: &Self::Node) -> Option<&P>;
+}
+
+/// Writes the methods of [`Embeds`] that wrap and unwrap the messages, timers and events of a part.
+///
+/// `embed!(Raft<Zone>: Message::Zone, Timer::Zone, Event::Zone)` names the part, and the variants that hold them, boxed or not. If the system uses
+/// the part's own messages or timers, name [`identity`](std::convert::identity). If it uses the part's own events, leave the last variant out.
+#[macro_export]
+macro_rules! embed {
+    ($Part:ty: $message:path, $timer:path $(, $event:path)?) => {
+        #[inline]
+        fn message(message: <$Part as $crate::Part>::Message) -> Self::Message {
+            $message(message.into())
+        }
+
+        #[inline]
+        fn timer(timer: <$Part as $crate::Part>::Timer) -> Self::Timer {
+            $timer(timer)
+        }
+
+        #[inline]
+        fn event(event: <$Part as $crate::Part>::Event) -> Self::Event {
+            $(let event = $event(event.into());)?
+            event
+        }
+
+        #[inline]
+        fn event_of(event: &Self::Event) -> Option<&<$Part as $crate::Part>::Event> {
+            $(let $event(event) = event else { return None };)?
+            Some(event)
+        }
+    };
 }

@@ -7,6 +7,8 @@
 //! engines.add_to(linearizable_kv::<Replicated<Raft<KvStore>>>()).erased()
 //! ```
 
+use std::convert::identity;
+
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
@@ -19,11 +21,9 @@ use stormglass_core::system::{Awaited, Checksum, Node, Role, System};
 use stormglass_core::time::Duration;
 
 use crate::client::{LogClient, LogSystem, Response};
-use crate::part::{Embeds, Part};
-use crate::part_monitor::Group;
-use crate::setup::{ProtocolSettings, Setup};
 use crate::state_machine::StateMachine;
 use crate::values::Sequence;
+use crate::{Embeds, Group, Part, ProtocolSettings, Setup};
 
 /// A protocol that replicates a state machine on a group of nodes, and serves the clients of this state machine.
 pub trait Protocol: Part {
@@ -225,25 +225,7 @@ impl<P: Protocol> System for Replicated<P> {
 }
 
 impl<P: Protocol> Embeds<P> for Replicated<P> {
-    #[inline]
-    fn message(message: P::Message) -> P::Message {
-        message
-    }
-
-    #[inline]
-    fn timer(timer: P::Timer) -> P::Timer {
-        timer
-    }
-
-    #[inline]
-    fn event(event: P::Event) -> P::Event {
-        event
-    }
-
-    #[inline]
-    fn event_of(event: &P::Event) -> Option<&P::Event> {
-        Some(event)
-    }
+    crate::embed!(P: identity, identity);
 
     #[inline]
     fn part_of(node: &ReplicatedNode<P>) -> Option<&P> {

@@ -11,6 +11,7 @@ mod convergence;
 use std::rc::Rc;
 
 use stormglass_core::prelude::*;
+use stormglass_kit::monitors::violation;
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol};
 
 use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
@@ -62,8 +63,4 @@ fn state_of(node: NodeId, nodes: Nodes<'_>) -> Option<&RegionState> {
 /// The regions; `None` while all nodes are down.
 fn regions_of(nodes: Nodes<'_>) -> Option<&Regions> {
     nodes.nodes().iter().find_map(|&node| nodes.part(node)).map(|store| &store.regions)
-}
-
-fn violated(check: &str, at: Time, region: crate::Region, summary: String) -> Verdict {
-    stormglass_kit::monitors::violated(check, at, format!("region {region}"), summary, Vec::new())
 }

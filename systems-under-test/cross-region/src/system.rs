@@ -7,7 +7,8 @@ mod client;
 mod judges;
 mod latency;
 
-use serde::{Deserialize, Serialize};
+use std::convert::identity;
+
 use stormglass_consensus::raft::{RaftBug, RaftSetup};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -23,13 +24,13 @@ use node::RegionNode;
 pub(crate) use judges::subject;
 pub use settings::Settings;
 
-/// A store in several regions, with clients and a controller that fails over and back.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct CrossRegion {
-    settings: Settings,
-    bug: Option<CrossRegionBug>,
-    raft_bug: Option<RaftBug>,
+stormglass_kit::setup! {
+    /// A store in several regions, with clients and a controller that fails over and back.
+    pub struct CrossRegion {
+        settings: Settings,
+        bug: CrossRegionBug,
+        raft_bug: RaftBug = "raft/",
+    }
 }
 
 /// The timers of nodes and clients.
@@ -48,21 +49,6 @@ pub enum Timer {
 fn regions(cluster: &Cluster) -> Regions {
     let nodes = (0..cluster.region_count()).map(|region| cluster.nodes_in(region).to_vec());
     Regions::new(nodes.filter(|nodes| !nodes.is_empty()).collect())
-}
-
-impl TryFrom<Settings> for CrossRegion {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<CrossRegion, SettingsError> {
-        settings.check()?;
-        Ok(CrossRegion { settings, bug: None, raft_bug: None })
-    }
-}
-
-impl From<CrossRegion> for Settings {
-    fn from(system: CrossRegion) -> Settings {
-        system.settings
-    }
 }
 
 impl System for CrossRegion {
@@ -108,32 +94,11 @@ impl System for CrossRegion {
         &[Role::LEADER, RegionNode::STANDBY, Role::FOLLOWER, Role::CANDIDATE, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        CrossRegionBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        (self.bug, self.raft_bug) = (CrossRegionBug::named(bug), RaftBug::of_part(bug));
-        self.bug.is_some() || self.raft_bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }
 
 impl Embeds<Store> for CrossRegion {
-    fn message(message: StoreMessage) -> StoreMessage {
-        message
-    }
-
-    fn timer(timer: StoreTimer) -> Timer {
-        Timer::Store(timer)
-    }
-
-    fn event(event: StoreEvent) -> StoreEvent {
-        event
-    }
-
-    fn event_of(event: &StoreEvent) -> Option<&StoreEvent> {
-        Some(event)
-    }
+    stormglass_kit::embed!(Store: identity, Timer::Store);
 
     fn part_of(node: &RegionNode) -> Option<&Store> {
         Some(&node.store)

@@ -1,12 +1,12 @@
 //! How the messages, timers and events of the parts travel in those of the deployment.
 
-use stormglass_backup::{self as backup, ObjectStore};
+use stormglass_backup::ObjectStore;
 use stormglass_balancing::balancer;
-use stormglass_consensus::raft::{self, Raft};
-use stormglass_cross_region::{Store, StoreEvent, StoreMessage, StoreTimer};
+use stormglass_consensus::raft::Raft;
+use stormglass_cross_region::Store;
 use stormglass_kit::Embeds;
 
-use crate::control::{Change, Directory};
+use crate::control::Directory;
 use crate::{Deployment, DeploymentNode, Event, Message, Timer};
 
 stormglass_cross_region::embed_raft!(Deployment);
@@ -14,21 +14,7 @@ stormglass_cross_region::embed_raft!(Deployment);
 impl Embeds<Store> for Deployment {
     const FOLDER: &'static str = "store/";
 
-    fn message(message: StoreMessage) -> Message {
-        Message::Store(message)
-    }
-
-    fn timer(timer: StoreTimer) -> Timer {
-        Timer::Store(timer)
-    }
-
-    fn event(event: StoreEvent) -> Event {
-        Event::Store(event)
-    }
-
-    fn event_of(event: &Event) -> Option<&StoreEvent> {
-        if let Event::Store(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Store: Message::Store, Timer::Store, Event::Store);
 
     fn part_of(node: &DeploymentNode) -> Option<&Store> {
         node.store.as_ref()
@@ -38,21 +24,7 @@ impl Embeds<Store> for Deployment {
 impl Embeds<Raft<Directory>> for Deployment {
     const FOLDER: &'static str = "directory/";
 
-    fn message(message: raft::Message<Change, u64>) -> Message {
-        Message::Directory(message)
-    }
-
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Directory(timer)
-    }
-
-    fn event(event: raft::Event) -> Event {
-        Event::Directory(event)
-    }
-
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        if let Event::Directory(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Raft<Directory>: Message::Directory, Timer::Directory, Event::Directory);
 
     fn part_of(node: &DeploymentNode) -> Option<&Raft<Directory>> {
         Some(&node.controller.as_ref()?.directory)
@@ -62,21 +34,7 @@ impl Embeds<Raft<Directory>> for Deployment {
 impl Embeds<ObjectStore> for Deployment {
     const FOLDER: &'static str = "archive/";
 
-    fn message(message: backup::Message) -> Message {
-        Message::Backup(Box::new(message))
-    }
-
-    fn timer(timer: backup::Timer) -> Timer {
-        Timer::Backup(timer)
-    }
-
-    fn event(event: backup::Event) -> Event {
-        Event::Backup(Box::new(event))
-    }
-
-    fn event_of(event: &Event) -> Option<&backup::Event> {
-        if let Event::Backup(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(ObjectStore: Message::Backup, Timer::Backup, Event::Backup);
 
     fn part_of(node: &DeploymentNode) -> Option<&ObjectStore> {
         node.backups.objects.as_ref()

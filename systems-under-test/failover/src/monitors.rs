@@ -7,9 +7,8 @@ mod takeovers;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::Monitor;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_kit::Protocol;
+use stormglass_kit::monitors::violation;
 use stormglass_state_machines::Directory;
 
 use crate::Failover;
@@ -29,9 +28,4 @@ pub(crate) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Failover>>> {
     ];
     monitors.extend(Raft::<Directory>::monitors(&settings.raft, &CONTROLLERS));
     monitors
-}
-
-/// A violation that concerns one epoch or node.
-fn violated(check: &str, at: Time, subject: String, summary: String) -> Verdict {
-    Verdict::Violated(Violation { subject: Some(subject), at: Some(at), ..Violation::new(check, summary) })
 }

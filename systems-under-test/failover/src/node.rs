@@ -1,14 +1,13 @@
 //! A node: one member of the group, once it has read its disk.
 
-use stormglass_consensus::raft::{self, Raft};
+use stormglass_consensus::raft::Raft;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Node, Role};
-use stormglass_core::time::Duration;
-use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
+use stormglass_kit::{Command, DISK_RETRY, Embeds, Index, Protocol};
 use stormglass_state_machines::{Directory, DirectoryAnswer, DirectoryCommand};
 
 use crate::Failover;
@@ -18,9 +17,6 @@ use crate::members::Members;
 use crate::message::{Message, Timer};
 use crate::replica::Replica;
 use crate::resource::Resource;
-
-/// How long a node waits after a disk error before it tries again.
-pub(crate) const DISK_RETRY: Duration = Duration::from_millis(20);
 
 /// The role of a copy of the resource in scenarios and plans.
 pub(crate) const RESOURCE: Role = Role("resource");
@@ -67,25 +63,7 @@ impl FailoverNode {
 }
 
 impl Embeds<Raft<Directory>> for Failover {
-    #[inline]
-    fn message(message: <Raft<Directory> as Part>::Message) -> Message {
-        Message::Directory(message)
-    }
-
-    #[inline]
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Directory(timer)
-    }
-
-    #[inline]
-    fn event(event: raft::Event) -> Event {
-        Event::Directory(event)
-    }
-
-    #[inline]
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        if let Event::Directory(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Raft<Directory>: Message::Directory, Timer::Directory, Event::Directory);
 
     fn part_of(node: &FailoverNode) -> Option<&Raft<Directory>> {
         if let State::Controller(controller) = &node.state { Some(&controller.directory) } else { None }

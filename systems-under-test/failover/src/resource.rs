@@ -7,6 +7,7 @@ use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::DISK_RETRY;
 
 use crate::Failover;
 use crate::bugs::FailoverBug;
@@ -14,7 +15,6 @@ use crate::conditions;
 use crate::event::Event;
 use crate::log::{Log, Record, Unreadable};
 use crate::message::{Boot, Epoch, Message, Store, Timer, Version, Write};
-use crate::node::DISK_RETRY;
 
 /// The state of one copy of the resource.
 #[derive(Clone, Debug)]

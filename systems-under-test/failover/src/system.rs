@@ -1,13 +1,11 @@
 //! The failover group as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::kv::{KvOp, KvRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kit::Protocol;
@@ -22,67 +20,32 @@ use crate::monitors;
 use crate::node::{CONTROLLER, FailoverNode, OBSERVER, RESOURCE};
 use crate::settings::Settings;
 
-/// A failover group. The first three nodes are controllers, the fourth and the sixth are replicas, and all others are
-/// copies of the resource.
-///
-/// ```
-/// use stormglass_core::prelude::*;
-/// use stormglass_failover::{Failover, Settings};
-///
-/// let mut group = Failover::new(Settings { detection: Duration::from_secs(1), ..Settings::default() })?;
-/// assert!(group.plant("no-fence"));
-/// # Ok::<(), SettingsError>(())
-/// ```
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Failover {
-    settings: Settings,
-    planted: Option<FailoverBug>,
-    planted_in_raft: Option<RaftBug>,
+stormglass_kit::setup! {
+    /// A failover group. The first three nodes are controllers, the fourth and the sixth are replicas, and all others are
+    /// copies of the resource.
+    ///
+    /// ```
+    /// use stormglass_core::prelude::*;
+    /// use stormglass_failover::{Failover, Settings};
+    ///
+    /// let mut group = Failover::new(Settings { detection: Duration::from_secs(1), ..Settings::default() })?;
+    /// assert!(group.plant("no-fence"));
+    /// # Ok::<(), SettingsError>(())
+    /// ```
+    #[derive(PartialEq, Eq)]
+    pub struct Failover {
+        settings: Settings,
+        bug: FailoverBug,
+        raft_bug: RaftBug = "raft/",
+    }
 }
 
 impl Failover {
-    /// Creates a group with these settings.
-    ///
-    /// # Errors
-    /// Fails if the settings contradict each other.
-    pub fn new(settings: Settings) -> Result<Failover, SettingsError> {
-        settings.check()?;
-        Ok(Failover { settings, planted: None, planted_in_raft: None })
-    }
-
-    /// The settings.
-    #[must_use]
-    pub const fn settings(&self) -> &Settings {
-        &self.settings
-    }
-
     /// How each controller runs Raft.
     pub(crate) fn directory_setup(&self) -> RaftSetup {
-        let bug = self
-            .has(FailoverBug::DirectoryNotDurable)
-            .then_some(RaftBug::AckBeforeFsync)
-            .or(self.planted_in_raft);
+        let bug =
+            self.has(FailoverBug::DirectoryNotDurable).then_some(RaftBug::AckBeforeFsync).or(self.raft_bug);
         RaftSetup { settings: self.settings.raft, bug }
-    }
-
-    /// Whether this bug is planted.
-    pub(crate) fn has(&self, bug: FailoverBug) -> bool {
-        self.planted == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Failover {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Failover, SettingsError> {
-        Failover::new(settings)
-    }
-}
-
-impl From<Failover> for Settings {
-    fn from(group: Failover) -> Settings {
-        group.settings
     }
 }
 
@@ -134,13 +97,5 @@ impl System for Failover {
         &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, RESOURCE, CONTROLLER, OBSERVER, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        FailoverBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.planted = FailoverBug::named(bug);
-        self.planted_in_raft = RaftBug::of_part(bug);
-        self.planted.is_some() || self.planted_in_raft.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -11,8 +11,7 @@ use stormglass_consensus::raft::Raft;
 use stormglass_core::id::ClientId;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_kit::monitors::violation;
 use stormglass_kit::{Command, Group, Index, Protocol};
 use stormglass_state_machines::{LockAnswer, LockCommand, LockTable, Session, Token};
 
@@ -98,9 +97,4 @@ fn grants(executed: &Executed) -> Vec<(ClientId, u64, Token)> {
         granted.push((client, lock, token));
     }
     granted
-}
-
-/// A violation that concerns one lock or session.
-fn violated(check: &str, at: Time, subject: String, summary: String) -> Verdict {
-    Verdict::Violated(Violation { subject: Some(subject), at: Some(at), ..Violation::new(check, summary) })
 }

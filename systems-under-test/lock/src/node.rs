@@ -1,6 +1,6 @@
 //! A node: a server of the replicated lock table, or a resource.
 
-use stormglass_consensus::raft::{self, Raft};
+use stormglass_consensus::raft::Raft;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
@@ -38,27 +38,7 @@ impl LockNode {
 }
 
 impl Embeds<Raft<LockTable>> for Lock {
-    #[inline]
-    fn message(message: <Raft<LockTable> as stormglass_kit::Part>::Message) -> Message {
-        Message::Table(message)
-    }
-
-    #[inline]
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Table(timer)
-    }
-
-    #[inline]
-    fn event(event: raft::Event) -> Event {
-        Event::Table(event)
-    }
-
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        match event {
-            Event::Table(event) => Some(event),
-            _ => None,
-        }
-    }
+    stormglass_kit::embed!(Raft<LockTable>: Message::Table, Timer::Table, Event::Table);
 
     fn part_of(node: &LockNode) -> Option<&Raft<LockTable>> {
         match node {

@@ -8,10 +8,9 @@ use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::durable_counters::DurableCounters;
 use stormglass_core::id::{Address, ClientId};
-use stormglass_core::journal::RecoveryError;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
-use stormglass_core::time::Duration;
+use stormglass_kit::{Boot, DISK_RETRY};
 use stormglass_state_machines::Token;
 
 use crate::Lock;
@@ -21,17 +20,12 @@ use crate::event::Event;
 use crate::message::{Message, Timer};
 use crate::node::LockNode;
 
-/// How long a resource waits after a disk error before it tries again.
-const DISK_RETRY: Duration = Duration::from_millis(20);
-
 /// A resource.
 #[derive(Clone, Debug)]
 pub struct Resource {
     system: Lock,
-    /// The greatest token seen, by lock. `None` before the disk has been read.
-    tokens: Option<DurableCounters>,
-    /// Whether the disk is corrupt. Then the resource does nothing.
-    unreadable: bool,
+    /// The greatest token seen, by lock.
+    tokens: Boot<DurableCounters>,
     /// What the bug `resource-forgets-token` keeps in memory.
     seen: SortedMap<u64, Token>,
     /// Uses that wait until their token is on disk.
@@ -48,18 +42,11 @@ struct PendingUse {
 
 impl Resource {
     pub(crate) fn new(system: Lock) -> Resource {
-        Resource { system, tokens: None, unreadable: false, seen: SortedMap::new(), waiting: Vec::new() }
+        Resource { system, tokens: Boot::Unread, seen: SortedMap::new(), waiting: Vec::new() }
     }
 
     pub(crate) fn on_start(&mut self, cx: &mut Context<'_, Lock>) {
-        match DurableCounters::open(cx) {
-            Ok(tokens) => self.tokens = Some(tokens),
-            Err(RecoveryError::Refused) => cx.set_timer(Timer::Disk, DISK_RETRY),
-            Err(RecoveryError::Corrupt) => {
-                self.unreadable = true;
-                cx.emit(Event::Unreadable);
-            }
-        }
+        self.tokens = Boot::after(DurableCounters::open(cx), Timer::Disk, Event::Unreadable, cx);
     }
 
     pub(crate) fn on_use(
@@ -73,7 +60,7 @@ impl Resource {
         cx.work(cost::MESSAGE);
         if let Address::Client(client) = from {
             let pending = PendingUse { client, number, lock, token };
-            if self.tokens.is_some() && !self.waiting.contains(&pending) {
+            if self.tokens.running().is_some() && !self.waiting.contains(&pending) {
                 self.waiting.push(pending);
             }
             self.serve(cx);
@@ -82,8 +69,8 @@ impl Resource {
 
     pub(crate) fn on_timer(&mut self, cx: &mut Context<'_, Lock>) {
         match self.tokens {
-            Some(_) => self.serve(cx),
-            None => self.on_start(cx),
+            Boot::Running(_) => self.serve(cx),
+            _ => self.on_start(cx),
         }
     }
 
@@ -93,14 +80,14 @@ impl Resource {
         result: &Result<(), DiskError>,
         cx: &mut Context<'_, Lock>,
     ) {
-        if let Some(tokens) = &mut self.tokens {
+        if let Boot::Running(tokens) = &mut self.tokens {
             tokens.on_synced(sync, result, cx);
             self.serve(cx);
         }
     }
 
     pub(crate) fn role(&self) -> Role {
-        if self.unreadable { Role::STOPPED } else { LockNode::RESOURCE }
+        if matches!(self.tokens, Boot::Unreadable) { Role::STOPPED } else { LockNode::RESOURCE }
     }
 
     /// Replies to all uses that can be decided, and writes the tokens of the others to the disk.
@@ -123,7 +110,7 @@ impl Resource {
 
     fn greatest(&self, lock: u64) -> Token {
         let seen = self.seen.get(&lock).copied().unwrap_or_default();
-        seen.max(Token(self.tokens.as_ref().map_or(0, |tokens| tokens.get(lock))))
+        seen.max(Token(self.tokens.running().map_or(0, |tokens| tokens.get(lock))))
     }
 
     /// Whether this token, or a greater one, would survive a crash now.
@@ -135,11 +122,11 @@ impl Resource {
             self.seen.insert(lock, token);
             return true;
         }
-        self.tokens.as_ref().is_some_and(|tokens| Token(tokens.durable(lock)) >= token)
+        self.tokens.running().is_some_and(|tokens| Token(tokens.durable(lock)) >= token)
     }
 
     fn persist(&mut self, lock: u64, token: Token, cx: &mut Context<'_, Lock>) {
-        if let Some(tokens) = &mut self.tokens
+        if let Boot::Running(tokens) = &mut self.tokens
             && tokens.raise(lock, token.0, cx).is_err()
         {
             cx.sometimes(conditions::TOKEN_WRITE_FAILED, true);

@@ -1,13 +1,11 @@
 //! The lock service as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::lock::{LockOp, LockRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kit::{Group, Protocol};
@@ -22,40 +20,26 @@ use crate::monitors;
 use crate::node::LockNode;
 use crate::settings::Settings;
 
-/// A lock service. The first nodes are servers that replicate the lock table. The other nodes are resources that locks protect.
-///
-/// ```
-/// use stormglass_core::prelude::*;
-/// use stormglass_lock::{Lock, Settings};
-///
-/// let mut lock = Lock::new(Settings { session_ttl: Duration::from_secs(2), ..Settings::default() })?;
-/// assert!(lock.plant("release-unowned"));
-/// # Ok::<(), SettingsError>(())
-/// ```
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Lock {
-    settings: Settings,
-    planted: Option<LockBug>,
-    planted_in_raft: Option<RaftBug>,
+stormglass_kit::setup! {
+    /// A lock service. The first nodes are servers that replicate the lock table. The other nodes are resources that locks protect.
+    ///
+    /// ```
+    /// use stormglass_core::prelude::*;
+    /// use stormglass_lock::{Lock, Settings};
+    ///
+    /// let mut lock = Lock::new(Settings { session_ttl: Duration::from_secs(2), ..Settings::default() })?;
+    /// assert!(lock.plant("release-unowned"));
+    /// # Ok::<(), SettingsError>(())
+    /// ```
+    #[derive(PartialEq, Eq)]
+    pub struct Lock {
+        settings: Settings,
+        bug: LockBug,
+        raft_bug: RaftBug = "raft/",
+    }
 }
 
 impl Lock {
-    /// Creates a lock service with these settings.
-    ///
-    /// # Errors
-    /// Fails if the settings contradict each other.
-    pub fn new(settings: Settings) -> Result<Lock, SettingsError> {
-        settings.check()?;
-        Ok(Lock { settings, planted: None, planted_in_raft: None })
-    }
-
-    /// The settings.
-    #[must_use]
-    pub const fn settings(&self) -> &Settings {
-        &self.settings
-    }
-
     /// The servers and the resources.
     pub(crate) fn split<'a>(&self, cluster: &'a Cluster) -> (&'a [NodeId], &'a [NodeId]) {
         let servers = Group::first(self.settings.servers as usize).nodes(cluster);
@@ -64,34 +48,12 @@ impl Lock {
 
     /// How each server runs Raft.
     pub(crate) fn table_setup(&self) -> RaftSetup {
-        RaftSetup {
-            settings: self.settings.raft,
-            bug: self.planted.and_then(LockBug::in_raft).or(self.planted_in_raft),
-        }
+        RaftSetup { settings: self.settings.raft, bug: self.bug.and_then(LockBug::in_raft).or(self.raft_bug) }
     }
 
     /// The lock table at the start of the log.
     pub(crate) fn table(&self) -> LockTable {
-        LockTable::with_bug(self.planted.and_then(LockBug::in_table))
-    }
-
-    /// Whether this bug is planted.
-    pub(crate) fn has(&self, bug: LockBug) -> bool {
-        self.planted == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Lock {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Lock, SettingsError> {
-        Lock::new(settings)
-    }
-}
-
-impl From<Lock> for Settings {
-    fn from(lock: Lock) -> Settings {
-        lock.settings
+        LockTable::with_bug(self.bug.and_then(LockBug::in_table))
     }
 }
 
@@ -141,13 +103,5 @@ impl System for Lock {
         (stopped == 0).then(|| raft.election_timeout_max * 4 + longest_wait * 4)
     }
 
-    fn bugs() -> &'static [Bug] {
-        LockBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.planted = LockBug::named(bug);
-        self.planted_in_raft = RaftBug::of_part(bug);
-        self.planted.is_some() || self.planted_in_raft.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -4,6 +4,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::journal::latest_first;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::monitors::violation;
 
 use crate::message::{Cell, Event, Source};
 use crate::ring::Ring;
@@ -40,7 +41,12 @@ impl Monitor<Quorum> for AcknowledgedOnDisk {
         if latest_first(journal).filter_map(Change::decode).any(covers) {
             return Verdict::Ok;
         }
-        violated(self.name(), at, key, format!("{node} acknowledged {cell:?}, which is not on its disk"))
+        violation(
+            self.name(),
+            at,
+            format!("key {key}"),
+            format!("{node} acknowledged {cell:?}, which is not on its disk"),
+        )
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -77,10 +83,10 @@ impl Monitor<Quorum> for NoRegress {
                 if let Some(later) = promised.filter(|&&later| cell < later)
                     && Ring::new(&self.settings, world.cluster()).is_replica(node, key)
                 {
-                    return violated(
+                    return violation(
                         self.name(),
                         at,
-                        key,
+                        format!("key {key}"),
                         format!("{node} stored {cell:?}, after it had {later:?}"),
                     );
                 }
@@ -139,7 +145,9 @@ impl Convergence {
             .keys
             .iter()
             .filter_map(|(&key, &greatest)| Some((key, self.mistake(key, greatest, &ring, undo, world)?)));
-        mistakes.next().map_or(Verdict::Ok, |(key, summary)| violated(self.name(), at, key, summary))
+        mistakes
+            .next()
+            .map_or(Verdict::Ok, |(key, summary)| violation(self.name(), at, format!("key {key}"), summary))
     }
 
     /// What is wrong with a key after a quiet time.
@@ -228,8 +236,4 @@ impl Monitor<Quorum> for Convergence {
     fn coverage(&self) -> Option<Coverage> {
         Some(self.cases)
     }
-}
-
-fn violated(check: &str, at: Time, key: u64, summary: String) -> Verdict {
-    stormglass_kit::monitors::violated(check, at, format!("key {key}"), summary, Vec::new())
 }

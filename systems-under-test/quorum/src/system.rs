@@ -1,6 +1,5 @@
 //! Quorum replication as a system under test, and its node.
 
-use serde::{Deserialize, Serialize};
 use stormglass_core::prelude::*;
 use stormglass_kit::Boot;
 
@@ -10,32 +9,11 @@ use crate::replica::Replica;
 use crate::storage::Storage;
 use crate::{QuorumBug, RegisterOp, RegisterRet, Settings, conditions, monitors};
 
-/// Registers that are read and written by quorums.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Quorum {
-    pub(crate) settings: Settings,
-    pub(crate) bug: Option<QuorumBug>,
-}
-
-impl Quorum {
-    pub(crate) fn has(&self, bug: QuorumBug) -> bool {
-        self.bug == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Quorum {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Quorum, SettingsError> {
-        settings.check()?;
-        Ok(Quorum { settings, bug: None })
-    }
-}
-
-impl From<Quorum> for Settings {
-    fn from(system: Quorum) -> Settings {
-        system.settings
+stormglass_kit::setup! {
+    /// Registers that are read and written by quorums.
+    pub struct Quorum {
+        settings: Settings,
+        bug: QuorumBug,
     }
 }
 
@@ -89,14 +67,7 @@ impl System for Quorum {
         &[Role::MEMBER, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        QuorumBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.bug = QuorumBug::named(bug);
-        self.bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }
 
 /// A node. It reads its disk, and then runs a replica.

@@ -1,6 +1,5 @@
 //! The system `backup`: its types, the jobs of its nodes, and its budget of faults.
 
-use serde::{Deserialize, Serialize};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_kit::{Embeds, Setup};
@@ -11,14 +10,14 @@ use super::{
     client_recovery, monitors, prediction,
 };
 use crate::archive::BackupSetup;
-use crate::{BackupBug, Event, Message, ObjectStore, Timer, conditions};
+use crate::{BackupBug, ObjectStore, conditions};
 
-/// A key-value service with backups in two locations.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Backup {
-    pub(super) settings: Settings,
-    bug: Option<BackupBug>,
+stormglass_kit::setup! {
+    /// A key-value service with backups in two locations.
+    pub struct Backup {
+        settings: Settings,
+        bug: BackupBug,
+    }
 }
 
 /// The jobs of the nodes.
@@ -49,24 +48,6 @@ pub(crate) fn subject() -> SystemUnderTest<Backup> {
 impl Backup {
     pub(super) const fn setup(&self) -> BackupSetup {
         Setup { settings: self.settings.backups(), bug: self.bug }
-    }
-
-    pub(super) fn has(&self, bug: BackupBug) -> bool {
-        self.bug == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Backup {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Backup, SettingsError> {
-        settings.check().map(|()| Backup { settings, bug: None })
-    }
-}
-
-impl From<Backup> for Settings {
-    fn from(system: Backup) -> Settings {
-        system.settings
     }
 }
 
@@ -139,32 +120,11 @@ impl System for Backup {
         &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, ObjectStore::ROLE, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        BackupBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.bug = BackupBug::named(bug);
-        self.bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }
 
 impl Embeds<ObjectStore> for Backup {
-    fn message(message: Message) -> ServiceMessage {
-        ServiceMessage::Store(message)
-    }
-
-    fn timer(timer: Timer) -> ServiceTimer {
-        ServiceTimer::Part(timer)
-    }
-
-    fn event(event: Event) -> ServiceEvent {
-        ServiceEvent::Part(event)
-    }
-
-    fn event_of(event: &ServiceEvent) -> Option<&Event> {
-        if let ServiceEvent::Part(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(ObjectStore: ServiceMessage::Store, ServiceTimer::Part, ServiceEvent::Part);
 
     fn part_of(node: &BackupNode) -> Option<&ObjectStore> {
         node.store()

@@ -1,6 +1,7 @@
 //! The system `object-store`.
 
-use serde::{Deserialize, Serialize};
+use std::convert::identity;
+
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_kit::{Embeds, Setup};
@@ -9,12 +10,12 @@ use super::client::DEADLINE;
 use super::{ObjectClient, ObjectStore, StoreBug, StoreSettings, conditions};
 use crate::host::{Event, Message, Timer};
 
-/// An object store on each node. Clients keep each key of their workload in an object, and spread the objects over the stores.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "StoreSettings", into = "StoreSettings")]
-pub struct ObjectStores {
-    pub(super) settings: StoreSettings,
-    pub(super) bug: Option<StoreBug>,
+stormglass_kit::setup! {
+    /// An object store on each node. Clients keep each key of their workload in an object, and spread the objects over the stores.
+    pub struct ObjectStores {
+        settings: StoreSettings,
+        bug: StoreBug,
+    }
 }
 
 /// The timers of the system `object-store`.
@@ -24,20 +25,6 @@ pub enum SystemTimer {
     Store(Timer),
     /// A client gives up.
     Deadline,
-}
-
-impl TryFrom<StoreSettings> for ObjectStores {
-    type Error = SettingsError;
-
-    fn try_from(settings: StoreSettings) -> Result<ObjectStores, SettingsError> {
-        settings.check().map(|()| ObjectStores { settings, bug: None })
-    }
-}
-
-impl From<ObjectStores> for StoreSettings {
-    fn from(system: ObjectStores) -> StoreSettings {
-        system.settings
-    }
 }
 
 impl System for ObjectStores {
@@ -78,32 +65,11 @@ impl System for ObjectStores {
         &[ObjectStore::ROLE, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        StoreBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.bug = StoreBug::named(bug);
-        self.bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }
 
 impl Embeds<ObjectStore> for ObjectStores {
-    fn message(message: Message) -> Message {
-        message
-    }
-
-    fn timer(timer: Timer) -> SystemTimer {
-        SystemTimer::Store(timer)
-    }
-
-    fn event(event: Event) -> Event {
-        event
-    }
-
-    fn event_of(event: &Event) -> Option<&Event> {
-        Some(event)
-    }
+    stormglass_kit::embed!(ObjectStore: identity, SystemTimer::Store);
 
     fn part_of(node: &ObjectStore) -> Option<&ObjectStore> {
         Some(node)

@@ -25,8 +25,8 @@ mod usage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::time::Duration;
+use stormglass_kit::monitors::{violated, violation};
 
 use super::attempts::{Attempt, Balancer};
 use super::dispatcher::Request;
@@ -129,14 +129,4 @@ fn balancers(world: &dyn View<Balancing>) -> impl Iterator<Item = (NodeId, &Bala
 /// All servers that are up.
 fn servers(world: &dyn View<Balancing>) -> impl Iterator<Item = (NodeId, &Server)> {
     world.cluster().nodes().iter().filter_map(|&id| Some((id, world.node(id)?.server()?)))
-}
-
-/// A violation that concerns one node.
-fn violated(check: &str, at: Time, about: NodeId, summary: String, evidence: Vec<String>) -> Verdict {
-    Verdict::Violated(Violation {
-        subject: Some(about.to_string()),
-        at: Some(at),
-        evidence,
-        ..Violation::new(check, summary)
-    })
 }

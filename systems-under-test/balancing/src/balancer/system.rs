@@ -1,12 +1,10 @@
 //! A fleet as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::request::{RequestOp, RequestRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
 
@@ -20,61 +18,22 @@ use super::monitors;
 use super::node::{BALANCER, FleetNode, SERVER};
 use super::settings::Settings;
 
-/// A fleet of balancers and servers.
-///
-/// ```
-/// use stormglass_balancing::balancer::{Balancing, Policy, Settings};
-/// use stormglass_core::prelude::*;
-///
-/// let mut fleet = Balancing::new(Settings { policy: Policy::Random, ..Settings::default() })?;
-/// assert!(fleet.plant("no-panic"));
-/// assert_eq!(fleet.bug().map(|bug| bug.name), Some("no-panic"));
-/// # Ok::<(), SettingsError>(())
-/// ```
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Balancing {
-    settings: Settings,
-    planted: Option<BalancingBug>,
-}
-
-impl Balancing {
-    /// Creates a fleet with these settings, or fails if they are impossible.
-    pub fn new(settings: Settings) -> Result<Balancing, SettingsError> {
-        settings.check()?;
-        Ok(Balancing { settings, planted: None })
-    }
-
-    /// The settings.
-    #[must_use]
-    pub fn settings(&self) -> &Settings {
-        &self.settings
-    }
-
-    /// The planted bug, if there is one.
-    #[must_use]
-    pub fn bug(&self) -> Option<&'static Bug> {
-        self.planted.map(|bug| &BalancingBug::TABLE[bug as usize])
-    }
-
-    /// Whether this bug is planted.
-    #[inline]
-    pub(super) fn has(&self, bug: BalancingBug) -> bool {
-        self.planted == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Balancing {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Balancing, SettingsError> {
-        Balancing::new(settings)
-    }
-}
-
-impl From<Balancing> for Settings {
-    fn from(balancing: Balancing) -> Settings {
-        balancing.settings
+stormglass_kit::setup! {
+    /// A fleet of balancers and servers.
+    ///
+    /// ```
+    /// use stormglass_balancing::balancer::{Balancing, Policy, Settings};
+    /// use stormglass_core::prelude::*;
+    ///
+    /// let mut fleet = Balancing::new(Settings { policy: Policy::Random, ..Settings::default() })?;
+    /// assert!(fleet.plant("no-panic"));
+    /// assert_eq!(fleet.bug().map(|bug| bug.name), Some("no-panic"));
+    /// # Ok::<(), SettingsError>(())
+    /// ```
+    #[derive(PartialEq, Eq)]
+    pub struct Balancing {
+        settings: Settings,
+        bug: BalancingBug,
     }
 }
 
@@ -122,15 +81,5 @@ impl System for Balancing {
         &[BALANCER, SERVER]
     }
 
-    fn bugs() -> &'static [Bug] {
-        BalancingBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        let Some(bug) = BalancingBug::named(bug) else {
-            return false;
-        };
-        self.planted = Some(bug);
-        true
-    }
+    stormglass_kit::planted_bugs!();
 }

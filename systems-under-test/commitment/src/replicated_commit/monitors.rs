@@ -9,7 +9,8 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
+use stormglass_kit::monitors::violation;
 use stormglass_kit::{Group, Protocol, merge_monitors};
 use stormglass_state_machines::Transaction;
 
@@ -138,7 +139,7 @@ impl Monitor<ReplicatedCommit> for AtomicCommitment {
             _ => return Verdict::Ok,
         };
         self.judged += 1;
-        wrong.map_or(Verdict::Ok, |summary| violated(self.name(), at, txn, summary))
+        wrong.map_or(Verdict::Ok, |summary| violation(self.name(), at, format!("transaction {txn}"), summary))
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -175,7 +176,12 @@ impl Monitor<ReplicatedCommit> for BegunOnce {
         if first == txn {
             return Verdict::Ok;
         }
-        violated(self.name(), at, txn, format!("`{op}` of {client} has already begun as transaction {first}"))
+        violation(
+            self.name(),
+            at,
+            format!("transaction {txn}"),
+            format!("`{op}` of {client} has already begun as transaction {first}"),
+        )
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -187,9 +193,4 @@ impl Monitor<ReplicatedCommit> for BegunOnce {
 fn first_missing(expected: ParticipantSet, found: ParticipantSet) -> Option<u32> {
     let missing = expected.0 & !found.0;
     (missing != 0).then(|| missing.trailing_zeros())
-}
-
-fn violated(check: &str, at: Time, txn: Transaction, summary: String) -> Verdict {
-    Violation { subject: Some(format!("transaction {txn}")), at: Some(at), ..Violation::new(check, summary) }
-        .into()
 }

@@ -1,13 +1,13 @@
 //! A node: a member of one shard, and perhaps of the coordinator. Each has its own Raft, with its own folder on the disk.
 
-use stormglass_consensus::raft::{self, Raft};
+use stormglass_consensus::raft::Raft;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Node, Role};
-use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
+use stormglass_kit::{Command, Embeds, Index, Protocol};
 use stormglass_state_machines::Transaction;
 
 use super::coordinator::Coordinator;
@@ -125,25 +125,7 @@ impl Node<ReplicatedCommit> for GroupNode {
 impl Embeds<Raft<Decisions>> for ReplicatedCommit {
     const FOLDER: &'static str = "coordinator/";
 
-    #[inline]
-    fn message(message: <Raft<Decisions> as Part>::Message) -> Message {
-        Message::Coordinator(message)
-    }
-
-    #[inline]
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Coordinator(timer)
-    }
-
-    #[inline]
-    fn event(event: raft::Event) -> Event {
-        Event::Coordinator(event)
-    }
-
-    #[inline]
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        if let Event::Coordinator(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Raft<Decisions>: Message::Coordinator, Timer::Coordinator, Event::Coordinator);
 
     fn part_of(node: &GroupNode) -> Option<&Raft<Decisions>> {
         Some(&node.coordinator.as_ref()?.raft)
@@ -163,25 +145,7 @@ impl Embeds<Raft<Decisions>> for ReplicatedCommit {
 impl Embeds<Raft<Shard>> for ReplicatedCommit {
     const FOLDER: &'static str = "shard/";
 
-    #[inline]
-    fn message(message: <Raft<Shard> as Part>::Message) -> Message {
-        Message::Shard(message)
-    }
-
-    #[inline]
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Shard(timer)
-    }
-
-    #[inline]
-    fn event(event: raft::Event) -> Event {
-        Event::Shard(event)
-    }
-
-    #[inline]
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        if let Event::Shard(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Raft<Shard>: Message::Shard, Timer::Shard, Event::Shard);
 
     fn part_of(node: &GroupNode) -> Option<&Raft<Shard>> {
         Some(&node.participant.raft)

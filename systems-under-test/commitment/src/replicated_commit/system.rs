@@ -1,13 +1,11 @@
 //! Two-phase commit over replicated groups as a system under test.
 
-use serde::{Deserialize, Serialize};
 use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::bank::{BankOp, BankRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kit::Protocol;
@@ -22,32 +20,22 @@ use super::settings::Settings;
 use super::shard::Shard;
 use crate::bank::BankClient;
 
-/// A bank whose nodes are divided into shards. The first three nodes also replicate the coordinator.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct ReplicatedCommit {
-    settings: Settings,
-    planted: Option<ReplicatedCommitBug>,
-    planted_in_raft: Option<RaftBug>,
+stormglass_kit::setup! {
+    /// A bank whose nodes are divided into shards. The first three nodes also replicate the coordinator.
+    #[derive(PartialEq, Eq)]
+    pub struct ReplicatedCommit {
+        settings: Settings,
+        bug: ReplicatedCommitBug,
+        raft_bug: RaftBug = "raft/",
+    }
 }
 
 impl ReplicatedCommit {
-    /// The settings.
-    #[must_use]
-    pub const fn settings(&self) -> &Settings {
-        &self.settings
-    }
-
-    /// Whether this bug is planted.
-    pub(super) fn has(&self, bug: ReplicatedCommitBug) -> bool {
-        self.planted == Some(bug)
-    }
-
     pub(super) fn coordinator_setup(&self) -> RaftSetup {
         let bug = self
             .has(ReplicatedCommitBug::CoordinatorNotDurable)
             .then_some(RaftBug::LeaderCountsVolatileSelf)
-            .or(self.planted_in_raft);
+            .or(self.raft_bug);
         RaftSetup { settings: self.settings.raft, bug }
     }
 
@@ -55,23 +43,8 @@ impl ReplicatedCommit {
         let bug = self
             .has(ReplicatedCommitBug::ShardNotDurable)
             .then_some(RaftBug::AckBeforeFsync)
-            .or(self.planted_in_raft);
+            .or(self.raft_bug);
         RaftSetup { settings: self.settings.raft, bug }
-    }
-}
-
-impl TryFrom<Settings> for ReplicatedCommit {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<ReplicatedCommit, SettingsError> {
-        settings.check()?;
-        Ok(ReplicatedCommit { settings, planted: None, planted_in_raft: None })
-    }
-}
-
-impl From<ReplicatedCommit> for Settings {
-    fn from(bank: ReplicatedCommit) -> Settings {
-        bank.settings
     }
 }
 
@@ -120,13 +93,5 @@ impl System for ReplicatedCommit {
         &[Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, SHARD_LEADER, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        ReplicatedCommitBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.planted = ReplicatedCommitBug::named(bug);
-        self.planted_in_raft = RaftBug::of_part(bug);
-        self.planted.is_some() || self.planted_in_raft.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }

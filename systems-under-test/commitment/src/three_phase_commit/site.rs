@@ -23,12 +23,12 @@ use stormglass_core::op::bank::BankOp;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
 use stormglass_core::time::{Duration, Time};
+use stormglass_kit::DISK_RETRY;
 
 use super::bugs::ThreePhaseBug;
 use super::conditions;
 use super::event::Event;
 use super::message::Message;
-use super::node::DISK_RETRY;
 use super::record::{Fact, Record};
 use super::termination::Sites;
 use super::types::{Election, Report, SiteState, Transaction, TxnId};

@@ -15,13 +15,13 @@ use stormglass_core::journal::{Position, RecoveryError};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
 use stormglass_core::time::Time;
+use stormglass_kit::DISK_RETRY;
 
 use super::TwoPhaseCommit;
 use super::bugs::CommitBug;
 use super::conditions;
 use super::event::Event;
 use super::message::Message;
-use super::node::DISK_RETRY;
 use super::record::Record;
 use super::types::TxnId;
 use crate::bank::{Accounts, Admission, Decision, LockRequest, Placement, Refusal, Timer, Vote};

@@ -1,12 +1,10 @@
 //! Two-phase commit as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::op::bank::{BankOp, BankRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
 
@@ -20,67 +18,30 @@ use super::node::CommitNode;
 use super::settings::Settings;
 use crate::bank::{BankClient, Timer};
 
-/// A bank whose accounts are distributed over the participants. The node with the smallest id is the coordinator.
-///
-/// ```
-/// use stormglass_commitment::two_phase_commit::{Settings, TwoPhaseCommit};
-/// use stormglass_core::prelude::*;
-///
-/// let mut bank = TwoPhaseCommit::new(Settings { accounts: 100, ..Settings::default() })?;
-/// assert!(bank.plant("unilateral-abort"));
-/// assert_eq!(bank.bug().map(|bug| bug.name), Some("unilateral-abort"));
-/// # Ok::<(), SettingsError>(())
-/// ```
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct TwoPhaseCommit {
-    settings: Settings,
-    planted: Option<CommitBug>,
+stormglass_kit::setup! {
+    /// A bank whose accounts are distributed over the participants. The node with the smallest id is the coordinator.
+    ///
+    /// ```
+    /// use stormglass_commitment::two_phase_commit::{Settings, TwoPhaseCommit};
+    /// use stormglass_core::prelude::*;
+    ///
+    /// let mut bank = TwoPhaseCommit::new(Settings { accounts: 100, ..Settings::default() })?;
+    /// assert!(bank.plant("unilateral-abort"));
+    /// assert_eq!(bank.bug().map(|bug| bug.name), Some("unilateral-abort"));
+    /// # Ok::<(), SettingsError>(())
+    /// ```
+    #[derive(PartialEq, Eq)]
+    pub struct TwoPhaseCommit {
+        settings: Settings,
+        bug: CommitBug,
+    }
 }
 
 impl TwoPhaseCommit {
-    /// Creates a bank with these settings, or fails if they are impossible.
-    pub fn new(settings: Settings) -> Result<TwoPhaseCommit, SettingsError> {
-        settings.check()?;
-        Ok(TwoPhaseCommit { settings, planted: None })
-    }
-
-    /// The settings.
-    #[must_use]
-    pub fn settings(&self) -> &Settings {
-        &self.settings
-    }
-
-    /// The planted bug, if there is one.
-    #[must_use]
-    pub fn bug(&self) -> Option<&'static Bug> {
-        self.planted.map(|bug| &CommitBug::TABLE[bug as usize])
-    }
-
     /// How long it takes at most, once all faults are over, until no participant is blocked and clients are served.
     fn recovery(&self) -> Duration {
         let Settings { vote_timeout, inquiry_interval, resend_interval, client_deadline, .. } = self.settings;
         (vote_timeout + inquiry_interval + resend_interval) * 3 + client_deadline
-    }
-
-    /// Whether this bug is planted.
-    #[inline]
-    pub(super) fn has(&self, bug: CommitBug) -> bool {
-        self.planted == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for TwoPhaseCommit {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<TwoPhaseCommit, SettingsError> {
-        TwoPhaseCommit::new(settings)
-    }
-}
-
-impl From<TwoPhaseCommit> for Settings {
-    fn from(bank: TwoPhaseCommit) -> Settings {
-        bank.settings
     }
 }
 
@@ -133,15 +94,5 @@ impl System for TwoPhaseCommit {
         &[Role::LEADER, Role::FOLLOWER, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        CommitBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        let Some(bug) = CommitBug::named(bug) else {
-            return false;
-        };
-        self.planted = Some(bug);
-        true
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -14,8 +14,7 @@ mod configurations;
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::Monitor;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_kit::monitors::violated;
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, StateMachine};
 
 use super::Raft;
@@ -54,14 +53,4 @@ fn describe_entry<M: StateMachine>(group: &dyn GroupView<Raft<M>>, id: NodeId, i
             None => format!("{id} has no entry at index {index}; its log ends at {}", log.last_index()),
         },
     }
-}
-
-/// A violation that concerns one subject.
-fn violated(check: &str, at: Time, subject: String, summary: String, evidence: Vec<String>) -> Verdict {
-    Verdict::Violated(Violation {
-        subject: Some(subject),
-        at: Some(at),
-        evidence,
-        ..Violation::new(check, summary)
-    })
 }

@@ -10,7 +10,7 @@ use stormglass_core::settings::SettingsError;
 use stormglass_core::system::{Awaited, Checksum, Role};
 use stormglass_core::time::Duration;
 use stormglass_kit::{
-    Configuration, Embeds, Group, Part, Protocol, ProtocolSettings, RecoveryError, Response, Sequence, Setup,
+    Boot, Configuration, Embeds, Group, Part, Protocol, ProtocolSettings, Response, Sequence, Setup,
     StateMachine, crc32c,
 };
 
@@ -24,9 +24,6 @@ use super::monitors;
 use super::replica::Replica;
 use super::settings::Settings;
 use super::types::{Command, Index, Term};
-
-/// How long to wait before a retry after a disk error.
-pub(super) const DISK_RETRY: Duration = Duration::from_millis(20);
 
 /// The settings of Raft, and its planted bug.
 pub type RaftSetup = Setup<Settings, RaftBug>;
@@ -49,10 +46,7 @@ pub struct Raft<M: StateMachine> {
     members: Members,
     /// The state at the start of the log.
     initial: M,
-    /// The state of the protocol, after the disk has been read.
-    replica: Option<Replica<M>>,
-    /// Whether the disk is corrupt. Then the server does nothing.
-    unreadable: bool,
+    replica: Boot<Replica<M>>,
 }
 
 impl<M: StateMachine> Raft<M> {
@@ -64,31 +58,31 @@ impl<M: StateMachine> Raft<M> {
 
     /// The state of the protocol, for monitors; `None` before the disk has been read.
     pub(super) fn replica(&self) -> Option<&Replica<M>> {
-        self.replica.as_ref()
+        self.replica.running()
     }
 
     /// The state machine, with all entries that this server has applied; `None` before the disk has been read.
     #[must_use]
     pub fn machine(&self) -> Option<&M> {
-        self.replica.as_ref().map(|replica| replica.machine.machine())
+        self.replica.running().map(|replica| replica.machine.machine())
     }
 
     /// The command at an index of the log; `None` if this server has none there.
     #[must_use]
     pub fn command(&self, index: Index) -> Option<Command<M::Command>> {
-        self.replica.as_ref()?.log.entry(index).map(|entry| entry.command)
+        self.replica.running()?.log.entry(index).map(|entry| entry.command)
     }
 
     /// The term in which this server is leader; `None` if it is not.
     #[must_use]
     pub fn leads(&self) -> Option<Term> {
-        self.replica.as_ref().filter(|replica| replica.is_leader()).map(Replica::term)
+        self.replica.running().filter(|replica| replica.is_leader()).map(Replica::term)
     }
 
     /// Adds a command to the log if this server is leader. The command may be lost if the leader changes. The caller sees its effect
     /// in [`Raft::machine`], and proposes it again if it is missing.
     pub fn propose<S: Embeds<Raft<M>>>(&mut self, command: M::Command, cx: &mut Context<'_, S>) {
-        if let Some(replica) = &mut self.replica {
+        if let Boot::Running(replica) = &mut self.replica {
             replica.on_host_command(command, cx);
         }
     }
@@ -96,7 +90,7 @@ impl<M: StateMachine> Raft<M> {
     /// Like [`Raft::propose`], for commands that follow each other in the log and share messages and syncs. If the leader changes, the
     /// last ones may be lost.
     pub fn propose_all<S: Embeds<Raft<M>>>(&mut self, commands: &[M::Command], cx: &mut Context<'_, S>) {
-        if let Some(replica) = &mut self.replica {
+        if let Boot::Running(replica) = &mut self.replica {
             replica.on_host_commands(commands, cx);
         }
     }
@@ -104,20 +98,14 @@ impl<M: StateMachine> Raft<M> {
     /// The leader, as far as this server knows.
     #[must_use]
     pub fn leader(&self) -> Option<NodeId> {
-        self.replica.as_ref()?.leader
+        self.replica.running()?.leader
     }
 
     fn recover<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let configuration = Configuration::new(&self.members.group, self.setup.settings.spares as usize);
         let initial = self.initial.clone().with_configuration(configuration);
-        match Replica::recover(self.setup, self.members.clone(), initial, cx) {
-            Ok(replica) => self.replica = Some(replica),
-            Err(RecoveryError::Refused) => cx.set_timer(S::timer(Timer::Disk), DISK_RETRY),
-            Err(RecoveryError::Corrupt) => {
-                self.unreadable = true;
-                cx.emit(S::event(Event::Unreadable));
-            }
-        }
+        let replica = Replica::recover(self.setup, self.members.clone(), initial, cx);
+        self.replica = Boot::after(replica, S::timer(Timer::Disk), S::event(Event::Unreadable), cx);
     }
 }
 
@@ -151,13 +139,7 @@ impl<M: StateMachine> Protocol for Raft<M> {
     }
 
     fn new(setup: RaftSetup, me: NodeId, group: &[NodeId]) -> Raft<M> {
-        Raft {
-            setup,
-            members: Members::new(me, group),
-            initial: M::default(),
-            replica: None,
-            unreadable: false,
-        }
+        Raft { setup, members: Members::new(me, group), initial: M::default(), replica: Boot::Unread }
     }
 
     fn on_start<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
@@ -171,7 +153,7 @@ impl<M: StateMachine> Protocol for Raft<M> {
         message: MessageOf<M>,
         cx: &mut Context<'_, S>,
     ) {
-        if let Some(replica) = &mut self.replica {
+        if let Boot::Running(replica) = &mut self.replica {
             cx.work(cost::MESSAGE);
             replica.on_message(from, message, cx);
         }
@@ -180,8 +162,8 @@ impl<M: StateMachine> Protocol for Raft<M> {
     #[inline]
     fn on_timer<S: Embeds<Raft<M>>>(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match &mut self.replica {
-            Some(replica) => replica.on_timer(timer, cx),
-            None => self.recover(cx),
+            Boot::Running(replica) => replica.on_timer(timer, cx),
+            _ => self.recover(cx),
         }
     }
 
@@ -192,20 +174,20 @@ impl<M: StateMachine> Protocol for Raft<M> {
         result: &Result<(), DiskError>,
         cx: &mut Context<'_, S>,
     ) {
-        if let Some(replica) = &mut self.replica {
+        if let Boot::Running(replica) = &mut self.replica {
             replica.on_synced(sync, result, cx);
         }
     }
 
     fn awaits(&self) -> Option<Awaited> {
-        self.replica.as_ref().and_then(Replica::awaits)
+        self.replica.running().and_then(Replica::awaits)
     }
 
     fn role(&self) -> Role {
         match &self.replica {
-            Some(replica) => replica.role(),
-            None if self.unreadable => Role::STOPPED,
-            None => Role::FOLLOWER,
+            Boot::Running(replica) => replica.role(),
+            Boot::Unreadable => Role::STOPPED,
+            Boot::Unread => Role::FOLLOWER,
         }
     }
 

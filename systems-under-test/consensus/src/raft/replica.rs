@@ -4,7 +4,9 @@ use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Awaited, Role};
-use stormglass_kit::{DirectorySync, Embeds, ExactlyOnce, LOG_FILE, RecoveryError, StateMachine, Votes};
+use stormglass_kit::{
+    DISK_RETRY, DirectorySync, Embeds, ExactlyOnce, LOG_FILE, RecoveryError, StateMachine, Votes,
+};
 
 use super::bugs::RaftBug;
 use super::conditions;
@@ -13,7 +15,7 @@ use super::event::Event;
 use super::follower::Acknowledgement;
 use super::membership::Members;
 use super::message::{Ballot, Message, MessageOf, Timer};
-use super::part::{DISK_RETRY, Raft, RaftSetup};
+use super::part::{Raft, RaftSetup};
 use super::replication::Leader;
 use super::snapshot::{Incoming, NextSnapshot, restore};
 use super::term_and_vote::TermAndVote;

@@ -6,7 +6,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
-use super::{Nodes, state_of, violated};
+use super::{Nodes, state_of, violation};
 use crate::state::Stamp;
 use crate::{Mode, Record, Region, RegionState, Store, StoreEvent, StoreSettings};
 
@@ -54,7 +54,7 @@ impl PartMonitor<Store> for Conflicts {
                     "region {region} acknowledged {:?}, but kept its earlier value {value}",
                     ack.request
                 );
-                violated(self.name(), at, region, summary)
+                violation(self.name(), at, format!("region {region}"), summary)
             }
             _ => Verdict::Ok,
         }
@@ -72,7 +72,7 @@ impl PartMonitor<Store> for Conflicts {
                         "value {value} from region {origin} wins key {key}, but region {} has another",
                         state.region
                     );
-                    return violated(self.name(), at, state.region, summary);
+                    return violation(self.name(), at, format!("region {}", state.region), summary);
                 }
             }
         }

@@ -5,7 +5,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
-use super::{Nodes, regions_of, state_of, violated};
+use super::{Nodes, regions_of, state_of, violation};
 use crate::{Epoch, RecordId, Region, Store, StoreEvent, StoreSettings};
 
 #[derive(Clone)]
@@ -88,7 +88,7 @@ impl PartMonitor<Store> for Convergence {
                     let summary = format!(
                         "region {region} still lacks {record:?}, which region {origin} added at {added}"
                     );
-                    return violated(self.name(), at, region, summary);
+                    return violation(self.name(), at, format!("region {region}"), summary);
                 }
             }
         }

@@ -5,7 +5,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
-use super::{Nodes, regions_of, violated};
+use super::{Nodes, regions_of, violation};
 use crate::{Appointment, Epoch, Mode, RecordId, Region, Regions, Store, StoreEvent, StoreSettings};
 
 #[derive(Clone)]
@@ -88,7 +88,7 @@ impl PartMonitor<Store> for Fenced {
     fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         match self.mistake(event, nodes) {
             Some((region, mistake)) => {
-                violated(self.name(), at, region, format!("region {region} {mistake}"))
+                violation(self.name(), at, format!("region {region}"), format!("region {region} {mistake}"))
             }
             None => Verdict::Ok,
         }

@@ -11,7 +11,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
 use super::superseded::{Superseded, answer};
-use super::{Nodes, TAKEOVERS, regions_of, violated};
+use super::{Nodes, TAKEOVERS, regions_of, violation};
 use crate::{
     Acknowledgement, Appointment, Epoch, Lineage, Mode, Region, Store, StoreEvent, StoreSettings, Takeover,
 };
@@ -151,7 +151,7 @@ impl Losses {
             return Verdict::Ok;
         };
         let summary = format!("{}, but {why}", loss.describe());
-        violated(self.name(), at, region, summary)
+        violation(self.name(), at, format!("region {region}"), summary)
     }
 
     /// A node serves with a disk that was wiped. It may have forgotten its epoch, so no takeover shows what it lacks.
@@ -176,7 +176,7 @@ impl Losses {
             self.lost.entry(first.ack.appointment.epoch).or_insert_with(|| Loss::new(first, Some(wipe)));
         lost.into_iter().for_each(|write| loss.add(write));
         let summary = format!("{}, but only a failover may lose writes", loss.describe());
-        violated(self.name(), at, first.ack.region, summary)
+        violation(self.name(), at, format!("region {}", first.ack.region), summary)
     }
 }
 

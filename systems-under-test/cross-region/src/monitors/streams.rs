@@ -5,7 +5,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_kit::PartMonitor;
 
-use super::{Nodes, state_of, violated};
+use super::{Nodes, state_of, violation};
 use crate::{Record, Region, Store, StoreEvent};
 
 /// For each digest of cursors, the digest of the values and the region that had them first.
@@ -40,7 +40,7 @@ impl PartMonitor<Store> for RegionsMatch {
         let summary = format!(
             "after {last:?}, region {region} has other values than region {other} had with the same records"
         );
-        violated(self.name(), at, region, summary)
+        violation(self.name(), at, format!("region {region}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -83,7 +83,7 @@ impl PartMonitor<Store> for ExecutedOnce {
             (Some((second, later)), Some((first, earlier))) if later.sequence <= earlier.sequence => {
                 let summary =
                     format!("record {second} is {later:?}, although record {first} already is {earlier:?}");
-                violated(self.name(), at, ack.region, summary)
+                violation(self.name(), at, format!("region {}", ack.region), summary)
             }
             _ => Verdict::Ok,
         }

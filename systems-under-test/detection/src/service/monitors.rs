@@ -8,6 +8,7 @@ mod quality;
 mod views;
 
 use stormglass_core::prelude::*;
+use stormglass_kit::monitors::violation;
 
 use super::Detection;
 use super::settings::Settings;
@@ -28,9 +29,4 @@ pub(super) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Detection>>> {
 /// The weight of `peer` in the view of `observer`; `None` if the observer does not trust it, or is not running.
 fn opinion(observer: NodeId, peer: NodeId, world: &dyn View<Detection>) -> Option<u64> {
     world.node(observer)?.opinion(peer)
-}
-
-/// A violation that concerns one member.
-fn violated(check: &str, at: Time, member: NodeId, summary: String) -> Verdict {
-    stormglass_kit::monitors::violated(check, at, member.to_string(), summary, Vec::new())
 }

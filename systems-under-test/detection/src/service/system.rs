@@ -1,6 +1,5 @@
 //! The types of the system.
 
-use serde::{Deserialize, Serialize};
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 
@@ -12,31 +11,11 @@ use super::node::{Member, STARTING};
 use super::settings::Settings;
 use crate::DetectionBug;
 
-/// The settings and the planted bug.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub(crate) struct Detection {
-    pub(super) settings: Settings,
-    pub(super) bug: Option<DetectionBug>,
-}
-
-impl Detection {
-    pub(super) fn has(&self, bug: DetectionBug) -> bool {
-        self.bug == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Detection {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Detection, SettingsError> {
-        settings.check().map(|()| Detection { settings, bug: None })
-    }
-}
-
-impl From<Detection> for Settings {
-    fn from(system: Detection) -> Settings {
-        system.settings
+stormglass_kit::setup! {
+    /// The settings and the planted bug.
+    pub(crate) struct Detection {
+        settings: Settings,
+        bug: DetectionBug,
     }
 }
 
@@ -78,12 +57,5 @@ impl System for Detection {
         (stopped == 0).then(|| self.settings.converges_within(nodes).max(self.settings.deadline * 3))
     }
 
-    fn bugs() -> &'static [Bug] {
-        DetectionBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.bug = DetectionBug::named(bug);
-        self.bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -1,11 +1,10 @@
 //! The types of the system, and how it embeds Raft.
 
-use serde::{Deserialize, Serialize};
-use stormglass_consensus::raft::{self, Raft, RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
-use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
+use stormglass_kit::{Command, Embeds, Index, Protocol};
 
 use super::client::DnsClient;
 use super::conditions;
@@ -15,32 +14,18 @@ use super::node::{DnsNode, ENACTOR, ENDPOINT, RESOLVER};
 use super::settings::Settings;
 use crate::{DnsBug, Version, Zone, ZoneCommand};
 
-/// The settings and the planted bug.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub(crate) struct Dns {
-    pub(super) settings: Settings,
-    pub(super) bug: Option<DnsBug>,
-    raft_bug: Option<RaftBug>,
+stormglass_kit::setup! {
+    /// The settings and the planted bug.
+    pub(crate) struct Dns {
+        settings: Settings,
+        bug: DnsBug,
+        raft_bug: RaftBug = "raft/",
+    }
 }
 
 impl Dns {
     pub(super) const fn raft_setup(&self) -> RaftSetup {
         RaftSetup { settings: self.settings.raft, bug: self.raft_bug }
-    }
-}
-
-impl TryFrom<Settings> for Dns {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Dns, SettingsError> {
-        settings.check().map(|()| Dns { settings, bug: None, raft_bug: None })
-    }
-}
-
-impl From<Dns> for Settings {
-    fn from(system: Dns) -> Settings {
-        system.settings
     }
 }
 
@@ -106,36 +91,11 @@ impl System for Dns {
             .then(|| raft.election_timeout_max * 5 + self.settings.enactor_cycle() + cached + deadline)
     }
 
-    fn bugs() -> &'static [Bug] {
-        DnsBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        (self.bug, self.raft_bug) = (DnsBug::named(bug), RaftBug::of_part(bug));
-        self.bug.is_some() || self.raft_bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }
 
 impl Embeds<Raft<Zone>> for Dns {
-    #[inline]
-    fn message(message: <Raft<Zone> as Part>::Message) -> Message {
-        Message::Zone(message)
-    }
-
-    #[inline]
-    fn timer(timer: raft::Timer) -> Timer {
-        Timer::Zone(timer)
-    }
-
-    #[inline]
-    fn event(event: raft::Event) -> Event {
-        Event::Zone(event)
-    }
-
-    #[inline]
-    fn event_of(event: &Event) -> Option<&raft::Event> {
-        if let Event::Zone(event) = event { Some(event) } else { None }
-    }
+    stormglass_kit::embed!(Raft<Zone>: Message::Zone, Timer::Zone, Event::Zone);
 
     fn part_of(node: &DnsNode) -> Option<&Raft<Zone>> {
         node.authority.as_ref().map(|authority| &authority.zone)

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::Failover;
 use crate::event::Event;
 use crate::message::Epoch;
@@ -46,7 +46,7 @@ impl Monitor<Failover> for OneWriterPerEpoch {
                         }
                         false => format!("both {writer} and {from} wrote in epoch {}", epoch.0),
                     };
-                    return violated(self.name(), at, format!("epoch {}", epoch.0), summary);
+                    return violation(self.name(), at, format!("epoch {}", epoch.0), summary);
                 }
             }
             _ => {}
@@ -83,7 +83,7 @@ impl Monitor<Failover> for MountedOnce {
             return Verdict::Ok;
         }
         let summary = format!("the resource was mounted again in epoch {}, by another incarnation", epoch.0);
-        violated(self.name(), at, format!("epoch {}", epoch.0), summary)
+        violation(self.name(), at, format!("epoch {}", epoch.0), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -116,7 +116,7 @@ impl Monitor<Failover> for EpochsGrow {
             Some((latest, other)) if latest >= epoch && (latest, other) != (epoch, primary) => {
                 let summary =
                     format!("{primary} was appointed in epoch {epoch}, after {other} in epoch {latest}");
-                violated(self.name(), at, format!("epoch {epoch}"), summary)
+                violation(self.name(), at, format!("epoch {epoch}"), summary)
             }
             _ => Verdict::Ok,
         }

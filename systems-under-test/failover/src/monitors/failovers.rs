@@ -7,7 +7,7 @@ use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::Failover;
 use crate::event::Event;
 use crate::members::{CONTROLLERS, majority};
@@ -55,7 +55,7 @@ impl Monitor<Failover> for MajoritySuspects {
                 self.judged += 1;
                 if silence < self.detection {
                     let summary = format!("{node} suspected {replica} after only {silence} of silence");
-                    return violated(self.name(), at, replica.to_string(), summary);
+                    return violation(self.name(), at, replica, summary);
                 }
             }
             Event::Trusted { replica } => {
@@ -79,7 +79,7 @@ impl Monitor<Failover> for MajoritySuspects {
                     let summary = format!(
                         "{from} was replaced although only {count} of {all} observers suspected it; {needed} are needed"
                     );
-                    return violated(self.name(), at, from.to_string(), summary);
+                    return violation(self.name(), at, from, summary);
                 }
             }
             _ => {}
@@ -134,7 +134,7 @@ impl Monitor<Failover> for NoFlapping {
         }
         let (window, limit) = (self.window, self.limit);
         let summary = format!("the group failed over {count} times within {window}; the limit is {limit}");
-        violated(self.name(), at, from.to_string(), summary)
+        violation(self.name(), at, from, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

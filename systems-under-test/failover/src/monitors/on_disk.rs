@@ -11,7 +11,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{Index, StateMachine};
 use stormglass_state_machines::Directory;
 
-use super::violated;
+use super::violation;
 use crate::Failover;
 use crate::event::Event;
 use crate::log::Log;
@@ -70,7 +70,7 @@ impl Monitor<Failover> for EpochsOnDisk {
         };
         match wrong {
             None => Verdict::Ok,
-            Some(summary) => violated(self.name(), at, format!("epoch {}", epoch.0), summary),
+            Some(summary) => violation(self.name(), at, format!("epoch {}", epoch.0), summary),
         }
     }
 

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::Failover;
 use crate::event::Event;
 use crate::message::{Epoch, Version};
@@ -44,7 +44,7 @@ impl Monitor<Failover> for TakeoverComplete {
         };
         let Some((epoch, from, store)) = lost else { return Verdict::Ok };
         let summary = format!("{store} was acknowledged, but epoch {epoch} started from {from}");
-        violated(self.name(), at, format!("epoch {epoch}"), summary)
+        violation(self.name(), at, format!("epoch {epoch}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

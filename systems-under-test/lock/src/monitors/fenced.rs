@@ -8,7 +8,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_state_machines::Token;
 
-use super::{grants, violated};
+use super::{grants, violation};
 use crate::Lock;
 use crate::event::Event;
 
@@ -52,7 +52,7 @@ impl Monitor<Lock> for Fenced {
             self.greatest.insert(lock, (token, client));
             return Verdict::Ok;
         };
-        violated(self.name(), at, format!("lock {lock}"), summary)
+        violation(self.name(), at, format!("lock {lock}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

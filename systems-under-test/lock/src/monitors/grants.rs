@@ -12,7 +12,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{Command, Index, Sequence};
 use stormglass_state_machines::Token;
 
-use super::{Log, violated};
+use super::{Log, violation};
 use crate::Lock;
 use crate::event::{Event, Executed};
 
@@ -42,7 +42,7 @@ impl Monitor<Lock> for ExecutedOnce {
             if *index > last.1 && *sequence <= last.0 {
                 let summary =
                     format!("`{op}` of {client} was executed again at index {index}, after index {}", last.1);
-                return violated(self.name(), at, client.to_string(), summary);
+                return violation(self.name(), at, client, summary);
             }
             *last = (*last).max((*sequence, *index));
         }
@@ -78,7 +78,7 @@ impl Monitor<Lock> for TokensGrow {
             self.judged += u64::from(before.is_some());
             if let Some(before) = before.filter(|before| *before >= token) {
                 let summary = format!("{client} was granted token {token} after token {before}");
-                return violated(self.name(), at, format!("lock {lock}"), summary);
+                return violation(self.name(), at, format!("lock {lock}"), summary);
             }
         }
         Verdict::Ok
@@ -114,7 +114,7 @@ impl Monitor<Lock> for Exclusive {
             self.judged += 1;
             if let Some(holder) = self.holders.insert(lock, client) {
                 let summary = format!("{client} was granted the lock while {holder} held it");
-                return violated(self.name(), at, format!("lock {lock}"), summary);
+                return violation(self.name(), at, format!("lock {lock}"), summary);
             }
         }
         Verdict::Ok
@@ -156,7 +156,7 @@ impl Monitor<Lock> for Fifo {
             if let Some(first) = queue.pop_front().filter(|first| *first != client) {
                 let summary =
                     format!("{client} was granted the lock before {first}, which had waited longer");
-                return violated(self.name(), at, format!("lock {lock}"), summary);
+                return violation(self.name(), at, format!("lock {lock}"), summary);
             }
         }
         Verdict::Ok

@@ -10,7 +10,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{Command, Embeds, Index};
 use stormglass_state_machines::{LockCommand, LockTable};
 
-use super::{Log, violated};
+use super::{Log, violation};
 use crate::Lock;
 use crate::event::Event;
 
@@ -44,7 +44,7 @@ impl Monitor<Lock> for HeldByTheLiving {
         let ended = table.claims().find(|(_, _, session)| table.sessions().all(|(open, _)| open != *session));
         let Some((lock, token, session)) = ended else { return Verdict::Ok };
         let summary = format!("session {session} has ended, but is still in the queue with number {token}");
-        violated(self.name(), at, format!("lock {lock}"), summary)
+        violation(self.name(), at, format!("lock {lock}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -86,7 +86,7 @@ impl SessionsLive {
                 let after = at.since(heard).rounded();
                 let summary =
                     format!("the leader ends the session of {client} {after} after a message of this client");
-                return violated(self.name(), at, format!("session {session}"), summary);
+                return violation(self.name(), at, format!("session {session}"), summary);
             }
         }
         Verdict::Ok
@@ -179,7 +179,7 @@ impl Monitor<Lock> for SessionsEnd {
                 let summary = format!(
                     "the session of {client} is still open, although the client has been silent for {silence}"
                 );
-                return violated(self.name(), at, format!("session {session}"), summary);
+                return violation(self.name(), at, format!("session {session}"), summary);
             }
         }
         Verdict::Ok

@@ -11,8 +11,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::journal::Replay;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_kit::monitors::violation;
 use stormglass_kit::{Embeds, Group, GroupView, Index, MachineCommand, PartMonitor, StateMachine};
 
 use super::acceptor::{Memory, acceptor_file};
@@ -103,10 +102,4 @@ impl<C: MachineCommand> Disks<C> {
         }
         memory
     }
-}
-
-/// A violation that concerns one instance.
-fn violated(check: &str, at: Time, index: Index, summary: String) -> Verdict {
-    Violation { subject: Some(format!("index {index}")), at: Some(at), ..Violation::new(check, summary) }
-        .into()
 }

@@ -5,13 +5,13 @@ use stormglass_core::context::Context;
 use stormglass_core::cost;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::journal::RecoveryError;
 use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_kit::Boot;
 
 use super::Paxos;
 use super::event::Event;
 use super::message::{Message, Timer};
-use super::server::{DISK_RETRY, Server};
+use super::server::Server;
 
 /// A server with a proposal in progress.
 pub(super) const PROPOSER: Role = Role("proposer");
@@ -22,32 +22,23 @@ pub struct PaxosNode {
     paxos: Paxos,
     me: NodeId,
     cluster: Cluster,
-    /// The state of the protocol, after the disk has been read.
-    server: Option<Server>,
-    /// Whether the disk is corrupt. Then the server does nothing.
-    unreadable: bool,
+    server: Boot<Server>,
 }
 
 impl PaxosNode {
     pub(super) fn new(paxos: Paxos, me: NodeId, cluster: Cluster) -> PaxosNode {
-        PaxosNode { paxos, me, cluster, server: None, unreadable: false }
+        PaxosNode { paxos, me, cluster, server: Boot::Unread }
     }
 }
 
 impl Node<Paxos> for PaxosNode {
     fn on_start(&mut self, cx: &mut Context<'_, Paxos>) {
-        match Server::recover(self.paxos, self.me, self.cluster.clone(), cx) {
-            Ok(server) => self.server = Some(server),
-            Err(RecoveryError::Refused) => cx.set_timer(Timer::Disk, DISK_RETRY),
-            Err(RecoveryError::Corrupt) => {
-                self.unreadable = true;
-                cx.emit(Event::Unreadable);
-            }
-        }
+        let server = Server::recover(self.paxos, self.me, self.cluster.clone(), cx);
+        self.server = Boot::after(server, Timer::Disk, Event::Unreadable, cx);
     }
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Paxos>) {
-        if let Some(server) = &mut self.server {
+        if let Boot::Running(server) = &mut self.server {
             cx.work(cost::MESSAGE);
             server.on_message(from, message, cx);
         }
@@ -55,26 +46,26 @@ impl Node<Paxos> for PaxosNode {
 
     fn on_timer(&mut self, _timer: Timer, cx: &mut Context<'_, Paxos>) {
         match &mut self.server {
-            Some(server) => server.persist_and_respond(cx),
-            None => self.on_start(cx),
+            Boot::Running(server) => server.persist_and_respond(cx),
+            _ => self.on_start(cx),
         }
     }
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, Paxos>) {
-        if let Some(server) = &mut self.server {
+        if let Boot::Running(server) = &mut self.server {
             server.on_synced(sync, &result, cx);
         }
     }
 
     fn role(&self) -> Role {
         match &self.server {
-            Some(server) if server.proposes() => PROPOSER,
-            None if self.unreadable => Role::STOPPED,
+            Boot::Running(server) if server.proposes() => PROPOSER,
+            Boot::Unreadable => Role::STOPPED,
             _ => Role::MEMBER,
         }
     }
 
     fn awaits(&self) -> Option<Awaited> {
-        self.server.as_ref().and_then(Server::awaits)
+        self.server.running().and_then(Server::awaits)
     }
 }

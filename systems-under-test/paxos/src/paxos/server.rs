@@ -9,8 +9,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::journal::RecoveryError;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
-use stormglass_core::time::Duration;
-use stormglass_kit::DurableOutbox;
+use stormglass_kit::{DISK_RETRY, DurableOutbox};
 
 use super::Paxos;
 use super::acceptor::{Acceptor, Proposal};
@@ -24,9 +23,6 @@ use crate::Ballot;
 
 /// The file of the acceptors. Each record is a decree and the state of its acceptor.
 pub(super) const ACCEPTOR_FILE: &str = "acceptors";
-
-/// How long to wait before a retry after a disk error.
-pub(super) const DISK_RETRY: Duration = Duration::from_millis(20);
 
 /// The acceptors and proposers of one server, by decree.
 #[derive(Clone, Debug)]

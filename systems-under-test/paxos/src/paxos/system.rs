@@ -1,11 +1,9 @@
 //! Paxos as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
-use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
-use stormglass_core::settings::{DrawnSetting, SettingsError};
+use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
 
@@ -19,54 +17,21 @@ use super::node::{PROPOSER, PaxosNode};
 use super::operation::{Chosen, Propose};
 use super::settings::Settings;
 
-/// Servers that agree on one value for each decree.
-///
-/// ```
-/// use stormglass_paxos::paxos::Paxos;
-/// use stormglass_core::prelude::*;
-///
-/// let mut paxos = Paxos::default();
-/// assert!(paxos.plant("adopt-first"));
-/// assert_eq!(paxos.bug().map(|bug| bug.name), Some("adopt-first"));
-/// ```
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Paxos {
-    settings: Settings,
-    planted: Option<PaxosBug>,
-}
-
-impl Paxos {
-    /// Creates a cluster; fails if it cannot run with these settings.
-    pub fn new(settings: Settings) -> Result<Paxos, SettingsError> {
-        settings.check()?;
-        Ok(Paxos { settings, planted: None })
-    }
-
-    /// The planted bug, if there is one.
-    #[must_use]
-    pub fn bug(&self) -> Option<&'static Bug> {
-        self.planted.map(|bug| &PaxosBug::TABLE[bug as usize])
-    }
-
-    /// Whether this bug is planted.
-    #[inline]
-    pub(super) fn has(&self, bug: PaxosBug) -> bool {
-        self.planted == Some(bug)
-    }
-}
-
-impl TryFrom<Settings> for Paxos {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Paxos, SettingsError> {
-        Paxos::new(settings)
-    }
-}
-
-impl From<Paxos> for Settings {
-    fn from(paxos: Paxos) -> Settings {
-        paxos.settings
+stormglass_kit::setup! {
+    /// Servers that agree on one value for each decree.
+    ///
+    /// ```
+    /// use stormglass_paxos::paxos::Paxos;
+    /// use stormglass_core::prelude::*;
+    ///
+    /// let mut paxos = Paxos::default();
+    /// assert!(paxos.plant("adopt-first"));
+    /// assert_eq!(paxos.bug().map(|bug| bug.name), Some("adopt-first"));
+    /// ```
+    #[derive(PartialEq, Eq)]
+    pub struct Paxos {
+        settings: Settings,
+        bug: PaxosBug,
     }
 }
 
@@ -110,15 +75,5 @@ impl System for Paxos {
         &[Role::MEMBER, PROPOSER, Role::STOPPED]
     }
 
-    fn bugs() -> &'static [Bug] {
-        PaxosBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        let Some(bug) = PaxosBug::named(bug) else {
-            return false;
-        };
-        self.planted = Some(bug);
-        true
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::balancer::{Balancing, Event, RequestId};
 
 /// Tracks which servers have served the latest request of each client. Clients do not wait for earlier ones.
@@ -45,7 +45,7 @@ impl Monitor<Balancing> for ServedAsTold {
                     let summary = format!(
                         "{node} told {client} that {by} had served request {sequence}, but {by} had not"
                     );
-                    return violated(self.name(), at, by, summary, Vec::new());
+                    return violation(self.name(), at, by, summary);
                 }
             }
             _ => {}

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{Dispatch, violated, with_drift};
+use super::{Dispatch, violation, with_drift};
 use crate::balancer::{AttemptId, Balancing, Event};
 
 /// Counts the retries of each request.
@@ -39,7 +39,7 @@ impl Monitor<Balancing> for AttemptLimit {
         }
         let client = sent.attempt.call.request.id.client;
         let summary = format!("{node} retried a request of {client} {retries} times; the limit is {limit}");
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -84,7 +84,7 @@ impl Monitor<Balancing> for WithinBudget {
         let summary = format!(
             "{node} sent {retries} retries and {requests} new requests since {since}; its budget allows {allowed} retries"
         );
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -123,7 +123,7 @@ impl Monitor<Balancing> for WithinDeadline {
             spent.rounded(),
             within.rounded()
         );
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

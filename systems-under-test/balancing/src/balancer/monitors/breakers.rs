@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, violated, with_drift};
+use super::{balancer, violation, with_drift};
 use crate::balancer::{AttemptId, Balancing, BreakerSettings, Event, Settings};
 
 /// Derives the state of each breaker from the results of attempts.
@@ -64,7 +64,7 @@ impl Monitor<Balancing> for BreakerRules {
         });
         self.judged += u64::from(mistake.is_some() || matches!(event, Event::AttemptEnded { .. }));
         let Some((server, what)) = mistake else { return Verdict::Ok };
-        violated(self.name(), at, server, format!("{node} {what}"), Vec::new())
+        violation(self.name(), at, server, format!("{node} {what}"))
     }
 
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {

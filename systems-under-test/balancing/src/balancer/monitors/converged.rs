@@ -10,7 +10,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{ByPair, balancers, servers, violated};
+use super::{ByPair, balancers, servers, violation};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
@@ -109,7 +109,7 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has ignored health for {}, although all faults are over",
                         lasted.rounded()
                     );
-                    return violated(self.name(), at, node, summary, Vec::new()).after_settling(
+                    return violation(self.name(), at, node, summary).after_settling(
                         at,
                         self.bound,
                         &world.faults(),
@@ -124,7 +124,7 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has left out {server} for {}, although all faults are over",
                         absent.rounded()
                     );
-                    return violated(self.name(), at, server, summary, Vec::new()).after_settling(
+                    return violation(self.name(), at, server, summary).after_settling(
                         at,
                         self.bound,
                         &world.faults(),

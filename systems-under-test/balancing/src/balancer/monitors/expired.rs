@@ -6,7 +6,7 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::balancer::settings::{Deadlines, Settings};
 use crate::balancer::{Balancing, Event};
 
@@ -44,7 +44,7 @@ impl Monitor<Balancing> for NoExpiredWork {
                     waited.rounded(),
                     patience.rounded()
                 );
-                violated(self.name(), at, node, summary, Vec::new())
+                violation(self.name(), at, node, summary)
             }
             _ => Verdict::Ok,
         }

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{Dispatch, violated};
+use super::{Dispatch, violation};
 use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
 
@@ -40,7 +40,7 @@ impl Monitor<Balancing> for BoundedLoad {
             all.len(),
             sent.settings().hash_balance_factor
         );
-        violated(self.name(), at, to, summary, Vec::new())
+        violation(self.name(), at, to, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -79,7 +79,7 @@ impl Monitor<Balancing> for Affinity {
             let summary = format!(
                 "{node} sent key {key} to {to} after {by} had sent it to {before}, although both servers had room both times"
             );
-            return violated(self.name(), at, to, summary, Vec::new());
+            return violation(self.name(), at, to, summary);
         }
         self.previous.insert(key, (node, to, with_room));
         Verdict::Ok

@@ -8,7 +8,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{ByPair, violated};
+use super::{ByPair, violation};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -60,7 +60,7 @@ impl Monitor<Balancing> for RiseAndFall {
                     let summary = format!(
                         "{node} considered {server} {word} after {seen} {kind} probes in a row; {needed} are needed"
                     );
-                    return violated(self.name(), at, server, summary, Vec::new());
+                    return violation(self.name(), at, server, summary);
                 }
             }
             _ => {}

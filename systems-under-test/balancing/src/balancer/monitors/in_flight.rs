@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{Dispatch, balancers, violated};
+use super::{Dispatch, balancers, violation};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -49,7 +49,7 @@ impl Monitor<Balancing> for InFlightCounters {
             return Verdict::Ok;
         }
         let summary = format!("{node} counts {counted} requests in flight, but there are {in_flight}");
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
@@ -60,7 +60,7 @@ impl Monitor<Balancing> for InFlightCounters {
             if counted > 0 && quiet {
                 let summary =
                     format!("{node} still counts {counted} requests in flight, although there are none");
-                return violated(self.name(), at, node, summary, Vec::new()).after_settling(
+                return violation(self.name(), at, node, summary).after_settling(
                     at,
                     self.quiet,
                     &world.faults(),

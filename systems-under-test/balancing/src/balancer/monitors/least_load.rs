@@ -6,7 +6,7 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{ByPair, Dispatch, violated};
+use super::{ByPair, Dispatch, violated, violation};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
@@ -41,7 +41,7 @@ impl Monitor<Balancing> for LeastOutstanding {
         let summary = format!(
             "{node} chose {to} with {load} in flight and weight {weight}, but {other} had {its_load} and weight {its_weight}"
         );
-        violated(self.name(), at, to, summary, Vec::new())
+        violation(self.name(), at, to, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -98,7 +98,7 @@ impl Monitor<Balancing> for TwoChoices {
             return violated(
                 "two-choices",
                 at,
-                to,
+                to.to_string(),
                 summary,
                 sent.candidates().iter().map(describe).collect(),
             );

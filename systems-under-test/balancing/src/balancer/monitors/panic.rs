@@ -7,7 +7,7 @@ use stormglass_core::random::Ratio;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::{violated, violation};
 use crate::balancer::candidates::too_few;
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
@@ -45,7 +45,7 @@ impl Monitor<Balancing> for Panic {
             "{node} {does} with {healthy} of {accepting} servers healthy; the threshold is {}",
             self.threshold
         );
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -74,7 +74,13 @@ impl Monitor<Balancing> for ServerToChoose {
             return Verdict::Ok;
         }
         let up = super::servers(world).map(|(server, _)| format!("{server} was up")).collect();
-        violated(self.name(), at, node, format!("{node} refused a request without trying any server"), up)
+        violated(
+            self.name(),
+            at,
+            node.to_string(),
+            format!("{node} refused a request without trying any server"),
+            up,
+        )
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, balancers, servers, violated};
+use super::{balancer, balancers, servers, violation};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -46,7 +46,7 @@ impl Monitor<Balancing> for InOrder {
                             "{node} uses report {} of {server}, although it had report {}",
                             now.1, latest.1
                         );
-                        return violated(self.name(), at, server, summary, Vec::new());
+                        return violation(self.name(), at, server, summary);
                     }
                     *latest = now;
                 }
@@ -103,7 +103,7 @@ impl Monitor<Balancing> for LatestKnown {
                     let summary = format!(
                         "{node} knows load report {known} of the current incarnation of {id}, which has sent {sent}"
                     );
-                    return violated(self.name(), at, id, summary, Vec::new()).after_settling(
+                    return violation(self.name(), at, id, summary).after_settling(
                         at,
                         self.in_flight,
                         &world.faults(),

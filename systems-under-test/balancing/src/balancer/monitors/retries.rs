@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::violated;
+use super::violation;
 use crate::balancer::{Balancing, Event};
 
 /// Tracks how many servers each balancer can choose from, and checks each retry.
@@ -37,7 +37,7 @@ impl Monitor<Balancing> for RetryElsewhere {
                     let summary = format!(
                         "{node} sent a request to {to} again, although it could choose between {choices} servers"
                     );
-                    return violated(self.name(), at, to, summary, Vec::new());
+                    return violation(self.name(), at, to, summary);
                 }
             }
             _ => {}

@@ -6,7 +6,7 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, violated};
+use super::{balancer, violation};
 use crate::balancer::{Balancing, Event, Limit, Settings};
 
 /// Compares each admission and refusal with the limits.
@@ -72,7 +72,7 @@ impl Monitor<Balancing> for Shedding {
             }
             _ => return Verdict::Ok,
         };
-        violated(self.name(), at, node, summary, Vec::new())
+        violation(self.name(), at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

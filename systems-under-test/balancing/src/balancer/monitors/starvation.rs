@@ -77,7 +77,7 @@ impl Starvation {
                     "its weight was {} of {}, and it was available all the time",
                     skips.weight, skips.sum
                 )];
-                return violated("starvation", at, server, summary, evidence);
+                return violated("starvation", at, server.to_string(), summary, evidence);
             }
         }
         Verdict::Ok

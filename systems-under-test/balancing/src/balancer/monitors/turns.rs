@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, violated};
+use super::{balancer, violation};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::policy::Chooser;
 use crate::balancer::{Balancing, Event};
@@ -69,7 +69,7 @@ impl Monitor<Balancing> for Turns {
                 self.judged += u64::from(round.servers.get(&to).is_some_and(|(_, last)| last.is_some()));
                 if let Some(skipped) = round.turn(to) {
                     let summary = format!("{node} gave {to} two turns and skipped {skipped} in between");
-                    return violated(self.name(), at, skipped, summary, Vec::new());
+                    return violation(self.name(), at, skipped, summary);
                 }
             }
             _ => {}

@@ -8,7 +8,7 @@ use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 
-use super::{balancer, violated, with_drift};
+use super::{balancer, violation, with_drift};
 use crate::balancer::settings::Settings;
 use crate::balancer::{Balancing, Event};
 
@@ -114,7 +114,7 @@ impl Monitor<Balancing> for Unavailable {
                         at.since(since).rounded(),
                         self.bound.rounded()
                     );
-                    return violated(self.name(), at, to, summary, Vec::new());
+                    return violation(self.name(), at, to, summary);
                 }
             }
             _ => {}

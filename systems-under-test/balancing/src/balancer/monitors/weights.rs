@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
-use super::{Dispatch, violated, with_drift};
+use super::{Dispatch, violation, with_drift};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::{Balancing, Event, FleetNode};
 
@@ -55,7 +55,7 @@ impl Monitor<Balancing> for Weights {
             "{node} uses weight {used} for {to}, which has had weight {weight} for {}",
             age.rounded()
         );
-        violated(self.name(), at, to, summary, Vec::new())
+        violation(self.name(), at, to, summary)
     }
 
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {

@@ -6,7 +6,8 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
+use stormglass_kit::monitors::violation;
 
 use crate::bank::Decision;
 use crate::monitors::Journals;
@@ -79,7 +80,5 @@ impl Monitor<TwoPhaseCommit> for ToldAsDecided {
 }
 
 fn violated(at: Time, client: ClientId, what: &str) -> Verdict {
-    let subject = Some(client.to_string());
-    Violation { subject, at: Some(at), ..Violation::new("told-as-decided", format!("{client} {what}")) }
-        .into()
+    violation("told-as-decided", at, client, format!("{client} {what}"))
 }

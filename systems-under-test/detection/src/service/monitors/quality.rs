@@ -5,7 +5,7 @@ use stormglass_core::figure::Figure;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
-use super::{opinion, violated};
+use super::{opinion, violation};
 use crate::service::Detection;
 use crate::service::message::Event;
 use crate::service::settings::Settings;
@@ -33,7 +33,7 @@ impl DetectionTime {
         let Some(bound) = self.settings.detection_at_most else { return Verdict::Ok };
         let late = self.undetected.iter().find(|&(_, &crashed)| at.since(crashed) > bound);
         let Some((&(observer, peer), crashed)) = late else { return Verdict::Ok };
-        violated(
+        violation(
             self.name(),
             at,
             peer,
@@ -152,7 +152,7 @@ impl Monitor<Detection> for FalseAlarms {
                     let summary = format!(
                         "{node} declared {peer} failed, which has not crashed; the scenario allows {bound} false alarms"
                     );
-                    return violated(self.name(), at, peer, summary);
+                    return violation(self.name(), at, peer, summary);
                 }
             }
             _ => {}

@@ -4,7 +4,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
-use super::{opinion, violated};
+use super::{opinion, violation};
 use crate::service::Detection;
 use crate::service::message::{Event, Stamp, Status};
 use crate::service::settings::{Method, Settings};
@@ -83,7 +83,7 @@ impl Monitor<Detection> for Completeness {
         let summary = format!(
             "{node} trusts the crashed {peer} after {rounds} rounds without news of it; {most} must be enough"
         );
-        violated(self.name(), at, peer, summary)
+        violation(self.name(), at, peer, summary)
     }
 
     fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
@@ -140,7 +140,7 @@ impl Monitor<Detection> for Accuracy {
         let summary = format!(
             "{node} declared {peer} failed in round {rounds} after the last news of it; it must listen for {fewest} rounds"
         );
-        violated(self.name(), at, peer, summary)
+        violation(self.name(), at, peer, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

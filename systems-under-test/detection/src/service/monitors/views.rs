@@ -4,7 +4,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
-use super::{opinion, violated};
+use super::{opinion, violation};
 use crate::service::Detection;
 use crate::service::message::{Event, News};
 use crate::service::settings::Settings;
@@ -57,7 +57,7 @@ impl Monitor<Detection> for ViewsConverge {
                     .map_or("has failed".to_owned(), |wrong| format!("has weight {wrong}, not {weight}"));
                 let summary =
                     format!("after {within} without faults, {node} still believes that {peer} {belief}");
-                return violated(self.name(), at, peer, summary);
+                return violation(self.name(), at, peer, summary);
             }
         }
         Verdict::Ok
@@ -88,7 +88,7 @@ impl Monitor<Detection> for NewsMovesForward {
         let known = self.known.insert((node, news.member), news);
         self.judged += u64::from(known.is_some());
         match known {
-            Some(known) if known.rank() > news.rank() => violated(
+            Some(known) if known.rank() > news.rank() => violation(
                 self.name(),
                 at,
                 news.member,
@@ -128,7 +128,7 @@ impl Monitor<Detection> for BootsGrow {
         let before = self.boots.insert(node, boot);
         self.judged += u64::from(before.is_some());
         match before {
-            Some(before) if before >= boot => violated(
+            Some(before) if before >= boot => violation(
                 self.name(),
                 at,
                 node,

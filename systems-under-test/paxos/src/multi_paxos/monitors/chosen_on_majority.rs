@@ -10,7 +10,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, MachineCommand, PartMonitor, StateMachine};
 
-use super::{Acceptors, Disks, violated};
+use super::{Acceptors, Disks, violation};
 use crate::multi_paxos::{Event, MultiPaxos, Proposal, Settings};
 
 const NAME: &str = "chosen-on-majority";
@@ -56,7 +56,7 @@ impl<C: MachineCommand> ChosenOnMajority<C> {
                     servers.len(),
                     majority
                 );
-                return violated(NAME, at, index, summary);
+                return violation(NAME, at, format!("index {index}"), summary);
             }
         }
         Verdict::Ok

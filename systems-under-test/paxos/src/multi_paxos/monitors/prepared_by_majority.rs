@@ -7,7 +7,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::{Acceptors, violated};
+use super::{Acceptors, violation};
 use crate::Ballot;
 use crate::multi_paxos::{Event, MultiPaxos, Settings};
 
@@ -45,10 +45,10 @@ impl PreparedByMajority {
         } else {
             return Verdict::Ok;
         };
-        violated(
+        violation(
             NAME,
             at,
-            index,
+            format!("index {index}"),
             format!("{} proposed at index {index} with ballot {ballot}, but {problem}", ballot.server),
         )
     }

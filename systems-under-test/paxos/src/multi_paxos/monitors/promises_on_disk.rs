@@ -9,7 +9,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::{Disks, violated};
+use super::{Disks, violation};
 use crate::Ballot;
 use crate::multi_paxos::{Event, MultiPaxos};
 
@@ -56,7 +56,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
                 let summary = format!(
                     "{node} promised ballot {ballot}, but restarted with a promise for ballot {promised}"
                 );
-                violated(NAME, at, Index::ZERO, summary)
+                violation(NAME, at, format!("index {}", Index::ZERO), summary)
             }
             Event::Promised { ballot } => {
                 self.judged += 1;
@@ -68,7 +68,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
                 let summary = format!(
                     "{node} promised ballot {ballot}, but its disk has a promise for ballot {promised}"
                 );
-                violated(NAME, at, Index::ZERO, summary)
+                violation(NAME, at, format!("index {}", Index::ZERO), summary)
             }
             Event::Accepted { ballot, first, last } => {
                 self.judged += 1;
@@ -83,7 +83,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
                 let summary = format!(
                     "{node} reported that it had accepted index {index} with ballot {ballot}, but this is not on its disk"
                 );
-                violated(NAME, at, index, summary)
+                violation(NAME, at, format!("index {index}"), summary)
             }
             _ => Verdict::Ok,
         }

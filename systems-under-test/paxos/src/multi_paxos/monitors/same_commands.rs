@@ -8,7 +8,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::violated;
+use super::violation;
 use crate::multi_paxos::{Event, MultiPaxos};
 
 const NAME: &str = "same-commands";
@@ -47,7 +47,12 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
         let last = self.last.insert(node, index);
         self.judged += u64::from(last.is_some() || index.0 <= self.applied.len() as u64);
         if let Some(last) = last.filter(|&last| last > index) {
-            return violated(NAME, at, index, format!("{node} went back from index {last} to index {index}"));
+            return violation(
+                NAME,
+                at,
+                format!("index {index}"),
+                format!("{node} went back from index {last} to index {index}"),
+            );
         }
         match self.applied.get(index.previous().0 as usize) {
             None => self.applied.push((digest, node)),
@@ -55,7 +60,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for SameCommands {
                 let summary = format!(
                     "{by} and {node} executed different commands at index {index}, or have different states"
                 );
-                return violated(NAME, at, index, summary);
+                return violation(NAME, at, format!("index {index}"), summary);
             }
             Some(_) => {}
         }

@@ -7,7 +7,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::violated;
+use super::violation;
 use crate::multi_paxos::settings::Settings;
 use crate::multi_paxos::{Event, MultiPaxos};
 
@@ -103,7 +103,11 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
                     "{server} has executed the commands up to index {}, but index {due} was chosen more than {} before the end",
                     replica.learner.applied, self.within
                 );
-                return violated(NAME, at, due, summary).after_settling(at, self.within, &group.faults());
+                return violation(NAME, at, format!("index {due}"), summary).after_settling(
+                    at,
+                    self.within,
+                    &group.faults(),
+                );
             }
         }
         Verdict::Ok

@@ -7,7 +7,8 @@ use stormglass_core::journal::Replay;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
+use stormglass_kit::monitors::violation;
 
 use crate::Ballot;
 use crate::paxos::acceptor::Acceptor;
@@ -27,11 +28,6 @@ impl Disks {
         }
         acceptors.get(&decree).copied().unwrap_or_default()
     }
-}
-
-fn violated(check: &str, at: Time, decree: u64, summary: String) -> Verdict {
-    Violation { subject: Some(format!("decree {decree}")), at: Some(at), ..Violation::new(check, summary) }
-        .into()
 }
 
 /// Compares the events of acceptors with their disks.
@@ -64,7 +60,7 @@ impl Monitor<Paxos> for PromisesOnDisk {
             return Verdict::Ok;
         }
         let summary = format!("{node} {did} ballot {ballot} in decree {decree}, but its disk has {held}");
-        violated(self.name(), at, decree, summary)
+        violation(self.name(), at, format!("decree {decree}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -107,7 +103,7 @@ impl Monitor<Paxos> for ChosenOnMajority {
             cluster.nodes().len(),
             cluster.majority()
         );
-        violated(self.name(), at, decree, summary)
+        violation(self.name(), at, format!("decree {decree}"), summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -2,20 +2,14 @@
 
 use std::marker::PhantomData;
 
-use stormglass_core::cluster::Cluster;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::disk::Disk;
-use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{KnownFault, Monitor, View};
-use stormglass_core::system::System;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::monitor::KnownFault;
+use stormglass_core::prelude::*;
 
-use crate::part::{Embeds, Part};
+use crate::{Embeds, Part};
 
-/// The nodes that run a part together.
+/// The nodes that run a part together. [`Groups`](crate::Groups) can have any nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Group(Selection);
 
@@ -112,6 +106,16 @@ pub trait GroupView<P> {
 
     /// As [`View::faults`].
     fn faults(&self) -> Vec<KnownFault>;
+
+    /// Whether a node is up, also if it does not run the part.
+    fn is_up(&self, id: NodeId) -> bool {
+        self.part(id).is_some()
+    }
+
+    /// As [`View::calm_since`].
+    fn calm_since(&self) -> Option<Time> {
+        None
+    }
 }
 
 /// Checks one invariant of a part. The methods are those of [`Monitor`].
@@ -124,6 +128,11 @@ pub trait PartMonitor<P: Part>: Clone + 'static {
 
     /// The part in a node has reported an event.
     fn on_event(&mut self, at: Time, node: NodeId, event: &P::Event, group: &dyn GroupView<P>) -> Verdict;
+
+    /// A node of the group has crashed.
+    fn on_crash(&mut self, _at: Time, _node: NodeId, _group: &dyn GroupView<P>) -> Verdict {
+        Verdict::Ok
+    }
 
     /// The run has ended.
     fn on_end(&mut self, _at: Time, _group: &dyn GroupView<P>) -> Verdict {
@@ -177,14 +186,21 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
     fn on_event(&mut self, at: Time, node: NodeId, event: &S::Event, world: &dyn View<S>) -> Verdict {
         match S::event_of(event) {
             Some(event) if self.group.has(node, world) => {
-                self.monitor.on_event(at, node, event, &Members { group: &self.group, world })
+                self.monitor.on_event(at, node, event, &members(&self.group, world))
             }
             _ => Verdict::Ok,
         }
     }
 
+    fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
+        match self.group.has(node, world) {
+            true => self.monitor.on_crash(at, node, &members(&self.group, world)),
+            false => Verdict::Ok,
+        }
+    }
+
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
-        self.monitor.on_end(at, &Members { group: &self.group, world })
+        self.monitor.on_end(at, &members(&self.group, world))
     }
 
     fn figures(&self) -> Vec<Figure> {
@@ -201,18 +217,24 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
 }
 
 /// The nodes of a group in a system.
-struct Members<'a, S: System> {
-    group: &'a Group,
-    world: &'a dyn View<S>,
+pub(super) struct Members<'a, S: System, F> {
+    pub(super) group: &'a Group,
+    pub(super) world: &'a dyn View<S>,
+    pub(super) part_of: F,
+    pub(super) folder: &'static str,
 }
 
-impl<S: Embeds<P>, P: Part> GroupView<P> for Members<'_, S> {
+fn members<'a, P: Part, S: Embeds<P>>(group: &'a Group, world: &'a dyn View<S>) -> impl GroupView<P> {
+    Members { group, world, part_of: S::part_of, folder: S::FOLDER }
+}
+
+impl<S: System, P, F: Fn(&S::Node) -> Option<&P>> GroupView<P> for Members<'_, S, F> {
     fn nodes(&self) -> &[NodeId] {
         self.group.nodes(self.world.cluster())
     }
 
     fn part(&self, id: NodeId) -> Option<&P> {
-        S::part_of(self.world.node(id)?)
+        (self.part_of)(self.world.node(id)?)
     }
 
     fn disk(&self, id: NodeId) -> &Disk {
@@ -220,10 +242,18 @@ impl<S: Embeds<P>, P: Part> GroupView<P> for Members<'_, S> {
     }
 
     fn folder(&self) -> &'static str {
-        S::FOLDER
+        self.folder
     }
 
     fn faults(&self) -> Vec<KnownFault> {
         self.world.faults()
+    }
+
+    fn is_up(&self, id: NodeId) -> bool {
+        self.world.node(id).is_some()
+    }
+
+    fn calm_since(&self) -> Option<Time> {
+        self.world.calm_since()
     }
 }

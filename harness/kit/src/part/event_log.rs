@@ -1,0 +1,114 @@
+//! Events that reach the monitors of a part without a variant in the `Event` of the system.
+
+use std::collections::VecDeque;
+use std::fmt;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+
+use super::monitor::Members;
+use crate::{Group, Part, PartMonitor};
+
+/// Finds a part and its log in a node of the system `S`.
+pub type FindLog<S, P> = fn(&<S as System>::Node) -> Option<(&P, &EventLog<<P as Part>::Event>)>;
+
+/// The latest events of a part, in the memory of its node. It is for a system whose `Event` is released, and so cannot gain a variant.
+///
+/// Monitors read the log when the node next emits any event, so they see a later time and a later state. Timelines do not show these events.
+#[derive(Clone)]
+pub struct EventLog<E> {
+    latest: VecDeque<E>,
+    capacity: usize,
+    count: usize,
+}
+
+impl<E> EventLog<E> {
+    /// An empty log. If a monitor falls behind by more than `capacity` events, it excuses this node until it restarts.
+    #[must_use]
+    pub const fn new(capacity: usize) -> EventLog<E> {
+        EventLog { latest: VecDeque::new(), capacity, count: 0 }
+    }
+
+    /// Adds an event.
+    pub fn push(&mut self, event: E) {
+        self.count += 1;
+        self.latest.push_back(event);
+        if self.latest.len() > self.capacity {
+            self.latest.pop_front();
+        }
+    }
+
+    /// Converts a monitor of a part to one of the system, which reads the logs of all nodes.
+    pub fn lift<S: System, P: Part<Event = E>>(
+        monitor: impl PartMonitor<P>,
+        find: FindLog<S, P>,
+    ) -> Box<dyn Monitor<S>> {
+        Box::new(LogReader { monitor, find, read: SortedMap::new(), missed: 0 })
+    }
+}
+
+/// The printed states of nodes leave the events out.
+impl<E> fmt::Debug for EventLog<E> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("EventLog").finish_non_exhaustive()
+    }
+}
+
+#[derive(Clone)]
+struct LogReader<S: System, P: Part, T> {
+    monitor: T,
+    find: FindLog<S, P>,
+    /// For each node, how many of its events have passed, and whether the monitor has seen all of them.
+    read: SortedMap<NodeId, (usize, bool)>,
+    missed: u64,
+}
+
+fn members<S: System, P: Part>(find: FindLog<S, P>, world: &dyn View<S>) -> impl crate::GroupView<P> {
+    const fn typed<N, P, F: Fn(&N) -> Option<&P>>(part_of: F) -> F {
+        part_of
+    }
+    Members { group: &Group::ALL, world, part_of: typed(move |node| Some(find(node)?.0)), folder: "" }
+}
+
+impl<S: System, P: Part, T: PartMonitor<P>> Monitor<S> for LogReader<S, P, T> {
+    fn name(&self) -> &'static str {
+        self.monitor.name()
+    }
+
+    fn about(&self) -> &'static str {
+        self.monitor.about()
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, _: &S::Event, world: &dyn View<S>) -> Verdict {
+        let Some((_, log)) = world.node(node).and_then(self.find) else { return Verdict::Ok };
+        let (passed, is_complete) = self.read.entry(node).or_insert((0, true));
+        let new = log.count - std::mem::replace(passed, log.count);
+        *is_complete &= new <= log.latest.len();
+        if !*is_complete {
+            self.missed += new as u64;
+            return Verdict::Ok;
+        }
+        let group = members(self.find, world);
+        let events = log.latest.range(log.latest.len() - new..);
+        let mut verdicts = events.map(|event| self.monitor.on_event(at, node, event, &group));
+        verdicts.find(|verdict| !verdict.is_ok()).unwrap_or(Verdict::Ok)
+    }
+
+    fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
+        self.read.remove(&node);
+        self.monitor.on_crash(at, node, &members(self.find, world))
+    }
+
+    fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
+        self.monitor.on_end(at, &members(self.find, world))
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.monitor.figures()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.monitor.coverage()?.plus(Coverage::new("", 0, self.missed)))
+    }
+}
