@@ -69,7 +69,7 @@ pub use log::Log;
 pub use machine_command::{MachineCommand, Word};
 pub use part::boot::{Boot, DISK_RETRY};
 pub use part::context::PartContext;
-pub use part::event_log::{EventLog, FindLog};
+pub use part::event_log::EventLog;
 pub use part::groups::{Groups, merge_monitors};
 pub use part::monitor::{Group, GroupView, PartMonitor};
 pub use part::setup::{ProtocolSettings, Setup};

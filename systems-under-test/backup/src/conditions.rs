@@ -10,13 +10,16 @@ pub(crate) const RESTORED_FROM_LOCAL: &str = "a new primary restores a backup fr
 pub(crate) const JOURNAL_REPLAYED: &str =
     "a new primary adds commands from its journal to the restored state";
 
-pub(crate) const ALL: &[&str] = &[
-    OWN_MANIFEST_FOUND,
-    EPOCH_RACE_LOST,
-    FENCED_AFTER_CLAIM,
-    MANIFEST_DESTROYED,
-    SUCCESSOR_SPARED,
-    PIECE_EXPIRED,
-    RESTORED_FROM_LOCAL,
-    JOURNAL_REPLAYED,
-];
+/// The conditions of writers, restorers and object stores, for a system that embeds them.
+#[must_use]
+pub fn conditions() -> Vec<&'static str> {
+    let archive = [
+        OWN_MANIFEST_FOUND,
+        EPOCH_RACE_LOST,
+        FENCED_AFTER_CLAIM,
+        MANIFEST_DESTROYED,
+        SUCCESSOR_SPARED,
+        PIECE_EXPIRED,
+    ];
+    [&archive, crate::store::conditions::OF_PART].concat()
+}

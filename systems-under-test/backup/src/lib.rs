@@ -18,6 +18,7 @@ mod bugs;
 
 pub use archive::{BackupSettings, Point, Restored, Restorer, Saved, State, Target, Writer, monitors};
 pub use bugs::BackupBug;
+pub use conditions::conditions;
 pub use host::{Event, Host, Job, Message, Timer};
 pub use store::{ObjectStore, StoreBug, StoreSettings};
 

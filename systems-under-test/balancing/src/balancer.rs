@@ -44,7 +44,8 @@
 //! | planted bugs | `bugs` |
 //! | invariants, checked during the run | `monitors` |
 //!
-//! Other systems use [`Balancer`], [`Queue`] and [`Reporter`] with their own requests, through [`Host`].
+//! Other systems use [`Balancer`], [`Queue`] and [`Reporter`] with their own requests, through [`Host`]. They embed a [`Member`] to run the
+//! [`monitors()`].
 
 mod system;
 mod settings;
@@ -76,9 +77,11 @@ pub use breaker::BreakerSettings;
 pub use budget::RetryBudget;
 pub use bugs::BalancingBug;
 pub use client::FleetClient;
+pub use conditions::conditions;
 pub use event::{Event, Failure, Limit};
 pub use host::Host;
 pub use message::{Answer, AttemptId, Message, Order, RequestId, Timer};
+pub use monitors::{Member, monitors};
 pub use node::FleetNode;
 pub use queue::{Admission, Queue};
 pub use reporter::Reporter;

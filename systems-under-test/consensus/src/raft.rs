@@ -66,6 +66,7 @@ mod monitors;
 mod no_effect;
 
 pub use bugs::RaftBug;
+pub use conditions::conditions_without_clients;
 pub use event::Event;
 pub use message::{Ballot, Entries, Message, Timer};
 pub use no_effect::{dependent_settings, unused_when_embedded};

@@ -1,6 +1,6 @@
 //! The rare situations that storms should reach in each mode of the store.
 
-use crate::Mode;
+use crate::{Mode, StoreSettings};
 
 pub(crate) const BEYOND_ONE_BATCH: &str = "a region lacks more records than one shipment holds";
 pub(crate) const OLD_CURSOR: &str = "a region reports a cursor below the one it has confirmed";
@@ -12,8 +12,12 @@ pub(crate) const TOO_FAR_AHEAD: &str =
     "a serving primary has more unconfirmed records than a failover may lose";
 pub(crate) const PROMOTED_WITHOUT_QUORUM: &str = "a region is promoted without fencing a quorum";
 
-pub(crate) fn of(mode: Mode) -> Vec<&'static str> {
-    let mut names = vec![BEYOND_ONE_BATCH, OLD_CURSOR];
+/// The conditions of the store and of its Raft, for a system that embeds it.
+#[must_use]
+pub fn conditions(settings: &StoreSettings) -> Vec<&'static str> {
+    let (mode, mut names) =
+        (settings.mode, stormglass_consensus::raft::conditions_without_clients(&settings.raft));
+    names.extend([BEYOND_ONE_BATCH, OLD_CURSOR]);
     if mode != Mode::ActiveActive {
         names.extend([OLD_SHIPMENT, FETCHES, TAKEOVER_OVERTAKEN, REWINDS]);
     }

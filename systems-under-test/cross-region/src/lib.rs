@@ -41,12 +41,15 @@ mod bugs;
 mod monitors;
 mod promises;
 mod system;
+mod compat;
 
 pub use bugs::CrossRegionBug;
 pub use command::RegionCommand;
+pub use compat::EachRegion;
+pub use conditions::conditions;
 pub use event::{Acknowledgement, StoreEvent};
 pub use message::{Refusal, Shipment, Status, StoreMessage, StoreTimer};
-pub use monitors::{EachRegion, monitors, monitors_with_detection};
+pub use monitors::{monitors, monitors_with_detection};
 pub use regions::{Appointment, Epoch, Region, Regions, Takeover};
 pub use settings::{ConflictRule, Mode, StoreSettings, StoreSetup};
 pub use state::RegionState;

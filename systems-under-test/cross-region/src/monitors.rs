@@ -1,6 +1,5 @@
 //! The monitors of the store. They check it in every system that embeds it.
 
-mod each_region;
 mod fenced;
 mod streams;
 mod conflicts;
@@ -8,14 +7,11 @@ mod losses;
 mod superseded;
 mod convergence;
 
-use std::rc::Rc;
-
 use stormglass_core::prelude::*;
 use stormglass_kit::monitors::violation;
-use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol};
+use stormglass_kit::{Embeds, Group, GroupView, Groups, PartMonitor, Protocol};
 
 use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
-pub use each_region::EachRegion;
 
 /// The figure that counts changes of the epoch.
 const TAKEOVERS: &str = "takeovers";
@@ -45,11 +41,16 @@ pub fn monitors_with_detection<S: Embeds<Store> + Embeds<RegionRaft>>(
         losses::Losses::new(settings, detection.max(AFTERMATH)).lift(&Group::ALL),
         convergence::Convergence::new(settings).lift(&Group::ALL),
     ];
-    let regions = Rc::new(regions);
-    for monitor in RegionRaft::monitors(&settings.raft, &Group::ALL) {
-        monitors.push(Box::new(EachRegion::new(monitor, regions.clone())));
-    }
+    monitors.extend(groups(regions).each::<RegionRaft, S>(RegionRaft::monitors(&settings.raft, &Group::ALL)));
     monitors
+}
+
+/// Each region is a group of Raft.
+pub(crate) fn groups(regions: impl Fn(&Cluster) -> Regions + 'static) -> Groups {
+    Groups::new(move |cluster| {
+        let regions = regions(cluster);
+        (0..regions.count()).map(|region| regions.nodes(region).to_vec()).collect()
+    })
 }
 
 /// All nodes of a system, and the store in those that run it.

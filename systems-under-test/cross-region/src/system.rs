@@ -87,7 +87,11 @@ impl System for CrossRegion {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::of(self.settings.store.mode)
+        conditions(&self.settings.store)
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        RegionRaft::buggify_points(&self.settings.store.raft)
     }
 
     fn roles() -> &'static [Role] {

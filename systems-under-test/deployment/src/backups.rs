@@ -30,9 +30,8 @@ pub(crate) struct Backups {
 impl Backups {
     pub(crate) fn start(&mut self, me: NodeId, layout: &Layout, cx: &mut Cx<'_>) {
         if layout.stacks.iter().any(|stack| stack.archive == me) {
-            self.objects
-                .insert(ObjectStore::new(Setup { settings: StoreSettings::default(), bug: None }))
-                .on_start(cx);
+            let store = Setup { settings: StoreSettings::default(), bug: layout.system.object_store_bug };
+            self.objects.insert(ObjectStore::new(store)).on_start(cx);
             self.drills = Some(Restorer::drills(setup(layout), me, cx));
         }
     }
@@ -97,5 +96,5 @@ pub(crate) fn values_of(state: &RegionState) -> KeyValueStore {
 }
 
 fn setup(layout: &Layout) -> Setup<BackupSettings, BackupBug> {
-    Setup { settings: layout.settings().backups(), bug: None }
+    Setup { settings: layout.settings().backups(), bug: layout.system.backup_bug }
 }

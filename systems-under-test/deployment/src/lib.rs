@@ -38,6 +38,7 @@ mod monitors;
 mod measurement;
 mod conditions;
 mod bugs;
+mod no_effect;
 
 pub use bugs::DeploymentBug;
 pub use event::Event;
@@ -49,8 +50,7 @@ pub use system::Deployment;
 
 use std::sync::Arc;
 
-use stormglass_consensus::raft::unused_when_embedded;
-use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, NameKind};
+use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
@@ -61,10 +61,5 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
-    let migrations = unused_when_embedded(Migrations::new(), None).without_effect(
-        NameKind::Bug,
-        "raft/checksum-header-only",
-        "the messages of this system have no checksum",
-    );
-    vec![engines.add_to(measurement::subject().with_migrations(migrations)).erased()]
+    vec![engines.add_to(measurement::subject().with_migrations(no_effect::migrations())).erased()]
 }

@@ -1,11 +1,11 @@
-//! The monitors of the deployment. Those of the store, of Raft and of backups run too.
+//! The monitors of the deployment. Those of its parts run too: see `parts`.
 
 mod decisions;
 mod audit;
 mod traffic;
 mod pages;
 mod backups;
-mod replication;
+mod parts;
 mod story;
 
 use stormglass_consensus::raft::Raft;
@@ -31,8 +31,7 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
         with_layout::<pages::OnePagePerIncident>(system),
         with_layout::<backups::BackedUpElsewhere>(system),
     ];
-    monitors.extend(replication::monitors(system));
-    monitors.extend(stormglass_backup::monitors(&system.settings.backups()));
+    monitors.extend(parts::monitors(system));
     monitors
 }
 

@@ -12,7 +12,7 @@ use stormglass_kit::Protocol;
 use crate::backups::Backups;
 use crate::control::Controller;
 use crate::layout::Layout;
-use crate::serving::{Frontend, Server};
+use crate::serving::{Frontend, Server, Serving};
 use crate::system::Cx;
 use crate::{Deployment, Message, Timer};
 
@@ -32,8 +32,7 @@ pub(crate) const ROLES: &[Role] =
 pub struct DeploymentNode {
     layout: Layout,
     id: NodeId,
-    frontend: Option<Frontend>,
-    server: Option<Server>,
+    pub(crate) serving: Serving,
     pub(crate) store: Option<Store>,
     pub(crate) controller: Option<Controller>,
     pub(crate) backups: Backups,
@@ -44,8 +43,7 @@ impl DeploymentNode {
         let regions = layout.store_regions();
         DeploymentNode {
             id,
-            frontend: Frontend::new(&layout, id),
-            server: Server::new(&layout, id),
+            serving: Serving { frontend: Frontend::new(&layout, id), server: Server::new(&layout, id) },
             store: regions.of(id).map(|_| Store::new(layout.system.store_setup(), id, &regions)),
             controller: None,
             backups: Backups::default(),
@@ -59,7 +57,7 @@ impl DeploymentNode {
     }
 
     fn on_store_message(&mut self, from: NodeId, message: StoreMessage, cx: &mut Cx<'_>) {
-        match (&message, &mut self.server, &mut self.controller, &mut self.store) {
+        match (&message, &mut self.serving.server, &mut self.controller, &mut self.store) {
             (StoreMessage::Reply { .. }, Some(server), ..) => {
                 server.on_store(from, &message, &self.layout, cx);
             }
@@ -74,8 +72,8 @@ impl DeploymentNode {
 
 impl Node<Deployment> for DeploymentNode {
     fn on_start(&mut self, cx: &mut Cx<'_>) {
-        self.frontend.iter_mut().for_each(|frontend| frontend.balancer.start(cx));
-        self.server.iter_mut().for_each(|server| server.reporter.start(cx));
+        self.serving.frontend.iter_mut().for_each(|frontend| frontend.balancer.start(cx));
+        self.serving.server.iter_mut().for_each(|server| server.reporter.start(cx));
         self.store.iter_mut().for_each(|store| store.on_start(cx));
         self.controller = Controller::start(&self.layout, self.id, cx);
         self.backups.start(self.id, &self.layout, cx);
@@ -84,7 +82,7 @@ impl Node<Deployment> for DeploymentNode {
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
         let layout = &self.layout;
-        match (message, from, &mut self.frontend, &mut self.server) {
+        match (message, from, &mut self.serving.frontend, &mut self.serving.server) {
             (Message::Store(message), Address::Node(node), ..) => self.on_store_message(node, message, cx),
             (Message::Request(request), _, Some(frontend), _) => {
                 cx.work(cost::MESSAGE);
@@ -115,10 +113,10 @@ impl Node<Deployment> for DeploymentNode {
         if let Some(store) = &self.store {
             self.backups.follow(store, self.id, layout, cx);
         }
-        match (timer, &mut self.server, &mut self.controller, &mut self.store) {
+        match (timer, &mut self.serving.server, &mut self.controller, &mut self.store) {
             (Timer::Alive, ..) => self.send_alive(layout.settings().alive_interval(), cx),
             (Timer::Balancing(timer), server, ..) => {
-                self.frontend.iter_mut().for_each(|frontend| frontend.on_timer(timer, cx));
+                self.serving.frontend.iter_mut().for_each(|frontend| frontend.on_timer(timer, cx));
                 server.iter_mut().for_each(|server| server.on_timer(timer, cx));
             }
             (Timer::Resend(worker), Some(server), ..) => server.on_resend(worker, layout, cx),
@@ -149,15 +147,17 @@ impl Node<Deployment> for DeploymentNode {
             (_, Some(Role::LEADER)) => CONTROLLER,
             (_, Some(_)) => OBSERVER,
             (Some(_), _) => Role::FOLLOWER,
-            _ if self.frontend.is_some() => BALANCER,
-            _ if self.server.is_some() => SERVER,
+            _ if self.serving.frontend.is_some() => BALANCER,
+            _ if self.serving.server.is_some() => SERVER,
             _ => Role::MEMBER,
         }
     }
 
     fn metrics(&self) -> Vec<Metric> {
-        let mut metrics: Vec<Metric> = self.frontend.iter().flat_map(Frontend::metrics).collect();
-        metrics.extend(self.server.as_ref().map(|server| Metric::new("served_total", server.served as f64)));
+        let mut metrics: Vec<Metric> = self.serving.frontend.iter().flat_map(Frontend::metrics).collect();
+        metrics.extend(
+            self.serving.server.as_ref().map(|server| Metric::new("served_total", server.served as f64)),
+        );
         if let Some(controller) = &self.controller {
             metrics.extend(controller.metrics(&self.layout));
         }

@@ -7,6 +7,7 @@ use stormglass_cross_region::Store;
 use stormglass_kit::Embeds;
 
 use crate::control::Directory;
+use crate::serving::Serving;
 use crate::{Deployment, DeploymentNode, Event, Message, Timer};
 
 stormglass_cross_region::embed_raft!(Deployment);
@@ -41,6 +42,15 @@ impl Embeds<ObjectStore> for Deployment {
     }
 }
 
+impl Embeds<Serving> for Deployment {
+    stormglass_kit::embed!(Serving: Message::Balancing, Timer::Balancing, Event::Balancing);
+
+    fn part_of(node: &DeploymentNode) -> Option<&Serving> {
+        Some(&node.serving)
+    }
+}
+
+// `balancer::Host` needs these three.
 impl From<balancer::Message> for Message {
     fn from(message: balancer::Message) -> Message {
         Message::Balancing(message)

@@ -14,6 +14,38 @@ mod client;
 mod frontend;
 mod server;
 
+use stormglass_balancing::balancer::{self, Balancer, Member, Reporter};
+use stormglass_kit::Part;
+
 pub use client::DeploymentClient;
 pub(crate) use frontend::Frontend;
 pub(crate) use server::Server;
+
+/// What a node does in the fleet of its region.
+#[derive(Clone, Debug)]
+pub(crate) struct Serving {
+    pub(crate) frontend: Option<Frontend>,
+    pub(crate) server: Option<Server>,
+}
+
+impl Part for Serving {
+    type Message = balancer::Message;
+    type Timer = balancer::Timer;
+    type Event = balancer::Event;
+}
+
+impl Member for Serving {
+    type Request = frontend::Call;
+
+    fn balancer(&self) -> Option<&Balancer<frontend::Call>> {
+        Some(&self.frontend.as_ref()?.balancer)
+    }
+
+    fn reporter(&self) -> Option<&Reporter> {
+        Some(&self.server.as_ref()?.reporter)
+    }
+
+    fn queued(&self) -> Option<usize> {
+        Some(self.server.as_ref()?.queue.queued())
+    }
+}

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_backup::BackupSettings;
-use stormglass_balancing::balancer::{self, Policy, RetryBudget};
+use stormglass_balancing::balancer::{self, Balancing, Policy, RetryBudget};
 use stormglass_consensus::raft;
 use stormglass_core::random::Ratio;
 use stormglass_core::settings::{SettingsError, nonzero_counts, nonzero_spans};
@@ -124,7 +124,8 @@ impl Settings {
         if self.conflict_rule != ConflictRule::default() && !self.is_active_active() {
             return Err(SettingsError::new("`conflict-rule` needs `replication = \"active-active\"`"));
         }
-        self.store().check()
+        self.store().check()?;
+        Balancing::new(self.balancing()).map(drop)
     }
 
     pub(crate) fn is_active_active(&self) -> bool {

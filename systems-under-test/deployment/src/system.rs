@@ -1,19 +1,16 @@
 //! The deployment as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use serde::{Deserialize, Serialize};
-use stormglass_balancing::balancer::Balancing;
-use stormglass_consensus::raft::RaftBug;
-use stormglass_core::bug::Bug;
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::Monitor;
+use stormglass_backup::{BackupBug, StoreBug};
+use stormglass_balancing::balancer::{self, Balancing, BalancingBug};
+use stormglass_consensus::raft::{Raft, RaftBug};
 use stormglass_core::op::kv::{KvOp, KvRet};
-use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 use stormglass_cross_region::{CrossRegionBug, StoreSetup};
+use stormglass_detection::DetectionBug;
+use stormglass_dns::DnsBug;
+use stormglass_kit::Protocol;
 
+use crate::control::Directory;
 use crate::layout::Layout;
 use crate::{
     DeploymentBug, DeploymentClient, DeploymentNode, Event, Message, Settings, Timer, conditions, monitors,
@@ -23,20 +20,25 @@ use crate::{
 /// The context of a step.
 pub(crate) type Cx<'a> = Context<'a, Deployment>;
 
-/// A deployment. It runs in the regions of the cluster.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-#[serde(try_from = "Settings", into = "Settings")]
-pub struct Deployment {
-    pub(crate) settings: Settings,
-    pub(crate) balancing: Balancing,
-    pub(crate) bug: Option<DeploymentBug>,
-    pub(crate) raft_bug: Option<RaftBug>,
-    store_bug: Option<CrossRegionBug>,
+stormglass_kit::setup! {
+    /// A deployment. It runs in the regions of the cluster.
+    pub struct Deployment {
+        settings: Settings,
+        bug: DeploymentBug,
+        raft_bug: RaftBug = "raft/",
+        store_bug: CrossRegionBug = "cross-region/",
+        balancing_bug: BalancingBug = "balancing/",
+        dns_bug: DnsBug = "dns/",
+        detection_bug: DetectionBug = "detection/",
+        backup_bug: BackupBug = "backup/",
+        object_store_bug: StoreBug = "object-store/",
+    }
 }
 
 impl Deployment {
-    pub(crate) fn has(&self, bug: DeploymentBug) -> bool {
-        self.bug == Some(bug)
+    pub(crate) fn balancing(&self) -> Balancing {
+        let fleet = Balancing::new(self.settings.balancing()).expect("the settings have been checked");
+        fleet.with_bug(self.balancing_bug)
     }
 
     pub(crate) fn store_setup(&self) -> StoreSetup {
@@ -45,28 +47,6 @@ impl Deployment {
             (settings.rpo, settings.rpo_writes) = (Duration::from_secs(86_400), u32::MAX);
         }
         StoreSetup { settings, bug: self.store_bug, raft_bug: self.raft_bug }
-    }
-}
-
-impl Default for Deployment {
-    fn default() -> Deployment {
-        Settings::default().try_into().expect("the default settings are valid")
-    }
-}
-
-impl TryFrom<Settings> for Deployment {
-    type Error = SettingsError;
-
-    fn try_from(settings: Settings) -> Result<Deployment, SettingsError> {
-        settings.check()?;
-        let balancing = Balancing::new(settings.balancing())?;
-        Ok(Deployment { settings, balancing, bug: None, raft_bug: None, store_bug: None })
-    }
-}
-
-impl From<Deployment> for Settings {
-    fn from(deployment: Deployment) -> Settings {
-        deployment.settings
     }
 }
 
@@ -111,21 +91,20 @@ impl System for Deployment {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::of(self.settings.replication)
+        let settings = &self.settings;
+        // The store lists those of Raft.
+        let store = stormglass_cross_region::conditions(&settings.store());
+        let fleet = balancer::conditions(&settings.balancing());
+        [conditions::of(settings.replication), store, fleet, stormglass_backup::conditions()].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Raft::<Directory>::buggify_points(&self.settings.directory())
     }
 
     fn roles() -> &'static [Role] {
         node::ROLES
     }
 
-    fn bugs() -> &'static [Bug] {
-        DeploymentBug::TABLE
-    }
-
-    fn plant(&mut self, bug: &str) -> bool {
-        self.bug = DeploymentBug::named(bug);
-        self.raft_bug = RaftBug::of_part(bug);
-        self.store_bug = bug.strip_prefix("cross-region/").and_then(CrossRegionBug::named);
-        self.bug.is_some() || self.raft_bug.is_some() || self.store_bug.is_some()
-    }
+    stormglass_kit::planted_bugs!();
 }

@@ -66,6 +66,14 @@ impl Detector {
         self
     }
 
+    /// Plants any bug of a detector whose observer has rounds of this period.
+    pub(crate) fn with_bug_in_rounds(self, bug: Option<DetectionBug>, period: Duration) -> Detector {
+        match bug {
+            Some(DetectionBug::TimeoutOfOnePeriod) => Detector::timeout(period, self.heard),
+            _ => self.with_bug(bug),
+        }
+    }
+
     /// Records a sign of life. The caller leaves out duplicates, and messages that newer ones have overtaken.
     pub fn heard(&mut self, now: Time) {
         if let Some(accrual) = &mut self.accrual {

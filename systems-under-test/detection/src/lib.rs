@@ -4,7 +4,8 @@
 //! detector is both (Chandra and Toueg, *Unreliable failure detectors for reliable distributed systems*, JACM 1996). These are always
 //! complete, and accurate once the network is timely again.
 //!
-//! [`Detector`] and [`ObserverClock`] do no I/O and set no timers, so any system can contain them.
+//! [`Detector`] and [`ObserverClock`] do no I/O and set no timers, so any system can contain them. A [`Watcher`] has a detector for each node, and
+//! brings monitors along.
 
 mod detector;
 mod observer_clock;
@@ -14,6 +15,7 @@ mod bugs;
 pub use bugs::DetectionBug;
 pub use detector::Detector;
 pub use observer_clock::ObserverClock;
+pub use service::Watcher;
 
 use std::sync::Arc;
 

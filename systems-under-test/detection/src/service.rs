@@ -10,11 +10,13 @@ mod message;
 mod node;
 mod direct;
 mod gossip;
+mod watcher;
 mod client;
 mod conditions;
 mod monitors;
 
 pub(crate) use system::Detection;
+pub use watcher::Watcher;
 
 /// The weight of a member after its boot.
 const NORMAL_WEIGHT: u64 = 1;

@@ -17,7 +17,7 @@
 //!
 //! Sources: RFC 1034 (caches), RFC 2308 (negative answers), RFC 2782 (priorities and weights), RFC 8767 (stale answers).
 //!
-//! The parts do no I/O and set no timers, so any system can contain them. Not included: delegation, aliases, DNSSEC.
+//! The parts do no I/O and set no timers, so any system can contain them, and run the [`monitors()`] of name servers. Not included: delegation, aliases, DNSSEC.
 
 mod records;
 mod zone;
@@ -36,6 +36,7 @@ pub use packet::{Answer, Packet, Query, Reply};
 pub use pool::{Pool, Route};
 pub use records::{Endpoint, Endpoints, Record, Records};
 pub use resolver::Resolver;
+pub use service::{AnswerLog, monitors};
 pub use zone::{Name, Version, Zone, ZoneCommand};
 
 use std::sync::Arc;

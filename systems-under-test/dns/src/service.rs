@@ -21,6 +21,7 @@ mod client;
 mod conditions;
 mod monitors;
 
+pub use monitors::{AnswerLog, monitors};
 pub(crate) use system::Dns;
 
 /// The name of the service.

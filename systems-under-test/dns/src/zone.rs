@@ -93,6 +93,11 @@ impl Zone {
         latest.map(|((_, version), records)| (version, records))
     }
 
+    /// The number of the active plan of each name.
+    pub(crate) fn active_versions(&self) -> impl Iterator<Item = (Name, Version)> {
+        self.active.iter()
+    }
+
     /// Whether the zone has no plans, like a replica that has not applied its log yet.
     #[must_use]
     pub fn is_empty(&self) -> bool {

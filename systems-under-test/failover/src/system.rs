@@ -1,6 +1,6 @@
 //! The failover group as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup, conditions_without_clients};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
@@ -72,7 +72,11 @@ impl System for Failover {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::ALL.to_vec()
+        [conditions::ALL, &conditions_without_clients(&self.settings.raft)].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Raft::<Directory>::buggify_points(&self.settings.raft)
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {

@@ -80,7 +80,11 @@ impl System for Lock {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::ALL.to_vec()
+        [conditions::ALL, &Raft::<LockTable>::conditions(&self.settings.raft)].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Raft::<LockTable>::buggify_points(&self.settings.raft)
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lock>>> {

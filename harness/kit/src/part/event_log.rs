@@ -8,10 +8,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
 use super::monitor::Members;
-use crate::{Group, Part, PartMonitor};
-
-/// Finds a part and its log in a node of the system `S`.
-pub type FindLog<S, P> = fn(&<S as System>::Node) -> Option<(&P, &EventLog<<P as Part>::Event>)>;
+use crate::{Group, GroupView, Part, PartMonitor};
 
 /// The latest events of a part, in the memory of its node. It is for a system whose `Event` is released, and so cannot gain a variant.
 ///
@@ -39,10 +36,10 @@ impl<E> EventLog<E> {
         }
     }
 
-    /// Converts a monitor of a part to one of the system, which reads the logs of all nodes.
+    /// Converts a monitor of a part to one of the system. `find` returns the part and its log in the nodes that run it.
     pub fn lift<S: System, P: Part<Event = E>>(
         monitor: impl PartMonitor<P>,
-        find: FindLog<S, P>,
+        find: impl Fn(&S::Node) -> Option<(&P, &EventLog<E>)> + Copy + 'static,
     ) -> Box<dyn Monitor<S>> {
         Box::new(LogReader { monitor, find, read: SortedMap::new(), missed: 0 })
     }
@@ -56,22 +53,23 @@ impl<E> fmt::Debug for EventLog<E> {
 }
 
 #[derive(Clone)]
-struct LogReader<S: System, P: Part, T> {
+struct LogReader<T, F> {
     monitor: T,
-    find: FindLog<S, P>,
+    find: F,
     /// For each node, how many of its events have passed, and whether the monitor has seen all of them.
     read: SortedMap<NodeId, (usize, bool)>,
     missed: u64,
 }
 
-fn members<S: System, P: Part>(find: FindLog<S, P>, world: &dyn View<S>) -> impl crate::GroupView<P> {
-    const fn typed<N, P, F: Fn(&N) -> Option<&P>>(part_of: F) -> F {
-        part_of
-    }
-    Members { group: &Group::ALL, world, part_of: typed(move |node| Some(find(node)?.0)), folder: "" }
+/// All nodes, with their parts.
+fn members<S: System, P>(part_of: impl Fn(&S::Node) -> Option<&P>, world: &dyn View<S>) -> impl GroupView<P> {
+    Members { group: &Group::ALL, world, part_of, folder: "" }
 }
 
-impl<S: System, P: Part, T: PartMonitor<P>> Monitor<S> for LogReader<S, P, T> {
+impl<S: System, P: Part, T: PartMonitor<P>, F> Monitor<S> for LogReader<T, F>
+where
+    F: Fn(&S::Node) -> Option<(&P, &EventLog<P::Event>)> + Copy + 'static,
+{
     fn name(&self) -> &'static str {
         self.monitor.name()
     }
@@ -89,7 +87,7 @@ impl<S: System, P: Part, T: PartMonitor<P>> Monitor<S> for LogReader<S, P, T> {
             self.missed += new as u64;
             return Verdict::Ok;
         }
-        let group = members(self.find, world);
+        let group = members(|node| Some((self.find)(node)?.0), world);
         let events = log.latest.range(log.latest.len() - new..);
         let mut verdicts = events.map(|event| self.monitor.on_event(at, node, event, &group));
         verdicts.find(|verdict| !verdict.is_ok()).unwrap_or(Verdict::Ok)
@@ -97,11 +95,11 @@ impl<S: System, P: Part, T: PartMonitor<P>> Monitor<S> for LogReader<S, P, T> {
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
         self.read.remove(&node);
-        self.monitor.on_crash(at, node, &members(self.find, world))
+        self.monitor.on_crash(at, node, &members(|node| Some((self.find)(node)?.0), world))
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
-        self.monitor.on_end(at, &members(self.find, world))
+        self.monitor.on_end(at, &members(|node| Some((self.find)(node)?.0), world))
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -113,7 +113,7 @@ impl System for Backup {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::ALL.to_vec()
+        [conditions(), vec![conditions::RESTORED_FROM_LOCAL, conditions::JOURNAL_REPLAYED]].concat()
     }
 
     fn roles() -> &'static [Role] {

@@ -9,7 +9,8 @@ pub(crate) const APPLIED_BUT_FAILED: &str = "a store reports an applied change a
 pub(crate) const UPLOAD_RESTARTED: &str = "a client begins a multipart upload again";
 pub(crate) const OWN_WRITE_FOUND: &str = "a client finds its own write after a failed precondition";
 
-pub(crate) const ALL: &[&str] = &[
+/// All but those of the client of the system `object-store`.
+pub(crate) const OF_PART: &[&str] = &[
     CONFLICT,
     TORN_REQUEST,
     RESPONSES_WAIT_FOR_DISK,
@@ -17,5 +18,4 @@ pub(crate) const ALL: &[&str] = &[
     BAD_CHECKSUM,
     APPLIED_BUT_FAILED,
     UPLOAD_RESTARTED,
-    OWN_WRITE_FOUND,
 ];

@@ -28,7 +28,7 @@ mod server;
 mod connection;
 mod system;
 mod client;
-mod conditions;
+pub(crate) mod conditions;
 mod bugs;
 
 pub use bugs::StoreBug;

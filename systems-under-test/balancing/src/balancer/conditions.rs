@@ -19,3 +19,14 @@ pub(crate) const ALL: &[&str] = &[
     BUDGET_SPENT,
     MOVED_AND_QUEUED,
 ];
+
+/// The conditions of a fleet that another system embeds with these settings, if it neither drains servers nor shares load.
+#[must_use]
+pub fn conditions(settings: &super::Settings) -> Vec<&'static str> {
+    let mut names = vec![PROBE_TOO_OLD, PANIC_BEGINS];
+    names.extend(settings.retry_budget.map(|_| BUDGET_SPENT));
+    names.extend(
+        settings.breaker.iter().flat_map(|_| [BREAKER_REOPENS, SUCCESS_IGNORED, BREAKER_HELD_CLOSED]),
+    );
+    names
+}

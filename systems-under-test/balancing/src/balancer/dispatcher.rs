@@ -11,7 +11,7 @@ use super::system::Balancing;
 
 /// A client's request.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Request {
+pub struct Request {
     pub(super) id: RequestId,
     work: Duration,
 }

@@ -1,6 +1,7 @@
 //! Invariants of a fleet, checked against the events and the state of its nodes.
 //!
-//! Unlike balancers, monitors know when servers really go down and come back.
+//! Unlike balancers, monitors know when servers really go down and come back. A node that is both a balancer and a server reports
+//! `Started` twice, so monitors forget its candidates when it crashes.
 
 mod unavailable;
 mod panic;
@@ -22,67 +23,83 @@ mod shedding;
 mod sharing;
 mod usage;
 
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Duration;
 use stormglass_kit::monitors::{violated, violation};
+use stormglass_kit::{Embeds, Group, GroupView, Part, PartMonitor};
 
-use super::attempts::{Attempt, Balancer};
-use super::dispatcher::Request;
-use super::event::Event;
-use super::server::Server;
-use super::settings::Settings;
-use super::system::Balancing;
+use super::attempts::Attempt;
+use super::{Balancer, Balancing, Event, FleetNode, Reporter, Settings};
 
-/// New monitors for one run.
+/// The part of a node that belongs to a fleet: a balancer, a server, or both. Monitors read it.
+pub trait Member: Part<Event = Event> {
+    /// The requests that the balancer distributes.
+    type Request;
+
+    /// The balancer, if the node is one.
+    fn balancer(&self) -> Option<&Balancer<Self::Request>>;
+
+    /// The reporter, if the node is a server.
+    fn reporter(&self) -> Option<&Reporter>;
+
+    /// How many jobs wait for a worker, if the node is a server.
+    fn queued(&self) -> Option<usize>;
+}
+
+/// New monitors of one fleet, for one run. The group has all its balancers and servers.
+#[must_use]
+pub fn monitors<N: Member, S: Embeds<N>>(settings: &Settings, group: &Group) -> Vec<Box<dyn Monitor<S>>> {
+    vec![
+        unavailable::Unavailable::down(settings).lift(group),
+        unavailable::Unavailable::draining(settings).lift(group),
+        panic::Panic::new(settings).lift(group),
+        panic::ServerToChoose::default().lift(group),
+        hysteresis::RiseAndFall::new(settings).lift(group),
+        turns::Turns::default().lift(group),
+        starvation::Starvation::default().lift(group),
+        retries::RetryElsewhere::default().lift(group),
+        answers::ServedAsTold::default().lift(group),
+        reports::InOrder::default().lift(group),
+        reports::LatestKnown::new(settings).lift(group),
+        in_flight::InFlightCounters::new(settings).lift(group),
+        expired::NoExpiredWork::new(settings).lift(group),
+        converged::AllChosenAgain::new(settings).lift(group),
+        weights::Weights::default().lift(group),
+        least_load::LeastOutstanding::default().lift(group),
+        least_load::TwoChoices::default().lift(group),
+        hashing::BoundedLoad::default().lift(group),
+        hashing::Affinity::default().lift(group),
+        attempts::AttemptLimit::default().lift(group),
+        attempts::WithinBudget::default().lift(group),
+        attempts::WithinDeadline::default().lift(group),
+        breakers::BreakerRules::new(settings).lift(group),
+        shedding::Shedding::new(settings).lift(group),
+    ]
+}
+
+/// The monitors of the system `balancing`, whose servers also share load.
 pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Balancing>>> {
-    let mut monitors: Vec<Box<dyn Monitor<Balancing>>> = vec![
-        Box::new(unavailable::Unavailable::down(settings)),
-        Box::new(unavailable::Unavailable::draining(settings)),
-        Box::new(panic::Panic::new(settings)),
-        Box::new(panic::ServerToChoose::default()),
-        Box::new(hysteresis::RiseAndFall::new(settings)),
-        Box::new(turns::Turns::default()),
-        Box::new(starvation::Starvation::default()),
-        Box::new(retries::RetryElsewhere::default()),
-        Box::new(answers::ServedAsTold::default()),
-        Box::new(reports::InOrder::default()),
-        Box::new(reports::LatestKnown::new(settings)),
-        Box::new(in_flight::InFlightCounters::new(settings)),
-        Box::new(expired::NoExpiredWork::new(settings)),
-        Box::new(converged::AllChosenAgain::new(settings)),
-        Box::new(weights::Weights::default()),
-        Box::new(least_load::LeastOutstanding::default()),
-        Box::new(least_load::TwoChoices::default()),
-        Box::new(hashing::BoundedLoad::default()),
-        Box::new(hashing::Affinity::default()),
-        Box::new(attempts::AttemptLimit::default()),
-        Box::new(attempts::WithinBudget::default()),
-        Box::new(attempts::WithinDeadline::default()),
-        Box::new(breakers::BreakerRules::new(settings)),
-        Box::new(shedding::Shedding::new(settings)),
-        Box::new(sharing::Moves::new(settings)),
-    ];
+    let mut monitors = monitors::<FleetNode, _>(settings, &Group::ALL);
+    monitors.push(sharing::Moves::new(settings).lift(&Group::ALL));
     if settings.figures {
-        monitors.push(Box::new(usage::Usage::new(settings)));
+        monitors.push(usage::Usage::new(settings).lift(&Group::ALL));
     }
     monitors
 }
 
 /// An attempt that a balancer has just sent.
-struct Dispatch<'w> {
-    balancer: &'w Balancer<Request>,
-    attempt: &'w Attempt<Request>,
+struct Dispatch<'w, T> {
+    balancer: &'w Balancer<T>,
+    attempt: &'w Attempt<T>,
     is_retry: bool,
 }
 
-impl<'w> Dispatch<'w> {
+impl<'w, T> Dispatch<'w, T> {
     /// The attempt that an event reports, if any. A step sends at most one, so it is the latest in flight.
     #[inline]
-    fn of(node: NodeId, event: &Event, world: &'w dyn View<Balancing>) -> Option<Dispatch<'w>> {
+    fn of<N: Member<Request = T>>(node: NodeId, event: &Event, fleet: &'w dyn GroupView<N>) -> Option<Self> {
         let Event::Sent { after, .. } = event else { return None };
-        let balancer = balancer(world, node)?;
+        let balancer = balancer(fleet, node)?;
         let (_, attempt) = balancer.in_flight.last_key_value()?;
         Some(Dispatch { balancer, attempt, is_retry: after.is_some() })
     }
@@ -117,16 +134,16 @@ fn with_drift(span: Duration) -> Duration {
 }
 
 /// The state of this node, if it is a balancer and up.
-fn balancer(world: &dyn View<Balancing>, id: NodeId) -> Option<&Balancer<Request>> {
-    world.node(id)?.balancer()
+fn balancer<N: Member>(fleet: &dyn GroupView<N>, id: NodeId) -> Option<&Balancer<N::Request>> {
+    fleet.part(id)?.balancer()
 }
 
 /// All balancers that are up.
-fn balancers(world: &dyn View<Balancing>) -> impl Iterator<Item = (NodeId, &Balancer<Request>)> {
-    world.cluster().nodes().iter().filter_map(|&id| Some((id, balancer(world, id)?)))
+fn balancers<N: Member>(fleet: &dyn GroupView<N>) -> impl Iterator<Item = (NodeId, &Balancer<N::Request>)> {
+    fleet.nodes().iter().filter_map(|&id| Some((id, balancer(fleet, id)?)))
 }
 
 /// All servers that are up.
-fn servers(world: &dyn View<Balancing>) -> impl Iterator<Item = (NodeId, &Server)> {
-    world.cluster().nodes().iter().filter_map(|&id| Some((id, world.node(id)?.server()?)))
+fn servers<N: Member>(fleet: &dyn GroupView<N>) -> impl Iterator<Item = (NodeId, &Reporter)> {
+    fleet.nodes().iter().filter_map(|&id| Some((id, fleet.part(id)?.reporter()?)))
 }

@@ -1,17 +1,14 @@
 //! A node of a fleet: a balancer or a server.
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Node, Role};
+use std::convert::identity;
 
-use super::attempts::Balancer;
+use stormglass_core::prelude::*;
+use stormglass_kit::{Embeds, Part};
+
 use super::dispatcher::{Dispatcher, Request};
 use super::fleet::Fleet;
-use super::message::{Message, Timer};
 use super::server::Server;
-use super::system::Balancing;
+use super::{Balancer, Balancing, Event, Member, Message, Reporter, Timer};
 
 /// The role of a balancer in scenarios and plans.
 pub(super) const BALANCER: Role = Role("balancer");
@@ -43,20 +40,45 @@ impl FleetNode {
         FleetNode { state }
     }
 
-    /// The state of a balancer, for monitors.
-    pub(super) fn balancer(&self) -> Option<&Balancer<Request>> {
-        match &self.state {
-            State::Balancer(dispatcher) => Some(&dispatcher.balancer),
-            State::Server(_) => None,
-        }
-    }
-
     /// The state of a server, for monitors.
     pub(super) fn server(&self) -> Option<&Server> {
         match &self.state {
             State::Server(server) => Some(server),
             State::Balancer(_) => None,
         }
+    }
+}
+
+impl Part for FleetNode {
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+}
+
+impl Member for FleetNode {
+    type Request = Request;
+
+    fn balancer(&self) -> Option<&Balancer<Request>> {
+        match &self.state {
+            State::Balancer(dispatcher) => Some(&dispatcher.balancer),
+            State::Server(_) => None,
+        }
+    }
+
+    fn reporter(&self) -> Option<&Reporter> {
+        Some(&self.server()?.reporter)
+    }
+
+    fn queued(&self) -> Option<usize> {
+        Some(self.server()?.queue.queued())
+    }
+}
+
+impl Embeds<FleetNode> for Balancing {
+    stormglass_kit::embed!(FleetNode: identity, identity);
+
+    fn part_of(node: &FleetNode) -> Option<&FleetNode> {
+        Some(node)
     }
 }
 

@@ -56,6 +56,12 @@ impl<T> Queue<T> {
         self.busy.len() + self.queued.len()
     }
 
+    /// The number of jobs that wait for a worker.
+    #[must_use]
+    pub fn queued(&self) -> usize {
+        self.queued.len()
+    }
+
     /// The job of a worker.
     #[must_use]
     pub fn job(&self, worker: u32) -> Option<&T> {
@@ -100,7 +106,8 @@ impl<T> Queue<T> {
     }
 
     /// How long the oldest job in the queue has waited.
-    pub(super) fn delay(&self, now: Time) -> Duration {
+    #[must_use]
+    pub fn delay(&self, now: Time) -> Duration {
         self.queued.front().map_or(Duration::ZERO, |oldest| now.since(oldest.arrived))
     }
 

@@ -89,7 +89,7 @@ impl Server {
             return cx.send(job.balancer, Message::Failed { attempt: job.attempt });
         }
         let now = cx.elapsed();
-        let (ahead, delay) = (self.queue.queued.len(), self.queue.delay(now));
+        let (ahead, delay) = (self.queue.queued(), self.queue.delay(now));
         match self.queue.offer(job, job.patience, now) {
             Admission::Started(worker) => self.serve(worker, job.work, cx),
             Admission::Queued => {

@@ -37,6 +37,14 @@ stormglass_kit::setup! {
     }
 }
 
+impl Balancing {
+    /// Plants a bug, for a system that embeds a fleet.
+    #[must_use]
+    pub const fn with_bug(self, bug: Option<BalancingBug>) -> Balancing {
+        Balancing { bug, ..self }
+    }
+}
+
 impl System for Balancing {
     const NAME: &'static str = "balancing";
     type Node = FleetNode;

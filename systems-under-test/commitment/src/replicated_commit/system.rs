@@ -1,6 +1,6 @@
 //! Two-phase commit over replicated groups as a system under test.
 
-use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup, conditions_without_clients};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
@@ -71,7 +71,11 @@ impl System for ReplicatedCommit {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::ALL.to_vec()
+        [conditions::ALL, &conditions_without_clients(&self.settings.raft)].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Raft::<Shard>::buggify_points(&self.settings.raft)
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ReplicatedCommit>>> {

@@ -35,3 +35,13 @@ pub(super) fn all(is_administered: bool) -> Vec<&'static str> {
     }
     all
 }
+
+/// The conditions of a Raft that gets commands only from its host, and replaces its log by snapshots only if the settings say so.
+#[must_use]
+pub fn conditions_without_clients(settings: &super::Settings) -> Vec<&'static str> {
+    let is_possible = |name: &&str| match *name {
+        SNAPSHOT_INSTALLED | SNAPSHOTS_OVERLAP => settings.snapshot_after > 0,
+        name => name != RETRY_ANSWERED,
+    };
+    all(false).into_iter().filter(is_possible).collect()
+}

@@ -5,7 +5,8 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
 use stormglass_core::sorted::SortedMap;
 use stormglass_cross_region::{Appointment, Epoch, Region, StoreMessage};
-use stormglass_dns::{Answer, NameServer, Packet, Version};
+use stormglass_detection::Watcher;
+use stormglass_dns::{Answer, AnswerLog, NameServer, Packet, Version, Zone};
 use stormglass_kit::{Protocol, StateMachine};
 
 use super::alerts::PendingAlerts;
@@ -22,6 +23,7 @@ pub(crate) struct Controller {
     me: NodeId,
     pub(crate) directory: Raft<Directory>,
     observer: Observer,
+    answers: AnswerLog,
     reports: SortedMap<NodeId, Report>,
     failover: Failover,
     alerts: PendingAlerts,
@@ -37,7 +39,7 @@ impl Controller {
     /// `None` if the node is no controller.
     pub(crate) fn start(layout: &Layout, me: NodeId, cx: &mut Cx<'_>) -> Option<Controller> {
         let number = layout.controllers.iter().position(|&node| node == me)?;
-        let mut initial = Directory::default();
+        let mut initial = Directory::new(Zone::with_bug(layout.system.dns_bug));
         for change in traffic::changes(&initial, layout) {
             initial.apply(change);
         }
@@ -51,6 +53,7 @@ impl Controller {
             me,
             directory,
             observer: Observer::new(layout, number, cx.elapsed()),
+            answers: AnswerLog::default(),
             reports: SortedMap::new(),
             failover: Failover::new(cx.elapsed()),
             alerts: PendingAlerts::default(),
@@ -70,7 +73,7 @@ impl Controller {
             (_, Message::Reply(probe, answer)) => {
                 self.observer.on_answer(layout.region_of(from), probe, answer, layout, cx);
             }
-            (Address::Node(node), Message::Alive) => self.observer.on_alive(node, now),
+            (Address::Node(node), Message::Alive) => self.observer.nodes.heard(node, now),
             (_, Message::Poll(at)) => {
                 cx.send(from, Message::Report(Box::new(self.observer.report(at, layout, now))));
             }
@@ -82,8 +85,10 @@ impl Controller {
             (_, Message::Store(StoreMessage::Status(status))) => self.failover.on_status(status, layout, now),
             (_, Message::Dns(Packet::Forwarded(query))) => {
                 let zone = self.directory.machine().map(|directory| &directory.zone);
-                let reply =
-                    NameServer::new(layout.settings().dns()).reply(zone, query, self.observer.healthy());
+                let server = NameServer::new(layout.settings().dns()).with_bug(layout.system.dns_bug);
+                let healthy = self.observer.healthy();
+                let reply = server.reply(zone, query, healthy);
+                self.answers.record(from, reply, healthy);
                 if self.directory.leader().is_none() && matches!(reply.answer, Answer::Records(..)) {
                     cx.sometimes(conditions::ANSWER_WITHOUT_LEADER, true);
                 }
@@ -115,6 +120,16 @@ impl Controller {
             Metric::new("probe_success", f64::from(!self.observer.suspects(region)))
                 .label("target", layout.name(region).name)
         })
+    }
+
+    /// What the monitors of DNS read.
+    pub(crate) fn name_server(&self) -> Option<(&Zone, &AnswerLog)> {
+        Some((&self.directory.machine()?.zone, &self.answers))
+    }
+
+    /// What the monitors of detection read.
+    pub(crate) const fn watcher(&self) -> &Watcher {
+        &self.observer.nodes
     }
 
     fn poll(&mut self, layout: &Layout, cx: &mut Cx<'_>) {

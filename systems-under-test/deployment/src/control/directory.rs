@@ -72,6 +72,10 @@ stormglass_kit::commands! {
 }
 
 impl Directory {
+    pub(crate) fn new(zone: Zone) -> Directory {
+        Directory { zone, ..Directory::default() }
+    }
+
     /// The regions that should get the traffic.
     pub(crate) fn active(&self, layout: &Layout) -> Vec<Region> {
         match layout.settings().is_active_active() {

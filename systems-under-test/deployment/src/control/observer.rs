@@ -6,17 +6,16 @@
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::op::kv::KvOp;
-use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_cross_region::{Appointment, Epoch, Region, Request};
-use stormglass_detection::{Detector, ObserverClock};
+use stormglass_detection::{Detector, Watcher};
 use stormglass_dns::{Endpoint, Endpoints};
 use stormglass_kit::Sequence;
 
 use crate::layout::Layout;
 use crate::message::Answer;
 use crate::system::Cx;
-use crate::{DeploymentBug, Event, Message};
+use crate::{DeploymentBug, Event, Message, Settings};
 
 /// The key that probes write, and the first of their client ids.
 const CANARY: u32 = 1_000_000;
@@ -57,10 +56,9 @@ pub(super) struct Opinion {
 pub(super) struct Observer {
     /// The position among the controllers.
     number: usize,
-    clock: ObserverClock,
     round: usize,
     targets: Vec<Target>,
-    nodes: SortedMap<NodeId, Detector>,
+    pub(super) nodes: Watcher,
     /// The latest known appointment, and the number of the first probe after it.
     appointment: (Appointment, Sequence),
     verified: Epoch,
@@ -81,11 +79,11 @@ struct Target {
 
 impl Observer {
     pub(super) fn new(layout: &Layout, number: usize, now: Time) -> Observer {
-        let detector = || Detector::timeout(layout.settings().detection, now);
+        let Settings { probe_interval, detection, .. } = *layout.settings();
         let target = Target {
             turn: number,
             waiting: false,
-            detector: detector(),
+            detector: Detector::timeout(detection, now),
             suspected: false,
             written: now,
             answered: None,
@@ -93,10 +91,9 @@ impl Observer {
         };
         Observer {
             number,
-            clock: ObserverClock::new(layout.settings().probe_interval, now),
             round: 0,
             targets: vec![target; layout.stacks.len()],
-            nodes: layout.cluster.nodes().iter().map(|&node| (node, detector())).collect(),
+            nodes: Watcher::new(&layout.cluster, probe_interval, detection, layout.system.detection_bug, now),
             appointment: (Appointment::FIRST, sequence_at(now)),
             verified: Epoch(0),
         }
@@ -104,10 +101,10 @@ impl Observer {
 
     pub(super) fn on_round(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         let sequence = sequence_at(cx.elapsed());
-        self.clock.tick(cx.elapsed());
+        self.nodes.on_round(cx.elapsed());
         self.round += 1;
         for (region, target) in self.targets.iter_mut().enumerate() {
-            if !target.suspected && target.detector.suspects(self.clock.read(cx.elapsed())) {
+            if !target.suspected && target.detector.suspects(self.nodes.clock().read(cx.elapsed())) {
                 target.suspected = true;
                 cx.emit(Event::Suspected(layout.name(region)));
             }
@@ -146,12 +143,12 @@ impl Observer {
         if answer == Answer::Suspended {
             return;
         }
-        target.detector.heard(self.clock.read(now));
+        target.detector.heard(self.nodes.clock().read(now));
         target.suspected = false;
         let streak = target.streak.filter(|&(_, last)| now.since(last) < settings.detection);
         target.streak = Some((streak.map_or(now, |(first, _)| first), now));
         if let Answer::Done(_) = answer {
-            target.written = self.clock.read(now);
+            target.written = self.nodes.clock().read(now);
             let (appointment, first_probe) = self.appointment;
             if region == appointment.primary && probe >= first_probe {
                 self.verified = appointment.epoch;
@@ -159,18 +156,12 @@ impl Observer {
         }
     }
 
-    pub(super) fn on_alive(&mut self, node: NodeId, now: Time) {
-        if let Some(detector) = self.nodes.get_mut(&node) {
-            detector.heard(self.clock.read(now));
-        }
-    }
-
     pub(super) const fn on_appointment(&mut self, appointment: Appointment, now: Time) {
         self.appointment = (appointment, sequence_at(now));
     }
 
-    pub(super) fn report(&self, polled: Time, layout: &Layout, now: Time) -> Report {
-        let (observed, settings) = (self.clock.read(now), layout.settings());
+    pub(super) fn report(&mut self, polled: Time, layout: &Layout, now: Time) -> Report {
+        let (observed, settings) = (self.nodes.clock().read(now), layout.settings());
         let recent = |at: Time| now.since(at) < settings.detection / 2;
         let opinion = |target: &Target| Opinion {
             unwritten: observed.since(target.written),
@@ -182,12 +173,11 @@ impl Observer {
                         || layout.has(DeploymentBug::FailbackAtOnce))
             }),
         };
-        let silent = self.nodes.iter().filter(|(_, detector)| detector.suspects(observed));
         Report {
             polled,
             verified: self.verified,
             regions: self.targets.iter().map(opinion).collect(),
-            silent: silent.map(|(&node, _)| node).collect(),
+            silent: self.nodes.silent(now),
         }
     }
 

@@ -30,14 +30,14 @@ pub struct DeploymentClient {
 
 impl DeploymentClient {
     pub(crate) fn new(layout: Layout, id: ClientId) -> DeploymentClient {
-        let (region, dns) = (layout.region_of(id), layout.settings().dns());
+        let (region, dns, bug) = (layout.region_of(id), layout.settings().dns(), layout.system.dns_bug);
         let mut name_servers = layout.controllers.clone();
         name_servers.sort_unstable_by_key(|&node| (layout.latency(region, layout.region_of(node)), node));
         DeploymentClient {
             layout,
             id,
-            pool: Pool::new(dns, Name(region as u64), name_servers.clone()),
-            resolver: Resolver::new(dns, name_servers),
+            pool: Pool::new(dns, Name(region as u64), name_servers.clone()).with_bug(bug),
+            resolver: Resolver::new(dns, name_servers).with_bug(bug),
             turn: id.0 as usize,
             sequence: Sequence(0),
             open: None,

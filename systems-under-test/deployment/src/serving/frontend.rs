@@ -13,7 +13,7 @@ use crate::system::Cx;
 use crate::{DeploymentBug, Message};
 
 /// A request with its sender.
-type Call = (Address, Request);
+pub(super) type Call = (Address, Request);
 
 #[derive(Clone, Debug)]
 pub(crate) struct Frontend {
@@ -28,7 +28,7 @@ impl Frontend {
         let stack = layout.stacks.get(layout.region_of(me))?;
         let number = stack.balancers.iter().position(|&node| node == me)?;
         Some(Frontend {
-            balancer: Balancer::new(layout.system.balancing, number, &stack.servers),
+            balancer: Balancer::new(layout.system.balancing(), number, &stack.servers),
             succeeded: 0,
             failed: 0,
         })
@@ -38,7 +38,7 @@ impl Frontend {
         if is_probe(request) && layout.has(DeploymentBug::ShallowProbe) {
             return self.reply((from, request), Answer::Done(KvRet::Written), cx);
         }
-        let within = layout.system.balancing.settings().attempt_timeout;
+        let within = layout.settings().balancing().attempt_timeout;
         let next = self.balancer.request((from, request), request.op.key(), Some(within), cx);
         self.follow(Some(&next), cx);
     }

@@ -16,7 +16,7 @@ use crate::{Message, Timer, conditions};
 pub(crate) struct Server {
     region: Region,
     pub(crate) reporter: Reporter,
-    queue: Queue<Job>,
+    pub(super) queue: Queue<Job>,
     /// The leader of the store in this region. While it is unknown, requests go to all replicas.
     leader: Option<NodeId>,
     /// How many requests of clients have succeeded.
@@ -24,17 +24,18 @@ pub(crate) struct Server {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Job {
+pub(super) struct Job {
     balancer: NodeId,
     attempt: AttemptId,
     request: Request,
+    patience: Duration,
     deadline: Time,
 }
 
 impl Server {
     /// `None` if the node is no server.
     pub(crate) fn new(layout: &Layout, me: NodeId) -> Option<Server> {
-        let (region, balancing) = (layout.region_of(me), layout.system.balancing);
+        let (region, balancing) = (layout.region_of(me), layout.system.balancing());
         let stack = layout.stacks.get(region).filter(|stack| stack.servers.contains(&me))?;
         let reporter = Reporter::new(balancing, stack.balancers.clone(), 1);
         Some(Server { region, reporter, queue: Queue::new(balancing), leader: None, served: 0 })
@@ -50,10 +51,15 @@ impl Server {
         cx: &mut Cx<'_>,
     ) {
         let now = cx.elapsed();
-        match self.queue.offer(Job { balancer, attempt, request, deadline: now + patience }, patience, now) {
+        let (ahead, delay) = (self.queue.queued(), self.queue.delay(now));
+        let job = Job { balancer, attempt, request, patience, deadline: now + patience };
+        match self.queue.offer(job, patience, now) {
             Admission::Started(worker) => self.ask_store(worker, layout, cx),
-            Admission::Queued => {}
-            Admission::Shed(_) => cx.send(balancer, Message::Served(attempt, Answer::Refused)),
+            Admission::Queued => cx.emit(balancer::Event::Queued { ahead, delay }.into()),
+            Admission::Shed(_) => {
+                cx.send(balancer, Message::Served(attempt, Answer::Refused));
+                cx.emit(balancer::Event::Shed { ahead, delay }.into());
+            }
         }
     }
 
@@ -134,8 +140,11 @@ impl Server {
             self.served += u64::from(!is_probe(job.request));
             cx.send(job.balancer, Message::Served(job.attempt, answer));
         }
-        if let Some((worker, _)) = self.queue.start_next(cx.elapsed()) {
+        if let Some((worker, waited)) = self.queue.start_next(cx.elapsed())
+            && let Some(&Job { patience, .. }) = self.queue.job(worker)
+        {
             self.ask_store(worker, layout, cx);
+            cx.emit(balancer::Event::Served { waited, patience }.into());
         }
     }
 }

@@ -45,12 +45,9 @@ impl Direct {
         boot: u64,
         cx: &Context<'_, Detection>,
     ) -> Direct {
-        let clock = ObserverClock::new(system.settings.period, cx.elapsed());
+        let clock = ObserverClock::new(system.settings.period, cx.elapsed()).with_bug(system.bug);
         let now = now(&system, clock, cx);
-        let detector = match system.bug {
-            Some(DetectionBug::TimeoutOfOnePeriod) => Detector::timeout(system.settings.period, now),
-            bug => system.settings.detector(now).with_bug(bug),
-        };
+        let detector = system.settings.detector(now).with_bug_in_rounds(system.bug, system.settings.period);
         let peer = Peer { detector, newest: None, trusted: true, weight: NORMAL_WEIGHT };
         let peers = members.iter().filter(|&&id| id != me).map(|&id| (id, peer.clone())).collect();
         Direct { system, weight: NORMAL_WEIGHT, round: Stamp { boot, count: 0 }, clock, peers }
@@ -121,7 +118,6 @@ impl Direct {
 fn now(system: &Detection, clock: ObserverClock, cx: &Context<'_, Detection>) -> Time {
     match system.bug {
         Some(DetectionBug::WallClock) => cx.wall_clock(),
-        Some(DetectionBug::OwnPauseCounts) => cx.elapsed(),
         _ => clock.read(cx.elapsed()),
     }
 }

@@ -1,13 +1,16 @@
 //! A member counts its boot on disk, then watches the others and routes requests.
 
+use std::convert::identity;
+
 use stormglass_core::durable_counters::DurableCounters;
 use stormglass_core::op::request::{RequestOp, RequestRet, Tally};
 use stormglass_core::prelude::*;
-use stormglass_kit::{Boot, DISK_RETRY};
+use stormglass_kit::{Boot, DISK_RETRY, Embeds, GroupView, Part};
 
 use super::direct::Direct;
 use super::gossip::Gossip;
 use super::message::{Event, Message, Timer};
+use super::monitors::Observer;
 use super::settings::Method;
 use super::{Detection, NORMAL_WEIGHT, conditions};
 use crate::DetectionBug;
@@ -23,13 +26,13 @@ pub(crate) struct Member {
     id: NodeId,
     members: Vec<NodeId>,
     counters: Boot<DurableCounters>,
-    watcher: Option<Watcher>,
+    protocol: Option<Protocol>,
     /// The number of this boot, and the requests that were routed since the trusted members or their weights last changed.
     tally: Tally,
 }
 
 #[derive(Clone, Debug)]
-enum Watcher {
+enum Protocol {
     Direct(Direct),
     Gossip(Gossip),
 }
@@ -37,15 +40,13 @@ enum Watcher {
 impl Member {
     pub(super) fn new(system: Detection, id: NodeId, cluster: &Cluster) -> Member {
         let tally = Tally { balancer: id, boot: 0, generation: 0, by_weight: true, sent: Vec::new() };
-        Member { system, id, members: cluster.nodes().to_vec(), counters: Boot::Unread, watcher: None, tally }
-    }
-
-    /// The weight of a member, as far as this one knows; `None` if it counts as failed, or if this one has not started.
-    pub(super) fn opinion(&self, member: NodeId) -> Option<u64> {
-        match self.watcher.as_ref()? {
-            Watcher::Direct(direct) if member == self.id => Some(direct.weight),
-            Watcher::Direct(direct) => direct.opinion(member),
-            Watcher::Gossip(gossip) => gossip.opinion(member),
+        Member {
+            system,
+            id,
+            members: cluster.nodes().to_vec(),
+            counters: Boot::Unread,
+            protocol: None,
+            tally,
         }
     }
 
@@ -61,13 +62,13 @@ impl Member {
             cx.sometimes(conditions::BOOT_RETRIED, true);
             cx.set_timer(Timer::Disk, DISK_RETRY);
         }
-        if self.watcher.is_none()
+        if self.protocol.is_none()
             && (counters.durable(BOOTS) == boot || system.has(DetectionBug::BootNotDurable))
         {
             cx.emit(Event::Started { boot });
-            self.watcher = Some(match system.settings.method {
-                Method::Gossip => Watcher::Gossip(Gossip::new(system, self.id, &self.members, boot)),
-                _ => Watcher::Direct(Direct::new(system, self.id, &self.members, boot, cx)),
+            self.protocol = Some(match system.settings.method {
+                Method::Gossip => Protocol::Gossip(Gossip::new(system, self.id, &self.members, boot)),
+                _ => Protocol::Direct(Direct::new(system, self.id, &self.members, boot, cx)),
             });
             let phase = cx.rng().below(system.settings.period.as_nanos());
             cx.set_timer(Timer::Round, Duration::from_nanos(phase));
@@ -104,9 +105,9 @@ impl Member {
     }
 
     fn weigh(&mut self, weight: u64) -> RequestRet {
-        match &mut self.watcher {
-            Some(Watcher::Direct(direct)) => direct.weight = weight,
-            Some(Watcher::Gossip(gossip)) => gossip.weigh(weight),
+        match &mut self.protocol {
+            Some(Protocol::Direct(direct)) => direct.weight = weight,
+            Some(Protocol::Gossip(gossip)) => gossip.weigh(weight),
             None => {}
         }
         RequestRet::Done
@@ -123,6 +124,34 @@ impl Member {
     }
 }
 
+impl Part for Member {
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+}
+
+impl Observer for Member {
+    fn opinion(&self, member: NodeId) -> Option<u64> {
+        match self.protocol.as_ref()? {
+            Protocol::Direct(direct) if member == self.id => Some(direct.weight),
+            Protocol::Direct(direct) => direct.opinion(member),
+            Protocol::Gossip(gossip) => gossip.opinion(member),
+        }
+    }
+
+    fn true_weight(peer: NodeId, group: &dyn GroupView<Member>) -> Option<u64> {
+        group.part(peer)?.opinion(peer)
+    }
+}
+
+impl Embeds<Member> for Detection {
+    stormglass_kit::embed!(Member: identity, identity);
+
+    fn part_of(node: &Member) -> Option<&Member> {
+        Some(node)
+    }
+}
+
 impl Node<Detection> for Member {
     fn on_start(&mut self, cx: &mut Context<'_, Detection>) {
         self.boot(cx);
@@ -130,37 +159,37 @@ impl Node<Detection> for Member {
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Detection>) {
         cx.work(cost::MESSAGE);
-        let Some(watcher) = &mut self.watcher else { return };
-        match (message, watcher, from) {
+        let Some(protocol) = &mut self.protocol else { return };
+        match (message, protocol, from) {
             (Message::Request(id, op), ..) => self.on_request(from, id, op, cx),
             (Message::Forwarded { client, id, work }, ..) => cx.set_timer(Timer::Done(client, id), work),
-            (Message::Heartbeat { stamp, weight }, Watcher::Direct(direct), Address::Node(peer)) => {
+            (Message::Heartbeat { stamp, weight }, Protocol::Direct(direct), Address::Node(peer)) => {
                 cx.emit(Event::Heard { peer, stamp });
                 direct.on_heartbeat(peer, stamp, weight, cx);
             }
-            (Message::Probe(stamp), Watcher::Direct(direct), _) => {
+            (Message::Probe(stamp), Protocol::Direct(direct), _) => {
                 cx.send(from, Message::Heartbeat { stamp, weight: direct.weight });
             }
-            (Message::Ping(probe, list), Watcher::Gossip(gossip), _) => {
+            (Message::Ping(probe, list), Protocol::Gossip(gossip), _) => {
                 gossip.on_ping(from, probe, &list, cx);
             }
-            (Message::Ack(probe, list), Watcher::Gossip(gossip), _) => gossip.on_ack(probe, &list, cx),
+            (Message::Ack(probe, list), Protocol::Gossip(gossip), _) => gossip.on_ack(probe, &list, cx),
             _ => {}
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, Detection>) {
-        match (timer, &mut self.watcher) {
+        match (timer, &mut self.protocol) {
             (Timer::Disk, _) => self.boot(cx),
-            (Timer::Round, Some(watcher)) => {
+            (Timer::Round, Some(protocol)) => {
                 cx.emit(Event::Round);
                 cx.set_timer(Timer::Round, self.system.settings.period);
-                match watcher {
-                    Watcher::Direct(direct) => direct.on_round(cx),
-                    Watcher::Gossip(gossip) => gossip.on_round(cx),
+                match protocol {
+                    Protocol::Direct(direct) => direct.on_round(cx),
+                    Protocol::Gossip(gossip) => gossip.on_round(cx),
                 }
             }
-            (Timer::Relay, Some(Watcher::Gossip(gossip))) => gossip.ask_relays(cx),
+            (Timer::Relay, Some(Protocol::Gossip(gossip))) => gossip.ask_relays(cx),
             (Timer::Done(client, id), _) => {
                 cx.send(client, Message::Response(id, RequestRet::Served(self.id)));
             }
@@ -176,7 +205,7 @@ impl Node<Detection> for Member {
     }
 
     fn role(&self) -> Role {
-        match (&self.counters, &self.watcher) {
+        match (&self.counters, &self.protocol) {
             (Boot::Unreadable, _) => Role::STOPPED,
             (_, None) => STARTING,
             (_, Some(_)) => Role::MEMBER,

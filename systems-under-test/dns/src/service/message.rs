@@ -49,8 +49,9 @@ pub(crate) enum Timer {
     Deadline,
 }
 
+/// Other crates cannot name this type.
 #[derive(Clone, Serialize)]
-pub(crate) enum Event {
+pub enum Event {
     Zone(raft::Event),
     /// An enactor has found a plan that is newer than the active one.
     Preparing(Version),

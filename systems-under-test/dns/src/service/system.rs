@@ -76,7 +76,11 @@ impl System for Dns {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        conditions::ALL.to_vec()
+        [conditions::ALL, &Raft::<Zone>::conditions(&self.settings.raft)].concat()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        Raft::<Zone>::buggify_points(&self.settings.raft)
     }
 
     fn roles() -> &'static [Role] {
@@ -110,4 +114,16 @@ impl Embeds<Raft<Zone>> for Dns {
         let Command::Leader(command) = command else { return None };
         Some(Event::Executed { index, command })
     }
+}
+
+impl Embeds<Zone> for Dns {
+    stormglass_kit::embed!(Zone: Message::Dns, no_timer);
+
+    fn part_of(node: &DnsNode) -> Option<&Zone> {
+        node.authority.as_ref()?.zone.machine()
+    }
+}
+
+const fn no_timer(timer: std::convert::Infallible) -> Timer {
+    match timer {}
 }

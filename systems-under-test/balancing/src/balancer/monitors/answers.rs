@@ -1,14 +1,12 @@
 //! A balancer names the server that has really served the client's request.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::violation;
-use crate::balancer::{Balancing, Event, RequestId};
+use crate::balancer::{Event, Member, RequestId};
 
 /// Tracks which servers have served the latest request of each client. Clients do not wait for earlier ones.
 #[derive(Clone, Default)]
@@ -17,7 +15,7 @@ pub(super) struct ServedAsTold {
     judged: u64,
 }
 
-impl Monitor<Balancing> for ServedAsTold {
+impl<N: Member> PartMonitor<N> for ServedAsTold {
     fn name(&self) -> &'static str {
         "served-as-told"
     }
@@ -26,7 +24,7 @@ impl Monitor<Balancing> for ServedAsTold {
         "the server named in the reply has served that client's request"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Finished { request: RequestId { client, sequence }, .. } => {
                 let (latest, servers) = self.latest.entry(client).or_default();
@@ -45,7 +43,7 @@ impl Monitor<Balancing> for ServedAsTold {
                     let summary = format!(
                         "{node} told {client} that {by} had served request {sequence}, but {by} had not"
                     );
-                    return violation(self.name(), at, by, summary);
+                    return violation("served-as-told", at, by, summary);
                 }
             }
             _ => {}

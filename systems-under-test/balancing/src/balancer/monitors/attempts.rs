@@ -1,14 +1,12 @@
 //! The three limits on retries: their number for each request, the budget, and the deadline.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{Dispatch, violation, with_drift};
-use crate::balancer::{AttemptId, Balancing, Event};
+use crate::balancer::{AttemptId, Event, Member};
 
 /// Counts the retries of each request.
 #[derive(Clone, Default)]
@@ -17,7 +15,7 @@ pub(super) struct AttemptLimit {
     judged: u64,
 }
 
-impl Monitor<Balancing> for AttemptLimit {
+impl<N: Member> PartMonitor<N> for AttemptLimit {
     fn name(&self) -> &'static str {
         "attempts"
     }
@@ -26,8 +24,8 @@ impl Monitor<Balancing> for AttemptLimit {
         "a balancer retries a request at most `retries` times"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         if !sent.is_retry {
             return Verdict::Ok;
         }
@@ -37,9 +35,8 @@ impl Monitor<Balancing> for AttemptLimit {
         if *retries <= limit {
             return Verdict::Ok;
         }
-        let client = sent.attempt.call.request.id.client;
-        let summary = format!("{node} retried a request of {client} {retries} times; the limit is {limit}");
-        violation(self.name(), at, node, summary)
+        let summary = format!("{node} retried a request {retries} times; the limit is {limit}");
+        violation("attempts", at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -55,7 +52,7 @@ pub(super) struct WithinBudget {
     judged: u64,
 }
 
-impl Monitor<Balancing> for WithinBudget {
+impl<N: Member> PartMonitor<N> for WithinBudget {
     fn name(&self) -> &'static str {
         "retry-budget"
     }
@@ -64,11 +61,11 @@ impl Monitor<Balancing> for WithinBudget {
         "in any period, a balancer sends at most `burst` retries, plus `ratio` for each request"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         if matches!(event, Event::Started) {
             self.periods.remove(&node);
         }
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(budget) = sent.settings().retry_budget else { return Verdict::Ok };
         let (since, requests, retries) = self.periods.entry(node).or_insert((at, 0, 0));
         if *retries <= budget.ratio.of(*requests) {
@@ -84,7 +81,7 @@ impl Monitor<Balancing> for WithinBudget {
         let summary = format!(
             "{node} sent {retries} retries and {requests} new requests since {since}; its budget allows {allowed} retries"
         );
-        violation(self.name(), at, node, summary)
+        violation("retry-budget", at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -99,7 +96,7 @@ pub(super) struct WithinDeadline {
     judged: u64,
 }
 
-impl Monitor<Balancing> for WithinDeadline {
+impl<N: Member> PartMonitor<N> for WithinDeadline {
     fn name(&self) -> &'static str {
         "deadlines"
     }
@@ -108,8 +105,8 @@ impl Monitor<Balancing> for WithinDeadline {
         "no attempt gets more time than its client has left"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(within) = sent.attempt.call.within else { return Verdict::Ok };
         let spent = at.since(*of_request(&mut self.arrivals, node, &sent, at));
         let (to, patience) = (sent.attempt.to, sent.attempt.patience);
@@ -123,7 +120,7 @@ impl Monitor<Balancing> for WithinDeadline {
             spent.rounded(),
             within.rounded()
         );
-        violation(self.name(), at, node, summary)
+        violation("deadlines", at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -135,7 +132,12 @@ impl Monitor<Balancing> for WithinDeadline {
 type ByRequest<T> = SortedMap<NodeId, SortedMap<AttemptId, T>>;
 
 /// The value for the request of an attempt. Forgets requests that are older than all those in flight.
-fn of_request<'m, T>(values: &'m mut ByRequest<T>, node: NodeId, sent: &Dispatch<'_>, new: T) -> &'m mut T {
+fn of_request<'m, T>(
+    values: &'m mut ByRequest<T>,
+    node: NodeId,
+    sent: &Dispatch<'_, impl Sized>,
+    new: T,
+) -> &'m mut T {
     let oldest = sent.balancer.in_flight.values().map(|attempt| attempt.call.first).min();
     let values = values.entry(node).or_default();
     values.retain(|&first, _| Some(first) >= oldest);

@@ -1,14 +1,12 @@
 //! Circuit breakers change their state exactly when the results of attempts require it, and block requests while open.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, violation, with_drift};
-use crate::balancer::{AttemptId, Balancing, BreakerSettings, Event, Settings};
+use crate::balancer::{AttemptId, BreakerSettings, Event, Member, Settings};
 
 /// Derives the state of each breaker from the results of attempts.
 #[derive(Clone)]
@@ -38,7 +36,7 @@ impl BreakerRules {
     }
 }
 
-impl Monitor<Balancing> for BreakerRules {
+impl<N: Member> PartMonitor<N> for BreakerRules {
     fn name(&self) -> &'static str {
         "breakers"
     }
@@ -47,9 +45,9 @@ impl Monitor<Balancing> for BreakerRules {
         "a breaker opens after failures in a row unless too many are open, blocks its server, and closes only after one successful trial"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let Some(settings) = &self.settings else { return Verdict::Ok };
-        let Some(balancer) = balancer(world, node) else { return Verdict::Ok };
+        let Some(balancer) = balancer(fleet, node) else { return Verdict::Ok };
         let expected = self.balancers.entry(node).or_default();
         let limit = settings.limit(balancer.pool.size());
         let latest = balancer.in_flight.last_key_value().map(|(&id, _)| id);
@@ -64,10 +62,10 @@ impl Monitor<Balancing> for BreakerRules {
         });
         self.judged += u64::from(mistake.is_some() || matches!(event, Event::AttemptEnded { .. }));
         let Some((server, what)) = mistake else { return Verdict::Ok };
-        violation(self.name(), at, server, format!("{node} {what}"))
+        violation("breakers", at, server, format!("{node} {what}"))
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
         self.balancers.remove(&node);
         Verdict::Ok
     }

@@ -4,16 +4,13 @@
 //! must have been left out, or panic mode have lasted, for several times the readmission bound.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{ByPair, balancers, servers, violation};
 use crate::balancer::candidates::weight_in;
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 /// The allowed multiple of the readmission bound.
 const TIMES: u64 = 4;
@@ -73,7 +70,7 @@ impl AllChosenAgain {
     }
 }
 
-impl Monitor<Balancing> for AllChosenAgain {
+impl<N: Member> PartMonitor<N> for AllChosenAgain {
     fn name(&self) -> &'static str {
         "all-chosen-again"
     }
@@ -82,12 +79,10 @@ impl Monitor<Balancing> for AllChosenAgain {
         "after all faults are over, every balancer uses every available server, without panic mode"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::Started => {
                 self.booted.insert(node, at);
-                self.chosen.remove(&node);
-                self.panics.remove(&node);
                 self.changed.insert(node, at);
             }
             Event::Draining(_) => _ = self.changed.insert(node, at),
@@ -97,10 +92,10 @@ impl Monitor<Balancing> for AllChosenAgain {
         Verdict::Ok
     }
 
-    fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
+    fn on_end(&mut self, at: Time, fleet: &dyn GroupView<N>) -> Verdict {
         let accepting: Vec<NodeId> =
-            servers(world).filter(|(_, server)| !server.reporter.draining).map(|(id, _)| id).collect();
-        for (node, _) in balancers(world) {
+            servers(fleet).filter(|(_, server)| !server.draining).map(|(id, _)| id).collect();
+        for (node, _) in balancers(fleet) {
             if let Some(&since) = self.panics.get(&node).filter(|_| !accepting.is_empty()) {
                 let lasted = at.since(since.max(self.latest_change()));
                 if lasted > self.bound {
@@ -109,10 +104,10 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has ignored health for {}, although all faults are over",
                         lasted.rounded()
                     );
-                    return violation(self.name(), at, node, summary).after_settling(
+                    return violation("all-chosen-again", at, node, summary).after_settling(
                         at,
                         self.bound,
-                        &world.faults(),
+                        &fleet.faults(),
                     );
                 }
             }
@@ -124,14 +119,20 @@ impl Monitor<Balancing> for AllChosenAgain {
                         "{node} has left out {server} for {}, although all faults are over",
                         absent.rounded()
                     );
-                    return violation(self.name(), at, server, summary).after_settling(
+                    return violation("all-chosen-again", at, server, summary).after_settling(
                         at,
                         self.bound,
-                        &world.faults(),
+                        &fleet.faults(),
                     );
                 }
             }
         }
+        Verdict::Ok
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
+        self.chosen.remove(&node);
+        self.panics.remove(&node);
         Verdict::Ok
     }
 

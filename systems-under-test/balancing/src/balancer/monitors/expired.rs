@@ -1,14 +1,12 @@
 //! No server serves an expired request: one that waited in the queue for longer than its balancer waits.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::violation;
 use crate::balancer::settings::{Deadlines, Settings};
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Checks how long each request has waited in the queue.
 #[derive(Clone)]
@@ -23,7 +21,7 @@ impl NoExpiredWork {
     }
 }
 
-impl Monitor<Balancing> for NoExpiredWork {
+impl<N: Member> PartMonitor<N> for NoExpiredWork {
     fn name(&self) -> &'static str {
         "no-expired-work"
     }
@@ -32,7 +30,7 @@ impl Monitor<Balancing> for NoExpiredWork {
         "no server starts to serve a request after its balancer has stopped waiting"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Served { waited, patience } if self.deadlines != Deadlines::None => {
                 self.judged += 1;
@@ -44,7 +42,7 @@ impl Monitor<Balancing> for NoExpiredWork {
                     waited.rounded(),
                     patience.rounded()
                 );
-                violation(self.name(), at, node, summary)
+                violation("no-expired-work", at, node, summary)
             }
             _ => Verdict::Ok,
         }

@@ -1,15 +1,13 @@
 //! Consistent hashing: loads are bounded, and keys move only for a reason. Neither check knows the ring.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{Dispatch, violation};
 use crate::balancer::policy::Chooser;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Compares each choice with the bound.
 #[derive(Clone, Default)]
@@ -17,7 +15,7 @@ pub(super) struct BoundedLoad {
     judged: u64,
 }
 
-impl Monitor<Balancing> for BoundedLoad {
+impl<N: Member> PartMonitor<N> for BoundedLoad {
     fn name(&self) -> &'static str {
         "bounded-load"
     }
@@ -26,8 +24,8 @@ impl Monitor<Balancing> for BoundedLoad {
         "consistent hashing: a server that has its share of the load, times the balance factor, is not chosen"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(with_room) = servers_with_room(&sent) else { return Verdict::Ok };
         self.judged += 1;
         let (to, all) = (sent.attempt.to, &sent.balancer.in_flight);
@@ -40,7 +38,7 @@ impl Monitor<Balancing> for BoundedLoad {
             all.len(),
             sent.settings().hash_balance_factor
         );
-        violation(self.name(), at, to, summary)
+        violation("bounded-load", at, to, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -56,7 +54,7 @@ pub(super) struct Affinity {
     judged: u64,
 }
 
-impl Monitor<Balancing> for Affinity {
+impl<N: Member> PartMonitor<N> for Affinity {
     fn name(&self) -> &'static str {
         "affinity"
     }
@@ -65,8 +63,8 @@ impl Monitor<Balancing> for Affinity {
         "consistent hashing: a key never moves between two servers that were both available and had room both times"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(with_room) = servers_with_room(&sent) else { return Verdict::Ok };
         let (key, to) = (sent.attempt.call.key, sent.attempt.to);
         let previous =
@@ -79,7 +77,7 @@ impl Monitor<Balancing> for Affinity {
             let summary = format!(
                 "{node} sent key {key} to {to} after {by} had sent it to {before}, although both servers had room both times"
             );
-            return violation(self.name(), at, to, summary);
+            return violation("affinity", at, to, summary);
         }
         self.previous.insert(key, (node, to, with_room));
         Verdict::Ok
@@ -91,7 +89,7 @@ impl Monitor<Balancing> for Affinity {
 }
 
 /// The candidates that were below their bound. `None` unless consistent hashing has made this choice.
-fn servers_with_room(sent: &Dispatch<'_>) -> Option<Vec<NodeId>> {
+fn servers_with_room(sent: &Dispatch<'_, impl Sized>) -> Option<Vec<NodeId>> {
     if sent.is_retry || !matches!(sent.balancer.pool.chooser, Chooser::ConsistentHash(_)) {
         return None;
     }

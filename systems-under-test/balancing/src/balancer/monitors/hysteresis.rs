@@ -2,15 +2,12 @@
 //! successful ones.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{ByPair, violation};
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 /// Counts equal probe results in a row, by balancer and server.
 #[derive(Clone)]
@@ -28,7 +25,7 @@ impl RiseAndFall {
     }
 }
 
-impl Monitor<Balancing> for RiseAndFall {
+impl<N: Member> PartMonitor<N> for RiseAndFall {
     fn name(&self) -> &'static str {
         "rise-and-fall"
     }
@@ -37,7 +34,7 @@ impl Monitor<Balancing> for RiseAndFall {
         "a server is taken down only after `fall` failed probes in a row, and brought up only after `rise` successful ones"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Started => _ = self.streaks.remove(&node),
             Event::Probed { server, answered } => {
@@ -60,7 +57,7 @@ impl Monitor<Balancing> for RiseAndFall {
                     let summary = format!(
                         "{node} considered {server} {word} after {seen} {kind} probes in a row; {needed} are needed"
                     );
-                    return violation(self.name(), at, server, summary);
+                    return violation("rise-and-fall", at, server, summary);
                 }
             }
             _ => {}

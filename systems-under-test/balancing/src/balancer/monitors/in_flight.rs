@@ -1,15 +1,12 @@
 //! The counters of requests in flight are exact, and return to zero when there are no more requests.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{Dispatch, balancers, violation};
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 /// Compares the counters with the attempts in flight.
 #[derive(Clone)]
@@ -31,7 +28,7 @@ impl InFlightCounters {
     }
 }
 
-impl Monitor<Balancing> for InFlightCounters {
+impl<N: Member> PartMonitor<N> for InFlightCounters {
     fn name(&self) -> &'static str {
         "in-flight"
     }
@@ -40,8 +37,8 @@ impl Monitor<Balancing> for InFlightCounters {
         "the counters of requests in flight are exact, and return to zero when there are no more requests"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(Dispatch { balancer, .. }) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(Dispatch { balancer, .. }) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         self.sent.insert(node, at);
         let (counted, in_flight) = (balancer.pool.loads.total_in_flight(), balancer.in_flight.len() as u64);
         self.judged += 1;
@@ -49,21 +46,21 @@ impl Monitor<Balancing> for InFlightCounters {
             return Verdict::Ok;
         }
         let summary = format!("{node} counts {counted} requests in flight, but there are {in_flight}");
-        violation(self.name(), at, node, summary)
+        violation("in-flight", at, node, summary)
     }
 
-    fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
-        for (node, balancer) in balancers(world) {
+    fn on_end(&mut self, at: Time, fleet: &dyn GroupView<N>) -> Verdict {
+        for (node, balancer) in balancers(fleet) {
             let counted = balancer.pool.loads.total_in_flight();
             let quiet = self.sent.get(&node).is_none_or(|&sent| at.since(sent) > self.quiet);
             self.judged += u64::from(quiet);
             if counted > 0 && quiet {
                 let summary =
                     format!("{node} still counts {counted} requests in flight, although there are none");
-                return violation(self.name(), at, node, summary).after_settling(
+                return violation("in-flight", at, node, summary).after_settling(
                     at,
                     self.quiet,
-                    &world.faults(),
+                    &fleet.faults(),
                 );
             }
         }

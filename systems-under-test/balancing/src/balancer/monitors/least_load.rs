@@ -1,15 +1,13 @@
 //! The policies that look at load choose servers that have less of it.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{ByPair, Dispatch, violated, violation};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::policy::Chooser;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Compares each choice with the attempts in flight.
 #[derive(Clone, Default)]
@@ -17,7 +15,7 @@ pub(super) struct LeastOutstanding {
     judged: u64,
 }
 
-impl Monitor<Balancing> for LeastOutstanding {
+impl<N: Member> PartMonitor<N> for LeastOutstanding {
     fn name(&self) -> &'static str {
         "least-outstanding"
     }
@@ -26,8 +24,8 @@ impl Monitor<Balancing> for LeastOutstanding {
         "least outstanding: no candidate has fewer attempts in flight for its weight than the chosen one"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         if sent.is_retry || !matches!(sent.balancer.pool.chooser, Chooser::LeastOutstanding) {
             return Verdict::Ok;
         }
@@ -41,7 +39,7 @@ impl Monitor<Balancing> for LeastOutstanding {
         let summary = format!(
             "{node} chose {to} with {load} in flight and weight {weight}, but {other} had {its_load} and weight {its_weight}"
         );
-        violation(self.name(), at, to, summary)
+        violation("least-outstanding", at, to, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -57,7 +55,7 @@ pub(super) struct TwoChoices {
     judged: u64,
 }
 
-impl Monitor<Balancing> for TwoChoices {
+impl<N: Member> PartMonitor<N> for TwoChoices {
     fn name(&self) -> &'static str {
         "two-choices"
     }
@@ -66,8 +64,8 @@ impl Monitor<Balancing> for TwoChoices {
         "two choices: the single worst server, by recent load reports and the requests sent since, is never chosen"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let (pool, to) = (&sent.balancer.pool, sent.attempt.to);
         if !matches!(pool.chooser, Chooser::TwoChoices) {
             return Verdict::Ok;

@@ -1,16 +1,12 @@
 //! Panic mode: a balancer ignores health exactly while too few servers are healthy, and then refuses no request.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::random::Ratio;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{violated, violation};
 use crate::balancer::candidates::too_few;
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 /// Compares the mode of each balancer with the number of healthy servers.
 #[derive(Clone)]
@@ -25,7 +21,7 @@ impl Panic {
     }
 }
 
-impl Monitor<Balancing> for Panic {
+impl<N: Member> PartMonitor<N> for Panic {
     fn name(&self) -> &'static str {
         "panic-mode"
     }
@@ -34,7 +30,7 @@ impl Monitor<Balancing> for Panic {
         "a balancer ignores health if and only if fewer servers than the panic threshold are healthy"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         let &Event::CandidatesChanged { accepting, healthy, panic, .. } = event else { return Verdict::Ok };
         self.judged += 1;
         if panic == too_few(self.threshold, healthy, accepting) {
@@ -45,7 +41,7 @@ impl Monitor<Balancing> for Panic {
             "{node} {does} with {healthy} of {accepting} servers healthy; the threshold is {}",
             self.threshold
         );
-        violation(self.name(), at, node, summary)
+        violation("panic-mode", at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -59,7 +55,7 @@ pub(super) struct ServerToChoose {
     judged: u64,
 }
 
-impl Monitor<Balancing> for ServerToChoose {
+impl<N: Member> PartMonitor<N> for ServerToChoose {
     fn name(&self) -> &'static str {
         "servers-available"
     }
@@ -68,14 +64,14 @@ impl Monitor<Balancing> for ServerToChoose {
         "no request is refused because all servers seem dead: the balancer tries one anyway"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         self.judged += u64::from(matches!(event, Event::Sent { .. } | Event::NoServerToChoose));
         if *event != Event::NoServerToChoose {
             return Verdict::Ok;
         }
-        let up = super::servers(world).map(|(server, _)| format!("{server} was up")).collect();
+        let up = super::servers(fleet).map(|(server, _)| format!("{server} was up")).collect();
         violated(
-            self.name(),
+            "servers-available",
             at,
             node.to_string(),
             format!("{node} refused a request without trying any server"),

@@ -1,15 +1,12 @@
 //! Load reports: an older report never replaces a newer one, and in the end the balancers know the latest ones.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, balancers, servers, violation};
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 /// How many of a server's latest reports may still be in flight.
 const MAX_IN_FLIGHT: u64 = 10;
@@ -22,7 +19,7 @@ pub(super) struct InOrder {
     judged: u64,
 }
 
-impl Monitor<Balancing> for InOrder {
+impl<N: Member> PartMonitor<N> for InOrder {
     fn name(&self) -> &'static str {
         "reports-in-order"
     }
@@ -31,11 +28,11 @@ impl Monitor<Balancing> for InOrder {
         "a balancer never replaces a server's load report with an older one"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::Started => _ = self.latest.remove(&node),
             Event::Sent { .. } => {
-                let Some(balancer) = balancer(world, node) else { return Verdict::Ok };
+                let Some(balancer) = balancer(fleet, node) else { return Verdict::Ok };
                 let latest = self.latest.entry(node).or_insert_with(|| vec![(0, 0); balancer.pool.size()]);
                 for ((&server, load), latest) in balancer.pool.loads.all().iter().zip(latest) {
                     let Some(report) = &load.report else { continue };
@@ -46,7 +43,7 @@ impl Monitor<Balancing> for InOrder {
                             "{node} uses report {} of {server}, although it had report {}",
                             now.1, latest.1
                         );
-                        return violation(self.name(), at, server, summary);
+                        return violation("reports-in-order", at, server, summary);
                     }
                     *latest = now;
                 }
@@ -78,7 +75,7 @@ impl LatestKnown {
     }
 }
 
-impl Monitor<Balancing> for LatestKnown {
+impl<N: Member> PartMonitor<N> for LatestKnown {
     fn name(&self) -> &'static str {
         "reports-heard"
     }
@@ -87,26 +84,26 @@ impl Monitor<Balancing> for LatestKnown {
         "after all faults are over, every balancer knows a recent load report of every server"
     }
 
-    fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn GroupView<N>) -> Verdict {
         Verdict::Ok
     }
 
-    fn on_end(&mut self, at: Time, world: &dyn View<Balancing>) -> Verdict {
-        for (node, balancer) in balancers(world) {
-            self.cases.excused += balancer.pool.size().saturating_sub(servers(world).count()) as u64;
-            for (id, server) in servers(world) {
+    fn on_end(&mut self, at: Time, fleet: &dyn GroupView<N>) -> Verdict {
+        for (node, balancer) in balancers(fleet) {
+            self.cases.excused += balancer.pool.size().saturating_sub(servers(fleet).count()) as u64;
+            for (id, server) in servers(fleet) {
                 self.cases.judged += 1;
-                let (boot, sent) = server.reporter.reported();
+                let (boot, sent) = server.reported();
                 let known = balancer.pool.loads.report(id);
                 let known = known.filter(|report| report.boot == boot).map_or(0, |report| report.sequence);
                 if sent > known + MAX_IN_FLIGHT {
                     let summary = format!(
                         "{node} knows load report {known} of the current incarnation of {id}, which has sent {sent}"
                     );
-                    return violation(self.name(), at, id, summary).after_settling(
+                    return violation("reports-heard", at, id, summary).after_settling(
                         at,
                         self.in_flight,
-                        &world.faults(),
+                        &fleet.faults(),
                     );
                 }
             }

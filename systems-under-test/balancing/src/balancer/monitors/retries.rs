@@ -1,14 +1,12 @@
 //! A retry goes to another server, if there is one.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::violation;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Tracks how many servers each balancer can choose from, and checks each retry.
 #[derive(Clone, Default)]
@@ -17,7 +15,7 @@ pub(super) struct RetryElsewhere {
     judged: u64,
 }
 
-impl Monitor<Balancing> for RetryElsewhere {
+impl<N: Member> PartMonitor<N> for RetryElsewhere {
     fn name(&self) -> &'static str {
         "retry-elsewhere"
     }
@@ -26,9 +24,8 @@ impl Monitor<Balancing> for RetryElsewhere {
         "a retry goes to another server than the first attempt, if there is one"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
-            Event::Started => _ = self.choices.remove(&node),
             Event::CandidatesChanged { ref servers, .. } => _ = self.choices.insert(node, servers.len()),
             Event::Sent { to, after: Some(failed) } => {
                 let choices = self.choices.get(&node).copied().unwrap_or_default();
@@ -37,11 +34,16 @@ impl Monitor<Balancing> for RetryElsewhere {
                     let summary = format!(
                         "{node} sent a request to {to} again, although it could choose between {choices} servers"
                     );
-                    return violation(self.name(), at, to, summary);
+                    return violation("retry-elsewhere", at, to, summary);
                 }
             }
             _ => {}
         }
+        Verdict::Ok
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
+        self.choices.remove(&node);
         Verdict::Ok
     }
 

@@ -1,13 +1,11 @@
 //! Load sharing adds no work: requests do not circulate, multiply or outlive their deadline.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, violation};
-use crate::balancer::{Balancing, Event, FleetNode, Settings};
+use crate::balancer::{Event, FleetNode, Settings};
 
 /// Checks each move of a request against the attempt that its balancer has sent.
 #[derive(Clone)]
@@ -22,7 +20,7 @@ impl Moves {
     }
 }
 
-impl Monitor<Balancing> for Moves {
+impl PartMonitor<FleetNode> for Moves {
     fn name(&self) -> &'static str {
         "sharing"
     }
@@ -31,15 +29,21 @@ impl Monitor<Balancing> for Moves {
         "a request moves at most once, leaves its queue and keeps its deadline; a draining server asks for none"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let server = || world.node(node).and_then(FleetNode::server);
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        fleet: &dyn GroupView<FleetNode>,
+    ) -> Verdict {
+        let server = || fleet.part(node).and_then(FleetNode::server);
         self.judged += u64::from(matches!(event, Event::AskedForWork { .. } | Event::Moved { .. }));
         let summary = match *event {
             Event::AskedForWork { peer } if server().is_some_and(|server| server.reporter.draining) => {
                 format!("{node} asked {peer} for work while it was draining")
             }
             Event::Moved { job, to, balancer: sender, attempt, waited, patience } => {
-                let sent = balancer(world, sender).and_then(|sender| sender.in_flight.get(&attempt));
+                let sent = balancer(fleet, sender).and_then(|sender| sender.in_flight.get(&attempt));
                 let (first, allowed) = sent.map_or((node, self.timeout), |sent| (sent.to, sent.patience));
                 let kept = server()
                     .is_some_and(|server| server.queue.queued.iter().any(|one| one.job.number == job));

@@ -1,13 +1,11 @@
 //! Balancers and servers refuse new requests exactly while they are at their limits.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, violation};
-use crate::balancer::{Balancing, Event, Limit, Settings};
+use crate::balancer::{Event, Limit, Member, Settings};
 
 /// Compares each admission and refusal with the limits.
 #[derive(Clone)]
@@ -25,7 +23,7 @@ impl Shedding {
     }
 }
 
-impl Monitor<Balancing> for Shedding {
+impl<N: Member> PartMonitor<N> for Shedding {
     fn name(&self) -> &'static str {
         "shedding"
     }
@@ -34,9 +32,9 @@ impl Monitor<Balancing> for Shedding {
         "new requests are refused exactly while a queue is too long or too slow, or a balancer has too many in flight"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
-        let in_flight = || balancer(world, node).map(|balancer| balancer.in_flight.len());
-        let queued = || Some(world.node(node)?.server()?.queue.queued.len());
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        let in_flight = || balancer(fleet, node).map(|balancer| balancer.in_flight.len());
+        let queued = || fleet.part(node)?.queued();
         let max = self.in_flight;
         self.judged += u64::from(match event {
             Event::Queued { .. }
@@ -72,7 +70,7 @@ impl Monitor<Balancing> for Shedding {
             }
             _ => return Verdict::Ok,
         };
-        violation(self.name(), at, node, summary)
+        violation("shedding", at, node, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -8,14 +8,12 @@
 //! follows the keys, and promises no share.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{ByPair, balancer, violated};
 use crate::balancer::policy::Chooser;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Counts how often each server was skipped.
 #[derive(Clone, Default)]
@@ -47,11 +45,11 @@ fn max_skips(chooser: &Chooser, skips: &Skips, servers: u64) -> u64 {
 }
 
 impl Starvation {
-    fn sent(&mut self, at: Time, node: NodeId, to: NodeId, world: &dyn View<Balancing>) -> Verdict {
-        let Some((balancer, skips)) = balancer(world, node).zip(self.skips.get_mut(&node)) else {
+    fn sent<N: Member>(&mut self, at: Time, node: NodeId, to: NodeId, fleet: &dyn GroupView<N>) -> Verdict {
+        let Some((balancer, skips)) = balancer(fleet, node).zip(self.skips.get_mut(&node)) else {
             return Verdict::Ok;
         };
-        let (pool, nodes) = (&balancer.pool, world.cluster().nodes().len() as u64);
+        let (pool, nodes) = (&balancer.pool, fleet.nodes().len() as u64);
         let candidates = &pool.candidates.servers;
         self.judged += u64::from(candidates.len() > 1 && !matches!(pool.chooser, Chooser::ConsistentHash(_)));
         let sum = candidates.iter().map(|&(_, weight)| weight).sum();
@@ -84,7 +82,7 @@ impl Starvation {
     }
 }
 
-impl Monitor<Balancing> for Starvation {
+impl<N: Member> PartMonitor<N> for Starvation {
     fn name(&self) -> &'static str {
         "starvation"
     }
@@ -93,9 +91,8 @@ impl Monitor<Balancing> for Starvation {
         "no available server is skipped for long, also while servers and weights change"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
-            Event::Started => _ = self.skips.remove(&node),
             Event::CandidatesChanged { servers, .. } => {
                 let skips = self.skips.entry(node).or_default();
                 *skips = servers
@@ -103,9 +100,14 @@ impl Monitor<Balancing> for Starvation {
                     .map(|&(server, _)| (server, skips.get(&server).copied().flatten()))
                     .collect();
             }
-            &Event::Sent { to, after: None } => return self.sent(at, node, to, world),
+            &Event::Sent { to, after: None } => return self.sent(at, node, to, fleet),
             _ => {}
         }
+        Verdict::Ok
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
+        self.skips.remove(&node);
         Verdict::Ok
     }
 

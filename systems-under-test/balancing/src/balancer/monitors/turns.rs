@@ -1,16 +1,14 @@
 //! Round robin: between two turns of one server, every server that was available all the time has had a turn.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, violation};
 use crate::balancer::candidates::weight_in;
 use crate::balancer::policy::Chooser;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member};
 
 /// Counts the turns of each balancer.
 #[derive(Clone, Default)]
@@ -48,7 +46,7 @@ impl Round {
     }
 }
 
-impl Monitor<Balancing> for Turns {
+impl<N: Member> PartMonitor<N> for Turns {
     fn name(&self) -> &'static str {
         "turns"
     }
@@ -57,23 +55,27 @@ impl Monitor<Balancing> for Turns {
         "round robin: between two turns of one server, every server that was available all the time has a turn"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
-            Event::Started => _ = self.rounds.remove(&node),
             Event::CandidatesChanged { servers, .. } => self.rounds.entry(node).or_default().changed(servers),
             &Event::Sent { to, after: None }
-                if balancer(world, node)
+                if balancer(fleet, node)
                     .is_some_and(|balancer| matches!(balancer.pool.chooser, Chooser::RoundRobin { .. })) =>
             {
                 let round = self.rounds.entry(node).or_default();
                 self.judged += u64::from(round.servers.get(&to).is_some_and(|(_, last)| last.is_some()));
                 if let Some(skipped) = round.turn(to) {
                     let summary = format!("{node} gave {to} two turns and skipped {skipped} in between");
-                    return violation(self.name(), at, skipped, summary);
+                    return violation("turns", at, skipped, summary);
                 }
             }
             _ => {}
         }
+        Verdict::Ok
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
+        self.rounds.remove(&node);
         Verdict::Ok
     }
 

@@ -2,15 +2,12 @@
 //! exception, because it ignores health on purpose.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::{SortedMap, SortedSet};
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{balancer, violation, with_drift};
-use crate::balancer::settings::Settings;
-use crate::balancer::{Balancing, Event};
+use crate::balancer::{Event, Member, Settings};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reason {
@@ -49,11 +46,18 @@ impl Unavailable {
     }
 
     /// Counts a request that a balancer sends while one of its servers is unavailable.
-    fn count(&mut self, at: Time, node: NodeId, world: &dyn View<Balancing>) {
-        let Some(balancer) = balancer(world, node) else { return };
+    fn count<N: Member>(&mut self, at: Time, node: NodeId, fleet: &dyn GroupView<N>) {
+        let Some(balancer) = balancer(fleet, node) else { return };
         let servers = self.since.iter().filter(|&(server, _)| balancer.pool.loads.all().contains_key(server));
         if let Some(since) = servers.map(|(_, &since)| since).min() {
             self.cases.count(at.since(since) > self.bound && !self.panics.contains(&node));
+        }
+    }
+
+    fn check(&self) -> &'static str {
+        match self.reason {
+            Reason::Down => "known-dead",
+            Reason::Draining => "drained",
         }
     }
 
@@ -65,12 +69,9 @@ impl Unavailable {
     }
 }
 
-impl Monitor<Balancing> for Unavailable {
+impl<N: Member> PartMonitor<N> for Unavailable {
     fn name(&self) -> &'static str {
-        match self.reason {
-            Reason::Down => "known-dead",
-            Reason::Draining => "drained",
-        }
+        self.check()
     }
 
     fn about(&self) -> &'static str {
@@ -84,15 +85,12 @@ impl Monitor<Balancing> for Unavailable {
         }
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         if matches!(event, Event::Sent { .. }) && !self.since.is_empty() {
-            self.count(at, node, world);
+            self.count(at, node, fleet);
         }
         match *event {
-            Event::Started => {
-                self.since.remove(&node);
-                self.panics.remove(&node);
-            }
+            Event::Started => _ = self.since.remove(&node),
             Event::Draining(true) if self.reason == Reason::Draining => {
                 self.since.entry(node).or_insert(at);
             }
@@ -114,7 +112,7 @@ impl Monitor<Balancing> for Unavailable {
                         at.since(since).rounded(),
                         self.bound.rounded()
                     );
-                    return violation(self.name(), at, to, summary);
+                    return violation(self.check(), at, to, summary);
                 }
             }
             _ => {}
@@ -122,8 +120,9 @@ impl Monitor<Balancing> for Unavailable {
         Verdict::Ok
     }
 
-    fn on_crash(&mut self, at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_crash(&mut self, at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
         self.since.remove(&node);
+        self.panics.remove(&node);
         if self.reason == Reason::Down {
             self.since.insert(node, at);
         }

@@ -1,15 +1,12 @@
 //! The figures that clients cannot see: how busy servers are, and how much of their work is useful.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::Dispatch;
-use crate::balancer::{Balancing, Event, Settings};
+use crate::balancer::{Event, FleetNode, Settings};
 use crate::figures::{over_time, period_of, ratio};
 
 /// A longer gap between attempts is a pause of the workload, and does not count for utilisation.
@@ -52,13 +49,23 @@ impl Usage {
     }
 }
 
-impl Monitor<Balancing> for Usage {
+impl PartMonitor<FleetNode> for Usage {
     /// The figures are the evidence of this check, so they must remain when its violation is minimized.
     fn name(&self) -> &'static str {
         crate::goodput::CHECK
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn about(&self) -> &'static str {
+        "measures how busy servers are, and how much of their work is useful"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        fleet: &dyn GroupView<FleetNode>,
+    ) -> Verdict {
         let counts = period_of(&mut self.periods, at);
         match *event {
             Event::Answered { .. } => counts.answered += 1,
@@ -69,7 +76,7 @@ impl Monitor<Balancing> for Usage {
             }
             _ => {}
         }
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let request = sent.attempt.call.request.id;
         let latest = self.latest.entry(request.client).or_default();
         counts.attempts += 1;

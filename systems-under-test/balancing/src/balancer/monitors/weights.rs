@@ -1,15 +1,13 @@
 //! A new weight takes effect within the detection bound, except in panic mode.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{Dispatch, violation, with_drift};
 use crate::balancer::candidates::weight_in;
-use crate::balancer::{Balancing, Event, FleetNode};
+use crate::balancer::{Event, Member};
 
 /// Tracks the weight of each server, and since when it has it.
 #[derive(Clone, Default)]
@@ -19,7 +17,7 @@ pub(super) struct Weights {
     excused: u64,
 }
 
-impl Monitor<Balancing> for Weights {
+impl<N: Member> PartMonitor<N> for Weights {
     fn name(&self) -> &'static str {
         "weights"
     }
@@ -28,16 +26,16 @@ impl Monitor<Balancing> for Weights {
         "a balancer uses the new weight of a server within the detection bound"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Balancing>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         if matches!(event, Event::Started | Event::Draining(_))
-            && let Some(server) = world.node(node).and_then(FleetNode::server)
+            && let Some(server) = fleet.part(node).and_then(N::reporter)
         {
-            let weight = server.reporter.weight;
+            let weight = server.weight;
             if self.current.get(&node).is_none_or(|&(before, _)| before != weight) {
                 self.current.insert(node, (weight, at));
             }
         }
-        let Some(sent) = Dispatch::of(node, event, world) else { return Verdict::Ok };
+        let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let to = sent.attempt.to;
         let Some((used, &(weight, since))) = weight_in(sent.candidates(), to).zip(self.current.get(&to))
         else {
@@ -55,10 +53,10 @@ impl Monitor<Balancing> for Weights {
             "{node} uses weight {used} for {to}, which has had weight {weight} for {}",
             age.rounded()
         );
-        violation(self.name(), at, to, summary)
+        violation("weights", at, to, summary)
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Balancing>) -> Verdict {
+    fn on_crash(&mut self, _at: Time, node: NodeId, _fleet: &dyn GroupView<N>) -> Verdict {
         self.current.remove(&node);
         Verdict::Ok
     }

@@ -4,10 +4,11 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::{GroupView, PartMonitor};
 
-use super::{opinion, violation};
-use crate::service::Detection;
+use super::{Observer, opinion, peers_of, violation};
 use crate::service::message::Event;
+use crate::service::node::Member;
 use crate::service::settings::Settings;
 
 /// Measures each pair of a crash and an observer that trusted the peer at that moment.
@@ -42,7 +43,7 @@ impl DetectionTime {
     }
 }
 
-impl Monitor<Detection> for DetectionTime {
+impl PartMonitor<Member> for DetectionTime {
     fn name(&self) -> &'static str {
         "detection-time"
     }
@@ -51,7 +52,7 @@ impl Monitor<Detection> for DetectionTime {
         "every observer detects a crash within `detection-at-most`, if the scenario sets it"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Member>) -> Verdict {
         let verdict = self.check(at);
         self.was_late |= !matches!(verdict, Verdict::Ok);
         match *event {
@@ -59,7 +60,7 @@ impl Monitor<Detection> for DetectionTime {
                 self.times.extend(self.undetected.remove(&(node, peer)).map(|crashed| at.since(crashed)));
             }
             Event::Started { .. } => {
-                let due = self.settings.period * self.settings.most_rounds(world.cluster().nodes().len());
+                let due = self.settings.period * self.settings.most_rounds(group.nodes().len());
                 self.undetected.retain(|&(_, peer), crashed| {
                     self.missed += usize::from(peer == node && at.since(*crashed) > due);
                     peer != node
@@ -70,11 +71,9 @@ impl Monitor<Detection> for DetectionTime {
         verdict
     }
 
-    fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<Detection>) -> Verdict {
+    fn on_crash(&mut self, at: Time, node: NodeId, group: &dyn GroupView<Member>) -> Verdict {
         self.undetected.retain(|&(observer, _), _| observer != node);
-        for observer in
-            world.cluster().peers(node).filter(|&observer| opinion(observer, node, world).is_some())
-        {
+        for observer in peers_of(node, group).filter(|&observer| opinion(observer, node, group).is_some()) {
             self.pairs += u64::from(!self.undetected.contains_key(&(observer, node)));
             self.undetected.entry((observer, node)).or_insert(at);
         }
@@ -123,7 +122,7 @@ impl FalseAlarms {
     }
 }
 
-impl Monitor<Detection> for FalseAlarms {
+impl PartMonitor<Member> for FalseAlarms {
     fn name(&self) -> &'static str {
         "false-alarms"
     }
@@ -132,15 +131,14 @@ impl Monitor<Detection> for FalseAlarms {
         "running members are declared failed at most `false-alarms-at-most` times, if the scenario sets it"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Member>) -> Verdict {
         match *event {
             Event::Started { boot } => {
-                let rounds =
-                    if boot == 1 { 0 } else { self.settings.most_rounds(world.cluster().nodes().len()) };
+                let rounds = if boot == 1 { 0 } else { self.settings.most_rounds(group.nodes().len()) };
                 self.running.insert(node, at + self.settings.period * rounds);
             }
             Event::Round => {
-                let Some(observer) = world.node(node) else { return Verdict::Ok };
+                let Some(observer) = group.part(node) else { return Verdict::Ok };
                 for &peer in self.running.keys().filter(|&&peer| peer != node) {
                     self.opinions += 1;
                     self.right += u64::from(observer.opinion(peer).is_some());
@@ -160,7 +158,7 @@ impl Monitor<Detection> for FalseAlarms {
         Verdict::Ok
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
+    fn on_crash(&mut self, _at: Time, node: NodeId, _group: &dyn GroupView<Member>) -> Verdict {
         self.running.remove(&node);
         Verdict::Ok
     }

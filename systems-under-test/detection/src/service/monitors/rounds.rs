@@ -3,9 +3,9 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::{GroupView, PartMonitor};
 
-use super::{opinion, violation};
-use crate::service::Detection;
+use super::{Observer, opinion, peers_of, violation};
 use crate::service::message::{Event, Stamp, Status};
 use crate::service::settings::{Method, Settings};
 
@@ -18,6 +18,8 @@ struct Silence {
     /// The newest heartbeat or incarnation.
     newest: Stamp,
     rounds: u64,
+    /// Whether the observer has declared the peer failed. Its state may be later than its events, and trust the peer again.
+    is_declared: bool,
 }
 
 impl Silences {
@@ -26,21 +28,25 @@ impl Silences {
         &mut self,
         node: NodeId,
         event: &Event,
-        world: &dyn View<Detection>,
+        group: &dyn GroupView<impl Observer>,
     ) -> &mut SortedMap<NodeId, Silence> {
         let peers = self.0.entry(node).or_default();
         let mut hear = |peer, stamp| {
             if let Some(silence) = peers.get_mut(&peer).filter(|silence| stamp > silence.newest) {
-                *silence = Silence { newest: stamp, rounds: 0 };
+                (silence.newest, silence.rounds) = (stamp, 0);
             }
         };
         match *event {
             Event::Heard { peer, stamp } => hear(peer, stamp),
             Event::Learned(news) => hear(news.member, news.incarnation),
             Event::Started { .. } => {
-                *peers = world.cluster().peers(node).map(|peer| (peer, Silence::default())).collect();
+                *peers = peers_of(node, group).map(|peer| (peer, Silence::default())).collect();
             }
             Event::Round => peers.values_mut().for_each(|silence| silence.rounds += 1),
+            Event::DeclaredFailed { peer } | Event::TrustedAgain { peer } => {
+                let Some(silence) = peers.get_mut(&peer) else { return peers };
+                silence.is_declared = matches!(event, Event::DeclaredFailed { .. });
+            }
             _ => {}
         }
         peers
@@ -48,19 +54,19 @@ impl Silences {
 }
 
 #[derive(Clone)]
-pub(super) struct Completeness {
+pub(crate) struct Completeness {
     settings: Settings,
     silences: Silences,
     judged: u64,
 }
 
 impl Completeness {
-    pub(super) fn new(settings: Settings) -> Completeness {
+    pub(crate) fn new(settings: Settings) -> Completeness {
         Completeness { settings, silences: Silences::default(), judged: 0 }
     }
 }
 
-impl Monitor<Detection> for Completeness {
+impl<O: Observer> PartMonitor<O> for Completeness {
     fn name(&self) -> &'static str {
         "completeness"
     }
@@ -69,24 +75,23 @@ impl Monitor<Detection> for Completeness {
         "every observer declares a crashed peer failed, a bounded number of rounds after the crash or the last news of it"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
-        let peers = self.silences.update(node, event, world);
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<O>) -> Verdict {
+        let peers = self.silences.update(node, event, group);
         let Event::Round = event else { return Verdict::Ok };
         let most = self.settings.most_rounds(peers.len() + 1);
-        let mut due = peers
-            .iter()
-            .filter(|&(&peer, silence)| silence.rounds >= most && world.node(peer).is_none())
-            .peekable();
+        let mut due =
+            peers.iter().filter(|&(&peer, silence)| silence.rounds >= most && !group.is_up(peer)).peekable();
         self.judged += u64::from(due.peek().is_some());
-        let overlooked = due.find(|&(&peer, _)| opinion(node, peer, world).is_some());
+        let overlooked =
+            due.find(|&(&peer, silence)| !silence.is_declared && opinion(node, peer, group).is_some());
         let Some((&peer, &Silence { rounds, .. })) = overlooked else { return Verdict::Ok };
         let summary = format!(
             "{node} trusts the crashed {peer} after {rounds} rounds without news of it; {most} must be enough"
         );
-        violation(self.name(), at, peer, summary)
+        violation("completeness", at, peer, summary)
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
+    fn on_crash(&mut self, _at: Time, node: NodeId, _group: &dyn GroupView<O>) -> Verdict {
         for silence in self.silences.0.values_mut().filter_map(|peers| peers.get_mut(&node)) {
             silence.rounds = 0;
         }
@@ -99,7 +104,7 @@ impl Monitor<Detection> for Completeness {
 }
 
 #[derive(Clone)]
-pub(super) struct Accuracy {
+pub(crate) struct Accuracy {
     settings: Settings,
     /// With gossip, the rounds count from the beginning of a suspicion.
     silences: Silences,
@@ -107,12 +112,12 @@ pub(super) struct Accuracy {
 }
 
 impl Accuracy {
-    pub(super) fn new(settings: Settings) -> Accuracy {
+    pub(crate) fn new(settings: Settings) -> Accuracy {
         Accuracy { settings, silences: Silences::default(), judged: 0 }
     }
 }
 
-impl Monitor<Detection> for Accuracy {
+impl<O: Observer> PartMonitor<O> for Accuracy {
     fn name(&self) -> &'static str {
         "accuracy"
     }
@@ -121,8 +126,8 @@ impl Monitor<Detection> for Accuracy {
         "an observer declares a failure only after it has listened for the whole timeout without a heartbeat or a refutation"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
-        let peers = self.silences.update(node, event, world);
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<O>) -> Verdict {
+        let peers = self.silences.update(node, event, group);
         let peer = match *event {
             Event::Learned(news) | Event::Concluded(news) if news.status == Status::Suspect => {
                 peers.entry(news.member).or_default().rounds = 0;
@@ -132,7 +137,8 @@ impl Monitor<Detection> for Accuracy {
             Event::DeclaredFailed { peer } if self.settings.method != Method::Gossip => peer,
             _ => return Verdict::Ok,
         };
-        let (rounds, fewest) = (peers[&peer].rounds, self.settings.fewest_rounds());
+        let Some(&Silence { rounds, .. }) = peers.get(&peer) else { return Verdict::Ok };
+        let fewest = self.settings.fewest_rounds();
         self.judged += 1;
         if rounds >= fewest {
             return Verdict::Ok;
@@ -140,7 +146,7 @@ impl Monitor<Detection> for Accuracy {
         let summary = format!(
             "{node} declared {peer} failed in round {rounds} after the last news of it; it must listen for {fewest} rounds"
         );
-        violation(self.name(), at, peer, summary)
+        violation("accuracy", at, peer, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -3,14 +3,15 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::{GroupView, PartMonitor};
 
-use super::{opinion, violation};
-use crate::service::Detection;
+use super::{Observer, opinion, peers_of, violation};
 use crate::service::message::{Event, News};
+use crate::service::node::Member;
 use crate::service::settings::Settings;
 
 #[derive(Clone)]
-pub(super) struct ViewsConverge {
+pub(crate) struct ViewsConverge {
     settings: Settings,
     /// Observers with a wrong opinion of a peer: its true weight, and since when they miss it.
     wrong: SortedMap<(NodeId, NodeId), (u64, Time)>,
@@ -18,12 +19,12 @@ pub(super) struct ViewsConverge {
 }
 
 impl ViewsConverge {
-    pub(super) const fn new(settings: Settings) -> ViewsConverge {
+    pub(crate) const fn new(settings: Settings) -> ViewsConverge {
         ViewsConverge { settings, wrong: SortedMap::new(), cases: Coverage::new("rounds", 0, 0) }
     }
 }
 
-impl Monitor<Detection> for ViewsConverge {
+impl<O: Observer> PartMonitor<O> for ViewsConverge {
     fn name(&self) -> &'static str {
         "views-converge"
     }
@@ -32,21 +33,21 @@ impl Monitor<Detection> for ViewsConverge {
         "without faults, every member soon trusts every other one, and knows its weight"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Detection>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<O>) -> Verdict {
         let Event::Round = event else { return Verdict::Ok };
-        let Some(calm) = world.calm_since() else {
+        let Some(calm) = group.calm_since() else {
             self.cases.excused += 1;
             return Verdict::Ok;
         };
-        let within = self.settings.converges_within(world.cluster().nodes().len());
+        let within = self.settings.converges_within(group.nodes().len());
         // The first rounds of a run need no excuse.
         if calm > Time::ZERO || at.since(calm) > within {
             self.cases.count(at.since(calm) > within);
         }
-        for peer in world.cluster().peers(node) {
-            let believed = opinion(node, peer, world);
+        for peer in peers_of(node, group) {
+            let believed = opinion(node, peer, group);
             let before = self.wrong.remove(&(node, peer));
-            let Some(weight) = opinion(peer, peer, world).filter(|&weight| believed != Some(weight)) else {
+            let Some(weight) = O::true_weight(peer, group).filter(|&weight| believed != Some(weight)) else {
                 continue;
             };
             let since =
@@ -57,7 +58,7 @@ impl Monitor<Detection> for ViewsConverge {
                     .map_or("has failed".to_owned(), |wrong| format!("has weight {wrong}, not {weight}"));
                 let summary =
                     format!("after {within} without faults, {node} still believes that {peer} {belief}");
-                return violation(self.name(), at, peer, summary);
+                return violation("views-converge", at, peer, summary);
             }
         }
         Verdict::Ok
@@ -74,7 +75,7 @@ pub(super) struct NewsMovesForward {
     judged: u64,
 }
 
-impl Monitor<Detection> for NewsMovesForward {
+impl PartMonitor<Member> for NewsMovesForward {
     fn name(&self) -> &'static str {
         "news-moves-forward"
     }
@@ -83,7 +84,7 @@ impl Monitor<Detection> for NewsMovesForward {
         "in gossip, a member goes from alive to suspect to dead, and returns only with a later incarnation"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _group: &dyn GroupView<Member>) -> Verdict {
         let (Event::Learned(news) | Event::Concluded(news)) = *event else { return Verdict::Ok };
         let known = self.known.insert((node, news.member), news);
         self.judged += u64::from(known.is_some());
@@ -98,7 +99,7 @@ impl Monitor<Detection> for NewsMovesForward {
         }
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Detection>) -> Verdict {
+    fn on_crash(&mut self, _at: Time, node: NodeId, _group: &dyn GroupView<Member>) -> Verdict {
         self.known.retain(|&(observer, _), _| observer != node);
         Verdict::Ok
     }
@@ -114,7 +115,7 @@ pub(super) struct BootsGrow {
     judged: u64,
 }
 
-impl Monitor<Detection> for BootsGrow {
+impl PartMonitor<Member> for BootsGrow {
     fn name(&self) -> &'static str {
         "boots-grow"
     }
@@ -123,7 +124,7 @@ impl Monitor<Detection> for BootsGrow {
         "each boot of a member has a greater number, so that its messages count as new"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Detection>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _group: &dyn GroupView<Member>) -> Verdict {
         let Event::Started { boot } = *event else { return Verdict::Ok };
         let before = self.boots.insert(node, boot);
         self.judged += u64::from(before.is_some());

@@ -6,24 +6,24 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violated;
-use stormglass_kit::{Embeds, Index};
+use stormglass_kit::{GroupView, Index, PartMonitor};
 
+use crate::service::SERVICE;
 use crate::service::message::Event;
 use crate::service::settings::Settings;
-use crate::service::{Dns, SERVICE};
-use crate::{Answer, Records, Version, Zone, ZoneCommand};
+use crate::{Answer, Name, Records, Version, Zone, ZoneCommand};
 
 /// How many commands a violation shows.
 const SHOWN: usize = 5;
 
 #[derive(Clone, Default)]
 pub(super) struct PlansMoveForward {
-    active: SortedMap<NodeId, Version>,
+    active: SortedMap<(NodeId, Name), Version>,
     commands: LatestCommands,
     judged: u64,
 }
 
-impl Monitor<Dns> for PlansMoveForward {
+impl PartMonitor<Zone> for PlansMoveForward {
     fn name(&self) -> &'static str {
         "plans-move-forward"
     }
@@ -32,23 +32,25 @@ impl Monitor<Dns> for PlansMoveForward {
         "an older plan never replaces a newer one"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
-        let Event::Executed { index, command } = *event else { return Verdict::Ok };
-        self.commands.add(at, index, command);
-        let Some(active) = zone(node, world).and_then(|zone| zone.active_version(SERVICE)) else {
-            return Verdict::Ok;
-        };
-        let before = self.active.insert(node, active);
-        self.judged += u64::from(before.is_some_and(|before| before != active));
-        let Some(newer) = before.filter(|&before| before > active) else {
-            return Verdict::Ok;
-        };
-        let summary = format!("{node} replaced plan {newer} by the older plan {active}");
-        violated(self.name(), at, format!("plan {active}"), summary, self.commands.lines())
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, servers: &dyn GroupView<Zone>) -> Verdict {
+        match *event {
+            Event::Executed { index, command } => self.commands.add(at, index, command),
+            Event::Answered { .. } => {}
+            _ => return Verdict::Ok,
+        }
+        for (name, active) in servers.part(node).into_iter().flat_map(Zone::active_versions) {
+            let before = self.active.insert((node, name), active);
+            self.judged += u64::from(before.is_some_and(|before| before != active));
+            if let Some(newer) = before.filter(|&before| before > active) {
+                let summary = format!("{node} replaced plan {newer} by the older plan {active}");
+                return violated(self.name(), at, format!("plan {active}"), summary, self.commands.lines());
+            }
+        }
+        Verdict::Ok
     }
 
-    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Dns>) -> Verdict {
-        self.active.remove(&node);
+    fn on_crash(&mut self, _at: Time, node: NodeId, _servers: &dyn GroupView<Zone>) -> Verdict {
+        self.active.retain(|&(server, _), _| server != node);
         Verdict::Ok
     }
 
@@ -74,7 +76,7 @@ impl PlansTakeEffect {
     }
 }
 
-impl Monitor<Dns> for PlansTakeEffect {
+impl PartMonitor<Zone> for PlansTakeEffect {
     fn name(&self) -> &'static str {
         "plans-take-effect"
     }
@@ -83,9 +85,9 @@ impl Monitor<Dns> for PlansTakeEffect {
         "without faults, name servers soon answer from a new plan or from a later one"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, servers: &dyn GroupView<Zone>) -> Verdict {
         let Event::Answered { .. } = event else { return Verdict::Ok };
-        let Some(zone) = zone(node, world) else { return Verdict::Ok };
+        let Some(zone) = servers.part(node) else { return Verdict::Ok };
         let Some((latest, _)) = zone.latest(SERVICE) else { return Verdict::Ok };
         let (plan, since) = *self.waiting.entry(node).or_insert((latest, at));
         if zone.active_version(SERVICE) >= Some(plan) {
@@ -93,7 +95,7 @@ impl Monitor<Dns> for PlansTakeEffect {
             self.waiting.insert(node, (latest, at));
             return Verdict::Ok;
         }
-        if world.calm_since().is_none_or(|calm| at.since(calm.max(since)) <= self.within) {
+        if servers.calm_since().is_none_or(|calm| at.since(calm.max(since)) <= self.within) {
             // A short wait is normal, unless a fault has prolonged it.
             self.excused += u64::from(at.since(since) > self.within);
             return Verdict::Ok;
@@ -114,7 +116,7 @@ pub(super) struct NameResolves {
     judged: u64,
 }
 
-impl Monitor<Dns> for NameResolves {
+impl PartMonitor<Zone> for NameResolves {
     fn name(&self) -> &'static str {
         "name-resolves"
     }
@@ -123,15 +125,15 @@ impl Monitor<Dns> for NameResolves {
         "no answer is empty, and a name server denies a name only if its zone shows that it was never published"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, servers: &dyn GroupView<Zone>) -> Verdict {
         if let Event::Executed { index, command } = *event {
             self.commands.add(at, index, command);
         }
         let Event::Answered { to, reply, .. } = event else { return Verdict::Ok };
-        let Some(zone) = zone(node, world) else { return Verdict::Ok };
+        let Some(zone) = servers.part(node) else { return Verdict::Ok };
         self.judged += 1;
         let told = format!("{node} told {to} that the name");
-        let summary = match (reply.answer, zone.active_version(SERVICE)) {
+        let summary = match (reply.answer, zone.active_version(reply.query.name)) {
             (Answer::NoSuchName, Some(plan)) => {
                 let summary = format!("{told} does not exist: the active plan {plan} was deleted");
                 return violated(self.name(), at, format!("plan {plan}"), summary, self.commands.lines());
@@ -171,8 +173,4 @@ impl LatestCommands {
     fn lines(&self) -> Vec<String> {
         self.commands.iter().map(|(at, command)| format!("at {at} the zone executed: {command}")).collect()
     }
-}
-
-fn zone(node: NodeId, world: &dyn View<Dns>) -> Option<&Zone> {
-    Dns::part_of(world.node(node)?)?.machine()
 }
