@@ -18,10 +18,7 @@ mod replicas_catch_up;
 use std::fmt::Display;
 
 use serde::Serialize;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::Monitor;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::prelude::*;
 
 pub use entries_on_disks::{DurableLogs, EntriesOnDisks};
 pub use equal_states::EqualStates;

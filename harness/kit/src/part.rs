@@ -9,6 +9,7 @@ pub(crate) mod setup;
 pub(crate) mod boot;
 pub(crate) mod monitor;
 pub(crate) mod groups;
+pub(crate) mod merge;
 pub(crate) mod event_log;
 
 use std::fmt::Debug;

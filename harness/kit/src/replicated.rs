@@ -10,15 +10,8 @@
 use std::convert::identity;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use stormglass_core::bug::Bug;
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::monitor::Monitor;
-use stormglass_core::settings::{DrawnSetting, SettingsError};
-use stormglass_core::system::{Awaited, Checksum, Node, Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
 
 use crate::client::{LogClient, LogSystem, Response};
 use crate::state_machine::StateMachine;

@@ -12,7 +12,7 @@ pub(crate) const JOURNAL_REPLAYED: &str =
 
 /// The conditions of writers, restorers and object stores, for a system that embeds them.
 #[must_use]
-pub fn conditions() -> Vec<&'static str> {
+pub fn conditions(store: &crate::StoreSettings) -> Vec<&'static str> {
     let archive = [
         OWN_MANIFEST_FOUND,
         EPOCH_RACE_LOST,
@@ -21,5 +21,5 @@ pub fn conditions() -> Vec<&'static str> {
         SUCCESSOR_SPARED,
         PIECE_EXPIRED,
     ];
-    [&archive, crate::store::conditions::OF_PART].concat()
+    [&archive[..], &crate::store::conditions::of(store)].concat()
 }

@@ -1,11 +1,6 @@
 //! A node: it passes each input to the part that it belongs to.
 
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::metric::Metric;
-use stormglass_core::system::{Awaited, Node, Role};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 use stormglass_cross_region::{Store, StoreMessage};
 use stormglass_kit::Protocol;
 

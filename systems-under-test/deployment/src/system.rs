@@ -1,6 +1,6 @@
 //! The deployment as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use stormglass_backup::{BackupBug, StoreBug};
+use stormglass_backup::{BackupBug, StoreBug, StoreSettings};
 use stormglass_balancing::balancer::{self, Balancing, BalancingBug};
 use stormglass_consensus::raft::{Raft, RaftBug};
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -95,7 +95,8 @@ impl System for Deployment {
         // The store lists those of Raft.
         let store = stormglass_cross_region::conditions(&settings.store());
         let fleet = balancer::conditions(&settings.balancing());
-        [conditions::of(settings.replication), store, fleet, stormglass_backup::conditions()].concat()
+        let backups = stormglass_backup::conditions(&StoreSettings::default());
+        [conditions::of(settings.replication), store, fleet, backups].concat()
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {

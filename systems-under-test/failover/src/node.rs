@@ -1,12 +1,7 @@
 //! A node: one member of the group, once it has read its disk.
 
 use stormglass_consensus::raft::Raft;
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_core::prelude::*;
 use stormglass_kit::{Command, DISK_RETRY, Embeds, Index, Protocol};
 use stormglass_state_machines::{Directory, DirectoryAnswer, DirectoryCommand};
 

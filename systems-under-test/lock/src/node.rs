@@ -1,11 +1,7 @@
 //! A node: a server of the replicated lock table, or a resource.
 
 use stormglass_consensus::raft::Raft;
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_core::prelude::*;
 use stormglass_kit::{Command, Embeds, Index, Protocol};
 use stormglass_state_machines::{LockAnswer, LockCommand, LockTable};
 

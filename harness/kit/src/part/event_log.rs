@@ -36,6 +36,11 @@ impl<E> EventLog<E> {
         }
     }
 
+    /// The events after the first `count`; `None` if some of them are gone.
+    fn after(&self, count: usize) -> Option<impl Iterator<Item = &E>> {
+        Some(self.latest.range(self.latest.len().checked_sub(self.count - count)?..))
+    }
+
     /// Converts a monitor of a part to one of the system. `find` returns the part and its log in the nodes that run it.
     pub fn lift<S: System, P: Part<Event = E>>(
         monitor: impl PartMonitor<P>,
@@ -81,14 +86,16 @@ where
     fn on_event(&mut self, at: Time, node: NodeId, _: &S::Event, world: &dyn View<S>) -> Verdict {
         let Some((_, log)) = world.node(node).and_then(self.find) else { return Verdict::Ok };
         let (passed, is_complete) = self.read.entry(node).or_insert((0, true));
-        let new = log.count - std::mem::replace(passed, log.count);
-        *is_complete &= new <= log.latest.len();
-        if !*is_complete {
-            self.missed += new as u64;
+        if *passed == log.count {
             return Verdict::Ok;
         }
+        let before = std::mem::replace(passed, log.count);
+        let Some(events) = log.after(before).filter(|_| *is_complete) else {
+            *is_complete = false;
+            self.missed += (log.count - before) as u64;
+            return Verdict::Ok;
+        };
         let group = members(|node| Some((self.find)(node)?.0), world);
-        let events = log.latest.range(log.latest.len() - new..);
         let mut verdicts = events.map(|event| self.monitor.on_event(at, node, event, &group));
         verdicts.find(|verdict| !verdict.is_ok()).unwrap_or(Verdict::Ok)
     }
@@ -108,5 +115,16 @@ where
 
     fn coverage(&self) -> Option<Coverage> {
         Some(self.monitor.coverage()?.plus(Coverage::new("", 0, self.missed)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_reader_gets_all_new_events_or_none() {
+        let mut log = super::EventLog::new(2);
+        "abc".chars().for_each(|event| log.push(event));
+        let after = |count| log.after(count).map(String::from_iter);
+        assert_eq!([0, 1, 2, 3].map(after), [None, Some("bc".into()), Some("c".into()), Some("".into())]);
     }
 }

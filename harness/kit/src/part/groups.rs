@@ -1,4 +1,4 @@
-//! One check for all groups of a system that run the same part.
+//! A copy of the monitors of a part for each group of nodes that runs it.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ type NodesOfGroups = dyn Fn(&Cluster) -> Vec<Vec<NodeId>>;
 pub struct Groups(Rc<NodesOfGroups>);
 
 impl Groups {
-    /// The groups that this function finds in the cluster of a run. It may name a node of a group twice.
+    /// The groups that this function finds in the cluster of a run. A node is in at most one of them.
     pub fn new(nodes: impl Fn(&Cluster) -> Vec<Vec<NodeId>> + 'static) -> Groups {
         Groups(Rc::new(nodes))
     }
@@ -33,111 +33,100 @@ impl Groups {
     #[doc(hidden)]
     pub fn copy<S: System>(
         &self,
-        monitor: Box<dyn Monitor<S>>,
-        reads: fn(&S::Event) -> bool,
+        original: Box<dyn Monitor<S>>,
+        reads: impl Fn(&S::Event) -> bool + Clone + 'static,
     ) -> Box<dyn Monitor<S>> {
-        Box::new(Merged { monitors: vec![(None, monitor)], unknown_groups: Some(self.clone()), reads })
+        Box::new(EachGroup {
+            original,
+            reads,
+            groups: self.clone(),
+            copies: Vec::new(),
+            group_of: Vec::new(),
+        })
     }
 }
 
-/// Merges monitors with equal names, so that a system with several groups lists and reports each check once.
-#[must_use]
-pub fn merge_monitors<S: System>(mut monitors: Vec<Box<dyn Monitor<S>>>) -> Vec<Box<dyn Monitor<S>>> {
-    let mut merged: Monitors<S> = Vec::new();
-    while let Some(name) = monitors.first().map(|first| first.name()) {
-        let (same, others): (Monitors<S>, _) = monitors.into_iter().partition(|it| it.name() == name);
-        monitors = others;
-        if same.len() == 1 {
-            merged.extend(same);
-        } else {
-            let monitors = same.into_iter().map(|monitor| (None, monitor)).collect();
-            merged.push(Box::new(Merged { monitors, unknown_groups: None, reads: |_| true }));
-        }
-    }
-    merged
-}
-
-/// Monitors with the same name.
 #[derive(Clone)]
-struct Merged<S: System> {
-    /// Each has its group, unless it sees the whole cluster.
-    monitors: Vec<(Option<Cluster>, Box<dyn Monitor<S>>)>,
-    /// The nodes of groups are known only when the run has begun. Until then, there is one monitor for all of them.
-    unknown_groups: Option<Groups>,
-    reads: fn(&S::Event) -> bool,
+struct EachGroup<S: System, F> {
+    original: Box<dyn Monitor<S>>,
+    reads: F,
+    groups: Groups,
+    /// The groups are known only when the run has begun.
+    copies: Vec<(Cluster, Box<dyn Monitor<S>>)>,
+    /// The index of the group of each node, in the order of the cluster.
+    group_of: Vec<Option<usize>>,
 }
 
-impl<S: System> Merged<S> {
-    /// Calls the monitors that see this node, or all of them. Returns the worst verdict.
-    #[inline]
+impl<S: System, F> EachGroup<S, F> {
+    #[cold]
+    fn begin(&mut self, cluster: &Cluster) {
+        let groups = (self.groups.0)(cluster);
+        for nodes in &groups {
+            let members = cluster.nodes().iter().copied().filter(|node| nodes.contains(node));
+            self.copies.push((Cluster::new(members, 0), self.original.clone()));
+        }
+        let group_of = |node| groups.iter().position(|nodes| nodes.contains(node));
+        self.group_of = cluster.nodes().iter().map(group_of).collect();
+    }
+
+    /// Calls the copy that sees this node.
+    #[inline(never)]
     fn check(
         &mut self,
-        node: Option<NodeId>,
+        node: NodeId,
         world: &dyn View<S>,
-        call: impl Fn(&mut dyn Monitor<S>, &dyn View<S>) -> Verdict,
+        call: impl FnOnce(&mut dyn Monitor<S>, &dyn View<S>) -> Verdict,
     ) -> Verdict {
-        if let Some(groups) = self.unknown_groups.take() {
-            self.copy_for(&groups, world.cluster());
+        let cluster = world.cluster();
+        if self.group_of.is_empty() {
+            self.begin(cluster);
         }
-        let mut worst = Verdict::Ok;
-        for (group, monitor) in &mut self.monitors {
-            let verdict = match group {
-                None => call(&mut **monitor, world),
-                Some(group) if node.is_some_and(|node| !group.nodes().contains(&node)) => continue,
-                Some(group) => call(&mut **monitor, &OneGroup { group, world }),
-            };
-            if !verdict.is_ok() {
-                worst = worst.and(verdict);
-            }
-        }
-        worst
-    }
-
-    fn copy_for(&mut self, groups: &Groups, cluster: &Cluster) {
-        let copy = |nodes: &Vec<NodeId>| {
-            let members = cluster.nodes().iter().copied().filter(|node| nodes.contains(node));
-            (Some(Cluster::new(members, 0)), self.monitors[0].1.clone())
+        let Some(index) = cluster.index_of(node.into()).and_then(|node| self.group_of[node]) else {
+            return Verdict::Ok;
         };
-        // Without any group, an empty one keeps the name of the check.
-        let groups = Some(groups.0(cluster)).filter(|groups| !groups.is_empty());
-        self.monitors = groups.unwrap_or_else(|| vec![Vec::new()]).iter().map(copy).collect();
+        let (group, monitor) = &mut self.copies[index];
+        call(&mut **monitor, &OneGroup { group, world })
     }
 }
 
-impl<S: System> Monitor<S> for Merged<S> {
+impl<S: System, F: Fn(&S::Event) -> bool + Clone + 'static> Monitor<S> for EachGroup<S, F> {
     fn name(&self) -> &'static str {
-        self.monitors[0].1.name()
+        self.original.name()
     }
 
     fn about(&self) -> &'static str {
-        self.monitors[0].1.about()
+        self.original.about()
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &S::Event, world: &dyn View<S>) -> Verdict {
         if !(self.reads)(event) {
             return Verdict::Ok;
         }
-        self.check(Some(node), world, |monitor, view| monitor.on_event(at, node, event, view))
+        self.check(node, world, move |monitor, view| monitor.on_event(at, node, event, view))
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
-        self.check(Some(node), world, |monitor, view| monitor.on_crash(at, node, view))
+        self.check(node, world, |monitor, view| monitor.on_crash(at, node, view))
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
-        self.check(None, world, |monitor, view| monitor.on_end(at, view))
+        let verdicts =
+            self.copies.iter_mut().map(|(group, monitor)| monitor.on_end(at, &OneGroup { group, world }));
+        verdicts.fold(Verdict::Ok, Verdict::and)
     }
 
     fn figures(&self) -> Vec<Figure> {
-        self.monitors.iter().flat_map(|(_, monitor)| monitor.figures()).collect()
+        self.copies.iter().flat_map(|(_, monitor)| monitor.figures()).collect()
     }
 
     fn coverage(&self) -> Option<Coverage> {
-        self.monitors.iter().filter_map(|(_, monitor)| monitor.coverage()).reduce(Coverage::plus)
+        let copies = self.copies.iter().filter_map(|(_, monitor)| monitor.coverage());
+        Some(copies.fold(self.original.coverage()?, Coverage::plus))
     }
 
     fn retractions(&self) -> Option<Retractions> {
-        self.monitors.iter().filter_map(|(_, monitor)| monitor.retractions()).reduce(Retractions::and)
+        let copies = self.copies.iter().filter_map(|(_, monitor)| monitor.retractions());
+        Some(copies.fold(self.original.retractions()?, Retractions::and))
     }
 }
 

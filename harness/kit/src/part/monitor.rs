@@ -86,7 +86,12 @@ impl Group {
     /// Whether a node is in this group.
     #[inline]
     fn has<S: System>(&self, node: NodeId, world: &dyn View<S>) -> bool {
-        matches!(self.0, Selection::All) || self.nodes(world.cluster()).contains(&node)
+        matches!(self.0, Selection::All) || self.selects(node, world)
+    }
+
+    #[inline(never)]
+    fn selects<S: System>(&self, node: NodeId, world: &dyn View<S>) -> bool {
+        self.nodes(world.cluster()).contains(&node)
     }
 }
 
@@ -161,16 +166,11 @@ pub trait PartMonitor<P: Part>: Clone + 'static {
 }
 
 /// A monitor of a part, as a monitor of the system.
+#[derive(Clone)]
 struct Lifted<P, T> {
     monitor: T,
     group: Group,
     part: PhantomData<fn() -> P>,
-}
-
-impl<P, T: Clone> Clone for Lifted<P, T> {
-    fn clone(&self) -> Self {
-        Lifted { monitor: self.monitor.clone(), group: self.group, part: PhantomData }
-    }
 }
 
 impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {

@@ -113,7 +113,11 @@ impl System for Backup {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        [conditions(), vec![conditions::RESTORED_FROM_LOCAL, conditions::JOURNAL_REPLAYED]].concat()
+        [
+            conditions(&self.settings.store),
+            vec![conditions::RESTORED_FROM_LOCAL, conditions::JOURNAL_REPLAYED],
+        ]
+        .concat()
     }
 
     fn roles() -> &'static [Role] {

@@ -58,7 +58,7 @@ impl System for ObjectStores {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        [conditions::OF_PART, &[conditions::OWN_WRITE_FOUND]].concat()
+        [conditions::of(&self.settings), vec![conditions::OWN_WRITE_FOUND]].concat()
     }
 
     fn roles() -> &'static [Role] {

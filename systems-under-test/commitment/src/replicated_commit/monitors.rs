@@ -5,11 +5,8 @@
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::monitors::violation;
 use stormglass_kit::{Group, Protocol, merge_monitors};
 use stormglass_state_machines::Transaction;

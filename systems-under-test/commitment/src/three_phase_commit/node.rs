@@ -1,10 +1,6 @@
 //! A node: a site, and a coordinator for the clients that ask it.
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_core::prelude::*;
 use stormglass_kit::Boot;
 
 use super::coordinator::Coordinator;

@@ -1,11 +1,6 @@
 //! A node: the coordinator or a participant, once it has read its disk.
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Node, Role};
+use stormglass_core::prelude::*;
 use stormglass_kit::Boot;
 
 use super::TwoPhaseCommit;

@@ -1,14 +1,7 @@
 //! Raft as a part of a system: it reads its files, and then runs a [`Replica`].
 
-use stormglass_core::bug::Bug;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::monitor::Monitor;
-use stormglass_core::settings::SettingsError;
-use stormglass_core::system::{Awaited, Checksum, Role};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
 use stormglass_kit::{
     Boot, Configuration, Embeds, Group, Part, Protocol, ProtocolSettings, Response, Sequence, Setup,
     StateMachine, crc32c,

@@ -78,8 +78,10 @@ impl Monitor<Deployment> for Explained {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
-        self.story.record(at, node, event);
-        let Event::Store(_) = event else { return Verdict::Ok };
+        let Event::Store(_) = event else {
+            self.story.record(at, node, event);
+            return Verdict::Ok;
+        };
         let mut verdict = self.store.on_event(at, node, event, world);
         if let Verdict::Violated(violation) = &mut verdict {
             violation.evidence.extend(self.story.lines());
