@@ -4,6 +4,7 @@
 //! depends only on `stormglass-core`, not on an engine, a scenario or a checker.
 
 pub mod raft;
+mod compat;
 
 use std::sync::Arc;
 

@@ -3,9 +3,7 @@
 //!
 //! Every accepted change is a log record, and is on disk before it is acknowledged.
 
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::DISK_RETRY;
 

@@ -3,13 +3,9 @@
 //! The resource writes a greater token to its disk before it accepts it. Otherwise it would forget the token in a crash, and accept the
 //! previous holder again.
 
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::durable_counters::DurableCounters;
-use stormglass_core::id::{Address, ClientId};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::system::Role;
 use stormglass_kit::{Boot, DISK_RETRY};
 use stormglass_state_machines::Token;
 

@@ -1,13 +1,9 @@
 //! The lock service as a system under test: its types, its settings, its monitors and its planted bugs.
 
 use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
-use stormglass_core::cluster::Cluster;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::Monitor;
 use stormglass_core::op::lock::{LockOp, LockRet};
-use stormglass_core::settings::DrawnSetting;
-use stormglass_core::system::{Checksum, Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
+use stormglass_core::system::Checksum;
 use stormglass_kit::{Group, Protocol};
 use stormglass_state_machines::LockTable;
 

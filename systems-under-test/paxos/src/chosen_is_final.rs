@@ -5,10 +5,8 @@
 
 use std::fmt::Debug;
 
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
 
 use crate::Ballot;
 
@@ -71,8 +69,7 @@ impl<V: Copy + Debug + PartialEq> Proposals<V> {
         let Some(summary) = contradiction else {
             return Verdict::Ok;
         };
-        let subject = Some(format!("instance {instance}"));
-        Violation { subject, at: Some(at), ..Violation::new(NAME, summary) }.into()
+        stormglass_kit::monitors::violation(NAME, at, format!("instance {instance}"), summary)
     }
 
     /// Describes a proposal of this instance that contradicts the chosen one.

@@ -1,8 +1,6 @@
 //! A balancer of the fleet: it connects a [`Balancer`] with the messages of clients and servers.
 
-use stormglass_core::context::Context;
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 
 use super::attempts::{Balancer, Next};
 use super::event::{Event, Failure};

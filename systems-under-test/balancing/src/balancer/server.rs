@@ -2,10 +2,8 @@
 
 mod sharing;
 
-use stormglass_core::context::Context;
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
 
 use super::conditions;
 use super::event::Event;

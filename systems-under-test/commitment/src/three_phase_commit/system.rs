@@ -1,12 +1,7 @@
 //! Three-phase commit as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::Monitor;
 use stormglass_core::op::bank::{BankOp, BankRet};
-use stormglass_core::settings::DrawnSetting;
-use stormglass_core::system::{Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 
 use super::bugs::ThreePhaseBug;
 use super::client::ClientRequests;

@@ -6,15 +6,9 @@
 
 use std::collections::VecDeque;
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::cost;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::NodeId;
 use stormglass_core::journal::{Position, RecoveryError};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::system::Awaited;
-use stormglass_core::time::Time;
 use stormglass_kit::DISK_RETRY;
 
 use super::TwoPhaseCommit;

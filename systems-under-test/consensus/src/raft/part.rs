@@ -21,14 +21,6 @@ use super::types::{Command, Index, Term};
 /// The settings of Raft, and its planted bug.
 pub type RaftSetup = Setup<Settings, RaftBug>;
 
-impl RaftBug {
-    /// The bug with this name in the scenarios of a system that embeds Raft: `raft/even-quorum`.
-    #[must_use]
-    pub fn of_part(name: &str) -> Option<RaftBug> {
-        RaftBug::named(name.strip_prefix("raft/")?)
-    }
-}
-
 /// One server of a Raft that replicates the state machine `M`.
 ///
 /// [`Replicated<Raft<M>>`](stormglass_kit::Replicated) is a system that consists of such servers. A larger system embeds them: it

@@ -1,9 +1,6 @@
 //! The state of a server (Figure 2, "State"), and the handling of its messages, timers and completed syncs.
 
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::system::{Awaited, Role};
+use stormglass_core::prelude::*;
 use stormglass_kit::{
     DISK_RETRY, DirectorySync, Embeds, ExactlyOnce, LOG_FILE, RecoveryError, StateMachine, Votes,
 };

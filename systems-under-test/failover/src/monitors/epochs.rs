@@ -1,11 +1,8 @@
 //! Checks that each epoch has one writer, and that epochs increase.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 
 use super::violation;
 use crate::Failover;

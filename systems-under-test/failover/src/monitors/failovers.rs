@@ -1,11 +1,8 @@
 //! Checks that failovers are justified, and that they are not too frequent.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::{SortedMap, SortedSet};
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
 
 use super::violation;
 use crate::Failover;

@@ -4,10 +4,7 @@
 //! A missing epoch does harm only if a node loses power at that moment. This check finds the mistake without a crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
 use stormglass_kit::{Index, StateMachine};
 use stormglass_state_machines::Directory;
 

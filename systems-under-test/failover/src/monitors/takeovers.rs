@@ -1,11 +1,8 @@
 //! A new primary starts with every store that an earlier primary acknowledges, before or after the takeover.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 
 use super::violation;
 use crate::Failover;

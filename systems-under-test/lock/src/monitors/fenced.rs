@@ -1,11 +1,8 @@
 //! Resource safety, which holds under all faults.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_state_machines::Token;
 
 use super::{grants, violation};

@@ -4,11 +4,8 @@
 use std::collections::VecDeque;
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{Command, Index, Sequence};
 use stormglass_state_machines::Token;
 

@@ -2,11 +2,8 @@
 
 use stormglass_consensus::raft::{self, Raft, Term};
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{Command, Embeds, Index};
 use stormglass_state_machines::{LockCommand, LockTable};
 

@@ -2,13 +2,9 @@
 
 use std::mem;
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::context::Context;
-use stormglass_core::disk::{DiskError, SyncId};
-use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::journal::RecoveryError;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::system::Awaited;
 use stormglass_kit::{DISK_RETRY, DurableOutbox};
 
 use super::Paxos;

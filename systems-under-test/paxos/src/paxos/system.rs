@@ -1,11 +1,6 @@
 //! Paxos as a system under test: its types, its settings, its monitors and its planted bugs.
 
-use stormglass_core::cluster::Cluster;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::Monitor;
-use stormglass_core::settings::DrawnSetting;
-use stormglass_core::system::{Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 
 use super::bugs::PaxosBug;
 use super::client::PaxosClient;

@@ -2,11 +2,8 @@
 //! asks a majority too, so it finds the proposal at one of them at least.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::prelude::*;
 
 use crate::journal::JOURNAL_FILE;
 use crate::three_phase_commit::record::{Fact, Record};
@@ -63,8 +60,7 @@ impl Monitor<ThreePhaseCommit> for DecidedByQuorum {
             "{node} decided {decision} in {election}, but only {ready} of {} disks hold its proposal",
             nodes.len()
         );
-        let subject = Some(txn.to_string());
-        Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+        stormglass_kit::monitors::violation(self.name(), at, txn, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

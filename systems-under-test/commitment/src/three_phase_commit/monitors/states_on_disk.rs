@@ -4,11 +4,8 @@
 //! crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::prelude::*;
 
 use crate::journal::JOURNAL_FILE;
 use crate::three_phase_commit::record::{Fact, Record};
@@ -75,8 +72,7 @@ impl Monitor<ThreePhaseCommit> for StatesOnDisk {
             _ => return Verdict::Ok,
         };
         let summary = format!("{node} said of {txn} {missing}, but its disk holds no record of it");
-        let subject = Some(txn.to_string());
-        Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+        stormglass_kit::monitors::violation(self.name(), at, txn, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

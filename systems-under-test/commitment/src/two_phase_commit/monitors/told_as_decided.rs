@@ -2,11 +2,8 @@
 //! reports an abort only if the transaction never commits, neither before nor after the report.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::monitors::violation;
 
 use crate::bank::Decision;

@@ -5,11 +5,8 @@
 //! crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
 use stormglass_core::journal::latest_first;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::prelude::*;
 
 use crate::bank::Decision;
 use crate::journal::JOURNAL_FILE;
@@ -54,8 +51,7 @@ impl Monitor<TwoPhaseCommit> for VotesOnDisk {
             return Verdict::Ok;
         }
         let summary = format!("{node} {did} of {txn}, but its disk holds no record of it");
-        let subject = Some(txn.to_string());
-        Violation { subject, at: Some(at), ..Violation::new(self.name(), summary) }.into()
+        stormglass_kit::monitors::violation(self.name(), at, txn, summary)
     }
 
     fn coverage(&self) -> Option<Coverage> {

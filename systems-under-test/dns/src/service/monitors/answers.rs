@@ -3,7 +3,7 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_kit::monitors::violated;
+use stormglass_kit::monitors::{violated, violation};
 
 use super::with_drift;
 use crate::service::Dns;
@@ -122,13 +122,7 @@ impl Monitor<Dns> for TtlRespected {
             }
             None => "no name server sent this".to_owned(),
         };
-        violated(
-            self.name(),
-            at,
-            node.to_string(),
-            format!("{node} answered {to} with {reply:?}, but {source}"),
-            Vec::new(),
-        )
+        violation(self.name(), at, node, format!("{node} answered {to} with {reply:?}, but {source}"))
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -4,10 +4,8 @@
 //! A client notices a lost command late, and only if certain servers fail. This monitor detects the danger at once.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, MachineCommand, PartMonitor, StateMachine};
 
 use super::{Acceptors, Disks, violation};

@@ -1,10 +1,8 @@
 //! A leader proposes only in instances whose acceptors are decided, and only after a majority of them has promised its ballot (§2.2, §3).
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::{Acceptors, violation};

@@ -3,10 +3,8 @@
 //! A promise that is not on disk does harm only if the server crashes at that moment. This monitor needs no crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::{Disks, violation};

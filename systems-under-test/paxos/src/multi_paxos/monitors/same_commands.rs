@@ -2,10 +2,8 @@
 //! earlier state.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::violation;

@@ -1,10 +1,8 @@
 //! A server that has missed commands learns them when it is connected again.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::violation;

@@ -2,12 +2,9 @@
 //! no crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
 use stormglass_core::journal::Replay;
-use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::monitors::violation;
 
 use crate::Ballot;
