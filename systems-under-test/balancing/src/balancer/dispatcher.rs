@@ -1,8 +1,6 @@
 //! A balancer of the fleet: it connects a [`Balancer`] with the messages of clients and servers.
 
-use stormglass_core::context::Context;
-use stormglass_core::id::{Address, NodeId};
-use stormglass_core::time::Duration;
+use stormglass_core::prelude::*;
 
 use super::attempts::{Balancer, Next};
 use super::event::{Event, Failure};
@@ -11,7 +9,7 @@ use super::system::Balancing;
 
 /// A client's request.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Request {
+pub struct Request {
     pub(super) id: RequestId,
     work: Duration,
 }

@@ -2,10 +2,8 @@
 
 mod sharing;
 
-use stormglass_core::context::Context;
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
 
 use super::conditions;
 use super::event::Event;
@@ -89,7 +87,7 @@ impl Server {
             return cx.send(job.balancer, Message::Failed { attempt: job.attempt });
         }
         let now = cx.elapsed();
-        let (ahead, delay) = (self.queue.queued.len(), self.queue.delay(now));
+        let (ahead, delay) = (self.queue.queued(), self.queue.delay(now));
         match self.queue.offer(job, job.patience, now) {
             Admission::Started(worker) => self.serve(worker, job.work, cx),
             Admission::Queued => {

@@ -4,14 +4,11 @@
 //! A missing epoch does harm only if a node loses power at that moment. This check finds the mistake without a crash.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
 use stormglass_kit::{Index, StateMachine};
 use stormglass_state_machines::Directory;
 
-use super::violated;
+use super::violation;
 use crate::Failover;
 use crate::event::Event;
 use crate::log::Log;
@@ -70,7 +67,7 @@ impl Monitor<Failover> for EpochsOnDisk {
         };
         match wrong {
             None => Verdict::Ok,
-            Some(summary) => violated(self.name(), at, format!("epoch {}", epoch.0), summary),
+            Some(summary) => violation(self.name(), at, format!("epoch {}", epoch.0), summary),
         }
     }
 

@@ -1,13 +1,11 @@
 //! A leader proposes only in instances whose acceptors are decided, and only after a majority of them has promised its ballot (§2.2, §3).
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::{Acceptors, violated};
+use super::{Acceptors, violation};
 use crate::Ballot;
 use crate::multi_paxos::{Event, MultiPaxos, Settings};
 
@@ -45,10 +43,10 @@ impl PreparedByMajority {
         } else {
             return Verdict::Ok;
         };
-        violated(
+        violation(
             NAME,
             at,
-            index,
+            format!("index {index}"),
             format!("{} proposed at index {index} with ballot {ballot}, but {problem}", ballot.server),
         )
     }

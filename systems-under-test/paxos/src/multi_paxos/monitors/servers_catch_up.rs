@@ -1,13 +1,11 @@
 //! A server that has missed commands learns them when it is connected again.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::id::NodeId;
+use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
-use super::violated;
+use super::violation;
 use crate::multi_paxos::settings::Settings;
 use crate::multi_paxos::{Event, MultiPaxos};
 
@@ -103,7 +101,11 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for ServersCatchUp {
                     "{server} has executed the commands up to index {}, but index {due} was chosen more than {} before the end",
                     replica.learner.applied, self.within
                 );
-                return violated(NAME, at, due, summary).after_settling(at, self.within, &group.faults());
+                return violation(NAME, at, format!("index {due}"), summary).after_settling(
+                    at,
+                    self.within,
+                    &group.faults(),
+                );
             }
         }
         Verdict::Ok

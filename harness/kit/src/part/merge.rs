@@ -1,13 +1,8 @@
 //! One check for all groups of a system that run the same protocol.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
-use stormglass_core::id::NodeId;
-use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::system::System;
-use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::prelude::*;
 
 /// Merges monitors with equal names, so that a system with several groups lists and reports each check once.
 #[must_use]
@@ -19,7 +14,8 @@ pub fn merge_monitors<S: System>(monitors: Vec<Box<dyn Monitor<S>>>) -> Vec<Box<
             None => merged.push(Merged(vec![monitor])),
         }
     }
-    merged.into_iter().map(|monitor| Box::new(monitor) as Box<dyn Monitor<S>>).collect()
+    let boxed = |mut same: Merged<S>| if same.0.len() == 1 { same.0.remove(0) } else { Box::new(same) };
+    merged.into_iter().map(boxed).collect()
 }
 
 /// One or more monitors with the same name.
@@ -31,9 +27,9 @@ impl<S: System> Merged<S> {
     #[inline]
     fn check(&mut self, call: impl Fn(&mut dyn Monitor<S>) -> Verdict) -> Verdict {
         for monitor in &mut self.0 {
-            match call(&mut **monitor) {
-                Verdict::Ok => {}
-                verdict => return verdict,
+            let verdict = call(&mut **monitor);
+            if !verdict.is_ok() {
+                return verdict;
             }
         }
         Verdict::Ok
