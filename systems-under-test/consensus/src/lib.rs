@@ -6,6 +6,10 @@
 pub mod raft;
 mod compat;
 
+// `drawn_in!` uses it.
+#[doc(hidden)]
+pub use stormglass_core::settings::DrawnSetting;
+
 use std::sync::Arc;
 
 use stormglass_kit::Replicated;

@@ -75,7 +75,8 @@ impl System for CrossRegion {
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
-        self.settings.drawn()
+        let batch = vec![DrawnSetting::count("store.batch", 64..=256)];
+        [self.settings.drawn(), batch, stormglass_consensus::drawn_in!("store.raft")].concat()
     }
 
     fn checksum(&self) -> Option<Checksum> {

@@ -72,7 +72,7 @@ impl System for Lock {
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
-        self.settings.drawn()
+        [self.settings.drawn(), stormglass_consensus::drawn_in!("raft")].concat()
     }
 
     fn conditions(&self) -> Vec<&'static str> {

@@ -90,6 +90,7 @@ impl System for Backup {
             DrawnSetting::count("part-size", 128..=1_024),
             DrawnSetting::count("rpo-writes", 20..=200),
             DrawnSetting::switch("redo"),
+            DrawnSetting::count("store.page-size", 8..=1_000),
         ]
     }
 

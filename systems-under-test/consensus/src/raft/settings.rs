@@ -139,6 +139,18 @@ impl ProtocolSettings for Settings {
     }
 }
 
+/// The settings that a storm draws for the Raft of a system, which has them in this table: `drawn_in!("store.raft")`. They are its limits on
+/// sizes. The system's promises about time depend on the other settings.
+#[macro_export]
+macro_rules! drawn_in {
+    ($table:literal) => {
+        vec![
+            $crate::DrawnSetting::count(concat!($table, ".max-entries-per-append"), 4..=32),
+            $crate::DrawnSetting::count(concat!($table, ".max-entries-in-flight"), 16..=128),
+        ]
+    };
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -60,11 +60,12 @@ impl System for Dns {
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         let Settings { publish_after, clean_up_after, check_timeout, .. } = self.settings;
-        vec![
+        let own = vec![
             DrawnSetting::span("publish-after", publish_after / 3..=publish_after),
             DrawnSetting::span("clean-up-after", clean_up_after / 3..=clean_up_after),
             DrawnSetting::span("check-timeout", check_timeout..=check_timeout * 3 / 2),
-        ]
+        ];
+        [own, stormglass_consensus::drawn_in!("raft")].concat()
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Dns>>> {
