@@ -71,7 +71,9 @@ impl PreparedCase {
                 let scenario = scenario.with_drawn_modes(seed, self.system.is_costly());
                 let system = match &scenario {
                     Cow::Borrowed(_) => self.system.clone(),
-                    Cow::Owned(scenario) => self.subject.configure(&scenario.params, scenario.bug.as_deref())?,
+                    Cow::Owned(scenario) => {
+                        self.subject.configure(&scenario.params, scenario.bug.as_deref())?
+                    }
                 };
                 let mut plan = system.draw(&scenario, seed)?;
                 system.check_cluster(&plan)?;
@@ -120,10 +122,13 @@ impl PreparedCase {
     fn reject_unsupported(&self, plan: &Plan) -> Result<(), Problem> {
         for (index, fault) in plan.faults.iter().enumerate() {
             // Other engines show the steps of state machines to the world, but not what applications send.
-            let is_unseen = |trigger: Trigger| trigger.operation().is_some() || !self.subject.engines().kernel;
+            let is_unseen =
+                |trigger: Trigger| trigger.operation().is_some() || !self.subject.engines().kernel;
             if self.engine.is_some() && plan.trigger(fault.id).is_some_and(is_unseen) {
-                let what =
-                    format!("a fault cannot wait for this event on {}, only in the kernel", self.engine_name());
+                let what = format!(
+                    "a fault cannot wait for this event on {}, only in the kernel",
+                    self.engine_name()
+                );
                 return Err(Problem::new(format!("faults[{index}].after"), what)
                     .help("remove `after`, or the engine"));
             }

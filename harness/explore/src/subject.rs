@@ -224,7 +224,10 @@ impl SystemSubject {
         for (group, modes) in &scenario.modes() {
             for (name, mode) in modes {
                 let Some(scenario) = scenario.with_only(mode) else { continue };
-                let in_mode = |problem: Problem| Problem { path: format!("modes.{group}.{name}.{}", problem.path), ..problem };
+                let in_mode = |problem: Problem| Problem {
+                    path: format!("modes.{group}.{name}.{}", problem.path),
+                    ..problem
+                };
                 self.0.configure(&scenario.params, None).map_err(in_mode)?;
             }
         }

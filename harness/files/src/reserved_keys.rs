@@ -88,7 +88,9 @@ pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> 
             let empty = Spanned::new(key.span(), DeValue::Table(DeTable::new()));
             match table.entry(Spanned::new(key.span(), (*name).into())).or_insert(empty).get_mut() {
                 DeValue::Table(inner) => table = inner,
-                _ => return Err(Problem::new("params", "this is not a table of settings").expected("[params]")),
+                _ => {
+                    return Err(Problem::new("params", "this is not a table of settings").expected("[params]"));
+                }
             }
         }
         table.insert(key, value);

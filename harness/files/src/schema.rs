@@ -33,7 +33,9 @@ pub fn scenario() -> Value {
     }
     let mut variety = of::<Variety>();
     for (to, from) in [("/definitions/Nemesis/properties", "/properties"), ("/definitions", "/definitions")] {
-        if let (Some(Value::Object(all)), Some(Value::Object(more))) = (value.pointer_mut(to), variety.pointer_mut(from)) {
+        if let (Some(Value::Object(all)), Some(Value::Object(more))) =
+            (value.pointer_mut(to), variety.pointer_mut(from))
+        {
             all.append(more);
         }
     }

@@ -73,9 +73,13 @@ impl<S: System> Monitors<S> {
     pub(crate) fn check(&mut self, mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
         let mut index = 0;
         while let Some(monitor) = self.running.get_mut(index) {
-            match call(&mut **monitor) {
-                Verdict::Ok => index += 1,
-                verdict => index += usize::from(self.continues_after(index, verdict)),
+            let verdict = call(&mut **monitor);
+            if matches!(verdict, Verdict::Ok) {
+                // It owns nothing, and dropping it would be a call for each monitor and event.
+                std::mem::forget(verdict);
+                index += 1;
+            } else {
+                index += usize::from(self.continues_after(index, verdict));
             }
         }
     }

@@ -43,9 +43,15 @@ impl NodeEvents {
             _ => None,
         };
         let events: Vec<NodeEvent> = plan.faults.iter().filter_map(|fault| event(fault.id)).collect();
-        let senders = if events.contains(&NodeEvent::UnusualMessage) { plan.cluster.nodes().len() } else { 0 };
+        let senders =
+            if events.contains(&NodeEvent::UnusualMessage) { plan.cluster.nodes().len() } else { 0 };
         let sent = vec![SentKinds::default(); senders];
-        (!events.is_empty()).then_some(NodeEvents { waiting: Vec::new(), fired: Vec::new(), sent, preferred: None })
+        (!events.is_empty()).then_some(NodeEvents {
+            waiting: Vec::new(),
+            fired: Vec::new(),
+            sent,
+            preferred: None,
+        })
     }
 
     /// Makes a fault wait for the `nth` such event.

@@ -335,7 +335,9 @@ impl<S: System> View<S> for World<S> {
 }
 
 fn waits_for_answers(plan: &Plan) -> bool {
-    plan.faults.iter().any(|fault| plan.trigger(fault.id).is_some_and(|trigger| trigger.operation().is_some()))
+    plan.faults
+        .iter()
+        .any(|fault| plan.trigger(fault.id).is_some_and(|trigger| trigger.operation().is_some()))
 }
 
 /// The events that the plan determines: boots, faults and the heal phase. Operations are added one after another.

@@ -65,8 +65,7 @@ where
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
-type DrawOperations =
-    fn(&Scenario, Seed, &Storm, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
+type DrawOperations = fn(&Scenario, Seed, &Storm, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
     scenario: &Scenario,
@@ -107,7 +106,9 @@ fn draw(
         let Declared { leaders, points, .. } = *system;
         let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
         let participants = Participants { nodes, clients, leaders, points, may_lose_a_copy, features };
-        for DrawnFault { planned, trigger } in (FaultSource { nemesis, seed, storm, timeline, participants }).draw() {
+        for DrawnFault { planned, trigger } in
+            (FaultSource { nemesis, seed, storm, timeline, participants }).draw()
+        {
             triggers.extend(trigger.map(|trigger| (planned.id, trigger)));
             faults.push(planned);
         }

@@ -73,7 +73,8 @@ impl Scenario {
     #[must_use]
     pub fn mode(mut self, group: &str, name: &str, mode: &Mode) -> Scenario {
         let mode = Value::try_from(mode).expect("numbers are smaller than 2⁶³");
-        let added = Table::from_iter([(group.to_owned(), Table::from_iter([(name.to_owned(), mode)]).into())]);
+        let added =
+            Table::from_iter([(group.to_owned(), Table::from_iter([(name.to_owned(), mode)]).into())]);
         reserved::change(&mut self.params, MODES, |groups| merge(groups, &added));
         self
     }
@@ -102,7 +103,8 @@ impl Scenario {
                 let mut draws = random::draws(seed, Purpose::Settings, &format!("modes.{group}.{name}"));
                 random::exponential(&mut draws) / f64::from(mode.weight)
             };
-            let times = modes.iter().filter(|(_, mode)| fits(mode)).map(|(name, mode)| (time(name, mode), mode));
+            let times =
+                modes.iter().filter(|(_, mode)| fits(mode)).map(|(name, mode)| (time(name, mode), mode));
             if let Some((_, mode)) = times.min_by(|one, other| one.0.total_cmp(&other.0)) {
                 scenario.apply(mode);
             }

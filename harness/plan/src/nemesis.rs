@@ -184,7 +184,8 @@ impl FaultSource<'_> {
             Shape::Dense => dense::draw(self, &felt),
             Shape::Long => long::draw(self, &felt),
         };
-        let is_mixed = self.storm.shape == Shape::Long && random::draws(self.seed, Purpose::Nemesis, "mixed").below(2) == 0;
+        let is_mixed = self.storm.shape == Shape::Long
+            && random::draws(self.seed, Purpose::Nemesis, "mixed").below(2) == 0;
         if faults.is_empty() || is_mixed {
             faults.extend(spread::draw(self, &kinds));
         }
@@ -201,14 +202,6 @@ impl FaultSource<'_> {
 /// The id of a drawn fault, from its number among those of its kind.
 const fn fault_id(kind: Kind, number: u64) -> u64 {
     kind as u64 * 10_000 + number
-}
-
-fn knob(name: &str, default: u64) -> u64 {
-    static KNOBS: std::sync::LazyLock<Vec<(String, u64)>> = std::sync::LazyLock::new(|| {
-        let text = std::env::var("KNOBS").unwrap_or_default();
-        text.split(',').filter_map(|one| one.split_once('=')).filter_map(|(k, v)| Some((k.to_owned(), v.parse().ok()?))).collect()
-    });
-    KNOBS.iter().find(|(k, _)| k == name).map_or(default, |(_, v)| *v)
 }
 
 /// When a fault at a fixed time ends. `lasts` is its duration in the scenario, if it has one.

@@ -119,7 +119,9 @@ impl fmt::Display for Trigger {
                 write!(f, "just after message {message} of the answer to operation {operation} is sent")
             }
             Trigger::Event { kind, nth: 1 } => write!(f, "just after {kind}"),
-            Trigger::Event { kind, nth } => write!(f, "just after {kind}, once that has happened {nth} times"),
+            Trigger::Event { kind, nth } => {
+                write!(f, "just after {kind}, once that has happened {nth} times")
+            }
         }
     }
 }

@@ -157,7 +157,7 @@ pub struct Schedule<'p, O> {
     seed: Seed,
     root: CausalId,
     timeline: &'p Timeline,
-    /// Until the end of the chaos phase, the rate of operations is divided by this.
+    /// In the chaos phase, the rate of operations is divided by this.
     thinning: u32,
     clients: u32,
     next_id: u64,
@@ -271,12 +271,13 @@ impl<'p, O: Operations> Schedule<'p, O> {
     }
 
     /// Adds `rate` operations per second, for all clients together, as a Poisson process. They are invoked in the warm-up and chaos phases, and
-    /// in the first half of the last phase. Some dense and long storms have a lower rate. `op` returns the content of each operation. If there
+    /// in the first half of the last phase. In dense and long storms, the chaos phase has a lower rate. `op` returns the content of each operation. If there
     /// would be too many operations for one run, drawing the plan fails.
     pub fn traffic(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws) -> O) {
-        let Timeline { chaos, settle, end, .. } = *self.timeline;
+        let Timeline { warm_up, chaos, settle, end, .. } = *self.timeline;
         let finish = end.since(settle) / 2;
-        let busy = chaos.since(Time::ZERO) / u64::from(self.thinning) + finish;
+        let thin_from = if self.thinning > 1 { warm_up } else { chaos };
+        let busy = thin_from.since(Time::ZERO) + chaos.since(thin_from) / u64::from(self.thinning) + finish;
         let all = self.operations.len() as u128 + operation_count(busy, rate);
         if let Some(problem) = too_many_operations("workload", all) {
             self.too_many = Some(problem);
@@ -285,7 +286,8 @@ impl<'p, O: Operations> Schedule<'p, O> {
         let expected = busy.as_nanos() as f64 * f64::from(rate) / 1e9;
         // Four standard deviations more, so that the list almost never grows.
         self.operations.reserve((expected + 4.0 * libm::sqrt(expected)) as usize + 1);
-        self.poisson(f64::from(rate) / f64::from(self.thinning), Time::ZERO, chaos, &mut op);
+        self.poisson(rate.into(), Time::ZERO, thin_from, &mut op);
+        self.poisson(f64::from(rate) / f64::from(self.thinning), thin_from, chaos, &mut op);
         self.poisson(rate.into(), settle, settle + finish, &mut op);
         self.surges(rate, &mut op);
     }

@@ -84,7 +84,9 @@ impl Bugs {
             app.library.names_with_shipped()?.iter().map(load).collect::<Result<Vec<_>, UsageError>>()?;
         let (own, shipped) = scenarios.split_at(app.library.own_names()?.len());
         let targets = bugs
-            .filter(|(subject, _)| !self.storm || !self.names.is_empty() || storm_of(&scenarios, *subject).is_some())
+            .filter(|(subject, _)| {
+                !self.storm || !self.names.is_empty() || storm_of(&scenarios, *subject).is_some()
+            })
             .map(|(subject, bug)| {
                 let find = |scenarios| scenario_for(scenarios, subject, bug, self.storm);
                 Target::new(app, find(own).or_else(|_| find(shipped))?, subject, bug)
@@ -187,9 +189,7 @@ impl Bugs {
 
     fn minimize(&self, target: &Target<'_>, found: Option<&Report>) -> Result<Row, UsageError> {
         let expect = if self.storm { Expect::Violated } else { Expect::ViolatedBy(caught_by(target.bug)) };
-        let failure = found.and_then(|report| {
-            Some((report.seed, check_to_minimize(report, &expect)?))
-        });
+        let failure = found.and_then(|report| Some((report.seed, check_to_minimize(report, &expect)?)));
         let Some((seed, check)) = failure else {
             return Ok(Row { bug: target.name(), seed: None, minimized: None, cpu: Duration::ZERO });
         };
@@ -226,7 +226,12 @@ fn error(scenario: &Scenario, problem: &Problem) -> UsageError {
 }
 
 /// The scenario that should find a bug: its own, or the storm of its system.
-fn scenario_for(scenarios: &[Scenario], subject: &dyn Subject, bug: &Bug, only_storm: bool) -> Result<Scenario, UsageError> {
+fn scenario_for(
+    scenarios: &[Scenario],
+    subject: &dyn Subject,
+    bug: &Bug,
+    only_storm: bool,
+) -> Result<Scenario, UsageError> {
     let (name, system) = (bug.name, subject.name());
     let has_bug = |scenario: &&Scenario| scenario.system == system && scenario.bug.as_deref() == Some(name);
     if let Some(own) = scenarios.iter().find(has_bug).filter(|_| !only_storm) {
@@ -253,9 +258,11 @@ fn caught_by(bug: &Bug) -> Vec<String> {
 
 /// The median number of seeds, and the largest.
 fn seeds(searches: &[Search]) -> String {
-    let mut runs: Vec<(bool, u64)> = searches.iter().map(|search| (search.found.is_none(), search.runs)).collect();
+    let mut runs: Vec<(bool, u64)> =
+        searches.iter().map(|search| (search.found.is_none(), search.runs)).collect();
     runs.sort_unstable();
-    let shown = |(is_missed, runs): (bool, u64)| if is_missed { format!("> {runs}") } else { runs.to_string() };
+    let shown =
+        |(is_missed, runs): (bool, u64)| if is_missed { format!("> {runs}") } else { runs.to_string() };
     match (runs.get(runs.len() / 2), runs.last()) {
         (Some(&median), Some(&longest)) if runs.len() > 1 => {
             format!("{} (longest of {}: {})", shown(median), runs.len(), shown(longest))

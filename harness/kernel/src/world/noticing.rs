@@ -20,7 +20,9 @@ impl<S: System> World<S> {
             let Some(events) = &mut self.node_events else { return };
             let event = match &self.effects[index] {
                 Effect::Sync { .. } => NodeEvent::UnsyncedWrite,
-                Effect::Send { to: Address::Client(_), message } if S::has_payload(message) => NodeEvent::Reply,
+                Effect::Send { to: Address::Client(_), message } if S::has_payload(message) => {
+                    NodeEvent::Reply
+                }
                 Effect::Send { to: Address::Node(_), message } if events.needs_kinds() => {
                     if !events.is_unusual(host as usize, kind_of(message)) {
                         continue;
@@ -39,7 +41,11 @@ impl<S: System> World<S> {
         let Some(events) = &mut self.node_events else { return };
         let schedule = &mut self.schedule;
         events.happened(event, node, &mut |fault, id| {
-            schedule.push_control(schedule.now(), id, ControlEvent::BeginWaitingFault { fault: fault as u32 });
+            schedule.push_control(
+                schedule.now(),
+                id,
+                ControlEvent::BeginWaitingFault { fault: fault as u32 },
+            );
         });
     }
 }

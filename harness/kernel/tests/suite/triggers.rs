@@ -59,8 +59,14 @@ fn crash_after(probe: &Probe, at: u64, event: NodeEvent, nth: u32) -> Option<(Ti
 fn a_fault_hits_the_node_of_its_event() {
     let probe = Probe { leader: Some(NodeId(2)), ..Probe::default() };
     let after = |at, event, nth| crash_after(&probe, at, event, nth);
-    assert!(after(100, NodeEvent::Reply, 1).is_some_and(|(at, host)| host == 1 && (ms(500)..ms(511)).contains(&at)));
-    assert!(after(100, NodeEvent::Reply, 2).is_some_and(|(at, host)| host == 2 && (ms(700)..ms(711)).contains(&at)));
+    assert!(
+        after(100, NodeEvent::Reply, 1)
+            .is_some_and(|(at, host)| host == 1 && (ms(500)..ms(511)).contains(&at))
+    );
+    assert!(
+        after(100, NodeEvent::Reply, 2)
+            .is_some_and(|(at, host)| host == 2 && (ms(700)..ms(711)).contains(&at))
+    );
     assert_eq!(after(100, NodeEvent::Reply, 3), None);
     assert_eq!(after(100, NodeEvent::Restart, 1), Some((ms(1_003), 1)));
     assert_eq!(after(100, NodeEvent::RoleChange, 1), Some((ms(1_003), 1)));
@@ -69,8 +75,12 @@ fn a_fault_hits_the_node_of_its_event() {
 
 #[test]
 fn only_the_first_of_many_equal_messages_is_unusual() {
-    let after = |at, nth| crash_after(&Probe::default(), at, NodeEvent::UnusualMessage, nth).map(|(at, _)| at);
-    assert_eq!([after(5, 1), after(5, 3), after(5, 4), after(15, 1)], [Some(ms(10)), Some(ms(10)), None, None]);
+    let after =
+        |at, nth| crash_after(&Probe::default(), at, NodeEvent::UnusualMessage, nth).map(|(at, _)| at);
+    assert_eq!(
+        [after(5, 1), after(5, 3), after(5, 4), after(15, 1)],
+        [Some(ms(10)), Some(ms(10)), None, None]
+    );
 }
 
 #[test]

@@ -8,7 +8,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose, Ratio, Seed};
 use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
-use super::{DrawnFault, FaultSource, fault_id, knob};
+use super::{DrawnFault, FaultSource, fault_id};
 use crate::fault::{Delay, Duplicate, Fault, Hold, Loss, Release, Strength, Target};
 use crate::kind::{Family, Kind};
 use crate::latency::Latency;
@@ -28,14 +28,16 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> 
     faults
 }
 
-/// The kinds that take a node away are in most seeds, and about two of all others. There is at least one.
+/// The kinds that take a node away are in most seeds, and about three of all others. There is at least one.
 fn draw_kinds(kinds: &[Kind], seed: Seed) -> Vec<Kind> {
     let percent = |kind: Kind| match kind {
-        Kind::Crash => knob("crash", 70),
-        Kind::Isolate => knob("isolate", 55),
-        Kind::Partition | Kind::Pause => knob("second", 45),
-        Kind::StallDisk | Kind::CrashAtPoint => knob("third", 25),
-        _ => (knob("others", 300) / kinds.len() as u64).min(50),
+        Kind::Crash => 75,
+        Kind::Isolate => 60,
+        Kind::Partition | Kind::Pause => 45,
+        // A node that only some others hear is worse than a lost one.
+        Kind::Sever => 35,
+        Kind::StallDisk | Kind::CrashAtPoint => 25,
+        _ => (300 / kinds.len() as u64).min(50),
     };
     let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).below(100);
     let mut drawn: Vec<Kind> = kinds.iter().copied().filter(|&kind| number(kind) < percent(kind)).collect();
@@ -70,23 +72,24 @@ impl Series {
         let span = source.timeline.heal.since(source.timeline.warm_up);
         let cause = random::cause(source.seed, Purpose::Nemesis, kind.name());
         let draws = &mut Draws::new(cause.child(0), Purpose::Nemesis);
-        let share = |draws: &mut Draws, [none, half, all]: [u64; 3]| {
-            Ratio::from_percent(*weighted(draws, &[(none as u32, 0), (half as u32, 50), (all as u32, 100)]))
+        // The weights of a share of none, half and all.
+        let share = |draws: &mut Draws, [none, half, all]: [u32; 3]| {
+            Ratio::from_percent(*weighted(draws, &[(none, 0), (half, 50), (all, 100)]))
         };
         let timers = &source.storm.timers;
-        let timer = if draws.below(100) < knob("owntimer", 50) { timers[draws.below(timers.len() as u64) as usize] } else { source.storm.timer };
-        let shortest = (span / FAULTS_MAX).max(timer * knob("gapmin", 50) / 100).min(span / 4);
+        let timer = draws.pick(timers).copied().filter(|_| draws.below(2) == 0).unwrap_or(source.storm.timer);
+        let shortest = (span / FAULTS_MAX).max(timer / 2).min(span / 4);
         Series {
             kind,
             cause,
             timer,
-            gap: log_uniform_span(draws, shortest, span / knob("fewest", 6)),
+            gap: log_uniform_span(draws, shortest, span / 9),
             strength: Strength::new(draws.between(2, 4)),
             event: draw_event(kind, draws),
-            aimed: share(draws, [knob("aim0", 2), knob("aim1", 1), knob("aim2", 1)]),
-            chained: share(draws, [knob("chain0", 1), knob("chain1", 1), knob("chain2", 0)]),
-            brief: if kind == Kind::Crash { share(draws, [knob("brief0", 2), 2, knob("brief2", 1)]) } else { Ratio::ZERO },
-            alike: share(draws, [knob("alike0", 1), knob("alike1", 1), knob("alike2", 1)]),
+            aimed: share(draws, [2, 3, 2]),
+            chained: share(draws, [1, 1, 0]),
+            brief: if kind == Kind::Crash { share(draws, [2, 2, 1]) } else { Ratio::ZERO },
+            alike: share(draws, [1, 1, 1]),
         }
     }
 
@@ -103,7 +106,8 @@ impl Series {
             }
             let until = (at + self.lasts(draws).min(span / 3).rounded()).min(heal);
             let mut inject = self.fault(source, if draws.chance(self.alike) { 0 } else { number });
-            let trigger = self.event.filter(|_| draws.chance(self.aimed)).map(|event| aim(&mut inject, event, draws));
+            let trigger =
+                self.event.filter(|_| draws.chance(self.aimed)).map(|event| aim(&mut inject, event, draws));
             let planned = PlannedFault { id: fault_id(self.kind, number), at, until, operations: 0, inject };
             faults.push(DrawnFault { planned, trigger });
             from = until;
@@ -116,7 +120,7 @@ impl Series {
             Some(_) if draws.chance(self.brief) => {
                 log_uniform_span(draws, Duration::from_micros(100), Duration::from_millis(20))
             }
-            Some(_) => log_uniform_span(draws, self.timer * knob("lastmin", 50) / 100, self.timer * knob("lastmax", 400) / 100),
+            Some(_) => log_uniform_span(draws, self.timer / 2, self.timer * 3),
         }
     }
 
@@ -137,11 +141,11 @@ impl Series {
 /// The event that the faults of a kind follow in this seed.
 fn draw_event(kind: Kind, draws: &mut Draws) -> Option<NodeEvent> {
     let events = [
-        (knob("unusual", 3) as u32, NodeEvent::UnusualMessage),
-        (knob("role", 3) as u32, NodeEvent::RoleChange),
-        (knob("write", 3) as u32, NodeEvent::UnsyncedWrite),
-        (knob("reply", 1) as u32, NodeEvent::Reply),
-        (knob("restart", 1) as u32, NodeEvent::Restart),
+        (3, NodeEvent::UnusualMessage),
+        (3, NodeEvent::RoleChange),
+        (3, NodeEvent::UnsyncedWrite),
+        (1, NodeEvent::Reply),
+        (1, NodeEvent::Restart),
     ];
     let event = *weighted(draws, &events);
     (kind.family() != Family::Load).then_some(event)
@@ -149,7 +153,7 @@ fn draw_event(kind: Kind, draws: &mut Draws) -> Option<NodeEvent> {
 
 /// Makes a fault wait for an event. Most such faults hit the node of the event.
 fn aim(fault: &mut Fault, event: NodeEvent, draws: &mut Draws) -> Trigger {
-    if draws.below(100) < knob("own", 75)
+    if draws.below(4) > 0
         && let Some(target) = fault.targets_mut().into_iter().find(|target| is_one_node(target))
     {
         *target = Target::One;
@@ -160,7 +164,7 @@ fn aim(fault: &mut Fault, event: NodeEvent, draws: &mut Draws) -> Trigger {
             crash.unsynced = CrashLoss::Everything;
         }
     }
-    Trigger::event(event, log_uniform(draws, 1, knob("nth", 8)) as u32)
+    Trigger::event(event, log_uniform(draws, 1, 8) as u32)
 }
 
 const fn is_one_node(target: &Target) -> bool {
@@ -172,19 +176,19 @@ fn background(source: &FaultSource<'_>, kind: Kind) -> Option<DrawnFault> {
     let cause = random::cause(source.seed, Purpose::Nemesis, kind.name());
     let mut draws = Draws::new(cause.child(FAULTS_MAX + 1), Purpose::Nemesis);
     let (from, to) = (Target::All, Target::All);
-    let rate = Ratio::from_percent(log_uniform(&mut draws, 1, knob("rate", 30)) as u32);
+    let rate = Ratio::from_percent(log_uniform(&mut draws, 1, 40) as u32);
     let (percent, inject) = match kind {
         Kind::Delay => {
             let timer = source.storm.timer;
-            let max = log_uniform_span(&mut draws, timer, timer * knob("late", 6)).rounded();
+            let max = log_uniform_span(&mut draws, timer, timer * 12).rounded();
             let add = Latency::Uniform { min: Duration::ZERO, max };
-            (knob("delay", 70), Fault::Delay(Delay { add, rate, from, to }))
+            (80, Fault::Delay(Delay { add, rate, from, to }))
         }
         Kind::Hold if source.participants.leaders => {
-            (knob("hold", 15), Fault::Hold(Hold { rate, until: Release::Leader, from, to }))
+            (15, Fault::Hold(Hold { rate, until: Release::Leader, from, to }))
         }
-        Kind::Duplicate => (knob("dup", 50), Fault::Duplicate(Duplicate { rate, from, to })),
-        Kind::Loss => (knob("loss", 45), Fault::Loss(Loss { rate, from, to })),
+        Kind::Duplicate => (50, Fault::Duplicate(Duplicate { rate, from, to })),
+        Kind::Loss => (45, Fault::Loss(Loss { rate, from, to })),
         _ => return None,
     };
     let Timeline { warm_up, heal, .. } = source.timeline;

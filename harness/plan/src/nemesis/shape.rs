@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::random::{Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
 
-use super::{Intensity, Variety, knob};
+use super::{Intensity, Variety};
 use crate::count::Count;
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
 use crate::scenario::{Members, Phases, Scenario};
@@ -44,7 +44,7 @@ pub(crate) struct Storm {
     pub(crate) timer: Duration,
     /// In a dense storm: all timers that faults may follow.
     pub(crate) timers: Vec<Duration>,
-    /// Until the end of the chaos phase, the rate of operations is divided by this.
+    /// In the chaos phase, the rate of operations is divided by this.
     pub(crate) thinning: u32,
 }
 
@@ -53,11 +53,18 @@ impl Storm {
     pub(crate) fn draw(scenario: &Scenario, seed: Seed, is_costly: bool) -> Storm {
         let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
         let (phases, members) = (scenario.phases, scenario.members());
-        let spread = Storm { shape: Shape::Spread, phases, members, timer: Duration::ZERO, timers: Vec::new(), thinning: 1 };
+        let spread = Storm {
+            shape: Shape::Spread,
+            phases,
+            members,
+            timer: Duration::ZERO,
+            timers: Vec::new(),
+            thinning: 1,
+        };
         let Variety { shapes, timers } = scenario.variety();
         let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
         let timers = timers.unwrap_or_default();
-        let weights = [(knob("spread", 3) as u32, Shape::Spread), (knob("dense", 6) as u32, Shape::Dense), (knob("long", 1) as u32, Shape::Long)];
+        let weights = [(3, Shape::Spread), (6, Shape::Dense), (1, Shape::Long)];
         let weights: Vec<_> = weights.into_iter().filter(|(_, shape)| shapes.contains(shape)).collect();
         if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
             return spread;
@@ -71,24 +78,24 @@ impl Storm {
 
     /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
     fn dense(mut self, timers: &[Duration], may_shorten: bool, draws: &mut Draws) -> Storm {
-        let Phases { warm_up, chaos, .. } = self.phases;
-        let fits = |timer: &Duration| (chaos / knob("finest", 500)..=chaos / 4).contains(timer);
+        let chaos = self.phases.chaos;
+        let fits = |timer: &Duration| (chaos / 200..=chaos / 4).contains(timer);
         self.timers = timers.iter().copied().filter(fits).collect();
         if self.timers.is_empty() {
             self.timers = vec![chaos / 200, chaos / 50, chaos / 12];
         }
         self.timer = self.timers[draws.below(self.timers.len() as u64) as usize];
         if may_shorten {
-            let shortest = (self.timer * TIMERS_PER_STORM).max(chaos / knob("shortest", 4)).min(chaos);
+            let shortest = (self.timer * TIMERS_PER_STORM).max(chaos / 6).min(chaos);
             self.phases.chaos = log_uniform_span(draws, shortest, chaos).rounded().min(chaos);
-            self.phases.warm_up = if draws.below(4) == 0 { Duration::ZERO } else { warm_up };
         }
         let nodes = self.members.nodes;
-        if draws.below(100) < knob("small", 50) {
+        if draws.below(3) > 0 {
             self.members.nodes = Count::from(THREE.clamp(nodes.min, nodes.max));
         }
-        if draws.below(100) < knob("thin", 65) {
-            self.thinning = log_uniform(draws, 2, knob("thinmax", 8)) as u32;
+        // Operations cost most of the time of a run, and some bugs need a quiet system.
+        if draws.below(5) > 0 {
+            self.thinning = log_uniform(draws, 2, 12) as u32;
         }
         Storm { shape: Shape::Dense, ..self }
     }
@@ -96,7 +103,7 @@ impl Storm {
     /// Of three settings that the scenario leaves open, how many are drawn. Some bugs need two features to be off at once.
     pub(crate) fn drawn_thirds(&self, seed: Seed) -> u64 {
         match self.shape {
-            Shape::Dense => random::draws(seed, Purpose::Settings, "share").between(knob("thirds", 1), 3),
+            Shape::Dense => random::draws(seed, Purpose::Settings, "share").between(2, 3),
             Shape::Spread | Shape::Long => 1,
         }
     }

@@ -125,7 +125,12 @@ pub(super) mod tests {
         features: Features { wire: false, regions: false, clients: true },
     };
 
-    fn draw_faults(nemesis: &Nemesis, seed: Seed, timeline: &Timeline, participants: Participants) -> Vec<PlannedFault> {
+    fn draw_faults(
+        nemesis: &Nemesis,
+        seed: Seed,
+        timeline: &Timeline,
+        participants: Participants,
+    ) -> Vec<PlannedFault> {
         let storm = &Storm::draw(&Scenario::named("test"), seed, false);
         let faults = FaultSource { nemesis, seed, storm, timeline: *timeline, participants }.draw();
         faults.into_iter().map(|fault| fault.planned).collect()

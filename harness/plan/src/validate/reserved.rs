@@ -18,7 +18,9 @@ impl Scenario {
         };
         for (name, table) in tables {
             let checked = match (&name[..], table) {
-                (MODES, Value::Table(table)) => settings(MODES, table).map(|modes| Scenario::check_modes(&modes, problems)),
+                (MODES, Value::Table(table)) => {
+                    settings(MODES, table).map(|modes| Scenario::check_modes(&modes, problems))
+                }
                 (NEMESIS, Value::Table(table)) => {
                     settings(NEMESIS, table).map(|variety| self.check_variety(&variety, problems))
                 }
@@ -32,16 +34,19 @@ impl Scenario {
         for (group, modes) in groups {
             if modes.is_empty() {
                 let problem = Problem::new(format!("modes.{group}"), "this group has no modes");
-                problems.push(problem.expected("modes such as `off = {}` and `on = { params.cache = true }`"));
+                problems
+                    .push(problem.expected("modes such as `off = {}` and `on = { params.cache = true }`"));
             }
             for (name, mode) in modes {
                 let path = format!("modes.{group}.{name}");
-                problems.extend(check_unreserved(&mode.params).err().map(|problem| Problem {
-                    path: format!("{path}.{}", problem.path),
-                    ..problem
-                }));
+                problems.extend(
+                    check_unreserved(&mode.params)
+                        .err()
+                        .map(|problem| Problem { path: format!("{path}.{}", problem.path), ..problem }),
+                );
                 if mode.weight == 0 {
-                    let problem = Problem::new(format!("{path}.weight"), "a mode without weight is never drawn");
+                    let problem =
+                        Problem::new(format!("{path}.weight"), "a mode without weight is never drawn");
                     problems.push(problem.expected("at least 1"));
                 }
                 if let Some(clocks) = mode.clocks {

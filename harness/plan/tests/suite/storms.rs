@@ -52,16 +52,21 @@ fn dense_storms_are_short_and_their_faults_follow_events() {
     let (dense, spread) = (plans(&storm().shapes([Shape::Dense])), plans(&storm().shapes([Shape::Spread])));
     let crashes_per_second = |plans: &[Plan]| {
         let crashes = plans.iter().flat_map(|plan| &plan.faults).filter(|it| it.inject.kind() == Kind::Crash);
-        crashes.count() as f64 / plans.iter().map(|plan| plan.timeline.heal.since(Time::ZERO).as_secs_f64()).sum::<f64>()
+        crashes.count() as f64
+            / plans.iter().map(|plan| plan.timeline.heal.since(Time::ZERO).as_secs_f64()).sum::<f64>()
     };
     assert!(crashes_per_second(&dense) > 10.0 * crashes_per_second(&spread));
     assert!(dense.iter().all(|plan| plan.timeline.end <= spread[0].timeline.end));
     assert!(count(&dense, |plan| plan.timeline.chaos < Time::ZERO + SECOND * 11) > 100);
-    let is_instant = |fault: &PlannedFault| fault.inject.kind() == Kind::Crash && lasts(fault) < SECOND / 5_000;
+    let is_instant =
+        |fault: &PlannedFault| fault.inject.kind() == Kind::Crash && lasts(fault) < SECOND / 5_000;
     assert!(count(&dense, |plan| plan.faults.iter().any(is_instant)) > 30);
     let events = |plans: &[Plan]| -> BTreeSet<String> {
-        let triggers = plans.iter().flat_map(|plan| plan.faults.iter().filter_map(|fault| plan.trigger(fault.id)));
-        let event = |trigger| if let Trigger::Event { kind, .. } = trigger { kind.to_string() } else { unreachable!() };
+        let triggers =
+            plans.iter().flat_map(|plan| plan.faults.iter().filter_map(|fault| plan.trigger(fault.id)));
+        let event = |trigger| {
+            if let Trigger::Event { kind, .. } = trigger { kind.to_string() } else { unreachable!() }
+        };
         triggers.map(event).collect()
     };
     assert_eq!((events(&dense).len(), events(&spread).len()), (5, 0));
@@ -95,17 +100,22 @@ fn bounds_and_timed_faults_keep_their_phases_and_light_storms_are_never_dense() 
     let timeline = storm().phases.timeline();
     let bounded = Scenario { availability: Some(Bounds::default()), ..storm().timers([SECOND * 30]) };
     assert!(plans(&bounded).iter().all(|plan| plan.timeline == timeline));
-    let crash = TimedFault { at: timeline.chaos, lasts: None, repeat: None, inject: Fault::crash(Target::One) };
+    let crash =
+        TimedFault { at: timeline.chaos, lasts: None, repeat: None, inject: Fault::crash(Target::One) };
     let timed = Scenario { faults: vec![crash], ..storm() };
     assert!(plans(&timed).iter().all(|plan| plan.timeline == timeline));
     let light = storm().nemesis(Nemesis { intensity: Intensity::Light, ..Nemesis::default() });
-    assert!(plans(&light).iter().all(|plan| plan.faults.iter().all(|fault| plan.trigger(fault.id).is_none())));
+    assert!(
+        plans(&light).iter().all(|plan| plan.faults.iter().all(|fault| plan.trigger(fault.id).is_none()))
+    );
 }
 
 #[test]
 fn faults_that_cannot_apply_are_not_drawn() {
     let has = |nodes: u32, kind| {
-        count(&plans(&storm().nodes(nodes)), |plan| plan.faults.iter().any(|fault| fault.inject.kind() == kind)) > 0
+        count(&plans(&storm().nodes(nodes)), |plan| {
+            plan.faults.iter().any(|fault| fault.inject.kind() == kind)
+        }) > 0
     };
     assert_eq!([has(3, Kind::Ring), has(4, Kind::Ring)], [false, true]);
     assert_eq!([has(1, Kind::Sever), has(2, Kind::Sever)], [false, true]);
@@ -114,7 +124,8 @@ fn faults_that_cannot_apply_are_not_drawn() {
 fn with_modes() -> Scenario {
     let mut leases = Mode::new([("reads", "lease")]);
     (leases.except, leases.min_nodes, leases.weight) = (vec![Kind::Crash], 4, 3);
-    let scenario = storm().mode("reads", "quorum", &Mode::new([("reads", "quorum")])).mode("reads", "leases", &leases);
+    let scenario =
+        storm().mode("reads", "quorum", &Mode::new([("reads", "quorum")])).mode("reads", "leases", &leases);
     scenario.mode("log", "whole", &Mode::default()).mode("log", "short", &Mode::new([("snapshots", true)]))
 }
 
@@ -140,5 +151,9 @@ fn a_mode_keeps_its_conditions_and_never_replaces_a_setting_of_the_scenario() {
         assert!(plan.faults.iter().all(|fault| fault.inject.kind() != Kind::Crash));
     }
     assert_eq!(count(&plans(&with_modes().nodes(5).param("reads", "lease")), is_lease), 300);
-    assert!(plans(&with_modes().param("reads", "local")).iter().all(|plan| plan.params["reads"].as_str() == Some("local")));
+    assert!(
+        plans(&with_modes().param("reads", "local"))
+            .iter()
+            .all(|plan| plan.params["reads"].as_str() == Some("local"))
+    );
 }

@@ -31,7 +31,16 @@ impl RegionClient {
         };
         let region = (0..regions.count()).min_by_key(distance).unwrap_or(0);
         let tried = vec![None; regions.count()];
-        RegionClient { settings, id, regions, region, node: None, tried, sequence: Sequence(0), pending: None }
+        RegionClient {
+            settings,
+            id,
+            regions,
+            region,
+            node: None,
+            tried,
+            sequence: Sequence(0),
+            pending: None,
+        }
     }
 
     fn attempt(&mut self, op: KvOp, cx: &mut Context<'_, CrossRegion>) {
@@ -57,7 +66,9 @@ impl RegionClient {
     fn deadline(&self) -> Duration {
         let Settings { deadline, rto, attempt_timeout, .. } = self.settings;
         match self.settings.store.mode {
-            Mode::ActiveActive => deadline.min((rto / (self.regions.count() as u64 + 1)).max(attempt_timeout)),
+            Mode::ActiveActive => {
+                deadline.min((rto / (self.regions.count() as u64 + 1)).max(attempt_timeout))
+            }
             _ => deadline,
         }
     }

@@ -58,7 +58,9 @@ fn resolve(target: &Target, targets: &Targets, draws: &mut Draws) -> Vec<usize> 
     let mut some = |wanted: usize, fits: &dyn Fn(usize) -> bool| {
         let mut found: Vec<usize> = (0..count).filter(|&node| fits(node)).collect();
         draws.shuffle(&mut found);
-        sort_by_number(&mut found, |&node| u64::from(preferred != Some(node)) * (1 + u64::from(roles[node].is_none())));
+        sort_by_number(&mut found, |&node| {
+            u64::from(preferred != Some(node)) * (1 + u64::from(roles[node].is_none()))
+        });
         found.truncate(wanted);
         found
     };
