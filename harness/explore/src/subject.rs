@@ -199,6 +199,7 @@ impl SystemSubject {
             scenario.bug.as_ref().map(|_| self.0.configure(&scenario.params, None)).transpose()?;
         self.check_modes(scenario)?;
         let drawn_from = self.without_unsupported_faults(scenario).with_timers_of(&self.settings());
+        let drawn_from = if system.judges_waits() { drawn_from.keeping_rate() } else { drawn_from };
         let case = PreparedCase {
             subject: self.0.clone(),
             system,

@@ -1,5 +1,5 @@
 //! The keys that [`Plan`] and `Scenario` have no fields for. In a saved plan they are the trigger in the line of a fault, and `buggify`. In a
-//! scenario they are `modes`, and the shapes and timers of the nemesis. A program that does not know them rejects the file.
+//! scenario they are `modes`, and some settings of the nemesis. A program that does not know them rejects the file.
 
 use std::collections::BTreeMap;
 
@@ -76,7 +76,8 @@ pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> 
     let mut moved = Vec::new();
     moved.extend(document.remove_entry("modes").map(|entry| (&[][..], entry)));
     if let Some(DeValue::Table(nemesis)) = document.get_mut("nemesis").map(Spanned::get_mut) {
-        let entries = ["shapes", "timers"].into_iter().filter_map(|key| nemesis.remove_entry(key));
+        let entries =
+            ["shapes", "timers", "keep-rate"].into_iter().filter_map(|key| nemesis.remove_entry(key));
         moved.extend(entries.map(|entry| (&["nemesis"][..], entry)));
     }
     for (within, (key, value)) in moved {
@@ -89,7 +90,9 @@ pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> 
             match table.entry(Spanned::new(key.span(), (*name).into())).or_insert(empty).get_mut() {
                 DeValue::Table(inner) => table = inner,
                 _ => {
-                    return Err(Problem::new("params", "this is not a table of settings").expected("[params]"));
+                    return Err(
+                        Problem::new("params", "this is not a table of settings").expected("[params]")
+                    );
                 }
             }
         }

@@ -141,6 +141,11 @@ pub trait ConfiguredSystem: Send + Sync {
         false
     }
 
+    /// Whether a check measures how long clients wait.
+    fn judges_waits(&self) -> bool {
+        false
+    }
+
     /// The roles that its nodes can have with these settings; `None` if it does not tell.
     fn roles(&self) -> Option<Vec<Role>> {
         None

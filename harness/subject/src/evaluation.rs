@@ -43,6 +43,11 @@ impl<S: System> Evaluation<S> {
         self.checks.iter().any(|(_, check)| !matches!(check, RunCheck::Recovery(_)))
     }
 
+    /// Whether a check measures how long clients wait.
+    pub(crate) fn judges_waits(&self) -> bool {
+        self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Recovery(_)))
+    }
+
     /// Adds the figures to a run, and the verdicts and the coverage of the checks that are `wanted`.
     pub(crate) fn add_to(
         &self,
@@ -52,9 +57,8 @@ impl<S: System> Evaluation<S> {
         wanted: &dyn Fn(&str) -> bool,
     ) {
         let history = typed::<S>(run);
-        let needs_measures = self.measured_figures.is_some()
-            || history.reported_losses().is_some()
-            || self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Recovery(_)));
+        let needs_measures =
+            self.measured_figures.is_some() || history.reported_losses().is_some() || self.judges_waits();
         let measures = needs_measures.then(|| {
             let revealed = self.losses.as_ref().map(|losses| losses(history, plan.timeline.settle));
             run.measures(plan, &run.history.outline(), revealed.unwrap_or_default()).ok()

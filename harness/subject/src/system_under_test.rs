@@ -345,6 +345,10 @@ where
         S::COSTLY
     }
 
+    fn judges_waits(&self) -> bool {
+        self.evaluation.judges_waits()
+    }
+
     fn roles(&self) -> Option<Vec<Role>> {
         Some(self.system.configured_roles())
     }

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod fault_examples;
+mod modes;
 mod random_input;
 mod saved_plans;
 mod scenario_errors;

@@ -61,7 +61,7 @@ impl Storm {
             timers: Vec::new(),
             thinning: 1,
         };
-        let Variety { shapes, timers } = scenario.variety();
+        let Variety { shapes, timers, keep_rate } = scenario.variety();
         let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
         let timers = timers.unwrap_or_default();
         let weights = [(3, Shape::Spread), (6, Shape::Dense), (1, Shape::Long)];
@@ -69,11 +69,12 @@ impl Storm {
         if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
             return spread;
         }
-        match weighted(&mut draws, &weights) {
+        let storm = match weighted(&mut draws, &weights) {
             Shape::Spread => spread,
             Shape::Dense => spread.dense(&timers, scenario.faults.is_empty(), &mut draws),
             Shape::Long => spread.long(&timers, &mut draws),
-        }
+        };
+        if keep_rate.unwrap_or_else(|| has_bounds(scenario)) { Storm { thinning: 1, ..storm } } else { storm }
     }
 
     /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
@@ -128,11 +129,14 @@ impl Storm {
 /// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
 /// has too few seeds to share.
 fn default_shapes(scenario: &Scenario, is_costly: bool) -> Vec<Shape> {
-    let has_bounds = scenario.availability.is_some() || scenario.alerts.is_some();
     match &scenario.nemesis {
         None => Vec::new(),
-        Some(_) if has_bounds || is_costly => vec![Shape::Spread],
+        Some(_) if has_bounds(scenario) || is_costly => vec![Shape::Spread],
         Some(nemesis) if nemesis.intensity == Intensity::Light => vec![Shape::Spread, Shape::Long],
         Some(_) => vec![Shape::Spread, Shape::Dense, Shape::Long],
     }
+}
+
+const fn has_bounds(scenario: &Scenario) -> bool {
+    scenario.availability.is_some() || scenario.alerts.is_some()
 }

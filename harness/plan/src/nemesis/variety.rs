@@ -27,19 +27,32 @@ pub struct Variety {
     /// its settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timers: Option<Vec<Duration>>,
+    /// Whether the workload keeps its rate in dense and long storms. Default: only if a check measures how long clients wait, because
+    /// clients notice the end of an outage only by their requests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_rate: Option<bool>,
 }
 
 impl Scenario {
     /// The shapes of storms of which each seed draws one.
     #[must_use]
     pub fn shapes(self, shapes: impl IntoIterator<Item = Shape>) -> Scenario {
-        self.with_variety(&Variety { shapes: Some(Vec::from_iter(shapes)), timers: None })
+        self.with_variety(&Variety { shapes: Some(Vec::from_iter(shapes)), ..Variety::default() })
     }
 
     /// The timeouts and periods of the system, which the durations of faults follow.
     #[must_use]
     pub fn timers(self, timers: impl IntoIterator<Item = Duration>) -> Scenario {
-        self.with_variety(&Variety { timers: Some(Vec::from_iter(timers)), shapes: None })
+        self.with_variety(&Variety { timers: Some(Vec::from_iter(timers)), ..Variety::default() })
+    }
+
+    /// Keeps the rate of the workload in all shapes of storms, unless the scenario says otherwise.
+    #[must_use]
+    pub fn keeping_rate(self) -> Scenario {
+        match self.nemesis.is_some() && self.variety().keep_rate.is_none() {
+            true => self.with_variety(&Variety { keep_rate: Some(true), ..Variety::default() }),
+            false => self,
+        }
     }
 
     /// If the nemesis has no timers, gives it all durations among the settings of the scenario and its modes, and among these defaults
@@ -67,7 +80,7 @@ impl Scenario {
     }
 
     fn with_variety(mut self, variety: &Variety) -> Scenario {
-        let added = Table::try_from(variety).expect("shapes and durations are text");
+        let added = Table::try_from(variety).expect("it contains no numbers");
         reserved::change(&mut self.params, NEMESIS, |table| table.extend(added));
         self
     }

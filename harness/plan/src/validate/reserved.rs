@@ -1,4 +1,4 @@
-//! Checks what a scenario keeps in the reserved entry of `params`: its modes, and the shapes and timers of its nemesis.
+//! Checks what a scenario keeps in the reserved entry of `params`: its modes, and some settings of its nemesis.
 
 use toml::Value;
 
@@ -58,7 +58,7 @@ impl Scenario {
 
     fn check_variety(&self, variety: &Variety, problems: &mut Vec<Problem>) {
         if self.nemesis.is_none() {
-            let problem = Problem::new("nemesis", "shapes and timers have no effect without a nemesis");
+            let problem = Problem::new("nemesis", "settings of storms have no effect without a nemesis");
             problems.push(problem.help("add a nemesis, or remove them"));
         }
         if variety.shapes.as_ref().is_some_and(Vec::is_empty) {

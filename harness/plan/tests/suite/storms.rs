@@ -93,6 +93,9 @@ fn a_long_storm_has_about_as_many_operations_as_another() {
         plans(&scenario).iter().map(|plan| plan.operations.len()).sum::<usize>() as f64
     };
     assert!((0.9..1.1).contains(&(operations(Shape::Long) / operations(Shape::Spread))));
+    // Eight minutes of chaos, at five operations per second.
+    let steady = storm().nemesis(quiet).shapes([Shape::Long]).timers([SECOND * 60]).keeping_rate();
+    assert!((2_200..2_700).contains(&plan::<KvOp>(&steady, Seed(1)).unwrap().operations.len()));
 }
 
 #[test]
