@@ -6,13 +6,15 @@
 //!
 //! A short run is shown completely. Otherwise repeated events are folded, the most frequent first. If that is not
 //! enough, events are removed in the same order, so `became leader` stays longer than `committed`. Events that are part
-//! of the violation always stay.
+//! of the violation always stay, and so does all that its words name. If that began long before the violation, the timeline tells what
+//! happened since, instead of the last messages.
 
 mod exchange;
 mod fault;
 mod fold;
 mod gather;
 mod item;
+mod named;
 mod output;
 mod path;
 mod tidy;
@@ -83,7 +85,7 @@ pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &Tra
 /// The timeline of a violation, in order of time.
 fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
     let lines = if violation.operations.is_empty() { LINES } else { LINES_WITH_OPERATIONS };
-    let items = fold::fit(gather::gather(violation, run), lines);
+    let items = fold::fit(gather::gather(violation, run, lines), lines);
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
 }
 

@@ -44,6 +44,7 @@ mod schema;
 mod shrinking;
 mod side_failures;
 mod skipped;
+mod stories;
 mod timelines;
 mod upgrading;
 mod verdicts;

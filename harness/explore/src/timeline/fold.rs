@@ -37,7 +37,7 @@ pub(super) fn fit(items: Vec<Item>, lines: usize) -> Vec<Item> {
     // Only needed items are left. The oldest ones explain least.
     let mut surplus = items.len().saturating_sub(lines);
     items.retain(|item| {
-        let goes = surplus > 0 && !item.conflicting;
+        let goes = surplus > 0 && !item.conflicting && !item.named;
         surplus -= usize::from(goes);
         !goes
     });

@@ -12,6 +12,7 @@ use stormglass_plan::engine::InjectedFault;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 
 use super::item::Item;
+use super::named::Named;
 use super::path::{self, Path};
 use super::{TracedRun, exchange, fault, wording};
 
@@ -27,18 +28,43 @@ const FAULTS: usize = 4;
 /// A run with at most this many operations can show them all.
 const FEW_OPERATIONS: usize = 8;
 
-/// Everything that the timeline of this violation can show, in order of time.
-pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
-    let context = ViolationContext::new(violation, run);
+/// Everything that the timeline of this violation can show, in order of time. It will have about this many lines.
+pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -> Vec<Item> {
+    let mut context = ViolationContext::new(violation, run);
     let records = &run.trace.records;
     let until = records.partition_point(|record| record.at <= context.violated_at);
     let mut items: Vec<Item> = (0..until).filter_map(|index| context.item(index)).collect();
-    items.extend(operations(violation, run));
+    let shortly_before = Time::ZERO + context.violated_at.since(Time::ZERO).saturating_sub(AFTERMATH);
+    let is_crowded = items.iter().filter(|item| item.needed).count() > lines * 3 / 4;
+    let needs_room = |since: &Time| is_crowded || *since < shortly_before && items.len() > lines;
+    if let Some(since) = context.words.since.filter(needs_room).map(|since| since.min(shortly_before)) {
+        context.path.causes.retain(|index| context.path.shown.contains(index));
+        items = (0..until).filter_map(|index| context.item(index)).collect();
+        let routine = routine(&items, run);
+        items.retain(|item| item.needed || item.at >= since && !routine.contains(&opening(item)));
+    }
+    // A verdict can name a fault that began while its clock still ran.
+    items.extend(
+        (until..records.len()).filter(|&index| context.names(index)).filter_map(|index| context.item(index)),
+    );
+    items.extend(operations(violation, run, &context.words.operations));
     if let Some((from, until)) = outage(violation, run) {
         items.extend(exchange::repeated(records, &context.parents, from, until));
     }
     items.sort_by_key(|item| item.at);
     items
+}
+
+/// The openings of the events that also happen without faults: in the second half of the time before the first one.
+fn routine(items: &[Item], run: &TracedRun<'_>) -> BTreeSet<String> {
+    let first = run.injected_faults.first().map_or(Time::ZERO, |injected| injected.at);
+    let calm = (Time::ZERO + (first.since(Time::ZERO) / 2).max(AFTERMATH))..first;
+    items.iter().filter(|item| item.is_event() && calm.contains(&item.at)).map(opening).collect()
+}
+
+/// The first three words of an item, without their numbers.
+fn opening(item: &Item) -> String {
+    item.shape.split_inclusive(' ').take(3).collect()
 }
 
 /// From the last successful operation before an outage to the next one; `None` if the violation is not an outage.
@@ -55,9 +81,9 @@ fn outage(violation: &Violation, run: &TracedRun<'_>) -> Option<(Time, Time)> {
     Some((from, served.filter(|&served| served > at).min().unwrap_or(end)))
 }
 
-/// The conflicting operations, and those that wrote the values that they returned. A single operation explains nothing, such as a
+/// The conflicting and the `named` operations, and those that wrote the values that they returned. A single operation explains nothing, such as a
 /// read of a value from another key, so a small run then shows all operations.
-fn operations(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
+fn operations(violation: &Violation, run: &TracedRun<'_>, named: &BTreeSet<OperationId>) -> Vec<Item> {
     let conflicting: BTreeSet<OperationId> = violation.operations.iter().copied().collect();
     let mut sources: BTreeSet<OperationId> =
         conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
@@ -65,6 +91,7 @@ fn operations(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
     if conflicting.len() == 1 && sources.is_empty() && all <= FEW_OPERATIONS {
         sources.extend((0..all).map(OperationId));
     }
+    sources.extend(named);
     let item = |&id: &OperationId| {
         let operation = run.outline.operation(id);
         let invoked = operation.invoked.at;
@@ -78,7 +105,12 @@ fn operations(violation: &Violation, run: &TracedRun<'_>) -> Vec<Item> {
                 (invoked, text)
             }
         };
-        Item { conflicting: conflicting.contains(&id), needed: true, ..Item::new(at, "", text) }
+        Item {
+            conflicting: conflicting.contains(&id),
+            needed: true,
+            named: named.contains(&id),
+            ..Item::new(at, "", text)
+        }
     };
     conflicting.union(&sources).map(item).collect()
 }
@@ -92,6 +124,8 @@ struct ViolationContext<'g> {
     path: Path,
     /// The names and numbers in the summary of the violation.
     named: BTreeSet<String>,
+    /// The parts of the run that its words name.
+    words: Named,
     /// When the violation was complete.
     violated_at: Time,
     /// The faults that are needed to understand the timeline.
@@ -118,6 +152,7 @@ impl<'g> ViolationContext<'g> {
             records,
             path: Path::of(violation, run, &parents),
             named: path::tokens(&violation.summary),
+            words: Named::of(violation, run, violated_at),
             parents,
             violated_at,
             injected_faults: relevant_faults(violation, run, violated_at),
@@ -164,7 +199,21 @@ impl<'g> ViolationContext<'g> {
         let conflicting = self.path.shown.contains(&index);
         let about = self.violation.subject.as_ref().is_some_and(|subject| mentions(&text, subject))
             || record.kind == Kind::Event && self.is_named(record);
-        Some(Item { conflicting, needed, about, ..Item::new(record.at, subject, text) })
+        let named = self.names(index);
+        Some(Item {
+            conflicting,
+            needed: needed || named,
+            named,
+            about,
+            ..Item::new(record.at, subject, text)
+        })
+    }
+
+    /// Whether the words of the violation name this record.
+    fn names(&self, index: usize) -> bool {
+        let record = &self.records[index];
+        self.words.events.contains(&index)
+            || record.kind == Kind::Fault && self.words.faults.contains(&record.id)
     }
 
     /// A message that was delivered. Client messages that were not late are skipped, because their operations have
@@ -270,7 +319,7 @@ fn crash(text: &str) -> String {
 }
 
 /// Whether a text contains these words as whole words.
-fn mentions(text: &str, words: &str) -> bool {
+pub(super) fn mentions(text: &str, words: &str) -> bool {
     let ends = |rest: &str| rest.is_empty() || !rest.starts_with(|next: char| next.is_alphanumeric());
     text.match_indices(words).any(|(index, found)| ends(&text[index + found.len()..]))
 }

@@ -17,6 +17,8 @@ pub(super) struct Item {
     pub(super) conflicting: bool,
     /// Whether it is needed to understand the timeline.
     pub(super) needed: bool,
+    /// Whether the words of the violation name it. It is then needed, and never left out.
+    pub(super) named: bool,
     /// Whether it is about the subject of the violation: `lock 0`, `term 4`.
     pub(super) about: bool,
     /// How often it happened.
@@ -36,6 +38,7 @@ impl Item {
             shape,
             conflicting: false,
             needed: false,
+            named: false,
             about: false,
             count: 1,
             last: None,

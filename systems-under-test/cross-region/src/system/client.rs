@@ -1,4 +1,5 @@
-//! A client starts at a random node of the nearest region, and stays with a node while it answers.
+//! A client starts at a random node of the nearest region, and stays with a node while it answers. It tries the nodes of a region
+//! in turn, so that it soon finds their leader.
 
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -16,6 +17,8 @@ pub struct RegionClient {
     region: Region,
     /// `None` if the next attempt chooses a node of the region.
     node: Option<NodeId>,
+    /// For each region that the client has tried: the index of the last node.
+    tried: Vec<Option<usize>>,
     sequence: Sequence,
     pending: Option<KvOp>,
 }
@@ -27,12 +30,26 @@ impl RegionClient {
             cluster.latency(home, cluster.place_of(regions.nodes(region)[0].into()).region)
         };
         let region = (0..regions.count()).min_by_key(distance).unwrap_or(0);
-        RegionClient { settings, id, regions, region, node: None, sequence: Sequence(0), pending: None }
+        let tried = vec![None; regions.count()];
+        RegionClient {
+            settings,
+            id,
+            regions,
+            region,
+            node: None,
+            tried,
+            sequence: Sequence(0),
+            pending: None,
+        }
     }
 
     fn attempt(&mut self, op: KvOp, cx: &mut Context<'_, CrossRegion>) {
         let nodes = self.regions.nodes(self.region);
-        let node = *self.node.get_or_insert_with(|| nodes[cx.rng().below(nodes.len() as u64) as usize]);
+        let node = *self.node.get_or_insert_with(|| {
+            let tried = &mut self.tried[self.region];
+            let next = tried.map_or_else(|| cx.rng().below(nodes.len() as u64) as usize, |last| last + 1);
+            nodes[*tried.insert(next % nodes.len())]
+        });
         cx.send(node, StoreMessage::Request(Request { client: self.id, sequence: self.sequence, op }));
         cx.set_timer(Timer::Attempt, self.settings.attempt_timeout);
     }
@@ -42,6 +59,17 @@ impl RegionClient {
         self.node = None;
         if self.settings.store.mode != Mode::ActiveActive {
             self.leave_region();
+        }
+    }
+
+    /// An operation that stays in one region must leave time to try all others within the RTO.
+    fn deadline(&self) -> Duration {
+        let Settings { deadline, rto, attempt_timeout, .. } = self.settings;
+        match self.settings.store.mode {
+            Mode::ActiveActive => {
+                deadline.min((rto / (self.regions.count() as u64 + 1)).max(attempt_timeout))
+            }
+            _ => deadline,
         }
     }
 
@@ -65,7 +93,7 @@ impl Client<CrossRegion> for RegionClient {
 
     fn on_invoke(&mut self, op: KvOp, cx: &mut Context<'_, CrossRegion>) {
         (self.sequence, self.pending) = (self.sequence.next(), Some(op));
-        cx.set_timer(Timer::Deadline, self.settings.deadline);
+        cx.set_timer(Timer::Deadline, self.deadline());
         self.attempt(op, cx);
     }
 
