@@ -33,6 +33,8 @@ pub struct Interruption {
     pub operation: Option<OperationId>,
     /// Whether it is the rest of a wait in which the client was cut off.
     is_rest: bool,
+    /// The times in which the client was cut off, if its wait continued after them.
+    cuts: Vec<Range<Time>>,
 }
 
 impl Interruption {
@@ -40,6 +42,16 @@ impl Interruption {
     #[must_use]
     pub const fn length(&self) -> Duration {
         self.span.end.since(self.span.start)
+    }
+
+    /// The wait on a clock that runs only in this window. A cut of the client turns that clock back as it does the whole wait.
+    #[must_use]
+    pub fn within(&self, window: &Range<Time>) -> Range<Time> {
+        let mut start = window.start;
+        for cut in self.cuts.iter().filter(|cut| cut.end > window.start && cut.start < window.end) {
+            start = (start + cut.end.since(cut.start.max(window.start)) * 2).min(cut.end);
+        }
+        start.max(self.span.start)..self.span.end.min(window.end)
     }
 
     /// How long it may have lasted, if requests ended before it did. `None` if it may never have ended.
@@ -85,7 +97,16 @@ pub(super) fn interruptions(
                 (gap.ended != GapEnd::Never, during.first().and_then(|sample| sample.id));
             let next = demand.served.get(demand.served.partition_point(|&at| at < gap.until)).copied();
             let served = if gap.ended == GapEnd::Served { Some(span.end) } else { next };
-            let whole = Interruption { client, cause, span, served, recovered, operation, is_rest: false };
+            let whole = Interruption {
+                client,
+                cause,
+                span,
+                served,
+                recovered,
+                operation,
+                is_rest: false,
+                cuts: Vec::new(),
+            };
             all.extend(reachable_parts(&whole, &away, limits));
         }
     }
@@ -141,6 +162,7 @@ fn reachable_parts(whole: &Interruption, away: &[&Range<Time>], limits: &Limits)
             (rest.span.start, rest.is_rest) = (until, cut >= limits.long);
         } else {
             rest.span.start += cut * 2;
+            rest.cuts.push(from..until);
         }
         counted = until;
     }
@@ -199,4 +221,28 @@ pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
     let mut all: Vec<&Interruption> = longest.into_values().collect();
     all.sort_by_key(|one| (one.span.start, one.client));
     all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The client waits from 5 s to 34 s, and is cut off from 24 s to 33 s. So 20 s of waiting, less a cut of 9 s, count.
+    #[test]
+    fn a_window_that_begins_during_a_cut_counts_only_the_time_after_it() {
+        let at = |seconds| Time::ZERO + Duration::from_secs(seconds);
+        let (client, span, cuts) = (ClientId(0), at(23)..at(34), Vec::from_iter([at(24)..at(33)]));
+        let wait = Interruption {
+            client,
+            cause: None,
+            span,
+            recovered: true,
+            served: None,
+            operation: None,
+            is_rest: false,
+            cuts,
+        };
+        let within = |from| wait.within(&(at(from)..at(40)));
+        assert_eq!([0, 10, 20, 29].map(within), [23, 28, 33, 33].map(|from| at(from)..at(34)));
+    }
 }

@@ -27,6 +27,7 @@ mod judging;
 mod silence;
 mod held_locks;
 mod written_faults;
+mod modes;
 mod no_effect;
 mod panics;
 mod recovery;

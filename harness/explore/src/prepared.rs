@@ -31,7 +31,7 @@ use crate::report::Report;
 use crate::shrink::Options;
 use crate::timeline::{self, LastSteps, TracedRun};
 use crate::walk::{Walk, Walker};
-use crate::{watchdog, written_faults};
+use crate::{modes, watchdog, written_faults};
 
 /// Where the plan of a seed comes from.
 #[derive(Clone)]
@@ -68,15 +68,16 @@ impl PreparedCase {
     pub(crate) fn plan_of(&self, seed: Seed) -> Result<Arc<Plan>, Problem> {
         match &self.source {
             PlanSource::Scenario(scenario) => {
-                let scenario = scenario.with_drawn_modes(seed, self.system.is_costly());
+                let (scenario, modes) = scenario.with_drawn_modes(seed, self.system.is_costly());
+                let in_modes = |problem| modes::in_modes(problem, &modes, seed);
                 let system = match &scenario {
                     Cow::Borrowed(_) => self.system.clone(),
                     Cow::Owned(scenario) => {
-                        self.subject.configure(&scenario.params, scenario.bug.as_deref())?
+                        self.subject.configure(&scenario.params, scenario.bug.as_deref()).map_err(in_modes)?
                     }
                 };
                 let mut plan = system.draw(&scenario, seed)?;
-                system.check_cluster(&plan)?;
+                system.check_cluster(&plan).map_err(in_modes)?;
                 self.turn_off_absent_points(&mut plan)?;
                 if !self.subject.engines().kernel {
                     for index in 0..plan.faults.len() {
@@ -221,6 +222,9 @@ impl Case for PreparedCase {
             figures::add_measured(&plan, measures, &mut run.figures);
         }
         written_faults::count_targets(&plan, &run.injected_faults, &mut run.figures);
+        if let PlanSource::Scenario(scenario) = &self.source {
+            run.figures.extend(modes::figures(scenario, seed, self.system.is_costly()));
+        }
         let (operations, measures) = (outline.operations(), measures.filter(|_| self.measures));
         Ok(Report {
             seed: plan.seed,
@@ -297,7 +301,8 @@ impl Case for PreparedCase {
         if plan.system == programs::SYSTEM {
             Arc::make_mut(&mut plan).params = programs::outline(&plan.params);
         }
-        Ok(plan.page().to_string())
+        let PlanSource::Scenario(scenario) = &self.source else { return Ok(plan.page().to_string()) };
+        Ok(modes::add_to_page(plan.page().to_string(), scenario, seed, self.system.is_costly()))
     }
 
     fn file(&self, seed: Seed) -> Result<String, Problem> {

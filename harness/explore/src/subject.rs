@@ -20,6 +20,7 @@ use stormglass_subject::{AnySystem, CheckInfo, ConfiguredSystem, Migrations};
 
 use crate::case::Case;
 use crate::minimized::PANIC;
+use crate::modes;
 use crate::no_effect;
 use crate::panics::catch_panic;
 use crate::prepared::{PlanSource, PreparedCase};
@@ -197,7 +198,13 @@ impl SystemSubject {
         }
         let correct_version =
             scenario.bug.as_ref().map(|_| self.0.configure(&scenario.params, None)).transpose()?;
-        self.check_modes(scenario)?;
+        modes::check(&*self.0, scenario, system.is_costly())?;
+        warnings.extend(scenario.unfollowed_timers().iter().map(|timer| {
+            format!(
+                "no storm follows the timer {timer}, because it does not fit a chaos phase of {}",
+                scenario.phases.chaos
+            )
+        }));
         let drawn_from = self.without_unsupported_faults(scenario).with_timers_of(&self.settings());
         let drawn_from = if system.judges_waits() { drawn_from.keeping_rate() } else { drawn_from };
         let case = PreparedCase {
@@ -218,21 +225,6 @@ impl SystemSubject {
             |seed| case.plan_of(Seed(seed)).is_ok_and(|plan| case.system.may_lose_a_copy(&plan));
         written_faults::reject_spared(scenario, || (0..32).any(may_lose_a_copy))?;
         Ok(Box::new(case))
-    }
-
-    /// Checks the settings of each mode alone.
-    fn check_modes(&self, scenario: &Scenario) -> Result<(), Problem> {
-        for (group, modes) in &scenario.modes() {
-            for (name, mode) in modes {
-                let Some(scenario) = scenario.with_only(mode) else { continue };
-                let in_mode = |problem: Problem| Problem {
-                    path: format!("modes.{group}.{name}.{}", problem.path),
-                    ..problem
-                };
-                self.0.configure(&scenario.params, None).map_err(in_mode)?;
-            }
-        }
-        Ok(())
     }
 
     fn roles_of(&self, system: &dyn ConfiguredSystem) -> Vec<Role> {

@@ -92,7 +92,7 @@ fn draw(
     if let Some(problem) = scenario.problems().into_iter().next() {
         return Err(problem);
     }
-    let scenario = &*scenario.with_drawn_modes(seed, system.is_costly);
+    let scenario = &*scenario.with_drawn_modes(seed, system.is_costly).0;
     let storm = &Storm::draw(scenario, seed, system.is_costly);
     let cluster = environment::cluster(&storm.members, seed);
     let timeline = storm.phases.timeline();

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::{Purpose, Seed};
+use stormglass_core::time::Duration;
 use toml::{Table, Value};
 
 use crate::kind::Kind;
@@ -27,7 +28,7 @@ pub type Modes = BTreeMap<String, BTreeMap<String, Mode>>;
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Mode {
-    /// Settings of the system. A mode that contradicts the `[params]` of the scenario is never drawn.
+    /// Settings of the system. If `[params]` has one of them too, only the modes of this group that agree with it are drawn.
     #[serde(skip_serializing_if = "Table::is_empty")]
     #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
     pub params: Table,
@@ -37,7 +38,7 @@ pub struct Mode {
     #[serde(skip_serializing_if = "is_zero")]
     #[schemars(!skip_serializing_if)]
     pub min_nodes: u64,
-    /// Whether messages are encoded to bytes in this mode.
+    /// Turns on `wire`: messages are encoded to bytes.
     #[serde(skip_serializing_if = "is_false")]
     #[schemars(!skip_serializing_if)]
     pub wire: bool,
@@ -86,30 +87,33 @@ impl Scenario {
         modes.unwrap_or_default()
     }
 
-    /// The scenario without modes, and with the changes of those that this seed draws. `is_costly` is
+    /// The scenario without modes, and with the changes of those that this seed draws; and their names, as `group.mode`. `is_costly` is
     /// [`System::COSTLY`](stormglass_core::system::System::COSTLY).
     #[must_use]
-    pub fn with_drawn_modes(&self, seed: Seed, is_costly: bool) -> Cow<'_, Scenario> {
+    pub fn with_drawn_modes(&self, seed: Seed, is_costly: bool) -> (Cow<'_, Scenario>, Vec<String>) {
         let groups = self.modes();
         if groups.is_empty() {
-            return Cow::Borrowed(self);
+            return (Cow::Borrowed(self), Vec::new());
         }
         let nodes = environment::node_count(&Storm::draw(self, seed, is_costly).members, seed);
-        let mut scenario = self.without_modes();
+        let (mut scenario, mut names) = (self.without_modes(), Vec::new());
         for (group, modes) in &groups {
             let fits = |mode: &Mode| mode.min_nodes <= nodes.into() && agree(&scenario.params, &mode.params);
-            // The modes race with exponential times, so a new mode only takes seeds from the others.
-            let time = |name: &str, mode: &Mode| {
-                let mut draws = random::draws(seed, Purpose::Settings, &format!("modes.{group}.{name}"));
-                random::exponential(&mut draws) / f64::from(mode.weight)
+            let entry = |(name, mode): (&String, &'_ Mode)| {
+                let name = format!("{group}.{name}");
+                // The modes race with exponential times, so a new mode only takes seeds from the others.
+                let mut draws = random::draws(seed, Purpose::Settings, &format!("modes.{name}"));
+                let time = random::exponential(&mut draws) / f64::from(mode.weight);
+                // A scenario that has a setting of some modes asks for one of them.
+                ((!overlap(&self.params, &mode.params), time.to_bits()), name)
             };
-            let times =
-                modes.iter().filter(|(_, mode)| fits(mode)).map(|(name, mode)| (time(name, mode), mode));
-            if let Some((_, mode)) = times.min_by(|one, other| one.0.total_cmp(&other.0)) {
+            let entries = modes.iter().filter(|(_, mode)| fits(mode)).map(|named| (entry(named), named.1));
+            if let Some(((_, name), mode)) = entries.min_by_key(|((order, _), _)| *order) {
                 scenario.apply(mode);
+                names.push(name);
             }
         }
-        Cow::Owned(scenario)
+        (Cow::Owned(scenario), names)
     }
 
     /// The scenario with the changes of this mode alone. `None` if the mode contradicts its settings.
@@ -144,7 +148,20 @@ impl Scenario {
 fn agree(one: &Table, other: &Table) -> bool {
     other.iter().all(|(key, value)| match (one.get(key), value) {
         (Some(Value::Table(one)), Value::Table(other)) => agree(one, other),
-        (known, _) => known.is_none_or(|known| known == value),
+        (Some(known), _) => known == value || duration(known).is_some_and(|it| Some(it) == duration(value)),
+        (None, _) => true,
+    })
+}
+
+fn duration(value: &Value) -> Option<Duration> {
+    value.as_str()?.parse().ok()
+}
+
+/// Whether a setting has a value in both.
+fn overlap(one: &Table, other: &Table) -> bool {
+    other.iter().any(|(key, value)| match (one.get(key), value) {
+        (Some(Value::Table(one)), Value::Table(other)) => overlap(one, other),
+        (known, _) => known.is_some(),
     })
 }
 

@@ -117,7 +117,7 @@ impl<'a> RecoveryObjective<'a> {
     fn decides(&self, window: &Window, from: Time, measures: &Measures) -> bool {
         let judged = from..window.span.end.min(from + self.rto);
         let hit = || measures.interruptions().iter().filter(|it| !overlap(&it.span, &judged).is_empty());
-        let missed = hit().any(|it| length(&overlap(&it.span, &window.span)) > self.rto);
+        let missed = hit().any(|it| length(&it.within(&window.span)) > self.rto);
         let served = measures.next_success(from).is_some_and(|at| at < window.span.end);
         missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end)
     }
@@ -186,7 +186,7 @@ impl<'a> RecoveryObjective<'a> {
 fn waits(interruption: &Interruption, windows: &[Window]) -> Vec<Range<Time>> {
     let mut waits: Vec<Range<Time>> = Vec::new();
     for window in windows {
-        let wait = overlap(&interruption.span, &window.span);
+        let wait = interruption.within(&window.span);
         if wait.is_empty() {
             continue;
         }

@@ -138,3 +138,22 @@ fn seeds_draw_settings_within_their_ranges() {
         assert!(drawn(system, &calm, 1).params.is_empty(), "{name}");
     }
 }
+
+#[test]
+fn a_sweep_names_the_modes_that_no_seed_drew_and_an_error_those_that_conflict() {
+    let call = |arguments: &str| crate::support::stormglass(&arguments.split(' ').collect::<Vec<_>>());
+    let run = "run raft/storm --seeds 3 --set phases.chaos=1s --set params.lease-reads=true";
+    let (json, _) = call(&format!("{run} --format json")).unwrap();
+    let json: serde_json::Value = serde_json::from_str(&json).unwrap();
+    assert!(
+        json["never-reached"].as_array().unwrap().contains(&"the mode reads.quorum is drawn".into()),
+        "{json}"
+    );
+    let (page, _) = call("explain raft/storm --seed 0 --set params.checksums=true").unwrap();
+    assert!(page.contains("messages.checksums"), "{page}");
+    let late = "--set modes.a.late.params.election-timeout-min=280ms --set modes.b.soon.params.election-timeout-max=200ms";
+    let error = call(&format!("{run} {late}")).unwrap_err().to_string();
+    assert!(error.contains("draws the modes a.late, b.soon"), "{error}");
+    let error = call(&format!("{run} --set modes.log.whole.params.snapshots=1")).unwrap_err().to_string();
+    assert!(error.contains("unknown field `snapshots`"), "{error}");
+}

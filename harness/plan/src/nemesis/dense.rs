@@ -33,7 +33,7 @@ fn draw_kinds(kinds: &[Kind], seed: Seed) -> Vec<Kind> {
     let percent = |kind: Kind| match kind {
         Kind::Crash => 75,
         Kind::Isolate => 60,
-        Kind::Partition | Kind::Pause => 45,
+        Kind::Partition | Kind::Pause | Kind::RegionOutage | Kind::WanCut => 45,
         // A node that only some others hear is worse than a lost one.
         Kind::Sever => 35,
         Kind::StallDisk | Kind::CrashAtPoint => 25,

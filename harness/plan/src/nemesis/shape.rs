@@ -31,6 +31,8 @@ const CHAOS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::fr
 const STRETCH_MAX: u64 = 30;
 /// A long storm lasts at least this many times as long as its timer.
 const TIMERS_PER_STORM: u64 = 8;
+/// A dense storm follows no timer that is shorter than the chaos phase divided by this.
+const FINEST: u64 = 200;
 /// The smallest cluster that has a majority without one of its nodes.
 const THREE: u32 = 3;
 
@@ -80,10 +82,10 @@ impl Storm {
     /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
     fn dense(mut self, timers: &[Duration], may_shorten: bool, draws: &mut Draws) -> Storm {
         let chaos = self.phases.chaos;
-        let fits = |timer: &Duration| (chaos / 200..=chaos / 4).contains(timer);
+        let fits = |timer: &Duration| (chaos / FINEST..=chaos / 4).contains(timer);
         self.timers = timers.iter().copied().filter(fits).collect();
         if self.timers.is_empty() {
-            self.timers = vec![chaos / 200, chaos / 50, chaos / 12];
+            self.timers = vec![chaos / FINEST, chaos / 50, chaos / 12];
         }
         self.timer = self.timers[draws.below(self.timers.len() as u64) as usize];
         if may_shorten {
@@ -123,6 +125,17 @@ impl Storm {
         // The number of operations stays about the same.
         self.thinning = (self.phases.chaos.as_nanos() / chaos.as_nanos()) as u32;
         Storm { shape: Shape::Long, ..self }
+    }
+}
+
+impl Scenario {
+    /// The timers of the nemesis that are too short or too long for the chaos phase, so that no storm follows them.
+    #[must_use]
+    pub fn unfollowed_timers(&self) -> Vec<Duration> {
+        let chaos = self.phases.chaos.min(*CHAOS.end());
+        let mut timers = self.variety().timers.unwrap_or_default();
+        timers.retain(|timer| !(chaos / FINEST..=chaos * STRETCH_MAX / TIMERS_PER_STORM).contains(timer));
+        timers
     }
 }
 

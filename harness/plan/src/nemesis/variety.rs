@@ -90,7 +90,7 @@ fn add_durations(settings: &Table, found: &mut Vec<Duration>) {
     for value in settings.values() {
         match value {
             Value::String(text) => {
-                found.extend(text.parse::<Duration>().ok().filter(|timer| !timer.is_zero()))
+                found.extend(text.parse::<Duration>().ok().filter(|timer| !timer.is_zero()));
             }
             Value::Table(inner) => add_durations(inner, found),
             _ => {}

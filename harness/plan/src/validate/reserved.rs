@@ -19,7 +19,7 @@ impl Scenario {
         for (name, table) in tables {
             let checked = match (&name[..], table) {
                 (MODES, Value::Table(table)) => {
-                    settings(MODES, table).map(|modes| Scenario::check_modes(&modes, problems))
+                    settings(MODES, table).map(|modes| self.check_modes(&modes, problems))
                 }
                 (NEMESIS, Value::Table(table)) => {
                     settings(NEMESIS, table).map(|variety| self.check_variety(&variety, problems))
@@ -30,7 +30,7 @@ impl Scenario {
         }
     }
 
-    fn check_modes(groups: &Modes, problems: &mut Vec<Problem>) {
+    fn check_modes(&self, groups: &Modes, problems: &mut Vec<Problem>) {
         for (group, modes) in groups {
             if modes.is_empty() {
                 let problem = Problem::new(format!("modes.{group}"), "this group has no modes");
@@ -48,6 +48,16 @@ impl Scenario {
                     let problem =
                         Problem::new(format!("{path}.weight"), "a mode without weight is never drawn");
                     problems.push(problem.expected("at least 1"));
+                }
+                let kinds = self.nemesis.as_ref().map(|nemesis| nemesis.kinds(self.features()));
+                if kinds.is_some_and(|kinds| {
+                    !kinds.is_empty() && kinds.iter().all(|kind| mode.except.contains(kind))
+                }) {
+                    let problem = Problem::new(
+                        format!("{path}.except"),
+                        "this mode leaves no kind of fault to draw from",
+                    );
+                    problems.push(problem.help("allow a kind here, or add one to the nemesis"));
                 }
                 if let Some(clocks) = mode.clocks {
                     super::scenario::check_clocks(&format!("{path}.clocks"), clocks, problems);

@@ -154,6 +154,9 @@ fn a_mode_keeps_its_conditions_and_never_replaces_a_setting_of_the_scenario() {
         assert!(plan.faults.iter().all(|fault| fault.inject.kind() != Kind::Crash));
     }
     assert_eq!(count(&plans(&with_modes().nodes(5).param("reads", "lease")), is_lease), 300);
+    let both = Mode::new([("ttl", "1000ms"), ("reads", "lease")]);
+    let asked = storm().mode("cache", "off", &Mode::default()).mode("cache", "on", &both).param("ttl", "1s");
+    assert_eq!(count(&plans(&asked), is_lease), 300);
     assert!(
         plans(&with_modes().param("reads", "local"))
             .iter()
