@@ -205,7 +205,9 @@ impl SystemSubject {
                 scenario.phases.chaos
             )
         }));
-        let drawn_from = self.without_unsupported_faults(scenario).with_timers_of(&self.settings());
+        let drawn_from = self
+            .without_unsupported_faults(scenario)
+            .with_timers_of(&self.settings(), &|path| migrations.is_without_effect(path));
         let drawn_from = if system.judges_waits() { drawn_from.keeping_rate() } else { drawn_from };
         let case = PreparedCase {
             subject: self.0.clone(),

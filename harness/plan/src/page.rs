@@ -9,7 +9,8 @@ use crate::plan::{Plan, PlannedFault, Timeline};
 use crate::topology::Topology;
 
 /// The page shows the first faults, operations and special links, and counts the rest.
-const FAULTS_SHOWN: usize = 32;
+/// A fault with a trigger takes two lines.
+const FAULT_LINES: usize = 32;
 const OPERATIONS_SHOWN: usize = 8;
 const LINKS_SHOWN: usize = 6;
 
@@ -153,11 +154,17 @@ fn faults(plan: &Plan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         0 => writeln!(f, "faults    none")?,
         count => writeln!(f, "faults    {count}")?,
     }
-    for PlannedFault { id, at, until, inject, .. } in faults.iter().take(FAULTS_SHOWN) {
+    let mut lines = 0;
+    let has_room = |fault: &&PlannedFault| {
+        lines += 1 + usize::from(plan.trigger(fault.id).is_some());
+        lines <= FAULT_LINES
+    };
+    let shown = faults.iter().take_while(has_room).count();
+    for PlannedFault { id, at, until, inject, .. } in &faults[..shown] {
         if let Some(trigger) = plan.trigger(*id) {
             let lasts =
-                if until > at { format!(", for {}", until.since(*at).rounded()) } else { String::new() };
-            writeln!(f, "{at:>10} …          {inject}{lasts}, {trigger}")?;
+                if until > at { format!("for {}, ", until.since(*at).rounded()) } else { String::new() };
+            writeln!(f, "{at:>10} …          {inject}\n{:24}{lasts}{trigger}", "")?;
             continue;
         }
         match until > at {
@@ -168,7 +175,7 @@ fn faults(plan: &Plan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             false => writeln!(f, "{at:>10}            {inject}")?,
         }
     }
-    match faults.len().saturating_sub(FAULTS_SHOWN) {
+    match faults.len() - shown {
         0 => Ok(()),
         more => writeln!(f, "            … {more} more"),
     }

@@ -91,6 +91,12 @@ impl Migrations {
         self
     }
 
+    /// Whether the setting with this path never has an effect.
+    #[must_use]
+    pub fn is_without_effect(&self, setting: &str) -> bool {
+        self.no_effect.iter().any(|name| name.is_setting(setting))
+    }
+
     /// Whether a check of this name was removed. Files may still name it.
     #[must_use]
     pub fn is_removed_check(&self, name: &str) -> bool {

@@ -97,6 +97,17 @@ fn drawn(system: &dyn AnySystem, scenario: &Scenario, seed: u64) -> Plan {
     plan
 }
 
+/// The settings, with paths such as `raft.pre-vote` for those of parts.
+fn by_path(settings: toml::Table) -> Vec<(String, toml::Value)> {
+    let flat = |(name, value): (String, toml::Value)| match value {
+        toml::Value::Table(part) => {
+            by_path(part).into_iter().map(|(key, value)| (format!("{name}.{key}"), value)).collect()
+        }
+        value => vec![(name, value)],
+    };
+    settings.into_iter().flat_map(flat).collect()
+}
+
 /// Seeds draw settings within the ranges that a system declares. Settings in the scenario stay unchanged, even outside
 /// the range. Without a storm all settings have their defaults.
 #[test]
@@ -116,7 +127,8 @@ fn seeds_draw_settings_within_their_ranges() {
             system.drawn_settings().into_iter().map(|setting| (setting.name, setting.range)).collect();
         let mut values: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for seed in 0..500 {
-            for (setting, value) in drawn(system, &storm(system, None), seed).settings().into_owned() {
+            for (setting, value) in by_path(drawn(system, &storm(system, None), seed).settings().into_owned())
+            {
                 let within = match &ranges[&setting[..]] {
                     SettingRange::Span(range) => {
                         value.as_str().is_some_and(|text| range.contains(&text.parse::<Duration>().unwrap()))

@@ -152,8 +152,8 @@ fn a_wrong_file_is_named_and_left_alone() {
         "explain ROOT/mine.toml --seed 0 --save ROOT/plan.toml/other",
         "schema --output ROOT/empty",
         "replay raft/bug-no-dedupe --seed 0 --shrink --save ROOT/mine.toml",
-        "keep raft/bug-no-dedupe --seed 0 --check linear",
-        "keep raft/bug-no-dedupe --seed 0 --name ../mine",
+        "keep raft/bug-no-dedupe --seed 1 --check linear",
+        "keep raft/bug-no-dedupe --seed 1 --name ../mine",
         "--folder ROOT/empty run",
         "--folder ROOT/plan.toml run",
     ];

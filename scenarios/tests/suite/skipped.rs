@@ -122,7 +122,7 @@ fn a_setting_or_bug_without_effect_gets_a_warning_and_changes_nothing() {
         ("cross-region/storm", "params.store.raft.client-deadline=10ms"),
         ("deployment/storm", "bug=raft/learner-vote-counts bug=raft/checksum-header-only"),
         ("detection/gossip-drill", "params.threshold=2"),
-        ("raft/storm", "params.max-drift-ppm=900000"),
+        ("raft/snapshots", "params.max-drift-ppm=900000"),
     ] {
         let (digest, warns) = replay(scenario, "");
         assert!(!warns, "{scenario}");

@@ -13,7 +13,7 @@ use stormglass_explore::shrink::{
     Attempt, Change, Effort, EndReason, Finding, Options, Signature, Size, Smallest, Trial, shrink,
 };
 use stormglass_plan::kind::Kind;
-use stormglass_plan::nemesis::Nemesis;
+use stormglass_plan::nemesis::{Nemesis, Shape};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Kv;
@@ -42,7 +42,8 @@ impl<F: Fn(&Plan) -> bool + Sync> Trial for When<F> {
 fn drawn(seed: u64) -> Plan {
     let scenario = Scenario::named("toy/storm").about("A property holds.").system("toy");
     let scenario = scenario.nodes(3..=5).clients(2..=4).workload(Kv { rate: 20, ..Kv::default() });
-    stormglass_plan::plan::<KvOp>(&scenario.nemesis(Nemesis::default()), Seed(seed)).unwrap()
+    stormglass_plan::plan::<KvOp>(&scenario.nemesis(Nemesis::default()).shapes([Shape::Spread]), Seed(seed))
+        .unwrap()
 }
 
 fn minimized(jobs: usize, work: u64, seed: u64, fails: impl Fn(&Plan) -> bool + Sync) -> Option<Smallest> {

@@ -85,7 +85,7 @@ fn an_engine_without_delay_gives_the_histories_of_the_kernel() {
         let struck = |run: &Run<KvOp, KvRet>| {
             let injected =
                 |injected: &InjectedFault| (injected.fault, injected.at, injected.until, injected.on.clone());
-            run.injected_faults.iter().map(injected).collect::<Vec<_>>()
+            run.injected_faults.iter().map(injected).collect::<std::collections::BTreeSet<_>>()
         };
         assert_eq!(struck(&kernel), struck(&external), "seed {seed}");
         let lost = |run: &Run<KvOp, KvRet>| {

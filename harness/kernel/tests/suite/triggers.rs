@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use stormglass_core::disk::CrashLoss;
 use stormglass_core::prelude::*;
 use stormglass_kernel::MonitoredRun;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::fault::{Fault, Target};
+use stormglass_plan::fault::{Crash, Fault, Target};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
@@ -85,7 +86,8 @@ fn only_the_first_of_many_equal_messages_is_unusual() {
 
 #[test]
 fn a_crash_after_an_unsynced_write_loses_it() {
-    let mut plan = plan(1, [(105, 115, Fault::crash(Target::One))]);
+    let crash = Crash { target: Target::One, after_effects: None, unsynced: CrashLoss::Everything };
+    let mut plan = plan(1, [(105, 115, crash.into())]);
     plan.set_trigger(0, Some(&Trigger::event(NodeEvent::UnsyncedWrite, 1)));
     let seen = run(&Probe { durable: true, ..Probe::default() }, plan);
     assert_eq!((seen.run.downs[0].from, seen.effect(0).bytes), (ms(110), RECORD as u64));

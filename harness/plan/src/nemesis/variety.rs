@@ -56,18 +56,18 @@ impl Scenario {
     }
 
     /// If the nemesis has no timers, gives it all durations among the settings of the scenario and its modes, and among these defaults
-    /// of the other settings.
+    /// of the other settings. `is_unused` gets the path of each setting, such as `raft.client-deadline`.
     #[must_use]
-    pub fn with_timers_of(self, defaults: &Table) -> Scenario {
+    pub fn with_timers_of(self, defaults: &Table, is_unused: &dyn Fn(&str) -> bool) -> Scenario {
         if self.nemesis.is_none() || self.variety().timers.is_some() {
             return self;
         }
         let mut settings = defaults.clone();
         merge(&mut settings, &without_reserved(&self.params));
         let mut timers = Vec::new();
-        add_durations(&settings, &mut timers);
+        add_durations("", &settings, is_unused, &mut timers);
         for mode in self.modes().values().flat_map(|group| group.values()) {
-            add_durations(&mode.params, &mut timers);
+            add_durations("", &mode.params, is_unused, &mut timers);
         }
         timers.sort_unstable();
         timers.dedup();
@@ -86,13 +86,18 @@ impl Scenario {
     }
 }
 
-fn add_durations(settings: &Table, found: &mut Vec<Duration>) {
-    for value in settings.values() {
+fn add_durations(
+    prefix: &str,
+    settings: &Table,
+    is_unused: &dyn Fn(&str) -> bool,
+    found: &mut Vec<Duration>,
+) {
+    for (name, value) in settings {
         match value {
-            Value::String(text) => {
+            Value::String(text) if !is_unused(&format!("{prefix}{name}")) => {
                 found.extend(text.parse::<Duration>().ok().filter(|timer| !timer.is_zero()));
             }
-            Value::Table(inner) => add_durations(inner, found),
+            Value::Table(inner) => add_durations(&format!("{prefix}{name}."), inner, is_unused, found),
             _ => {}
         }
     }

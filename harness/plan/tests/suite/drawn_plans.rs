@@ -8,12 +8,13 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, Fault, HotKey, Surge, Target};
 use stormglass_plan::kind::{Family, Kind};
-use stormglass_plan::nemesis::Nemesis;
+use stormglass_plan::nemesis::{Nemesis, Shape};
 use stormglass_plan::plan;
 use stormglass_plan::plan::{Disks, Plan, PlannedOperation};
 use stormglass_plan::scenario::{DiskSettings, Ids, Scenario, TimedFault};
 use stormglass_plan::workload::{Keys, Kv, Mix, Operations, Workload};
 
+/// Its seeds keep the phases, the cluster and the rate. `storms` tests the other shapes.
 fn storm() -> Scenario {
     Scenario::named("raft/storm")
         .about("Under all faults, clients see a single copy of the data.")
@@ -22,6 +23,7 @@ fn storm() -> Scenario {
         .clients(4)
         .workload(Kv::default())
         .nemesis(Nemesis::default())
+        .shapes([Shape::Spread])
 }
 
 /// The storm without faults that add or change operations.
@@ -204,7 +206,10 @@ fn a_hot_key_changes_its_share_of_operations_while_it_is_active() {
 fn one_setting_does_not_change_other_draws() {
     for seed in 0..50 {
         let plan = drawn(&storm_without_load_faults(), seed);
-        let without_faults = drawn(&Scenario { nemesis: None, ..storm_without_load_faults() }, seed);
+        let without_faults = drawn(
+            &Scenario { nemesis: None, params: toml::Table::new(), ..storm_without_load_faults() },
+            seed,
+        );
         assert_eq!(without_faults.operations, plan.operations);
         assert_eq!(without_faults.cluster, plan.cluster);
         let slow = drawn(&storm_without_load_faults().workload(Kv { rate: 10, ..Kv::default() }), seed);

@@ -75,13 +75,13 @@ fn dense_storms_are_short_and_their_faults_follow_events() {
 #[test]
 fn a_service_with_probes_every_30_seconds_meets_outages_of_minutes() {
     let defaults = "probe-interval = '30s'\nname = 'east'".parse().unwrap();
-    let drawn = plans(&storm().with_timers_of(&defaults));
+    let drawn = plans(&storm().with_timers_of(&defaults, &|_| false));
     let is_long = |fault: &PlannedFault| fault.inject.kind() == Kind::Crash && lasts(fault) > SECOND * 90;
     let long: Vec<&Plan> = drawn.iter().filter(|plan| plan.faults.iter().any(is_long)).collect();
     assert!(long.len() >= 3, "{} of 300", long.len());
     assert!(long.iter().all(|plan| plan.timeline.settle.since(plan.timeline.heal) >= SECOND * 60));
     // The scenario replaces a default.
-    let quick = plans(&storm().param("probe-interval", "1s").with_timers_of(&defaults));
+    let quick = plans(&storm().param("probe-interval", "1s").with_timers_of(&defaults, &|_| false));
     assert!(quick.iter().flat_map(|plan| &plan.faults).all(|fault| lasts(fault) <= SECOND * 22));
 }
 

@@ -22,6 +22,11 @@ impl NoEffect {
         NoEffect { kind, name: name.to_owned(), reason, unless }
     }
 
+    /// Whether this is the setting with this path, and no other setting gives it an effect.
+    pub(super) fn is_setting(&self, path: &str) -> bool {
+        matches!(self.kind, NameKind::Setting) && self.name == path && self.unless.is_none()
+    }
+
     /// The warning, if a file uses the name without effect.
     pub(super) fn warning(&self, names: &Names<'_>) -> Option<String> {
         let NoEffect { kind, name, reason, unless } = self;
