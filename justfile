@@ -325,10 +325,10 @@ reference:
 schema:
     cargo run --release -- schema --output scenarios/scenario.schema.json
 
-# Writes the table of `bugs` to scenarios/BUGS.md.
+# Writes the table of `bugs --storm` to scenarios/BUGS.md.
 [group('documents')]
-bugs-docs:
-    (echo '# Planted bugs: seeds to first detection'; echo; echo 'Written by `just bugs-docs`. Each bug is searched for ten times, each time from another first seed and with at most 5,000 seeds. The table shows the median number of seeds, and the largest.'; echo; echo '```text'; cargo run -q --release -- bugs --limit 5000; echo '```') > scenarios/BUGS.md
+bugs-docs profile="release":
+    (echo '# Planted bugs: seeds to first detection'; echo; echo 'Written by `just bugs-docs {{profile}}`. Each bug is searched for once, in the general storm of its system alone, for at most 20 CPU seconds. Every violation counts. `stormglass bugs` also finds the others, with their own scenarios. The bugs of `regions` are left out, because it has no storm.'; echo; echo '```text'; cargo run -q --profile {{profile}} -- bugs --storm --searches 1 --cpu 20 --limit 1000000 --jobs 1; echo '```') > scenarios/BUGS.md
 
 # Writes the table of `conformance` to harness/engines/CONFORMANCE.md.
 [group('documents')]

@@ -8,13 +8,17 @@ use stormglass_core::prelude::*;
 use stormglass_kernel::{ExternalWorld, Kernel, OutgoingMessage};
 use stormglass_plan::engine::{Engine as _, InjectedFault, Run, Tracing};
 use stormglass_plan::kind::Kind;
-use stormglass_plan::nemesis::Nemesis;
+use stormglass_plan::nemesis::{Nemesis, Shape};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Kv;
 
 /// A plan with many kinds of faults.
 fn plan(seed: u64) -> Arc<Plan> {
+    shaped_plan(seed, Shape::Spread)
+}
+
+fn shaped_plan(seed: u64, shape: Shape) -> Arc<Plan> {
     let scenario = Scenario::named("raft/external-world")
         .about("The same plan on two engines.")
         .system("raft")
@@ -23,6 +27,7 @@ fn plan(seed: u64) -> Arc<Plan> {
         .wire()
         .workload(Kv::default())
         .nemesis(Nemesis::default())
+        .shapes([shape])
         .chaos(Duration::from_secs(4));
     Arc::new(stormglass_plan::plan::<KvOp>(&scenario, Seed(seed)).unwrap())
 }
@@ -140,4 +145,21 @@ fn disabled_monitors_report_no_verdict() {
     assert_eq!(reported(&run_with(&[&first])), [first]);
     let none = run_with(&[]);
     assert_eq!((reported(&none), none.digest), (vec![], all.digest));
+}
+
+/// Such a fault has the same time as a step. Engines order these differently, so the runs may part after it.
+#[test]
+fn a_fault_that_waits_for_an_event_begins_as_in_the_kernel() {
+    let mut compared = 0;
+    for plan in (0..30).map(|seed| shaped_plan(seed, Shape::Dense)) {
+        let first = |run: &Run<KvOp, KvRet>| {
+            let waited =
+                run.injected_faults.iter().filter(|it| plan.trigger(plan.faults[it.fault].id).is_some());
+            waited.map(|it| (it.at, it.fault, it.on.clone())).min()
+        };
+        let kernel = first(&Kernel.run(&RaftKv::default(), &plan, Tracing::Off));
+        assert_eq!(first(&engine(&plan, |_| Duration::ZERO)), kernel, "seed {}", plan.seed);
+        compared += usize::from(kernel.is_some());
+    }
+    assert!(compared >= 15, "{compared}");
 }

@@ -154,7 +154,7 @@ fn the_mix_and_the_hot_key_have_the_configured_shares() {
 fn with_load_fault(inject: Fault) -> Plan {
     let secs = Duration::from_secs;
     let fault = TimedFault::at(secs(6)).lasts(secs(5)).inject(inject);
-    drawn(&Scenario { nemesis: None, ..storm() }.fault(fault), 7)
+    drawn(&Scenario { nemesis: None, params: toml::Table::new(), ..storm() }.fault(fault), 7)
 }
 
 fn key_of(planned: &PlannedOperation) -> u64 {
@@ -167,7 +167,7 @@ fn during_fault(planned: &PlannedOperation) -> bool {
 
 #[test]
 fn a_surge_adds_operations_and_does_not_change_others() {
-    let usual = drawn(&Scenario { nemesis: None, ..storm() }, 7).operations;
+    let usual = drawn(&Scenario { nemesis: None, params: toml::Table::new(), ..storm() }, 7).operations;
     let surged = with_load_fault(Fault::Surge(Surge { factor: 4 }));
     assert!(surged.operations.is_sorted_by_key(|planned| planned.at));
     let ids: BTreeSet<u64> = usual.iter().map(|planned| planned.id).collect();
@@ -186,7 +186,7 @@ fn a_hot_key_changes_its_share_of_operations_while_it_is_active() {
         let chaos = plan.timeline.chaos;
         plan.operations.into_iter().filter(|planned| planned.at < chaos).collect::<Vec<_>>()
     };
-    let usual = before_last(drawn(&Scenario { nemesis: None, ..storm() }, 7));
+    let usual = before_last(drawn(&Scenario { nemesis: None, params: toml::Table::new(), ..storm() }, 7));
     let hot =
         with_load_fault(Fault::HotKey(HotKey { share: stormglass_core::random::Ratio::from_percent(80) }));
     let moved = hot.faults[0].operations;
@@ -230,7 +230,7 @@ fn timed_faults_begin_and_end_at_their_times() {
     let fault =
         TimedFault::at(secs(3)).lasts(secs(1)).repeat(secs(5), 4).inject(Fault::isolate(Target::Leader));
     let last = TimedFault::at(secs(20)).inject(Fault::crash(Target::All));
-    let scenario = Scenario { nemesis: None, ..storm() }.fault(fault).fault(last);
+    let scenario = Scenario { nemesis: None, params: toml::Table::new(), ..storm() }.fault(fault).fault(last);
     let plan = drawn(&scenario, 1);
     let times: Vec<(String, String)> =
         plan.faults.iter().map(|fault| (fault.at.to_string(), fault.until.to_string())).collect();
