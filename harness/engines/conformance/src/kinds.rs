@@ -15,6 +15,10 @@ pub fn scenario(kind: Kind) -> String {
         // Raft does not promise to survive the loss of a disk, so within its budget these faults would have no effect.
         text.push_str("budget = \"unlimited\"\n");
     }
+    if kind == Kind::Corrupt {
+        // Without checksums Raft promises nothing about corrupted messages, and the verdict in real time would be a matter of luck.
+        text.push_str("params.checksums = true\n");
+    }
     text.push_str(cluster(kind));
     text.push_str(
         "[workload.kv]\nrate = 150\n\n[phases]\nwarm-up = \"800ms\"\nchaos = \"1500ms\"\nidle = \"100ms\"\nsettle = \

@@ -1,7 +1,5 @@
 //! Known reasons why the result of an engine differs from the kernel's. Every other difference is a bug in Stormglass.
 
-use stormglass_plan::kind::Kind;
-
 use crate::cell::{Cell, CellResult};
 use crate::engines::EngineId;
 use crate::suite::RowSubject;
@@ -18,10 +16,6 @@ pub fn known_reason(
         (RowSubject::Bug(_), EngineId::Tokio, CellResult::Violated(_), CellResult::Ok) => Some(
             "runs in real time are not reproducible. The number shows how many runs found the bug, of all runs with plans that find it \
              on the other engines",
-        ),
-        (RowSubject::Fault(Kind::Corrupt), ..) if kernel.had_effect() == cell.had_effect() => Some(
-            "a corrupted message that still decodes can contain wrong data, which Raft does not tolerate. The damage depends on when each \
-             node receives it",
         ),
         (
             RowSubject::Fault(kind),

@@ -75,12 +75,12 @@ mod tests {
             row(Kind::Loss, (CellResult::Ok, 3), (CellResult::Ok, 4)),
             row(Kind::Partition, (CellResult::Ok, 3), (violated(), 3)),
             row(Kind::Sever, (CellResult::Ok, 3), (CellResult::Ok, 0)),
-            row(Kind::Corrupt, (CellResult::Ok, 3), (violated(), 3)),
+            row(Kind::Wipe, (CellResult::Ok, 3), (CellResult::ExpectedLoss, 3)),
         ];
         let (text, unexplained) = table(&rows);
         assert_eq!(unexplained, 2, "{text}");
         assert!(text.contains("UNEXPLAINED partition on turmoil: violated · linearizable"), "{text}");
         assert!(text.contains("UNEXPLAINED sever on turmoil: ok · nothing"), "{text}");
-        assert!(text.contains("corrupt on turmoil: a corrupted message"), "{text}");
+        assert!(text.contains("wipe on turmoil: the fault destroyed data"), "{text}");
     }
 }
