@@ -14,7 +14,7 @@ use crate::workload::{DrawnOperations, Operations, Schedule};
 use crate::{buggify, environment};
 
 /// What a system declares that influences plans.
-struct Declared {
+struct Declared<'s> {
     settings: Vec<DrawnSetting>,
     /// Whether a node of the system can be a leader. `true` if the system declares no roles.
     leaders: bool,
@@ -24,6 +24,9 @@ struct Declared {
     is_costly: bool,
     /// Whether its code can have crash points.
     points: bool,
+    /// For a number of nodes, how many copies it survives losing, and its recovery time.
+    survives: &'s dyn Fn(usize) -> usize,
+    recovers_within: &'s dyn Fn(usize) -> Option<Duration>,
 }
 
 /// Draws a plan for any system with these operations. Equal arguments give equal plans on every platform.
@@ -38,8 +41,10 @@ pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Prob
         buggify_points: Vec::new(),
         is_costly: false,
         points: true,
+        survives: &|_| 1,
+        recovers_within: &|_| None,
     };
-    draw(scenario, seed, &declared, &|_| 1, draw_operations::<O>)
+    draw(scenario, seed, &declared, draw_operations::<O>)
 }
 
 /// Draws a plan for this system, which already has the settings of the scenario. Its other settings are drawn from the ranges that the
@@ -60,8 +65,10 @@ where
         buggify_points: system.buggify_points(),
         is_costly: S::COSTLY,
         points: !S::OPERATING_SYSTEM,
+        survives: &|nodes| system.survives(nodes),
+        recovers_within: &|nodes| system.recovers_within(nodes, 0),
     };
-    draw(scenario, seed, &declared, &|nodes| system.survives(nodes), draw_operations::<S::Op>)
+    draw(scenario, seed, &declared, draw_operations::<S::Op>)
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
@@ -75,7 +82,7 @@ fn draw_operations<O: Operations>(
     faults: &[PlannedFault],
 ) -> Result<DrawnOperations, Problem> {
     let timeline = storm.phases.timeline();
-    let mut schedule = Schedule::<O>::new(seed, &timeline, storm.thinning, clients, faults);
+    let mut schedule = Schedule::<O>::new(seed, &timeline, storm, clients, faults);
     if let Some(workload) = &scenario.workload {
         O::draw(workload, &mut schedule)?;
     }
@@ -85,16 +92,16 @@ fn draw_operations<O: Operations>(
 fn draw(
     scenario: &Scenario,
     seed: Seed,
-    system: &Declared,
-    survives: &dyn Fn(usize) -> usize,
+    system: &Declared<'_>,
     draw_operations: DrawOperations,
 ) -> Result<Plan, Problem> {
     if let Some(problem) = scenario.problems().into_iter().next() {
         return Err(problem);
     }
     let scenario = &*scenario.with_drawn_modes(seed, system.is_costly).0;
-    let storm = &Storm::draw(scenario, seed, system.is_costly);
+    let storm = &mut Storm::draw(scenario, seed, system.is_costly);
     let cluster = environment::cluster(&storm.members, seed);
+    storm.outlast((system.recovers_within)(cluster.nodes().len()));
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
@@ -103,11 +110,11 @@ fn draw(
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
         let features = Features { wire: scenario.wire && system.checksums, ..scenario.features() };
-        let Declared { leaders, points, .. } = *system;
+        let Declared { leaders, points, survives, .. } = *system;
         let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
         let participants = Participants { nodes, clients, leaders, points, may_lose_a_copy, features };
         for DrawnFault { planned, trigger } in
-            (FaultSource { nemesis, seed, storm, timeline, participants }).draw()
+            (FaultSource { nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }).draw()
         {
             triggers.extend(trigger.map(|trigger| (planned.id, trigger)));
             faults.push(planned);

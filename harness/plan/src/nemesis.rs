@@ -4,6 +4,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use stormglass_core::id::NodeId;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
@@ -21,6 +22,7 @@ pub use variety::Variety;
 
 mod dense;
 mod follow_up;
+mod lasting;
 mod late_messages;
 mod long;
 mod profile;
@@ -164,6 +166,7 @@ pub(crate) struct FaultSource<'s> {
     pub(crate) storm: &'s Storm,
     pub(crate) timeline: Timeline,
     pub(crate) participants: Participants,
+    pub(crate) nodes: &'s [NodeId],
 }
 
 impl FaultSource<'_> {
@@ -183,6 +186,7 @@ impl FaultSource<'_> {
             Shape::Spread => Vec::new(),
             Shape::Dense => dense::draw(self, &felt),
             Shape::Long => long::draw(self, &felt),
+            Shape::Lasting => lasting::draw(self, &felt),
         };
         let is_mixed = self.storm.shape == Shape::Long
             && random::draws(self.seed, Purpose::Nemesis, "mixed").below(2) == 0;

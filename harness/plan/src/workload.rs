@@ -16,6 +16,7 @@ use stormglass_core::time::{Duration, Time};
 use crate::configure::settings;
 use crate::count::Count;
 use crate::fault::{Fault, HotKey, Surge};
+use crate::nemesis::Storm;
 use crate::plan::{PlannedFault, PlannedOperation, Timeline};
 use crate::problem::Problem;
 use crate::random::{self, exponential, log_uniform};
@@ -157,8 +158,7 @@ pub struct Schedule<'p, O> {
     seed: Seed,
     root: CausalId,
     timeline: &'p Timeline,
-    /// In the chaos phase, the rate of operations is divided by this.
-    thinning: u32,
+    storm: &'p Storm,
     clients: u32,
     next_id: u64,
     operations: Vec<PlannedOperation>,
@@ -208,7 +208,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
     pub(crate) fn new(
         seed: Seed,
         timeline: &'p Timeline,
-        thinning: u32,
+        storm: &'p Storm,
         clients: u32,
         faults: &[PlannedFault],
     ) -> Schedule<'p, O> {
@@ -225,7 +225,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
             seed,
             root: CausalId::root(seed, Purpose::Workload),
             timeline,
-            thinning,
+            storm,
             clients,
             next_id: 1,
             operations: Vec::new(),
@@ -276,8 +276,9 @@ impl<'p, O: Operations> Schedule<'p, O> {
     pub fn traffic(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws) -> O) {
         let Timeline { warm_up, chaos, settle, end, .. } = *self.timeline;
         let finish = end.since(settle) / 2;
-        let thin_from = if self.thinning > 1 { warm_up } else { chaos };
-        let busy = thin_from.since(Time::ZERO) + chaos.since(thin_from) / u64::from(self.thinning) + finish;
+        let thin_from = if self.storm.thinning > 1 { warm_up } else { chaos };
+        let busy =
+            thin_from.since(Time::ZERO) + chaos.since(thin_from) / u64::from(self.storm.thinning) + finish;
         let all = self.operations.len() as u128 + operation_count(busy, rate);
         if let Some(problem) = too_many_operations("workload", all) {
             self.too_many = Some(problem);
@@ -287,7 +288,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
         // Four standard deviations more, so that the list almost never grows.
         self.operations.reserve((expected + 4.0 * libm::sqrt(expected)) as usize + 1);
         self.poisson(rate.into(), Time::ZERO, thin_from, &mut op);
-        self.poisson(f64::from(rate) / f64::from(self.thinning), thin_from, chaos, &mut op);
+        self.poisson(f64::from(rate) / f64::from(self.storm.thinning), thin_from, chaos, &mut op);
         self.poisson(rate.into(), settle, settle + finish, &mut op);
         self.surges(rate, &mut op);
     }

@@ -9,7 +9,7 @@ use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
 use super::{DrawnFault, FaultSource, fault_id};
-use crate::fault::{Delay, Duplicate, Fault, Hold, Loss, Release, Strength, Target};
+use crate::fault::{Clock, ClockDrift, Delay, Duplicate, Fault, Hold, Loss, Release, Strength, Target};
 use crate::kind::{Family, Kind};
 use crate::latency::Latency;
 use crate::plan::{PlannedFault, Timeline};
@@ -20,10 +20,16 @@ use crate::trigger::{NodeEvent, Trigger};
 const FAULTS_MAX: u64 = 60;
 
 pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> {
+    let drifts = if kinds.contains(&Kind::ClockDrift) { worst_drifts(source) } else { Vec::new() };
     let mut faults = Vec::new();
-    for kind in draw_kinds(kinds, source.seed) {
+    for kind in draw_kinds(kinds, source.seed)
+        .into_iter()
+        .filter(|&kind| kind != Kind::ClockDrift || drifts.is_empty())
+    {
         Series::draw(source, kind).add_faults(source, &mut faults);
     }
+    faults.extend(companions(source, kinds, &faults));
+    faults.extend(drifts);
     faults.extend(kinds.iter().filter_map(|&kind| background(source, kind)));
     faults
 }
@@ -169,6 +175,82 @@ fn aim(fault: &mut Fault, event: NodeEvent, draws: &mut Draws) -> Trigger {
 
 const fn is_one_node(target: &Target) -> bool {
     matches!(target, Target::Leader | Target::Follower | Target::One)
+}
+
+/// In half of the seeds, each fault of one kind that takes nodes away comes with a fault of another kind: soon after its beginning, or
+/// around its end. The clock of an isolated leader jumps, or a node crashes just as the one that it replaced returns.
+fn companions(source: &FaultSource<'_>, kinds: &[Kind], faults: &[DrawnFault]) -> Vec<DrawnFault> {
+    let draws = &mut random::draws(source.seed, Purpose::Nemesis, "companions");
+    let takes_away = |kind: &Kind| {
+        matches!(
+            kind,
+            Kind::Crash
+                | Kind::Isolate
+                | Kind::Partition
+                | Kind::Pause
+                | Kind::Sever
+                | Kind::RegionOutage
+                | Kind::WanCut
+        )
+    };
+    let leading: Vec<Kind> =
+        faults.iter().map(|fault| fault.planned.inject.kind()).filter(takes_away).collect();
+    let Some(&leading) = draws.pick(&leading).filter(|_| draws.below(2) == 0) else { return Vec::new() };
+    let is_sudden = |kind: &Kind| takes_away(kind) || matches!(kind, Kind::ClockJump | Kind::StallDisk);
+    let sudden: Vec<Kind> = kinds.iter().copied().filter(is_sudden).collect();
+    let series = Series::draw(source, draws.pick(&sudden).copied().unwrap_or(leading));
+    let (is_at_end, shares_target) =
+        (draws.below(2) == 0, series.kind == Kind::ClockJump || draws.below(3) == 0);
+    let mut companions = Vec::new();
+    for (number, lead) in
+        (FAULTS_MAX * 2..).zip(faults.iter().filter(|it| it.planned.inject.kind() == leading))
+    {
+        let PlannedFault { at, until, mut inject, .. } = lead.planned.clone();
+        let (span, lead_target) = (until.since(at), inject.targets_mut().first().map(|it| (*it).clone()));
+        let offset = (span / 4_000 * draws.below(1_000)).rounded();
+        let at = at + if is_at_end { span - offset } else { offset };
+        let mut inject = series.fault(source, number);
+        if let (Some(target), Some(Target::Leader), true) = (
+            inject.targets_mut().into_iter().next(),
+            lead_target,
+            shares_target && series.kind != Kind::Sever,
+        ) {
+            *target = Target::Leader;
+        }
+        let (id, until) =
+            (fault_id(series.kind, number), (at + series.lasts(draws).rounded()).min(source.timeline.heal));
+        if at < source.timeline.heal {
+            companions.push(PlannedFault { id, at, until, operations: 0, inject }.into());
+        }
+    }
+    companions
+}
+
+/// In a third of the seeds, each clock is as fast or as slow as the nemesis allows, for the whole storm.
+fn worst_drifts(source: &FaultSource<'_>) -> Vec<DrawnFault> {
+    let draws = &mut random::draws(source.seed, Purpose::Nemesis, "drifts");
+    let most = source.nemesis.clocks.drift_ppm_max.min(999_999) as i32;
+    if most == 0 || draws.below(3) > 0 {
+        return Vec::new();
+    }
+    let (slow, fast): (Vec<_>, Vec<_>) = source.nodes.iter().copied().partition(|_| draws.below(2) == 0);
+    let Timeline { warm_up, heal, .. } = source.timeline;
+    let drift = |(number, nodes, ppm)| {
+        let inject = Fault::ClockDrift(ClockDrift { target: Target::Nodes(nodes), ppm, clock: Clock::Both });
+        PlannedFault {
+            id: fault_id(Kind::ClockDrift, number),
+            at: warm_up,
+            until: heal,
+            operations: 0,
+            inject,
+        }
+        .into()
+    };
+    [(1, slow, -most), (2, fast, most)]
+        .into_iter()
+        .filter(|(_, nodes, _)| !nodes.is_empty())
+        .map(drift)
+        .collect()
 }
 
 /// A mild fault of all links that lasts for the whole storm. Late and repeated messages meet nodes that have moved on.

@@ -23,6 +23,8 @@ pub enum Shape {
     Dense,
     /// A few faults that outlast a timer of the system several times. The run is as long as they need.
     Long,
+    /// Some nodes stay away for twice the recovery time of the system, often after dense faults. No other fault begins then.
+    Lasting,
 }
 
 /// Chaos phases of other lengths cannot be divided or stretched, so their storms are spread.
@@ -44,10 +46,14 @@ pub(crate) struct Storm {
     pub(crate) members: Members,
     /// The timer of the system that most faults of this seed follow.
     pub(crate) timer: Duration,
-    /// In a dense storm: all timers that faults may follow.
+    /// All timers that dense faults may follow. Empty if there are no such faults.
     pub(crate) timers: Vec<Duration>,
     /// In the chaos phase, the rate of operations is divided by this.
     pub(crate) thinning: u32,
+    /// In a lasting storm: the part of the chaos phase before nodes stay away.
+    pub(crate) prelude: Duration,
+    /// Whether the chaos phase has long stretches in which clients only read.
+    pub(crate) has_reading_spells: bool,
 }
 
 impl Storm {
@@ -62,11 +68,13 @@ impl Storm {
             timer: Duration::ZERO,
             timers: Vec::new(),
             thinning: 1,
+            prelude: Duration::ZERO,
+            has_reading_spells: false,
         };
         let Variety { shapes, timers, keep_rate } = scenario.variety();
         let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
         let timers = timers.unwrap_or_default();
-        let weights = [(3, Shape::Spread), (6, Shape::Dense), (1, Shape::Long)];
+        let weights = [(2, Shape::Spread), (6, Shape::Dense), (1, Shape::Long), (1, Shape::Lasting)];
         let weights: Vec<_> = weights.into_iter().filter(|(_, shape)| shapes.contains(shape)).collect();
         if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
             return spread;
@@ -75,8 +83,13 @@ impl Storm {
             Shape::Spread => spread,
             Shape::Dense => spread.dense(&timers, scenario.faults.is_empty(), &mut draws),
             Shape::Long => spread.long(&timers, &mut draws),
+            Shape::Lasting => spread.lasting(scenario, &timers, &mut draws),
         };
-        if keep_rate.unwrap_or_else(|| has_bounds(scenario)) { Storm { thinning: 1, ..storm } } else { storm }
+        if keep_rate.unwrap_or_else(|| has_bounds(scenario)) {
+            Storm { thinning: 1, has_reading_spells: false, ..storm }
+        } else {
+            storm
+        }
     }
 
     /// Faults at fixed times keep their place in the phases, so only a run without them `may_shorten`.
@@ -100,13 +113,40 @@ impl Storm {
         if draws.below(5) > 0 {
             self.thinning = log_uniform(draws, 2, 12) as u32;
         }
+        // A client that waits for a write sends no read, and writes keep replicas apart. Reads are cheap, so they keep their rate.
+        if draws.below(4) == 0 {
+            (self.has_reading_spells, self.thinning) = (true, 1);
+        }
         Storm { shape: Shape::Dense, ..self }
+    }
+
+    fn lasting(self, scenario: &Scenario, timers: &[Duration], draws: &mut Draws) -> Storm {
+        let is_light = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.intensity == Intensity::Light);
+        let mut storm = self.clone().dense(timers, scenario.faults.is_empty(), draws);
+        if is_light || draws.below(2) == 0 {
+            storm.timers.clear();
+        }
+        Storm {
+            shape: Shape::Lasting,
+            prelude: storm.phases.chaos,
+            members: self.members,
+            thinning: 3,
+            has_reading_spells: false,
+            ..storm
+        }
+    }
+
+    /// Gives a lasting storm its length. A system that promises no recovery time has that of the settle phase.
+    pub(crate) fn outlast(&mut self, recovery: Option<Duration>) {
+        if self.shape == Shape::Lasting {
+            self.phases.chaos += recovery.unwrap_or(self.phases.settle).min(self.prelude * STRETCH_MAX) * 2;
+        }
     }
 
     /// Of three settings that the scenario leaves open, how many are drawn. Some bugs need two features to be off at once.
     pub(crate) fn drawn_thirds(&self, seed: Seed) -> u64 {
         match self.shape {
-            Shape::Dense => random::draws(seed, Purpose::Settings, "share").between(2, 3),
+            Shape::Dense | Shape::Lasting => random::draws(seed, Purpose::Settings, "share").between(2, 3),
             Shape::Spread | Shape::Long => 1,
         }
     }
@@ -145,8 +185,10 @@ fn default_shapes(scenario: &Scenario, is_costly: bool) -> Vec<Shape> {
     match &scenario.nemesis {
         None => Vec::new(),
         Some(_) if has_bounds(scenario) || is_costly => vec![Shape::Spread],
-        Some(nemesis) if nemesis.intensity == Intensity::Light => vec![Shape::Spread, Shape::Long],
-        Some(_) => vec![Shape::Spread, Shape::Dense, Shape::Long],
+        Some(nemesis) if nemesis.intensity == Intensity::Light => {
+            vec![Shape::Spread, Shape::Long, Shape::Lasting]
+        }
+        Some(_) => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting],
     }
 }
 

@@ -21,7 +21,7 @@ impl<O: Operations> Schedule<'_, O> {
         wrap: fn(I) -> O,
     ) -> Result<(), Problem> {
         let mut inner = Schedule::<I> {
-            thinning: self.thinning,
+            storm: self.storm,
             seed: self.seed,
             root: self.root,
             timeline: self.timeline,

@@ -110,6 +110,17 @@ impl Kv {
     }
 }
 
+/// Turns all operations into reads in the first seven eighths of each third of the chaos phase.
+fn add_reading_spells(schedule: &mut Schedule<'_, KvOp>) {
+    let Timeline { warm_up, chaos, .. } = *schedule.timeline;
+    let eighth = (chaos.since(warm_up) / 24).as_nanos();
+    for planned in schedule.operations.iter_mut().filter(|planned| (warm_up..chaos).contains(&planned.at)) {
+        if planned.at.since(warm_up).as_nanos() / eighth % 8 < 7 {
+            planned.op = KvOp::Read { key: planned.op.get::<KvOp>().key() }.into();
+        }
+    }
+}
+
 /// A write and a compare-and-swap, if the chaos phase has some and the last phase has none. Otherwise faults could make all of them fail.
 fn missing_writes(schedule: &Schedule<'_, KvOp>, used: &mut UsedKeys) -> Vec<(ClientId, KvOp)> {
     let mut missing = Vec::new();
@@ -153,6 +164,9 @@ impl Operations for KvOp {
         let mut used = UsedKeys::new();
         let keys = schedule.size("keys", kv.keys);
         schedule.traffic(kv.rate, |slot, draws| kv.draw_op(keys, slot, draws, &mut used));
+        if schedule.storm.has_reading_spells && kv.mix.read > 0 {
+            add_reading_spells(schedule);
+        }
         let mut last = missing_writes(schedule, &mut used);
         last.append(&mut final_reads(&used, schedule.clients()));
         schedule.last(last.into_iter());
