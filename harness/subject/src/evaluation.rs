@@ -11,18 +11,21 @@ use stormglass_plan::plan::Plan;
 use crate::judge::{CheckInfo, Losses};
 use crate::judgement::Judgement;
 use crate::recovery_objective::RecoveryObjective;
+use crate::serving::{self, Absence};
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
 
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
+pub(crate) type IsOwed<S> = fn(&S, &Absence<'_>, &<S as System>::Op) -> bool;
 
 /// A check of a whole run.
 pub(crate) enum RunCheck<S: System> {
     Whole(fn(&WholeRun<'_, S>) -> Verdict),
     Partial(fn(&WholeRun<'_, S>) -> Judgement),
     Recovery(Objective<S>),
+    Serving(IsOwed<S>),
 }
 
 /// Everything that a system adds to a finished run.
@@ -40,7 +43,7 @@ impl<S: System> Evaluation<S> {
 
     /// Whether a check may read the figures of monitors.
     pub(crate) fn reads_figures(&self) -> bool {
-        self.checks.iter().any(|(_, check)| !matches!(check, RunCheck::Recovery(_)))
+        self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Whole(_) | RunCheck::Partial(_)))
     }
 
     /// Whether a check measures how long clients wait.
@@ -99,6 +102,12 @@ impl<S: System> Evaluation<S> {
                 _ if !wanted(info.name) => continue,
                 RunCheck::Whole(judge) => Judgement::of_history(judge(&whole), whole.history),
                 RunCheck::Partial(judge) => judge(&whole),
+                RunCheck::Serving(is_owed) => {
+                    let within = system.recovers_within(plan.cluster.nodes().len(), 0);
+                    serving::judge(plan, whole.cluster, run, within, &|absence, id| {
+                        is_owed(system, absence, &whole.history.operation(id).op)
+                    })
+                }
             };
             if wanted(info.name) {
                 let most = if run.beyond_budget.is_some() { 0 } else { u64::MAX };

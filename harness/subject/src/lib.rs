@@ -26,6 +26,7 @@ mod lost_writes;
 mod measuring;
 mod migrations;
 mod recovery_objective;
+mod serving;
 mod compat;
 
 pub use any_system::{AnySystem, ConfiguredSystem, Detail};
@@ -38,6 +39,7 @@ pub use lost_writes::linearizable_kv_losses;
 pub use measuring::{due_operations, served_at};
 pub use migrations::{Migrations, NameKind};
 pub use recovery_objective::RecoveryObjective;
+pub use serving::Absence;
 pub use simulation::{FinishedRun, Simulation};
 pub use stormglass_availability::Measures;
 pub use system_under_test::{SystemUnderTest, linearizable_kv, lost_kv_writes};

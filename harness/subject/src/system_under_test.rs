@@ -28,11 +28,12 @@ use stormglass_plan::workload::Operations;
 
 use crate::any_system::{AnySystem, ConfiguredSystem};
 use crate::engines::{EngineSet, Runners};
-use crate::evaluation::{Evaluation, Objective, RunCheck};
+use crate::evaluation::{Evaluation, IsOwed, Objective, RunCheck};
 use crate::history::ClientHistory;
 use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS};
 use crate::judgement::Judgement;
 use crate::migrations::Migrations;
+use crate::serving::SERVES;
 use crate::simulation::{FinishedRun, Simulation};
 use crate::whole_run::WholeRun;
 
@@ -118,6 +119,20 @@ impl<S: System> SystemUnderTest<S> {
     ) -> SystemUnderTest<S> {
         self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Recovery(objective)));
         self
+    }
+
+    /// Adds the check `serves`. `is_owed` says whether the system serves an operation during an [`Absence`](crate::Absence) of nodes. It then
+    /// has the time of [`System::recovers_within`] to do so.
+    #[must_use]
+    pub fn serving(mut self, is_owed: IsOwed<S>) -> SystemUnderTest<S> {
+        self.evaluation().checks.push((SERVES, RunCheck::Serving(is_owed)));
+        self
+    }
+
+    /// As [`SystemUnderTest::serving`], for a system that needs any majority of its nodes.
+    #[must_use]
+    pub fn serving_with_a_majority(self) -> SystemUnderTest<S> {
+        self.serving(|_, absence, _| absence.leaves_majority())
     }
 
     /// Sets the function that picks figures from the measures of a run, and adds predictions to them. It is not called if no request succeeded.

@@ -36,6 +36,12 @@ pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     vec![
         engines.add_to(judges::judged_as_bank::<TwoPhaseCommit>()).erased(),
         engines.add_to(judges::judged_as_bank::<ThreePhaseCommit>()).erased(),
-        engines.add_to(judges::judged_as_bank::<ReplicatedCommit>().with_migrations(migrations)).erased(),
+        engines
+            .add_to(
+                judges::judged_as_bank::<ReplicatedCommit>()
+                    .serving(|system, absence, _| system.serves_during(absence))
+                    .with_migrations(migrations),
+            )
+            .erased(),
     ]
 }

@@ -43,7 +43,9 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     let migrations = || raft::dependent_settings(Migrations::new(), "");
     vec![
-        engines.add_to(linearizable_kv::<RaftKv>().with_migrations(migrations())).erased(),
+        engines
+            .add_to(linearizable_kv::<RaftKv>().serving_with_a_majority().with_migrations(migrations()))
+            .erased(),
         engines.add_to(administered_kv::<RaftAdmin>().with_migrations(migrations())).erased(),
     ]
 }

@@ -19,6 +19,7 @@ pub use service::Watcher;
 
 use std::sync::Arc;
 
+use stormglass_core::op::request::RequestOp;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, SystemUnderTest};
 
 /// The systems of this crate, on the kernel.
@@ -39,9 +40,9 @@ pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
         })
         .depends_on("suspicion", "method", |method| method.is_none_or(|name| name.as_str() == Some("gossip")))
         .depends_on("relays", "method", |method| method.is_none_or(|name| name.as_str() == Some("gossip")));
-    vec![
-        engines
-            .add_to(SystemUnderTest::<service::Detection>::unjudged().with_migrations(migrations))
-            .erased(),
-    ]
+    // The other operations are for one member.
+    let subject = SystemUnderTest::<service::Detection>::unjudged().serving(|_, absence, op| {
+        matches!(op, RequestOp::Serve { .. }) && absence.working(absence.cluster().nodes()) > 0
+    });
+    vec![engines.add_to(subject.with_migrations(migrations)).erased()]
 }

@@ -54,5 +54,9 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
-    vec![engines.add_to(SystemUnderTest::<service::Dns>::unjudged().with_migrations(migrations)).erased()]
+    vec![
+        engines
+            .add_to(SystemUnderTest::unjudged().serving(service::Dns::owes).with_migrations(migrations))
+            .erased(),
+    ]
 }

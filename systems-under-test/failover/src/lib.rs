@@ -71,5 +71,11 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
-    vec![engines.add_to(linearizable_kv::<Failover>().with_migrations(migrations)).erased()]
+    let subject = linearizable_kv::<Failover>().serving(|_, absence, _| {
+        let members::Members { controllers, replicas, copies } = members::Members::of(absence.cluster());
+        absence.leaves_majority_of(&controllers)
+            && absence.working(&replicas) > 0
+            && absence.leaves_majority_of(&copies)
+    });
+    vec![engines.add_to(subject.with_migrations(migrations)).erased()]
 }

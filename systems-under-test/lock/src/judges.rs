@@ -8,6 +8,10 @@ use stormglass_subject::SystemUnderTest;
 /// The lock service with its checks on histories.
 pub(crate) fn subject() -> SystemUnderTest<Lock> {
     SystemUnderTest::unjudged()
+        .serving(|system: &Lock, absence, _| {
+            let (servers, resources) = system.split(absence.cluster());
+            absence.leaves_majority_of(servers) && absence.working(resources) == resources.len()
+        })
         .with_migrations(unused_when_embedded(compat::migrations(), Some("raft.")))
         .judged_by(
             "fencing-tokens",

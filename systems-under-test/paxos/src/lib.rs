@@ -44,7 +44,7 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     vec![
         engines.add_to(paxos::judge::subject()).erased(),
-        engines.add_to(linearizable_kv::<MultiPaxosKv>()).erased(),
+        engines.add_to(linearizable_kv::<MultiPaxosKv>().serving_with_a_majority()).erased(),
         engines.add_to(administered_kv::<MultiPaxosAdmin>()).erased(),
     ]
 }

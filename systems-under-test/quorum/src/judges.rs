@@ -14,6 +14,12 @@ type Observed = Operation<RegisterOp, RegisterRet>;
 /// The system with its checks on histories.
 pub(crate) fn subject() -> SystemUnderTest<Quorum> {
     SystemUnderTest::unjudged()
+.serving(|system: &Quorum, absence, _| {
+let (settings, nodes) = (system.settings, absence.cluster().nodes());
+let needed = settings.read_quorum.max(settings.write_quorum) as usize;
+// All absent nodes may be replicas of the key.
+needed + nodes.len() - absence.working(nodes) <= nodes.len().min(settings.replicas as usize)
+})
         .partly_judged_by(
             "linearizable",
             "in ABD mode, every operation takes effect at one moment between its invocation and its completion",

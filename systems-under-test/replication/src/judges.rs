@@ -3,7 +3,7 @@
 //! They check client histories. The monitors of each system check its internal state.
 
 use crate::PassiveKv;
-use crate::passive::{Acknowledged, Level};
+use crate::passive::{Acknowledged, Level, Mode};
 use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::numbered::sort_pairs;
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -20,6 +20,15 @@ type KvHistory = History<KvOp, KvRet>;
 /// Passive replication with its judges.
 pub(crate) fn passive() -> SystemUnderTest<PassiveKv> {
     SystemUnderTest::unjudged()
+.serving(|system: &crate::PassiveKv, absence, _| {
+let (replicas, working) = replicas(absence);
+match system.settings().mode {
+Mode::Asynchronous => working > 0,
+// A promotion must hear one of the replicas that have each acknowledged entry.
+Mode::SemiSynchronous { backups, .. } => working > backups.into() && replicas - working <= backups.into(),
+Mode::Synchronous { min_in_sync } => absence.was_whole() && working >= min_in_sync.into(),
+}
+})
         .lost_writes_found_by(|history: &ClientHistory, settled_at| {
             let unswapped =
                 |answer: &Acknowledged| may_be_lost(answer) && answer.ret == KvRet::Swapped(false);
@@ -41,6 +50,18 @@ pub(crate) fn passive() -> SystemUnderTest<PassiveKv> {
                 false => Judgement::not_promised(),
             },
         )
+}
+
+/// Chain replication with its judges. After earlier faults, the absent replica may be the whole chain.
+pub(crate) fn chain() -> SystemUnderTest<crate::ChainKv> {
+    stormglass_subject::linearizable_kv()
+        .serving(|_, absence, _| absence.was_whole() && replicas(absence).1 > 0)
+}
+
+/// The number of replicas, and of those that can take over. None can without the first node, which appoints them.
+fn replicas(absence: &stormglass_subject::Absence<'_>) -> (usize, usize) {
+    let (first, replicas) = absence.cluster().nodes().split_at(1);
+    (replicas.len(), if absence.working(first) == 1 { absence.working(replicas) } else { 0 })
 }
 
 /// Whether a backup had stored an operation before its client received the result.

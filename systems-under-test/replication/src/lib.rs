@@ -53,7 +53,7 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     vec![
         engines.add_to(judges::passive()).erased(),
-        engines.add_to(linearizable_kv::<ActiveKv>()).erased(),
-        engines.add_to(linearizable_kv::<ChainKv>()).erased(),
+        engines.add_to(linearizable_kv::<ActiveKv>().serving_with_a_majority()).erased(),
+        engines.add_to(judges::chain()).erased(),
     ]
 }

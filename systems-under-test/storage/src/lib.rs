@@ -29,6 +29,12 @@ pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     let migrations = dependent_settings(Migrations::new(), "");
     vec![
         engines.add_to(linearizable_kv::<checkpoint::Checkpointed<KeyValueStore>>()).erased(),
-        engines.add_to(linearizable_kv::<volume::OnVolume<RaftKv>>().with_migrations(migrations)).erased(),
+        engines
+            .add_to(
+                linearizable_kv::<volume::OnVolume<RaftKv>>()
+                    .serving_with_a_majority()
+                    .with_migrations(migrations),
+            )
+            .erased(),
     ]
 }

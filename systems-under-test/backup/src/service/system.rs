@@ -39,6 +39,10 @@ impl Layout {
 
 pub(crate) fn subject() -> SystemUnderTest<Backup> {
     SystemUnderTest::unjudged()
+        .serving(|_, absence, _| {
+            let Layout { servers, vault, .. } = Layout::of(absence.cluster());
+            absence.working(&[vault]) == 1 && absence.working(&servers) > 0
+        })
         .lost_writes_found_by(lost_kv_writes)
         .measured_by(prediction::recovery_times)
         .reporting(client_recovery::figures)

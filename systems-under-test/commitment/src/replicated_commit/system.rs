@@ -27,6 +27,17 @@ stormglass_kit::setup! {
 }
 
 impl ReplicatedCommit {
+    /// Whether the coordinator and every shard have a majority.
+    pub(crate) fn serves_during(&self, absence: &stormglass_subject::Absence<'_>) -> bool {
+        let shards = self.settings.shards as usize;
+        let groups = (0..shards)
+            .map(|shard| stormglass_kit::Group::shard(shard, shards))
+            .chain([super::layout::COORDINATORS]);
+        groups
+            .map(|group| group.nodes(absence.cluster()))
+            .all(|nodes| nodes.is_empty() || absence.leaves_majority_of(nodes))
+    }
+
     pub(super) fn coordinator_setup(&self) -> RaftSetup {
         let bug = self
             .has(ReplicatedCommitBug::CoordinatorNotDurable)

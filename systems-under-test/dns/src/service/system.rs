@@ -24,6 +24,18 @@ stormglass_kit::setup! {
 }
 
 impl Dns {
+    /// A request needs one node of each job on its way. An edit needs a majority of the name servers, and an enactor.
+    pub(crate) fn owes(&self, absence: &stormglass_subject::Absence<'_>, op: &RequestOp) -> bool {
+        let jobs = self.settings.jobs(absence.cluster());
+        let has_any = |nodes: &[NodeId]| absence.working(nodes) > 0;
+        let can_publish = absence.leaves_majority_of(&jobs.name_servers) && has_any(&jobs.enactors);
+        match op {
+            RequestOp::Serve { .. } => can_publish && has_any(&jobs.resolvers) && has_any(&jobs.endpoints),
+            RequestOp::Tally { .. } => false,
+            _ => can_publish,
+        }
+    }
+
     pub(super) const fn raft_setup(&self) -> RaftSetup {
         RaftSetup { settings: self.settings.raft, bug: self.raft_bug }
     }

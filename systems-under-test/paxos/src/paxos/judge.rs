@@ -13,7 +13,7 @@ const CHECK: &str = "one-value-chosen";
 
 /// Paxos with its judge.
 pub(crate) fn subject() -> SystemUnderTest<Paxos> {
-    SystemUnderTest::unjudged().judged_by(
+    SystemUnderTest::unjudged().serving_with_a_majority().judged_by(
         CHECK,
         "all clients learn the same value for a decree, and a client had proposed this value before",
         one_value_chosen,
