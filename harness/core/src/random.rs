@@ -42,6 +42,7 @@ pub struct CausalId(u64);
 
 impl CausalId {
     /// The first cause of a seed. There is one for each purpose.
+    #[inline]
     #[must_use]
     pub const fn root(seed: Seed, kind: Purpose) -> CausalId {
         CausalId(mix(mix(seed.0, 0x5EED), kind as u64))

@@ -6,7 +6,8 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::Checksum;
 
 pub(crate) fn encode<M: Serialize>(message: &M) -> Vec<u8> {
-    postcard::to_stdvec(message).unwrap_or_else(|error| {
+    // Most messages fit, with their checksum.
+    postcard::to_extend(message, Vec::with_capacity(120)).unwrap_or_else(|error| {
         panic!("{} cannot be encoded: {error}", std::any::type_name::<M>());
     })
 }
@@ -18,7 +19,8 @@ pub(crate) fn decode<M: DeserializeOwned>(bytes: &[u8]) -> Option<M> {
 
 /// The number of bytes of an encoded message.
 pub(crate) fn encoded_size<M: Serialize>(message: &M) -> u64 {
-    encode(message).len() as u64
+    let size = postcard::serialize_with_flavor(message, postcard::ser_flavors::Size::default());
+    size.unwrap_or_else(|_| encode(message).len()) as u64
 }
 
 /// Appends the checksum of the bytes, if the system has one.

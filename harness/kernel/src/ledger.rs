@@ -111,7 +111,9 @@ impl<S: System> Ledger<S> {
 
     /// Records the role of a node. Returns `true` if it has changed.
     pub(crate) fn update_role(&mut self, host: usize, node: NodeId, role: Role, now: Time) -> bool {
-        if std::mem::replace(&mut self.roles[host], role) == role {
+        let before = std::mem::replace(&mut self.roles[host], role);
+        // Equal addresses save the comparison of the names.
+        if std::ptr::eq(before.0, role.0) || before == role {
             return false;
         }
         let what = match role {

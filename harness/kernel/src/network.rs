@@ -317,6 +317,7 @@ impl Network {
     }
 
     /// The delay without faults. The link's own settings come first, then the regions, then the settings of all links.
+    #[inline(always)]
     fn normal_delay(&self, from: u32, to: u32, draws: &mut Draws) -> Duration {
         match &self.regions {
             Some(regions) if !self.has_own_settings(from, to) => regions.delay(from, to, draws),

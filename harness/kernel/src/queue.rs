@@ -231,9 +231,14 @@ impl<T> Queue<T> {
     #[inline(always)]
     pub(crate) fn pop_prefetching(&mut self, limit: Time, prefetch: impl Fn(&T)) -> Option<(Key, T)> {
         if self.open.is_empty() {
-            if !self.advance() {
-                return None;
+            let last = self.advance()?;
+            // In a small cluster most slots have one event, which needs no list.
+            let Entry { key, item } = &mut self.entries[last as usize];
+            if last.is_multiple_of(BLOCK) && self.next[(last / BLOCK) as usize] == NONE && key.at <= limit {
+                self.open_end = last;
+                return Some((*key, item.take().expect("an entry in the queue has an item")));
             }
+            self.list_open(last);
             if self.open.len() > MANY {
                 self.open
                     .iter()
@@ -250,13 +255,13 @@ impl<T> Queue<T> {
         Some((key, item))
     }
 
-    /// Opens the next slot that has events. Returns `false` if there is none.
+    /// Opens the next slot that has events. Returns its last entry.
     #[inline(always)]
-    fn advance(&mut self) -> bool {
+    fn advance(&mut self) -> Option<u32> {
         self.close();
         let cursor = self.next_occupied().min(self.far_slot);
         if cursor == u64::MAX {
-            return false;
+            return None;
         }
         self.cursor = cursor;
         let index = cursor as usize % SLOTS;
@@ -266,7 +271,12 @@ impl<T> Queue<T> {
         let word = &mut self.occupied[index / 64];
         *word &= !(1 << (index % 64));
         self.summary &= !(u32::from(*word == 0) << (index / 64));
-        let mut last = self.slots[index];
+        Some(self.slots[index])
+    }
+
+    /// Lists and sorts the events of the open slot, from its last entry.
+    #[inline(always)]
+    fn list_open(&mut self, mut last: u32) {
         while last != NONE {
             let first = last / BLOCK * BLOCK;
             for entry in first..last + 1 {
@@ -278,7 +288,6 @@ impl<T> Queue<T> {
         if self.open.len() > 1 {
             sort_latest_first(&mut self.open);
         }
-        true
     }
 
     /// Frees the blocks of the open slot. All its events have been removed.

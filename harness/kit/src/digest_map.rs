@@ -56,6 +56,7 @@ impl<K: Digest + Ord, V: Digest> DigestMap<K, V> {
 
     /// Calls `change` with the current value of `key`. It returns a result for the caller and the new value, or `None` to keep the
     /// current one.
+    #[inline]
     pub fn update<R>(&mut self, key: K, change: impl FnOnce(Option<V>) -> (R, Option<V>)) -> R {
         let entry = self.entries.entry(key);
         let held = match &entry {

@@ -121,7 +121,8 @@ impl<M: StateMachine> ExactlyOnce<M> {
     /// Encodes the state and the sessions.
     #[must_use]
     pub fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a state without borrowed or unsized data can be encoded")
+        postcard::to_extend(self, Vec::with_capacity(256))
+            .expect("a state without borrowed or unsized data can be encoded")
     }
 
     /// Decodes a state and its sessions.

@@ -46,10 +46,10 @@ impl FileSwitch {
         name: &str,
         cx: &mut Context<'_, S>,
     ) -> Result<Option<FileId>, DiskError> {
-        let next_name = format!("{name}.next");
+        let next_name = || [name, ".next"].concat();
         match &mut self.step {
             Step::Write(content) => {
-                let file = cx.disk().open(&next_name)?;
+                let file = cx.disk().open(&next_name())?;
                 // A crash may have left an unfinished file.
                 cx.disk().set_len(file, 0)?;
                 cx.disk().write(file, 0, content)?;
@@ -61,7 +61,7 @@ impl FileSwitch {
                 Ok(None)
             }
             &mut Step::Rename(file) => {
-                cx.disk().rename(&next_name, name)?;
+                cx.disk().rename(&next_name(), name)?;
                 cx.point("log-compacted");
                 self.step = Step::SyncName(Some(cx.disk().sync_directory()));
                 Ok(Some(file))

@@ -132,6 +132,14 @@ impl LogFile {
     /// Writes new records, and starts a sync. `last` is the last index of the log.
     #[inline]
     pub(crate) fn flush<S: System>(&mut self, last: Index, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
+        match self.buffer.is_empty() && !self.must_rewrite && self.switch.is_none() {
+            true => Ok(()),
+            false => self.write(last, cx),
+        }
+    }
+
+    #[inline(never)]
+    fn write<S: System>(&mut self, last: Index, cx: &mut Context<'_, S>) -> Result<(), DiskError> {
         if let Some(switch) = &mut self.switch {
             self.file = switch.advance(&self.name, cx)?.unwrap_or(self.file);
             if switch.is_before_rename() {

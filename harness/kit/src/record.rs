@@ -37,6 +37,7 @@ pub(crate) struct Record {
 }
 
 /// Appends a record to `bytes`, and returns its checksum. `hash` is the hash of `encoded`.
+#[inline]
 pub(crate) fn encode(
     bytes: &mut Vec<u8>,
     previous_check: u32,
@@ -63,6 +64,7 @@ fn check(previous_check: u32, synced: u32, index: Index, hash: u64) -> u32 {
 }
 
 /// Decodes a record; `None` if its checksum does not match. The checksum depends on the previous record.
+#[inline]
 fn decode(bytes: &[u8; RECORD], previous_check: u32) -> Option<Record> {
     let word = |position: usize| {
         let mut word = [0; 8];

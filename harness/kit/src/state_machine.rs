@@ -63,7 +63,8 @@ pub trait StateMachine: Clone + Debug + Default + Serialize + DeserializeOwned +
 
     /// Encodes the state.
     fn snapshot(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("a state without borrowed or unsized data can be encoded")
+        postcard::to_extend(self, Vec::with_capacity(256))
+            .expect("a state without borrowed or unsized data can be encoded")
     }
 
     /// Decodes a state.

@@ -56,7 +56,7 @@ impl Latency {
     }
 
     /// The rarer distributions, separate from the hot path.
-    #[cold]
+    #[inline(never)]
     fn sample_rare(&self, draws: &mut Draws) -> Duration {
         match self {
             Latency::Constant(delay) => *delay,
@@ -109,6 +109,7 @@ impl Latency {
     }
 }
 
+#[inline]
 fn between(draws: &mut Draws, min: Duration, max: Duration) -> Duration {
     Duration::from_nanos(draws.between(min.as_nanos(), max.as_nanos()))
 }

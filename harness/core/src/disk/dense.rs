@@ -33,6 +33,9 @@ impl Deref for Dense {
 impl Dense {
     /// Writes `bytes` at `offset`. A gap before them becomes a hole.
     pub(super) fn put(&mut self, offset: usize, bytes: &[u8]) {
+        if offset == self.bytes.len() && self.holes.is_empty() {
+            return self.bytes.extend_from_slice(bytes);
+        }
         if offset > self.bytes.len() {
             self.resize(offset);
         }

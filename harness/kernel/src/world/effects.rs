@@ -29,7 +29,7 @@ impl<S: System> World<S> {
         let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
         for (index, effect) in effects.iter_mut().enumerate() {
-            self.execute(step, id.child(index as u64), effect);
+            self.execute(step, index as u64, effect);
         }
         // Executed effects own no memory, and neither does the list that was left in this one's place.
         for _ in 0..effects.len() {
@@ -85,26 +85,41 @@ impl<S: System> World<S> {
     /// Executes one effect and replaces it with an empty one. The parts of the effect are moved one by one: moving it as a whole
     /// would copy it twice.
     #[inline(always)]
-    fn execute(&mut self, step: &Step, id: CausalId, effect: &mut Effect<S>) {
+    fn execute(&mut self, step: &Step, index: u64, effect: &mut Effect<S>) {
+        let id = || step.id.child(index);
         match effect {
             Effect::Send { to, .. } => {
                 let to = *to;
                 if let Effect::Send { message, .. } = std::mem::replace(effect, executed()) {
-                    self.send(step, id, to, message);
+                    self.send(step, id(), to, message);
                 }
             }
             Effect::SetTimer { timer, after } => {
                 let now = self.schedule.now();
-                if let Some(key) = self.hosts.set_timer(step.host, *timer, *after, now, id) {
+                if let Some(key) = self.hosts.set_timer(step.host, *timer, *after, now, id()) {
                     self.schedule.push(key, Event::Timer { host: step.host, timer: *timer });
                 }
             }
             Effect::Write { .. } => {}
+            Effect::Point(_) if self.held.is_empty() => {}
+            Effect::Emit(_) => {
+                if let Effect::Emit(event) = std::mem::replace(effect, executed()) {
+                    self.emit(step, event);
+                }
+            }
             rare => {
                 let effect = std::mem::replace(rare, executed());
-                self.execute_rare(step, id, effect);
+                self.execute_rare(step, id(), effect);
             }
         }
+    }
+
+    #[inline(always)]
+    fn emit(&mut self, step: &Step, event: S::Event) {
+        self.observations.push(match step.address {
+            Address::Node(node) => Observation::Emitted(node, event),
+            Address::Client(client) => Observation::ClientEmitted(client, event),
+        });
     }
 
     /// Executes any effect. Messages and timers take this slower path only in traced runs and before a crash.
@@ -129,10 +144,7 @@ impl<S: System> World<S> {
                 let delay = disk_faults.sync_delay(id, &self.plan.disk.sync, &mut self.faults);
                 self.schedule.push_control(self.now() + delay, id, ControlEvent::EndSync { host, sync });
             }
-            Effect::Emit(event) => self.observations.push(match step.address {
-                Address::Node(node) => Observation::Emitted(node, event),
-                Address::Client(client) => Observation::ClientEmitted(client, event),
-            }),
+            Effect::Emit(event) => self.emit(step, event),
             Effect::Complete(outcome) => self.complete_operation(step, id, outcome),
             Effect::Point(label) => {
                 if !self.held.is_empty() {

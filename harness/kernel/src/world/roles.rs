@@ -15,9 +15,12 @@ impl<S: System> World<S> {
     #[inline(never)]
     pub(super) fn update_roles(&mut self) {
         let now = self.now();
-        let mut elected = false;
+        let (mut elected, mut last) = (false, None);
         for index in 0..self.observations.len() {
             let Observation::Emitted(node, _) = self.observations[index] else { continue };
+            if last.replace(node) == Some(node) {
+                continue;
+            }
             let host = self.index_of(node.into()) as usize;
             let Some(role) = self.hosts.nodes()[host].as_ref().map(S::Node::role) else { continue };
             if self.ledger.update_role(host, node, role, now) {

@@ -41,7 +41,9 @@ impl<M: StateMachine> Replica<M> {
         if self.setup.settings.snapshot_after > 0 {
             self.compact_log(cx);
         }
-        self.serve_reads(cx);
+        if matches!(&self.role, RoleState::Leader(leader) if !leader.reads.is_empty()) {
+            self.serve_reads(cx);
+        }
     }
 
     /// Executes a client's operation only once, even if the log contains it several times (§8).
