@@ -183,7 +183,12 @@ impl Source {
     /// # Errors
     /// If the text is not a plan, has another format, or its system is not one of `systems`.
     pub fn plan_head(&self, systems: &[&str]) -> Result<PlanHead, Diagnostics> {
-        let head: PossibleHead = self.parse()?;
+        // A saved plan has these fields before its long lists, which need not be parsed twice.
+        let start = self.text.split_once("\nfaults = [").and_then(|(start, _)| toml::from_str(start).ok());
+        let head = match start {
+            Some(head @ PossibleHead { format: Some(_), scenario: Some(_), system: Some(_) }) => head,
+            _ => self.parse()?,
+        };
         let missing = match (head.format, head.scenario, head.system) {
             (Some(format), ..) if !(1..=i64::from(FORMAT)).contains(&format) => {
                 return Err(self.diagnose(&Problem::other_format(format)).into());

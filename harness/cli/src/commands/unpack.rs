@@ -31,7 +31,8 @@ impl Unpack {
         for name in &self.names {
             if let Some(source) = plan_file::open(name)? {
                 source.plan_head(&app.registry.names())?;
-                let plan = source.text.parse::<Table>().unwrap_or_default();
+                let plan: Table =
+                    source.text.parse().map_err(|error| UsageError::new(format!("{name}: {error}")))?;
                 packages.extend(plan.get("params").and_then(Value::as_table).into_iter().flat_map(named_in));
             } else if name.split('/').next().is_some_and(|start| start.contains(':')) {
                 packages.push(name.clone());
