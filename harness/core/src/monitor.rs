@@ -75,6 +75,11 @@ pub trait Monitor<S: System>: CloneMonitor<S> {
     /// A node has reported an event with [`Context::emit`](crate::context::Context::emit). Its step has ended.
     fn on_event(&mut self, at: Time, node: NodeId, event: &S::Event, world: &dyn View<S>) -> Verdict;
 
+    /// `false` if `on_event` ignores all events of this [kind](System::frequent_kind), so that the engine may leave them out.
+    fn reads(&self, _event: &S::Event) -> bool {
+        true
+    }
+
     /// A client has reported an event. Its step has ended.
     fn on_client_event(
         &mut self,

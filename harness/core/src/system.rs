@@ -132,6 +132,12 @@ pub trait System: Clone + Send + Sync + 'static {
         None
     }
 
+    /// A number for each frequent kind of event. The engine then passes such events only to the monitors that [read](Monitor::reads) the
+    /// first of them, so every monitor must read all events with the same number or none. This only saves time.
+    fn frequent_kind(_event: &Self::Event) -> Option<u8> {
+        None
+    }
+
     /// All roles that [`Node::role`] can return. Faults can target a role. If this list is not empty, scenarios that target an
     /// unknown role are rejected.
     fn roles() -> &'static [Role] {

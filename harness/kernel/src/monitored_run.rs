@@ -171,7 +171,7 @@ impl<S: System> MonitoredRun<S> {
         for observation in world.observations() {
             match observation {
                 Observation::Emitted(node, event) => {
-                    monitors.observe(|monitor| monitor.on_event(now, *node, event, world));
+                    monitors.observe_event(event, |monitor| monitor.on_event(now, *node, event, world));
                 }
                 Observation::ClientEmitted(client, event) => {
                     monitors.check(|monitor| monitor.on_client_event(now, *client, event, world));

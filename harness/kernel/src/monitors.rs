@@ -19,6 +19,8 @@ pub(crate) struct Monitors<S: System> {
     running: UserValues<Box<dyn Monitor<S>>>,
     /// Those that have reported a verdict.
     stopped: UserValues<Box<dyn Monitor<S>>>,
+    /// For each frequent kind of event that has happened, the indexes of the running monitors that read it.
+    readers: Vec<Option<Vec<usize>>>,
     findings: Findings,
 }
 
@@ -44,7 +46,7 @@ impl<S: System> Monitors<S> {
             findings.muted.extend((!counts).then(|| monitor.name()));
             counts || S::OPERATING_SYSTEM || monitor.name() == LIMITS || monitor.retractions().is_some()
         });
-        Monitors { running, stopped: UserValues(Vec::new()), findings }
+        Monitors { running, stopped: UserValues(Vec::new()), readers: Vec::new(), findings }
     }
 
     /// The verdicts so far, in order.
@@ -63,6 +65,38 @@ impl<S: System> Monitors<S> {
         self.findings.verdicts.push(verdict);
     }
 
+    /// Passes an event to the monitors that read it.
+    #[inline]
+    pub(crate) fn observe_event(
+        &mut self,
+        event: &S::Event,
+        mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict,
+    ) {
+        let kind = S::frequent_kind(event).map(usize::from);
+        let Some(Some(readers)) = kind.and_then(|kind| self.readers.get(kind)) else {
+            if let Some(kind) = kind {
+                self.find_readers(kind, event);
+            }
+            return self.observe(call);
+        };
+        self.findings.events += 1;
+        for &index in readers {
+            let verdict = call(&mut *self.running[index]);
+            if !matches!(verdict, Verdict::Ok) {
+                let next = index + usize::from(self.continues_after(index, verdict));
+                return self.check_from(next, call);
+            }
+            std::mem::forget(verdict);
+        }
+    }
+
+    #[cold]
+    fn find_readers(&mut self, kind: usize, event: &S::Event) {
+        self.readers.resize(self.readers.len().max(kind + 1), None);
+        self.readers[kind] =
+            Some((0..self.running.len()).filter(|&index| self.running[index].reads(event)).collect());
+    }
+
     /// Passes an event or a crash to all monitors.
     pub(crate) fn observe(&mut self, call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
         self.findings.events += 1;
@@ -70,8 +104,11 @@ impl<S: System> Monitors<S> {
     }
 
     /// Calls all monitors. One that reports a verdict stops, unless it reports lost writes.
-    pub(crate) fn check(&mut self, mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
-        let mut index = 0;
+    pub(crate) fn check(&mut self, call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
+        self.check_from(0, call);
+    }
+
+    fn check_from(&mut self, mut index: usize, mut call: impl FnMut(&mut dyn Monitor<S>) -> Verdict) {
         while let Some(monitor) = self.running.get_mut(index) {
             let verdict = call(&mut **monitor);
             if matches!(verdict, Verdict::Ok) {
@@ -93,6 +130,7 @@ impl<S: System> Monitors<S> {
         if is_limit || (!only_watches_limits && self.running[index].retractions().is_none()) {
             self.findings.verdicts.push(verdict);
             self.stopped.push(self.running.remove(index));
+            self.readers.clear();
             return false;
         }
         if !self.findings.muted.contains(&name) {

@@ -32,6 +32,11 @@ pub trait Part: Clone + Debug + 'static {
     type Timer: Copy + Ord + Debug + Send + 'static;
     /// The events that this part reports to its monitors.
     type Event: Clone + Debug + Serialize + Send + 'static;
+
+    /// As [`System::frequent_kind`].
+    fn frequent_kind(_event: &Self::Event) -> Option<u8> {
+        None
+    }
 }
 
 /// A system whose nodes run the part `P`. [`embed!`](crate::embed) writes most of its methods.

@@ -195,6 +195,10 @@ impl<P: Protocol> System for Replicated<P> {
         P::buggify_points(self.settings())
     }
 
+    fn frequent_kind(event: &P::Event) -> Option<u8> {
+        P::frequent_kind(event)
+    }
+
     fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
         P::recovers_within(self.settings(), nodes, stopped)
     }

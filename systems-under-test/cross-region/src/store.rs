@@ -32,6 +32,13 @@ impl Part for Store {
     type Message = StoreMessage;
     type Timer = StoreTimer;
     type Event = StoreEvent;
+
+    fn frequent_kind(event: &StoreEvent) -> Option<u8> {
+        match event {
+            StoreEvent::Raft(event) => Some(RegionRaft::frequent_kind(event)? + 1),
+            _ => Some(0),
+        }
+    }
 }
 
 impl Store {

@@ -83,6 +83,10 @@ impl System for CrossRegion {
         RegionRaft::checksum(&RaftSetup { settings: self.settings.store.raft, bug: self.raft_bug })
     }
 
+    fn frequent_kind(event: &StoreEvent) -> Option<u8> {
+        <Store as stormglass_kit::Part>::frequent_kind(event)
+    }
+
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(self.settings.rto)
     }

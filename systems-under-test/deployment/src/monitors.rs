@@ -109,6 +109,10 @@ impl<I: Invariant> Monitor<Deployment> for WithLayout<I> {
         I::ABOUT
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        !matches!(event, Event::Store(_) | Event::Balancing(_))
+    }
+
     fn coverage(&self) -> Option<Coverage> {
         Some(self.cases)
     }

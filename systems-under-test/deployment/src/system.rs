@@ -86,6 +86,17 @@ impl System for Deployment {
         monitors::all(self)
     }
 
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Balancing(_) => Some(0),
+            Event::Probed(..) => Some(1),
+            Event::Store(event) => {
+                Some(<stormglass_cross_region::Store as stormglass_kit::Part>::frequent_kind(event)? + 2)
+            }
+            _ => None,
+        }
+    }
+
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
         (stopped == 0).then_some(self.settings.rto)
     }

@@ -105,6 +105,10 @@ impl<S: System, F: Fn(&S::Event) -> bool + Clone + 'static> Monitor<S> for EachG
         self.check(node, world, move |monitor, view| monitor.on_event(at, node, event, view))
     }
 
+    fn reads(&self, event: &S::Event) -> bool {
+        (self.reads)(event) && self.original.reads(event)
+    }
+
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
         self.check(node, world, |monitor, view| monitor.on_crash(at, node, view))
     }

@@ -49,6 +49,10 @@ impl<S: System> Monitor<S> for Merged<S> {
         self.check(|monitor| monitor.on_event(at, node, event, world))
     }
 
+    fn reads(&self, event: &S::Event) -> bool {
+        self.0.iter().any(|monitor| monitor.reads(event))
+    }
+
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
         self.check(|monitor| monitor.on_crash(at, node, world))
     }

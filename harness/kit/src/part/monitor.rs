@@ -134,6 +134,11 @@ pub trait PartMonitor<P: Part>: Clone + 'static {
     /// The part in a node has reported an event.
     fn on_event(&mut self, at: Time, node: NodeId, event: &P::Event, group: &dyn GroupView<P>) -> Verdict;
 
+    /// As [`Monitor::reads`].
+    fn reads(&self, _event: &P::Event) -> bool {
+        true
+    }
+
     /// A node of the group has crashed.
     fn on_crash(&mut self, _at: Time, _node: NodeId, _group: &dyn GroupView<P>) -> Verdict {
         Verdict::Ok
@@ -190,6 +195,10 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
             }
             _ => Verdict::Ok,
         }
+    }
+
+    fn reads(&self, event: &S::Event) -> bool {
+        S::event_of(event).is_some_and(|event| self.monitor.reads(event))
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {

@@ -98,6 +98,16 @@ impl<M: StateMachine> Part for Raft<M> {
     type Message = MessageOf<M>;
     type Timer = Timer;
     type Event = Event;
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Appended { .. } => Some(0),
+            Event::Committed { .. } => Some(1),
+            Event::Applied { .. } => Some(2),
+            Event::LeaseRead { .. } => Some(3),
+            _ => None,
+        }
+    }
 }
 
 impl<M: StateMachine> Protocol for Raft<M> {

@@ -89,6 +89,10 @@ impl Monitor<Deployment> for Explained {
         verdict
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        !matches!(event, Event::Balancing(_))
+    }
+
     fn on_end(&mut self, at: Time, world: &dyn View<Deployment>) -> Verdict {
         self.predicted_rpo =
             formulas::recovery_point(&Layout::new(&self.system, world.cluster()), &world.faults());

@@ -101,6 +101,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for CommittedOnDurableQuorum {
         "committed entries are on the disks of a majority, and stay there"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        !matches!(event, Event::Appended { .. } | Event::Applied { .. } | Event::LeaseRead { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         if M::ADMINISTERED {
             self.track_voters(node, event, group);

@@ -41,6 +41,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LeaderCompleteness {
         "a new leader has all entries that were committed in earlier terms"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Committed { .. } | Event::BecameLeader { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         let term = match *event {
             Event::Committed { index, term, digest } => {

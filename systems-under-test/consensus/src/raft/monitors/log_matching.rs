@@ -61,6 +61,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LogMatching {
         "if two logs have an entry with the same index and term, they are equal up to this index"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Appended { .. } | Event::Started { .. } | Event::Installed { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         let (first, last) = match *event {
             Event::Appended { first, last } => (first, last),

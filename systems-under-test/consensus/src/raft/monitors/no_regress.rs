@@ -31,6 +31,7 @@ struct ServerRecord {
 
 impl ServerRecord {
     /// Records an event. Returns a message if it contradicts an earlier one.
+    #[inline]
     fn check_event(&mut self, node: NodeId, event: &Event) -> Result<(), String> {
         match *event {
             Event::Started { term, vote, .. } => {
@@ -114,6 +115,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for NoRegress {
 
     fn about(&self) -> &'static str {
         "terms and votes survive restarts; the commit index never decreases while a server is up"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        !matches!(event, Event::Appended { .. } | Event::LeaseRead { .. })
     }
 
     fn on_event(

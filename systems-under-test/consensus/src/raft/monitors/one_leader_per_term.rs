@@ -30,6 +30,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
         "each term has at most one leader, and no earlier leader still uses a lease"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::BecameLeader { .. } | Event::LeaseRead { .. })
+    }
+
     fn on_event(
         &mut self,
         at: Time,

@@ -35,6 +35,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for StateMachineSafety {
         "servers that have applied the same index have applied the same commands, and have the same state"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Applied { .. } | Event::Installed { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         let (Event::Applied { index, digest } | Event::Installed { index, digest }) = *event else {
             return Verdict::Ok;

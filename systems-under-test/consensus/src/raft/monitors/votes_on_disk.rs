@@ -30,6 +30,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for VotesOnDisk {
         "terms and votes are on disk before a server uses them"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::EnteredTerm { .. } | Event::Voted { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         let (term, candidate) = match *event {
             Event::EnteredTerm { term } => (term, None),
