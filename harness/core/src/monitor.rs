@@ -3,6 +3,7 @@
 //! A monitor finds violations that clients cannot see: two leaders in one term, or a committed entry that is on only one disk. It
 //! reads the system but never changes it. A monitor stores what it needs from earlier events, in bounded memory.
 
+use crate::clock::LocalClock;
 use crate::cluster::Cluster;
 use crate::coverage::Coverage;
 use crate::disk::Disk;
@@ -24,6 +25,11 @@ pub trait View<S: System> {
 
     /// The disk of a node, also while the node is down.
     fn disk(&self, id: NodeId) -> &Disk;
+
+    /// The clocks of a node, if this view knows them.
+    fn clock(&self, _id: NodeId) -> Option<&LocalClock> {
+        None
+    }
 
     /// The faults that have begun, in order. Each call builds the list again.
     fn faults(&self) -> Vec<KnownFault>;

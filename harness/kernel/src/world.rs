@@ -13,6 +13,7 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Effect;
 use stormglass_core::disk::Disk;
@@ -315,6 +316,10 @@ impl<S: System> View<S> for World<S> {
 
     fn disk(&self, id: NodeId) -> &Disk {
         self.hosts.disk(self.index_of(id.into()) as usize)
+    }
+
+    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
+        Some(self.hosts.clock(self.plan.cluster.index_of(id.into())?))
     }
 
     fn faults(&self) -> Vec<KnownFault> {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
@@ -150,6 +151,10 @@ impl<S: System> View<S> for OneGroup<'_, S> {
 
     fn disk(&self, id: NodeId) -> &Disk {
         self.world.disk(id)
+    }
+
+    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
+        self.world.clock(id)
     }
 
     fn faults(&self) -> Vec<KnownFault> {

@@ -2,6 +2,7 @@
 
 use std::marker::PhantomData;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
@@ -108,6 +109,11 @@ pub trait GroupView<P> {
 
     /// The folder of the part's files: see [`Embeds::FOLDER`].
     fn folder(&self) -> &'static str;
+
+    /// As [`View::clock`].
+    fn clock(&self, _id: NodeId) -> Option<&LocalClock> {
+        None
+    }
 
     /// As [`View::faults`].
     fn faults(&self) -> Vec<KnownFault>;
@@ -252,6 +258,10 @@ impl<S: System, P, F: Fn(&S::Node) -> Option<&P>> GroupView<P> for Members<'_, S
 
     fn folder(&self) -> &'static str {
         self.folder
+    }
+
+    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
+        self.world.clock(id)
     }
 
     fn faults(&self) -> Vec<KnownFault> {

@@ -8,6 +8,7 @@
 //! - **No transfer.** TimeoutNow releases the voters from their promise, whenever it arrives. A leader that has sent it uses ReadIndex for
 //!   the rest of its term.
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kit::{Embeds, StateMachine};
@@ -68,12 +69,20 @@ impl<M: StateMachine> Replica<M> {
     /// Whether the lease is valid and the leader has applied its read index.
     #[inline(never)]
     pub(super) fn lease_holds<S: Embeds<Raft<M>>>(&self, cx: &Context<'_, S>) -> bool {
+        self.lease_holds_at(self.lease_clock(cx))
+    }
+
+    /// Whether the server would answer a read by itself at this moment. For monitors.
+    pub(super) fn would_read_alone(&self, clock: &LocalClock, now: Time) -> bool {
+        let shown = if self.has(RaftBug::LeaseOnWallClock) { clock.wall(now) } else { clock.elapsed(now) };
+        self.setup.settings.lease_reads && self.lease_holds_at(shown)
+    }
+
+    fn lease_holds_at(&self, shown: Time) -> bool {
         let RoleState::Leader(leader) = &self.role else {
             return false;
         };
-        !leader.lease.revoked
-            && self.lease_clock(cx) < leader.lease.until
-            && self.read_index() <= self.last_applied
+        !leader.lease.revoked && shown < leader.lease.until && self.read_index() <= self.last_applied
     }
 
     fn lease_span(&self) -> Duration {

@@ -2,6 +2,7 @@
 
 use std::cell::OnceCell;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
@@ -108,6 +109,10 @@ impl<S: System> View<S> for InnerView<'_, S> {
                 .unwrap_or_default()
                 .to_disk()
         })
+    }
+
+    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
+        self.world.clock(id)
     }
 
     fn faults(&self) -> Vec<KnownFault> {

@@ -34,15 +34,11 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
         matches!(event, Event::BecameLeader { .. } | Event::LeaseRead { .. })
     }
 
-    fn on_event(
-        &mut self,
-        at: Time,
-        node: NodeId,
-        event: &Event,
-        _group: &dyn GroupView<Raft<M>>,
-    ) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         match *event {
-            Event::BecameLeader { term } => self.on_elected(at, node, term),
+            Event::BecameLeader { term } => {
+                self.on_elected(at, node, term).and(no_earlier_lease(at, node, term, group))
+            }
             Event::LeaseRead { term } => self.on_lease_read(at, node, term),
             _ => Verdict::Ok,
         }
@@ -78,4 +74,23 @@ impl OneLeaderPerTerm {
         };
         violated(NAME, at, format!("term {term}"), summary, Vec::new())
     }
+}
+
+/// A client notices a lease that lasts too long only if it reads in the milliseconds after an election.
+#[cold]
+fn no_earlier_lease<M: StateMachine>(
+    at: Time,
+    winner: NodeId,
+    term: Term,
+    group: &dyn GroupView<Raft<M>>,
+) -> Verdict {
+    let holder = group.nodes().iter().find_map(|&node| {
+        let replica = group.part(node)?.replica()?;
+        (replica.term() < term && replica.would_read_alone(group.clock(node)?, at))
+            .then(|| (node, replica.term()))
+    });
+    let Some((node, earlier)) = holder else { return Verdict::Ok };
+    let summary =
+        format!("{winner} won term {term}, but {node} would still read under its lease of term {earlier}");
+    violated(NAME, at, format!("term {term}"), summary, Vec::new())
 }
