@@ -199,7 +199,7 @@ impl Site {
     /// The termination protocol. From now on this site ignores the coordinators of earlier elections.
     fn on_elected(&mut self, from: NodeId, transaction: &Transaction, election: Election, cx: &mut Cx<'_>) {
         let txn = transaction.id;
-        if let Some(one) = self.undecided_or_abort(transaction, cx)
+        if let Some(one) = self.undecided_or_abort(transaction, election, cx)
             && election > one.report.elected
         {
             one.report.elected = election;
@@ -224,7 +224,7 @@ impl Site {
         if self.undecided.get(&txn).is_some_and(|one| election < one.report.elected) {
             cx.sometimes(conditions::OLD_PROPOSAL, true);
         }
-        if let Some(one) = self.undecided_or_abort(transaction, cx)
+        if let Some(one) = self.undecided_or_abort(transaction, election, cx)
             && (election >= one.report.elected || obeys_all)
         {
             one.report.elected = election;
@@ -239,7 +239,12 @@ impl Site {
 
     /// What this site knows of a transaction about which a coordinator asks; `None` if it is decided. A participant that
     /// has not voted aborts, so that it will never vote yes.
-    fn undecided_or_abort(&mut self, transaction: &Transaction, cx: &mut Cx<'_>) -> Option<&mut Undecided> {
+    fn undecided_or_abort(
+        &mut self,
+        transaction: &Transaction,
+        election: Election,
+        cx: &mut Cx<'_>,
+    ) -> Option<&mut Undecided> {
         let txn = transaction.id;
         if !self.undecided.contains_key(&txn) && !self.decided.contains_key(&txn) {
             if self.sites.work_at(self.me, &transaction.op).is_some() {
@@ -250,7 +255,10 @@ impl Site {
             self.undecided.insert(txn, Undecided::new(None, cx.elapsed()));
         }
         let one = self.undecided.get_mut(&txn)?;
-        one.heard = cx.elapsed();
+        // A coordinator whose next election would still be too old must not keep this site from taking over.
+        if election.number + 1 >= one.report.elected.number {
+            one.heard = cx.elapsed();
+        }
         Some(one)
     }
 
