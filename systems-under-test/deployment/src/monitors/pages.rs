@@ -2,6 +2,7 @@
 
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::tolerance::Impact;
 
 use super::audit::Audit;
@@ -43,9 +44,9 @@ impl Invariant for IncidentsPaged {
     }
 }
 
-/// The first page for the latest outage: when that began, and the number and text of the page.
+/// The number and text of the first page for each outage, by its beginning and its nodes.
 #[derive(Clone, Default)]
-pub(super) struct OnePagePerIncident(Option<(Time, u64, String)>);
+pub(super) struct OnePagePerIncident(SortedMap<(Time, Vec<NodeId>), (u64, String)>);
 
 impl Invariant for OnePagePerIncident {
     const NAME: &'static str = "one-page-per-incident";
@@ -72,9 +73,8 @@ impl Invariant for OnePagePerIncident {
         if !step.cases.count(is_alone) {
             return Ok(());
         }
-        self.0.take_if(|(began, ..)| *began != fault.at);
-        match self.0.get_or_insert_with(|| (fault.at, *page, text.clone())) {
-            (_, first, _) if first == page => Ok(()),
+        match self.0.entry((fault.at, fault.nodes.clone())).or_insert_with(|| (*page, text.clone())) {
+            (first, _) if first == page => Ok(()),
             (.., first) => Err(format!(
                 "the {} at {} causes two pages: \"{first}\" and \"{text}\"",
                 fault.kind, fault.at
