@@ -17,6 +17,7 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> 
         (3, Kind::Isolate),
         (1, Kind::Pause),
         (1, Kind::StallDisk),
+        (1, Kind::ClientDeath),
         (1, Kind::ZoneOutage),
         (1, Kind::RegionOutage),
         (1, Kind::WanCut),
