@@ -62,9 +62,9 @@ test *arguments:
 lint:
     .ci/tools python
     shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh
-    ruff format --no-cache --check .ci/releases
-    ruff check --config .ci/ruff.toml --no-cache .ci/releases harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests
-    mypy --strict --cache-dir target/mypy .ci/releases
+    ruff format --no-cache --check .ci/releases .ci/mutants.py
+    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests
+    mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches
     for file in systems-under-test/servers/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
@@ -263,6 +263,13 @@ bench-failover:
 server-bugs pattern="*/known-*":
     cargo build --release --no-default-features
     python3 -B harness/programs/system/benches/server_bugs.py target/release/stormglass {{quote(pattern)}}
+
+# Changes protocol code at random places, with the general storms as the only test: `just mutants --count 10 --only consensus`.
+[group('measure')]
+[positional-arguments]
+mutants *arguments:
+    .ci/tools cargo-mutants
+    python3 -B .ci/mutants.py "$@"
 
 # Times the checkers on generated histories.
 [group('measure')]
