@@ -208,6 +208,11 @@ impl Library {
         ))
     }
 
+    /// Whether this is a shipped scenario, or its file in a clone of Stormglass. A user's copy is neither.
+    pub(crate) fn is_original(&self, name: &str) -> bool {
+        self.is_shipped(name) || self.skips_programs && self.shipped.source(&format!("{name}.toml")).is_some()
+    }
+
     /// The names of all scenarios except the shipped ones, sorted.
     pub(crate) fn own_names(&self) -> Result<Vec<String>, UsageError> {
         let built = self.built.iter().map(|scenario| (scenario.name.clone(), Path::new("the program")));

@@ -1,6 +1,6 @@
 //! `run`: many seeds of many scenarios.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::ops::Range;
 
@@ -8,7 +8,7 @@ use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_files::Override;
 use stormglass_logging::Directives;
-use stormglass_plan::scenario::Scenario;
+use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -64,6 +64,11 @@ impl Run {
         self.check_options()?;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = self.prepare(app)?;
+        let repeated = if self.is_tour() && self.report.format == ReportFormat::Text {
+            remove_repeated_lessons(app, &mut sweeps)
+        } else {
+            0
+        };
         let mut warnings = unchecked_alerts(&sweeps);
         if !self.is_tour() {
             warnings.extend(app.skipped(&self.scenarios));
@@ -77,7 +82,7 @@ impl Run {
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         let stoppable = stop::stoppable();
-        let mut side_failures = self.run_kept_plans(app, &sweeps, out)?;
+        let mut side_failures = self.run_kept_plans(app, &sweeps, repeated, out)?;
         let scenarios = sweeps.len();
         let results = run_all(sweeps, Until::Found, self.jobs.get(), &stoppable)?;
         let stopped = stoppable.requested();
@@ -183,6 +188,7 @@ impl Run {
         &self,
         app: &App,
         sweeps: &[PreparedSweep],
+        repeated: usize,
         out: &mut dyn Write,
     ) -> Result<Vec<SideFailure>, UsageError> {
         if !self.scenarios.is_empty() {
@@ -192,7 +198,13 @@ impl Run {
             // The other formats have no place for text.
             return kept::judge_all(app, &mut Output::new(io::stderr()));
         }
-        let more = if self.is_tour() { " `run --all` runs up to ten times as many seeds." } else { "" };
+        let more = match (self.is_tour(), repeated) {
+            (false, _) => String::new(),
+            (true, 0) => " `run --all` runs up to ten times as many seeds.".to_owned(),
+            (true, _) => {
+                format!(" `run --all` runs up to ten times as many seeds, and finds {repeated} more.")
+            }
+        };
         print(out, &format!("{}{more}\n", introduction(sweeps)))?;
         kept::judge_all(app, out)
     }
@@ -212,6 +224,23 @@ fn unchecked_alerts(sweeps: &[PreparedSweep]) -> Vec<String> {
         format!("warning: the alerts of {} were NOT CHECKED: {reason}", count(scenarios, "scenario"))
     };
     reasons.into_iter().map(warning).collect()
+}
+
+/// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one. Returns their number.
+fn remove_repeated_lessons(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
+    let mut shown = BTreeSet::new();
+    let is_repeated = |sweep: &mut PreparedSweep| {
+        let Scenario { name, system, bug: Some(_), expect: Expect::ViolatedBy(checks), .. } =
+            &sweep.loaded.scenario
+        else {
+            return false;
+        };
+        name.contains("/bug-")
+            && app.library.is_original(name)
+            && !shown.insert((system.clone(), checks.first().cloned()))
+            && app.example() != Some(name)
+    };
+    sweeps.extract_if(.., is_repeated).count()
 }
 
 /// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.
