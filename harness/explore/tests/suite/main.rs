@@ -10,6 +10,7 @@ mod held_locks;
 mod oracle;
 mod recording;
 mod recovery;
+mod serving;
 mod shrinking;
 mod stuck;
 mod sweeps;

@@ -132,7 +132,8 @@ pub(super) mod tests {
         participants: Participants,
     ) -> Vec<PlannedFault> {
         let storm = &Storm::draw(&Scenario::named("test"), seed, false);
-        let faults = FaultSource { nemesis, seed, storm, timeline: *timeline, participants }.draw();
+        let faults =
+            FaultSource { nemesis, seed, storm, timeline: *timeline, participants, nodes: &[] }.draw();
         faults.into_iter().map(|fault| fault.planned).collect()
     }
 

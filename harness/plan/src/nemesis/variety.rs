@@ -27,7 +27,7 @@ pub struct Variety {
     /// its settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timers: Option<Vec<Duration>>,
-    /// Whether the workload keeps its rate in dense and long storms. Default: only if a check measures how long clients wait, because
+    /// Whether the workload keeps its rate and its mix in all shapes. Default: only if a check measures how long clients wait, because
     /// clients notice the end of an outage only by their requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep_rate: Option<bool>,

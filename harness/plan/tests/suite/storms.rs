@@ -14,7 +14,7 @@ use stormglass_plan::plan;
 use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_plan::scenario::{Scenario, TimedFault};
 use stormglass_plan::trigger::Trigger;
-use stormglass_plan::workload::Kv;
+use stormglass_plan::workload::{Kv, Mix};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -37,7 +37,7 @@ fn count(plans: &[Plan], has: impl Fn(&Plan) -> bool) -> usize {
 
 #[test]
 fn plans_of_every_shape_are_valid_and_have_faults() {
-    for shape in [Shape::Spread, Shape::Dense, Shape::Long] {
+    for shape in [Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting] {
         for timers in [vec![], vec![Duration::from_nanos(1), SECOND / 10, SECOND * 30, SECOND * 86_400]] {
             for plan in plans(&storm().nodes(1..=7).shapes([shape]).timers(timers)) {
                 assert_eq!(plan.problems(), [], "{shape:?} {}", plan.seed);
@@ -70,6 +70,35 @@ fn dense_storms_are_short_and_their_faults_follow_events() {
         triggers.map(event).collect()
     };
     assert_eq!((events(&dense).len(), events(&spread).len()), (5, 0));
+}
+
+#[test]
+fn a_lasting_storm_ends_with_twice_the_recovery_time_without_a_new_fault() {
+    for plan in plans(&storm().shapes([Shape::Lasting])) {
+        let last = plan.faults.last().unwrap();
+        assert_eq!(plan.timeline.chaos.since(last.at), storm().phases.settle * 2);
+        assert!(
+            plan.faults
+                .iter()
+                .all(|fault| fault.until <= last.at
+                    || fault.at == last.at && fault.until == plan.timeline.heal)
+        );
+    }
+}
+
+#[test]
+fn some_dense_storms_mostly_read_unless_the_workload_has_no_reads_or_keeps_its_rate() {
+    let mostly_reads = |plan: &Plan| {
+        let chaos =
+            plan.operations.iter().filter(|it| (plan.timeline.warm_up..plan.timeline.chaos).contains(&it.at));
+        let (reads, others): (Vec<_>, Vec<_>) = chaos.partition(|it| it.op.kind() == "read");
+        reads.len() > 20 + others.len() * 3
+    };
+    let dense = storm().shapes([Shape::Dense]);
+    assert!(count(&plans(&dense), mostly_reads) > 20);
+    assert_eq!(count(&plans(&dense.clone().keeping_rate()), mostly_reads), 0);
+    let writes = Kv { rate: 5, mix: Mix { read: 0, write: 1, cas: 0 }, ..Kv::default() };
+    assert_eq!(count(&plans(&dense.workload(writes)), mostly_reads), 0);
 }
 
 #[test]
@@ -106,7 +135,7 @@ fn bounds_and_timed_faults_keep_their_phases_and_light_storms_are_never_dense() 
     let crash =
         TimedFault { at: timeline.chaos, lasts: None, repeat: None, inject: Fault::crash(Target::One) };
     let timed = Scenario { faults: vec![crash], ..storm() };
-    assert!(plans(&timed).iter().all(|plan| plan.timeline == timeline));
+    assert!(plans(&timed).iter().all(|plan| plan.timeline.chaos >= timeline.chaos));
     let light = storm().nemesis(Nemesis { intensity: Intensity::Light, ..Nemesis::default() });
     assert!(
         plans(&light).iter().all(|plan| plan.faults.iter().all(|fault| plan.trigger(fault.id).is_none()))
