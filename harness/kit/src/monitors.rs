@@ -9,21 +9,30 @@
 //! | [`EntriesOnDisks`] | [`Claim::Durable`] |
 //! | [`PromisesOnDisk`] | [`Claim::Promised`] |
 //! | [`ReplicasCatchUp`] | [`Monitored::applied`] at the end of a run |
+//!
+//! [`log_kept()`] compares a recovered log with the one before the crash. [`Restarts`] and [`Degradation`] help any system to check
+//! that a node remembers its promises, and that it returns to normal after faults.
 
 mod equal_states;
 mod entries_on_disks;
 mod promises_on_disk;
 mod replicas_catch_up;
+mod restarts;
+mod log_kept;
+mod degradation;
 
 use std::fmt::Display;
 
 use serde::Serialize;
 use stormglass_core::prelude::*;
 
+pub use degradation::{Degradation, intact_since};
 pub use entries_on_disks::{DurableLogs, EntriesOnDisks};
 pub use equal_states::EqualStates;
+pub use log_kept::log_kept;
 pub use promises_on_disk::PromisesOnDisk;
 pub use replicas_catch_up::ReplicasCatchUp;
+pub use restarts::Restarts;
 
 use crate::{Embeds, Group, GroupView, Index, Part, PartMonitor};
 
@@ -34,6 +43,11 @@ pub trait Monitored: Part {
 
     /// The term, view or epoch that a node would find on its disk after a power failure.
     fn promise_on_disk(node: NodeId, group: &dyn GroupView<Self>) -> u64;
+
+    /// The same in the memory of this node. With `None`, it is not checked after a restart.
+    fn promise_in_memory(&self) -> Option<u64> {
+        None
+    }
 
     /// The last entry that this node has applied; `None` if it has no state machine.
     fn applied(&self) -> Option<Index>;

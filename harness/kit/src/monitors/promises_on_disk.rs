@@ -2,8 +2,9 @@
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
 
-use super::{Claim, Monitored, violated};
+use super::{Claim, Monitored, Restarts, violated};
 use crate::{Embeds, Group, GroupView, PartMonitor};
 
 const NAME: &str = "promises-on-disk";
@@ -18,7 +19,7 @@ impl<P: Monitored> PartMonitor<P> for PromisesOnDisk {
     }
 
     fn about(&self) -> &'static str {
-        "a view or epoch is on the disk of a node before other nodes rely on it"
+        "a view or epoch is on the disk of a node before other nodes rely on it, and a restart keeps it"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &P::Event, group: &dyn GroupView<P>) -> Verdict {
@@ -32,15 +33,19 @@ impl<P: Monitored> PartMonitor<P> for PromisesOnDisk {
     }
 
     fn lift<S: Embeds<P>>(self, group: &Group) -> Box<dyn Monitor<S>> {
-        PartMonitor::<P>::lift(Counting(0), group)
+        PartMonitor::<P>::lift(Remembering::default(), group)
     }
 }
 
-/// The same monitor with the number of promises that it has judged. The public type cannot gain a field.
-#[derive(Clone)]
-struct Counting(u64);
+/// The same monitor with a state, so that it also checks restarts. The public type cannot gain a field.
+#[derive(Clone, Default)]
+struct Remembering {
+    promised: SortedMap<NodeId, u64>,
+    restarts: Restarts,
+    judged: u64,
+}
 
-impl<P: Monitored> PartMonitor<P> for Counting {
+impl<P: Monitored> PartMonitor<P> for Remembering {
     fn name(&self) -> &'static str {
         NAME
     }
@@ -50,11 +55,25 @@ impl<P: Monitored> PartMonitor<P> for Counting {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &P::Event, group: &dyn GroupView<P>) -> Verdict {
-        self.0 += u64::from(matches!(P::claim(event), Some(Claim::Promised(_))));
-        PromisesOnDisk.on_event(at, node, event, group)
+        let recovered = |id| group.part(id)?.promise_in_memory();
+        let kept = self.restarts.check(NAME, at, recovered, |id, known| {
+            let promised = self.promised.get(&id).filter(|&&promised| known < promised)?;
+            Some(format!("its promise of view or epoch {promised}: it has {known}"))
+        });
+        let Some(Claim::Promised(promised)) = P::claim(event) else { return kept };
+        self.judged += 1;
+        self.promised.insert(node, promised);
+        kept.and(PromisesOnDisk.on_event(at, node, event, group))
+    }
+
+    fn on_crash(&mut self, _at: Time, node: NodeId, _group: &dyn GroupView<P>) -> Verdict {
+        if self.promised.contains_key(&node) {
+            self.restarts.on_crash(node);
+        }
+        Verdict::Ok
     }
 
     fn coverage(&self) -> Option<Coverage> {
-        Some(Coverage::new("promises", self.0, 0))
+        Some(Coverage::new("promises", self.judged, 0).plus(self.restarts.coverage()))
     }
 }
