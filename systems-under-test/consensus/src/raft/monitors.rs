@@ -11,17 +11,21 @@ mod committed_on_durable_quorum;
 mod votes_on_disk;
 mod no_regress;
 mod configurations;
+mod members_catch_up;
 
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::Monitor;
-use stormglass_kit::monitors::violated;
+use stormglass_kit::monitors::{log_kept, violated};
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, StateMachine};
 
-use super::Raft;
 use super::types::{Index, Log};
+use super::{Event, Raft, Settings};
 
 /// New monitors of one group, for one run.
-pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(group: &Group) -> Vec<Box<dyn Monitor<S>>> {
+pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(
+    settings: &Settings,
+    group: &Group,
+) -> Vec<Box<dyn Monitor<S>>> {
     let mut monitors = vec![
         one_leader_per_term::OneLeaderPerTerm::default().lift(group),
         log_matching::LogMatching::default().lift(group),
@@ -36,7 +40,15 @@ pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(group: &Group) -> Vec<Box
         monitors.push(configurations::OneChangeAtATime::default().lift(group));
         monitors.push(configurations::ElectedByVoters::default().lift(group));
     }
+    let removes = |event: &Event| matches!(event, Event::Truncated { .. } | Event::Installed { .. });
+    monitors.push(log_kept(durable_log::<M>, removes).lift(group));
+    monitors.push(members_catch_up::MembersCatchUp::new(settings).lift(group));
     monitors
+}
+
+/// The log of a running server, and the index up to which the server may acknowledge it.
+fn durable_log<M: StateMachine>(server: &Raft<M>) -> Option<(&Log<M>, Index)> {
+    server.replica().map(|replica| (&replica.log, replica.durable_index()))
 }
 
 /// The log of a server; `None` if the server is down.

@@ -176,8 +176,8 @@ impl<M: StateMachine> Protocol for Raft<M> {
         }
     }
 
-    fn monitors<S: Embeds<Raft<M>>>(_settings: &Settings, group: &Group) -> Vec<Box<dyn Monitor<S>>> {
-        monitors::all::<M, S>(group)
+    fn monitors<S: Embeds<Raft<M>>>(settings: &Settings, group: &Group) -> Vec<Box<dyn Monitor<S>>> {
+        monitors::all::<M, S>(settings, group)
     }
 
     /// If a majority is running, it elects a leader after a few election timeouts, and serves all clients.
