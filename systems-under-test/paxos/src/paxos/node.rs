@@ -24,6 +24,11 @@ impl PaxosNode {
     pub(super) fn new(paxos: Paxos, me: NodeId, cluster: Cluster) -> PaxosNode {
         PaxosNode { paxos, me, cluster, server: Boot::Unread }
     }
+
+    /// The state of the server, for monitors; `None` before the disk has been read.
+    pub(super) const fn server(&self) -> Option<&Server> {
+        self.server.running()
+    }
 }
 
 impl Node<Paxos> for PaxosNode {

@@ -26,7 +26,7 @@ pub(super) struct Server {
     paxos: Paxos,
     me: NodeId,
     cluster: Cluster,
-    acceptors: SortedMap<u64, Acceptor>,
+    pub(super) acceptors: SortedMap<u64, Acceptor>,
     proposers: SortedMap<u64, Proposer>,
     outbox: DurableOutbox<4, Message>,
 }

@@ -9,6 +9,7 @@ use stormglass_kit::{GroupView, Index, PartMonitor, StateMachine};
 
 use super::{Disks, violation};
 use crate::Ballot;
+use crate::multi_paxos::acceptor::Memory;
 use crate::multi_paxos::{Event, MultiPaxos};
 
 const NAME: &str = "promises-on-disk";
@@ -34,7 +35,7 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
     }
 
     fn about(&self) -> &'static str {
-        "promises and accepted proposals are on the acceptor's disk before it sends them, and a restart keeps the promise"
+        "promises and accepted proposals are on the acceptor's disk before it sends them, and a restart keeps them"
     }
 
     fn on_event(
@@ -46,6 +47,17 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
     ) -> Verdict {
         match *event {
             Event::Started { promised, .. } => {
+                if let Some(replica) = group.part(node).and_then(MultiPaxos::replica)
+                    && let Some((index, lost)) =
+                        forgotten::<M>(self.disks.memory(node, group), &replica.acceptor.memory)
+                {
+                    return violation(
+                        NAME,
+                        at,
+                        format!("index {index}"),
+                        format!("{node} restarted without {lost}"),
+                    );
+                }
                 let Some(&ballot) = self.promised.get(&node) else { return Verdict::Ok };
                 self.judged += 1;
                 if ballot <= promised {
@@ -90,4 +102,18 @@ impl<M: StateMachine> PartMonitor<MultiPaxos<M>> for PromisesOnDisk<M::Command> 
     fn coverage(&self) -> Option<Coverage> {
         Some(Coverage::new("promises", self.judged, 0))
     }
+}
+
+/// A promise or a proposal that is on the disk of a restarted acceptor, but not in its memory.
+fn forgotten<M: StateMachine>(
+    stored: &Memory<M::Command>,
+    known: &Memory<M::Command>,
+) -> Option<(Index, String)> {
+    if known.promised < stored.promised {
+        return Some((Index::ZERO, format!("its promise of ballot {}", stored.promised)));
+    }
+    let (&index, lost) = stored.accepted.range(known.trimmed.next()..).find(|&(index, stored)| {
+        known.accepted.get(index).is_none_or(|known| known != stored && known.ballot <= stored.ballot)
+    })?;
+    Some((index, format!("the proposal of ballot {} that it had accepted at index {index}", lost.ballot)))
 }

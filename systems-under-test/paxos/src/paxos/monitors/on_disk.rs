@@ -5,11 +5,11 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::journal::Replay;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_kit::monitors::violation;
+use stormglass_kit::monitors::{Restarts, violation};
 
 use crate::Ballot;
 use crate::paxos::acceptor::Acceptor;
-use crate::paxos::server::ACCEPTOR_FILE;
+use crate::paxos::server::{ACCEPTOR_FILE, Server};
 use crate::paxos::{Event, Paxos};
 
 /// The acceptors that each server would find on its disk after a power failure. The files only grow, so each record is read once.
@@ -25,12 +25,28 @@ impl Disks {
         }
         acceptors.get(&decree).copied().unwrap_or_default()
     }
+
+    /// A promise or a proposal that was read from the disk of a server, and is not in its memory.
+    fn forgotten(&self, id: NodeId, server: &Server) -> Option<String> {
+        let ballot = |acceptor: &Acceptor| acceptor.accepted.map(|proposal| proposal.ballot);
+        self.0.get(&id)?.1.iter().find_map(|(decree, stored)| {
+            let known = server.acceptors.get(decree).copied().unwrap_or_default();
+            if known.promised < stored.promised {
+                return Some(format!("its promise of ballot {} in decree {decree}", stored.promised));
+            }
+            let lost = stored
+                .accepted
+                .filter(|_| known.accepted != stored.accepted && ballot(&known) <= ballot(stored))?;
+            Some(format!("the accepted proposal {lost} in decree {decree}"))
+        })
+    }
 }
 
 /// Compares the events of acceptors with their disks.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PromisesOnDisk {
     disks: Disks,
+    restarts: Restarts,
     judged: u64,
 }
 
@@ -40,10 +56,16 @@ impl Monitor<Paxos> for PromisesOnDisk {
     }
 
     fn about(&self) -> &'static str {
-        "promises and accepted proposals are on the acceptor's disk before it sends them"
+        "promises and accepted proposals are on the acceptor's disk before it sends them, and a restart keeps them"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Paxos>) -> Verdict {
+        let recovered = |id| world.node(id)?.server();
+        let kept =
+            self.restarts.check(self.name(), at, recovered, |id, server| self.disks.forgotten(id, server));
+        if !kept.is_ok() {
+            return kept;
+        }
         let (decree, ballot, did) = match *event {
             Event::Promised { decree, ballot } => (decree, ballot, "promised"),
             Event::Accepted { decree, ballot } => (decree, ballot, "accepted"),
@@ -60,8 +82,13 @@ impl Monitor<Paxos> for PromisesOnDisk {
         violation(self.name(), at, format!("decree {decree}"), summary)
     }
 
+    fn on_crash(&mut self, _at: Time, node: NodeId, _world: &dyn View<Paxos>) -> Verdict {
+        self.restarts.on_crash(node);
+        Verdict::Ok
+    }
+
     fn coverage(&self) -> Option<Coverage> {
-        Some(Coverage::new("promises", self.judged, 0))
+        Some(Coverage::new("promises", self.judged, 0).plus(self.restarts.coverage()))
     }
 }
 
