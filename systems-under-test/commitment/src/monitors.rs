@@ -2,6 +2,7 @@
 
 mod atomic_commitment;
 mod journals;
+mod records_kept;
 
 use std::fmt::{Debug, Display};
 
@@ -13,6 +14,7 @@ use crate::journal::Words;
 
 pub(crate) use atomic_commitment::AtomicCommitment;
 pub(crate) use journals::Journals;
+pub(crate) use records_kept::RecordsKept;
 
 /// A protocol of atomic commitment, as these monitors see it.
 pub(crate) trait Commitment: System {
@@ -27,6 +29,12 @@ pub(crate) trait Commitment: System {
 
     /// The transactions on which a node has voted yes and whose outcome it does not know.
     fn undecided(node: &Self::Node) -> Vec<Self::TxnId>;
+
+    /// Whether a node reports with this event that it has recovered.
+    fn is_start(event: &Self::Event) -> bool;
+
+    /// Describes a record of a node's journal if the recovered node does not know it. The records `later` follow it.
+    fn forgotten(node: &Self::Node, record: &Words, later: &[Words]) -> Option<String>;
 }
 
 /// A step of a transaction.

@@ -117,4 +117,9 @@ impl<T: Copy + Ord> Accounts<T> {
             }
         }
     }
+
+    /// The work for which a transaction holds locks.
+    pub(crate) fn locked_for(&self, txn: T) -> Option<Work> {
+        self.locked.get(&txn).map(|request| request.work)
+    }
 }

@@ -64,7 +64,10 @@ impl<T: Copy + Ord + Display> AtomicCommitment<T> {
         for step in self.journals.new_records(node, world, S::recorded) {
             verdict = verdict.and(match step {
                 Step::VotedYes(txn) => {
-                    self.transactions.entry(txn).or_default().prepared.insert(node);
+                    let transaction = self.transactions.entry(txn).or_default();
+                    transaction.prepared.insert(node);
+                    // A participant that crashes before it sends the vote is in doubt too.
+                    transaction.voted.get_or_insert(at);
                     Verdict::Ok
                 }
                 Step::Decided(txn, decision) | Step::DecidedUnanimously(txn, decision) => {

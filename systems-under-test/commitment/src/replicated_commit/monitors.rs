@@ -1,7 +1,8 @@
 //! The invariants of atomic commitment, checked against the commands that the groups have committed.
 //!
-//! The monitors of Raft check that committed commands are durable, in every group. A transaction that never ends keeps its
-//! locks and blocks all reads or all transfers, which the check `recovers` reports.
+//! The monitors of Raft check that committed commands are durable, in every group.
+
+mod locks_released;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::coverage::Coverage;
@@ -30,6 +31,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<ReplicatedCommit>>
     let mut monitors = merge_monitors(monitors);
     monitors.push(Box::new(AtomicCommitment { shards, ..AtomicCommitment::default() }));
     monitors.push(Box::new(BegunOnce::default()));
+    monitors.push(Box::new(locks_released::LocksReleased::new(settings)));
     monitors
 }
 

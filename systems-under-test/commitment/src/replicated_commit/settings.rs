@@ -85,4 +85,11 @@ impl Settings {
         possible_accounts(self.accounts.into(), self.initial_balance.into())?;
         raft::Raft::<Shard>::check(&self.raft)
     }
+
+    /// The time after the last fault in which all open transactions and operations end.
+    pub(super) fn recovery(&self) -> Duration {
+        self.raft.election_timeout_max * 5
+            + (self.vote_timeout + self.resend_interval) * 2
+            + self.client_deadline
+    }
 }

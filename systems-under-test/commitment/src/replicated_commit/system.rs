@@ -80,9 +80,7 @@ impl System for ReplicatedCommit {
 
     /// The groups elect leaders, the coordinator finishes the open transactions, and clients end their operations.
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
-        let Settings { vote_timeout, resend_interval, client_deadline, raft, .. } = self.settings;
-        (stopped == 0)
-            .then(|| raft.election_timeout_max * 5 + (vote_timeout + resend_interval) * 2 + client_deadline)
+        (stopped == 0).then(|| self.settings.recovery())
     }
 
     fn checksum(&self) -> Option<Checksum> {

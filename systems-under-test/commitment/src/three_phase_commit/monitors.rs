@@ -13,7 +13,7 @@ use super::types::TxnId;
 use super::{Event, ThreePhaseCommit};
 use crate::bank::Decision;
 use crate::journal::Words;
-use crate::monitors::{AtomicCommitment, Commitment, Step};
+use crate::monitors::{AtomicCommitment, Commitment, RecordsKept, Step};
 
 /// New monitors for one run. Once all faults are over, every site must decide within `recovery`.
 pub(super) fn all(variant: Variant, recovery: Duration) -> Vec<Box<dyn Monitor<ThreePhaseCommit>>> {
@@ -21,6 +21,7 @@ pub(super) fn all(variant: Variant, recovery: Duration) -> Vec<Box<dyn Monitor<T
         Box::new(AtomicCommitment::new(recovery)),
         Box::new(states_on_disk::StatesOnDisk::default()),
         Box::new(decided_by_quorum::DecidedByQuorum::new(variant)),
+        Box::new(RecordsKept::default()),
     ]
 }
 
@@ -52,5 +53,19 @@ impl Commitment for ThreePhaseCommit {
 
     fn undecided(node: &BankNode) -> Vec<TxnId> {
         node.site().map(|site| site.votes().collect()).unwrap_or_default()
+    }
+
+    fn is_start(event: &Event) -> bool {
+        matches!(event, Event::Started)
+    }
+
+    fn forgotten(node: &BankNode, record: &Words, _later: &[Words]) -> Option<String> {
+        let Record { txn, fact } = Record::from_words(record)?;
+        (!node.site()?.knows(txn, fact)).then(|| match fact {
+            Fact::VotedYes(_) => format!("its yes vote on {txn}, or the locks for it"),
+            Fact::Elected(election) => format!("{election} for {txn}"),
+            Fact::Ready(decision, attempt) => format!("being ready to {decision} {txn} since {attempt}"),
+            Fact::Decided(decision) => format!("the {decision} of {txn}"),
+        })
     }
 }

@@ -384,4 +384,21 @@ impl Site {
         let what = format!("the decision on {txn}, having voted yes: it is {}", oldest.report.state);
         Some(Awaited { what, since: oldest.since })
     }
+
+    /// Whether this site knows a fact, or a later one that replaces it, for monitors.
+    pub(super) fn knows(&self, txn: TxnId, fact: Fact) -> bool {
+        let (locks, decided) = (self.accounts.locked_for(txn), self.decided.get(&txn));
+        match (fact, self.undecided.get(&txn)) {
+            (Fact::Decided(decision), one) => decided == Some(&decision) && one.is_none() && locks.is_none(),
+            (_, None) => decided.is_some(),
+            (Fact::VotedYes(op), Some(one)) => {
+                one.vote.is_some() && locks == self.sites.work_at(self.me, &op)
+            }
+            (Fact::Elected(election), Some(one)) => one.report.elected >= election,
+            (Fact::Ready(ready, since), Some(one)) => {
+                let SiteState::Ready { decision, attempt } = one.report.state else { return false };
+                one.report.elected >= since && (attempt > since || (attempt, decision) == (since, ready))
+            }
+        }
+    }
 }

@@ -32,7 +32,7 @@ pub(super) struct Coordinator {
     bank: TwoPhaseCommit,
     placement: Placement,
     journal: Journal,
-    incarnation: u64,
+    pub(super) incarnation: u64,
     /// The number of transactions that this incarnation has begun.
     begun: u64,
     /// Whether the record of this incarnation is on disk. The coordinator accepts messages from then on.
@@ -392,5 +392,15 @@ impl Coordinator {
                 Err(refusal) => Message::Aborted { sequence, refusal },
             },
         );
+    }
+
+    /// Whether an inquiry about this transaction gets a commit, for monitors.
+    pub(super) fn is_committed(&self, txn: TxnId) -> bool {
+        self.committed.contains_key(&txn)
+    }
+
+    /// Whether this request would be executed, for monitors.
+    pub(super) fn is_new_request(&self, client: ClientId, sequence: Sequence) -> bool {
+        matches!(self.sessions.status(client, sequence), RequestStatus::Unknown)
     }
 }

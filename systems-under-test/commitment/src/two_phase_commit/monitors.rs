@@ -8,11 +8,11 @@ use stormglass_core::monitor::Monitor;
 use stormglass_core::time::Duration;
 
 use super::record::Record;
-use super::types::TxnId;
+use super::types::{Purpose, TxnId};
 use super::{CommitNode, Event, TwoPhaseCommit};
 use crate::bank::Decision;
 use crate::journal::Words;
-use crate::monitors::{AtomicCommitment, Commitment, Step};
+use crate::monitors::{AtomicCommitment, Commitment, RecordsKept, Step};
 
 /// New monitors for one run. Once all faults are over, no participant may stay blocked for longer than `recovery`.
 pub(super) fn all(recovery: Duration) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {
@@ -20,6 +20,7 @@ pub(super) fn all(recovery: Duration) -> Vec<Box<dyn Monitor<TwoPhaseCommit>>> {
         Box::new(AtomicCommitment::new(recovery)),
         Box::new(told_as_decided::ToldAsDecided::default()),
         Box::new(votes_on_disk::VotesOnDisk::default()),
+        Box::new(RecordsKept::default()),
     ]
 }
 
@@ -47,5 +48,30 @@ impl Commitment for TwoPhaseCommit {
 
     fn undecided(node: &CommitNode) -> Vec<TxnId> {
         node.participant().map(|participant| participant.undecided().collect()).unwrap_or_default()
+    }
+
+    fn is_start(event: &Event) -> bool {
+        matches!(event, Event::Started)
+    }
+
+    fn forgotten(node: &CommitNode, record: &Words, later: &[Words]) -> Option<String> {
+        match Record::from_words(record)? {
+            Record::Prepared { txn, work } => (!node.participant()?.keeps_vote(txn, work))
+                .then(|| format!("its yes vote on {txn}, or the locks for it")),
+            Record::Done { txn, decision } => {
+                (!node.participant()?.has_finished(txn, decision)).then(|| format!("the {decision} of {txn}"))
+            }
+            Record::Commit { txn, client, sequence, purpose, .. } => {
+                let coordinator = node.coordinator()?;
+                let is_known = coordinator.is_committed(txn) || later.contains(&Record::End { txn }.words());
+                let may_repeat =
+                    matches!(purpose, Purpose::Transfer) && coordinator.is_new_request(client, sequence);
+                (!is_known || may_repeat).then(|| format!("the commit of {txn} for {client}"))
+            }
+            // The last record is that of the running incarnation.
+            Record::Incarnation(used) => (!later.is_empty() && node.coordinator()?.incarnation <= used)
+                .then(|| format!("a greater incarnation than {used}")),
+            Record::End { .. } => None,
+        }
     }
 }

@@ -46,6 +46,14 @@ impl CommitNode {
         };
         self.state = Boot::after(recovered, Timer::Disk, Event::Unreadable, cx);
     }
+
+    /// The coordinator's state, for monitors.
+    pub(super) fn coordinator(&self) -> Option<&Coordinator> {
+        match &self.state {
+            Boot::Running(State::Coordinator(coordinator)) => Some(coordinator),
+            _ => None,
+        }
+    }
 }
 
 impl Node<TwoPhaseCommit> for CommitNode {

@@ -18,7 +18,7 @@ use super::event::Event;
 use super::message::Message;
 use super::record::Record;
 use super::types::TxnId;
-use crate::bank::{Accounts, Admission, Decision, LockRequest, Placement, Refusal, Timer, Vote};
+use crate::bank::{Accounts, Admission, Decision, LockRequest, Placement, Refusal, Timer, Vote, Work};
 use crate::journal::{JOURNAL_FILE, Journal};
 
 /// After this many unanswered inquiries a participant reports that it is blocked.
@@ -327,7 +327,7 @@ impl Participant {
 
     /// The transactions whose outcome this participant waits for.
     pub(super) fn undecided(&self) -> impl Iterator<Item = TxnId> + '_ {
-        self.prepared.iter().filter(|(_, prepared)| prepared.voted).map(|(&txn, _)| txn)
+        self.prepared.keys().copied()
     }
 
     pub(super) fn awaits(&self) -> Option<Awaited> {
@@ -335,5 +335,16 @@ impl Participant {
         let blocked = if oldest.inquiries >= INQUIRIES_UNTIL_BLOCKED { ": it is blocked" } else { "" };
         let what = format!("{}'s decision on {txn}, having voted yes{blocked}", self.coordinator);
         Some(Awaited { what, since: oldest.since })
+    }
+
+    /// Whether a transaction is decided, or still prepared with the locks for its work, for monitors.
+    pub(super) fn keeps_vote(&self, txn: TxnId, work: Work) -> bool {
+        self.done.contains_key(&txn)
+            || self.prepared.contains_key(&txn) && self.accounts.locked_for(txn) == Some(work)
+    }
+
+    /// Whether a transaction has this outcome and holds no locks, for monitors.
+    pub(super) fn has_finished(&self, txn: TxnId, decision: Decision) -> bool {
+        self.done.get(&txn) == Some(&decision) && self.accounts.locked_for(txn).is_none()
     }
 }
