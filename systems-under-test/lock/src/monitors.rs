@@ -6,6 +6,7 @@
 mod fenced;
 mod grants;
 mod sessions;
+mod tokens_kept;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::id::ClientId;
@@ -30,6 +31,7 @@ pub(crate) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Lock>>> {
         Box::new(sessions::HeldByTheLiving::default()),
         Box::new(sessions::SessionsLive::new(settings.session_ttl)),
         Box::new(sessions::SessionsEnd::new(settings.session_ttl)),
+        Box::new(tokens_kept::TokensKept::default()),
     ];
     monitors.extend(Raft::<LockTable>::monitors(&settings.raft, &Group::first(settings.servers as usize)));
     monitors

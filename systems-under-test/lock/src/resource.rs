@@ -104,7 +104,12 @@ impl Resource {
         }
     }
 
-    fn greatest(&self, lock: u64) -> Token {
+    /// Whether the resource has read its disk.
+    pub(crate) const fn is_running(&self) -> bool {
+        self.tokens.running().is_some()
+    }
+
+    pub(crate) fn greatest(&self, lock: u64) -> Token {
         let seen = self.seen.get(&lock).copied().unwrap_or_default();
         seen.max(Token(self.tokens.running().map_or(0, |tokens| tokens.get(lock))))
     }

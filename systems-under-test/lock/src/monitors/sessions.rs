@@ -4,6 +4,7 @@ use stormglass_consensus::raft::{self, Raft, Term};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_kit::monitors::intact_since;
 use stormglass_kit::{Command, Embeds, Index};
 use stormglass_state_machines::{LockCommand, LockTable};
 
@@ -131,13 +132,44 @@ pub(super) struct SessionsEnd {
     available: Duration,
     /// The value of `available` when a server last heard from each client with a session.
     renewed: SortedMap<ClientId, Duration>,
+    /// The same in true time, and when the last leader was elected.
+    heard: SortedMap<ClientId, Time>,
+    elected: Time,
     judged: u64,
 }
 
 impl SessionsEnd {
     pub(super) fn new(ttl: Duration) -> SessionsEnd {
         let (last, available) = (Time::ZERO, Duration::ZERO);
-        SessionsEnd { log: Log::default(), ttl, last, available, renewed: SortedMap::new(), judged: 0 }
+        SessionsEnd {
+            log: Log::default(),
+            ttl,
+            last,
+            available,
+            renewed: SortedMap::new(),
+            heard: SortedMap::new(),
+            elected: Time::ZERO,
+            judged: 0,
+        }
+    }
+
+    /// Without faults the service is available, even if no commands show it: clients may be idle, or wait for the lock of a dead one.
+    fn check_calm_time(&mut self, at: Time, world: &dyn View<Lock>) -> Verdict {
+        let leads = |&node: &NodeId| server(world, node).and_then(Raft::leads).is_some();
+        let Some(calm) = intact_since(world).filter(|_| world.cluster().nodes().iter().any(leads)) else {
+            return Verdict::Ok;
+        };
+        for (session, client) in &self.log.sessions {
+            let since = self.heard.get(client).copied().unwrap_or(calm).max(calm).max(self.elected);
+            self.judged += 1;
+            if at.since(since) > self.ttl * 4 {
+                let summary = format!(
+                    "the session of {client} is still open, although it has been silent since {since}"
+                );
+                return violation(self.name(), at, format!("session {session}"), summary);
+            }
+        }
+        Verdict::Ok
     }
 }
 
@@ -150,13 +182,23 @@ impl Monitor<Lock> for SessionsEnd {
         "a session ends within four times its time to live after its client fell silent, unless the leader changes or the service is unavailable"
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: &dyn View<Lock>) -> Verdict {
+    fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, world: &dyn View<Lock>) -> Verdict {
+        if let Event::Heard { client } = event
+            && self.heard.get(client).is_some_and(|&heard| at.since(heard) > self.ttl * 4)
+            && let verdict @ Verdict::Violated(_) = self.check_calm_time(at, world)
+        {
+            return verdict;
+        }
         match event {
             // A new leader gives all clients the full time to live.
             Event::Table(raft::Event::BecameLeader { .. }) => {
                 self.renewed.values_mut().for_each(|renewed| *renewed = self.available);
+                self.elected = at;
             }
-            Event::Heard { client } => _ = self.renewed.insert(*client, self.available),
+            Event::Heard { client } => {
+                self.renewed.insert(*client, self.available);
+                self.heard.insert(*client, at);
+            }
             _ => {}
         }
         if self.log.next(event).is_none() {
@@ -180,6 +222,10 @@ impl Monitor<Lock> for SessionsEnd {
             }
         }
         Verdict::Ok
+    }
+
+    fn on_end(&mut self, at: Time, world: &dyn View<Lock>) -> Verdict {
+        self.check_calm_time(at, world)
     }
 
     fn coverage(&self) -> Option<Coverage> {
