@@ -31,7 +31,7 @@ pub(crate) struct Controller {
     me: NodeId,
     members: Members,
     pub(crate) directory: Raft<Directory>,
-    observer: Observer,
+    pub(crate) observer: Observer,
     reports: SortedMap<NodeId, Report>,
     /// The latest epoch that this controller has announced.
     announced: Epoch,
@@ -132,7 +132,7 @@ impl Controller {
     }
 
     /// The committed state of the directory, as far as this controller knows it.
-    fn view(&self) -> View {
+    pub(crate) fn view(&self) -> View {
         self.directory.machine().map(Directory::view).unwrap_or_default()
     }
 
@@ -157,7 +157,7 @@ impl Controller {
     }
 
     /// The incarnation of a replica in the directory.
-    fn registered(&self, replica: NodeId) -> Option<u64> {
+    pub(crate) fn registered(&self, replica: NodeId) -> Option<u64> {
         self.directory.machine()?.members().find(|(member, _)| *member == replica).map(|(_, boot)| boot)
     }
 

@@ -69,6 +69,17 @@ impl Log {
         })
     }
 
+    /// The records that would survive a power failure now, for monitors.
+    pub(crate) fn on_disk(disk: &Disk) -> Vec<Record> {
+        decode_all(disk.durable(FILE).unwrap_or_default()).0
+    }
+
+    /// The version of the last durable store, for monitors. It reads only the end of the log.
+    pub(crate) fn version_on_disk(disk: &Disk) -> Option<Version> {
+        let mut records = disk.durable(FILE)?.chunks(RECORD).rev().filter_map(decode);
+        records.find_map(|record| if let Record::Store(version) = record { Some(version) } else { None })
+    }
+
     /// Writes the whole log again.
     pub(crate) fn rewrite(&mut self, cx: &mut Context<'_, Failover>) -> Result<(), DiskError> {
         let mut disk = cx.disk();

@@ -4,6 +4,8 @@ mod epochs;
 mod failovers;
 mod on_disk;
 mod takeovers;
+mod copies_kept;
+mod standbys_ready;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::monitor::Monitor;
@@ -27,5 +29,7 @@ pub(crate) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Failover>>> {
         Box::new(failovers::NoFlapping::new(settings)),
     ];
     monitors.extend(Raft::<Directory>::monitors(&settings.raft, &CONTROLLERS));
+    monitors.push(Box::new(copies_kept::CopiesKept::default()));
+    monitors.push(Box::new(standbys_ready::StandbysReady::new(&settings)));
     monitors
 }

@@ -55,6 +55,21 @@ impl FailoverNode {
             cx.set_timer(Timer::Disk, DISK_RETRY);
         }
     }
+
+    /// The controller in this node, for monitors.
+    pub(crate) fn controller(&self) -> Option<&Controller> {
+        if let State::Controller(controller) = &self.state { Some(controller) } else { None }
+    }
+
+    /// The replica in this node, for monitors.
+    pub(crate) fn replica(&self) -> Option<&Replica> {
+        if let State::Replica(replica) = &self.state { Some(replica) } else { None }
+    }
+
+    /// The resource in this node, for monitors.
+    pub(crate) fn resource(&self) -> Option<&Resource> {
+        if let State::Resource(resource) = &self.state { Some(resource) } else { None }
+    }
 }
 
 impl Embeds<Raft<Directory>> for Failover {

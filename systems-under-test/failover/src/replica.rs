@@ -109,7 +109,7 @@ impl Replica {
         }
     }
 
-    fn status(&self) -> Status {
+    pub(crate) fn status(&self) -> Status {
         match &self.state {
             State::Primary(primary) => Status { boot: self.boot, serves: Some(primary.epoch) },
             State::Passive | State::Mounting(_) => Status { boot: self.boot, serves: None },

@@ -21,8 +21,8 @@ pub(crate) struct Resource {
     log: Log,
     owner: Owner,
     /// The version of the content. It can be of an earlier epoch than the owner.
-    version: Version,
-    content: SortedMap<u64, u64>,
+    pub(crate) version: Version,
+    pub(crate) content: SortedMap<u64, u64>,
     /// The acknowledgement to send after each sync.
     pending_acks: SortedMap<SyncId, (NodeId, Ack)>,
 }
@@ -202,5 +202,10 @@ impl Resource {
 
     fn has(&self, bug: FailoverBug) -> bool {
         self.system.has(bug)
+    }
+
+    /// The epoch and the incarnation that own this copy, for monitors.
+    pub(crate) const fn owner(&self) -> (Epoch, Boot) {
+        (self.owner.epoch, self.owner.boot)
     }
 }

@@ -84,4 +84,9 @@ impl Settings {
         }
         raft::Raft::<Directory>::check(&self.raft)
     }
+
+    /// The time after the last fault in which a primary serves again.
+    pub(crate) fn recovery(&self) -> Duration {
+        self.detection.max(self.raft.election_timeout_max * 4) + self.takeover * 3 + self.attempt_timeout * 4
+    }
 }

@@ -81,12 +81,7 @@ impl System for Failover {
 
     /// The time for detection or a few elections, a few appointments, and clients that find the new primary.
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {
-        let Settings { detection, takeover, attempt_timeout, client_deadline, raft, .. } = self.settings;
-        let wait = detection.max(raft.election_timeout_max * 4)
-            + takeover * 3
-            + attempt_timeout * 4
-            + client_deadline;
-        (stopped == 0).then_some(wait)
+        (stopped == 0).then_some(self.settings.recovery() + self.settings.client_deadline)
     }
 
     fn checksum(&self) -> Option<Checksum> {
