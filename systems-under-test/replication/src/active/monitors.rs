@@ -7,7 +7,7 @@ use stormglass_kit::monitors::{self, Claim, Disks, Monitored, violated};
 use stormglass_kit::{Embeds, Group, GroupView, Index, PartMonitor, StateMachine};
 
 use super::{Active, Event, Settings};
-use crate::common::{Epoch, epoch_on_disk};
+use crate::common::{Epoch, Log, epoch_on_disk};
 
 /// New monitors for one run.
 pub(super) fn all<M: StateMachine, S: Embeds<Active<M>>>(
@@ -16,6 +16,9 @@ pub(super) fn all<M: StateMachine, S: Embeds<Active<M>>>(
 ) -> Vec<Box<dyn Monitor<S>>> {
     let mut all = monitors::all(settings.view_timeout * 4, group);
     all.push(ViewsContinue::default().lift(group));
+    all.push(
+        monitors::log_kept(durable_log::<M>, |event| matches!(event, Event::Restored { .. })).lift(group),
+    );
     all
 }
 
@@ -29,6 +32,10 @@ impl<M: StateMachine> Monitored for Active<M> {
 
     fn promise_on_disk(node: NodeId, group: &dyn GroupView<Self>) -> u64 {
         epoch_on_disk(group.disk(node), group.folder())
+    }
+
+    fn promise_in_memory(&self) -> Option<u64> {
+        Some(self.replica()?.view().0)
     }
 
     fn applied(&self) -> Option<Index> {
@@ -87,4 +94,10 @@ impl<M: StateMachine> PartMonitor<Active<M>> for ViewsContinue {
     fn coverage(&self) -> Option<Coverage> {
         Some(Coverage::new("views", self.judged, 0))
     }
+}
+
+/// The log of a running replica, and the index up to which it must keep it.
+fn durable_log<M: StateMachine>(node: &Active<M>) -> Option<(&Log<M::Command>, Index)> {
+    let files = &node.replica()?.store.files;
+    Some((&files.log, files.durable()))
 }

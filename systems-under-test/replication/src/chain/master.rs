@@ -23,7 +23,7 @@ pub(super) struct Master {
     directory: DirectorySync,
     /// The configuration, and whether there is a `joining` tail.
     stored: DurableRegister<4>,
-    configuration: Configuration,
+    pub(super) configuration: Configuration,
     chain: Vec<NodeId>,
     /// The tail, until it has caught up.
     joining: Option<NodeId>,

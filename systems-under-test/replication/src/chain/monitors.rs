@@ -1,12 +1,14 @@
-//! The monitors of chain replication: those of every replicated log, and two for the membership.
+//! The monitors of chain replication: those of every replicated log, and three for the membership.
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::{self, Claim, Monitored, violated};
 use stormglass_kit::{Embeds, Group, GroupView, Index, PartMonitor, StateMachine};
 
 use super::master::Master;
 use super::{Chain, Event, Settings};
+use crate::common::{Epoch, Log};
 
 /// New monitors for one run.
 pub(super) fn all<M: StateMachine, S: Embeds<Chain<M>>>(
@@ -17,6 +19,8 @@ pub(super) fn all<M: StateMachine, S: Embeds<Chain<M>>>(
     let mut all = monitors::all(lag, group);
     all.push(LeasesHold::default().lift(group));
     all.push(ChainRestored { lag, chain: Vec::new(), since: Time::ZERO, judged: 0, excused: 0 }.lift(group));
+    all.push(monitors::log_kept(durable_log::<M>, |_| false).lift(group));
+    all.push(EpochsKept::default().lift(group));
     all
 }
 
@@ -31,6 +35,10 @@ impl<M: StateMachine> Monitored for Chain<M> {
 
     fn promise_on_disk(master: NodeId, group: &dyn GroupView<Self>) -> u64 {
         Master::epoch_on_disk(group.disk(master), group.folder())
+    }
+
+    fn promise_in_memory(&self) -> Option<u64> {
+        Some(self.master()?.configuration.epoch.0)
     }
 
     fn applied(&self) -> Option<Index> {
@@ -148,4 +156,60 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for ChainRestored {
     fn coverage(&self) -> Option<Coverage> {
         Some(Coverage::new("replicas", self.judged, self.excused))
     }
+}
+
+const EPOCHS_KEPT: &str = "epochs-kept";
+
+/// A replica that forgets its epoch does harm only if an old configuration reaches it first. This monitor needs no such message.
+#[derive(Clone, Debug, Default)]
+struct EpochsKept {
+    /// The latest epoch in which each replica could act.
+    durable: SortedMap<NodeId, Epoch>,
+    judged: u64,
+}
+
+impl<M: StateMachine> PartMonitor<Chain<M>> for EpochsKept {
+    fn name(&self) -> &'static str {
+        EPOCHS_KEPT
+    }
+
+    fn about(&self) -> &'static str {
+        "a replica never restarts in an earlier epoch than it has acted in"
+    }
+
+    fn on_event(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        group: &dyn GroupView<Chain<M>>,
+    ) -> Verdict {
+        if let Event::Started { epoch, .. } = *event
+            && let Some(&before) = self.durable.get(&node)
+        {
+            self.judged += 1;
+            if epoch < before {
+                let summary =
+                    format!("{node} restarted in epoch {epoch} after it had acted in epoch {before}");
+                return monitors::violation(EPOCHS_KEPT, at, node, summary);
+            }
+        }
+        if let Some(replica) = group.part(node).and_then(Chain::replica)
+            && replica.store.files.epoch_is_durable()
+        {
+            self.durable.insert(node, replica.epoch());
+        }
+        Verdict::Ok
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("restarts", self.judged, 0))
+    }
+}
+
+/// The log of a running replica, and the index up to which it must keep it. A replica that rejoins replaces uncommitted entries
+/// without an event, so they do not count.
+fn durable_log<M: StateMachine>(node: &Chain<M>) -> Option<(&Log<M::Command>, Index)> {
+    let store = &node.replica()?.store;
+    Some((store.log(), store.files.durable().min(store.committed.applied)))
 }

@@ -34,6 +34,14 @@ impl<M: StateMachine> Chain<M> {
             Process::Master(_) => None,
         }
     }
+
+    /// The same for the master.
+    pub(super) fn master(&self) -> Option<&Master> {
+        match self.boot.running()? {
+            Process::Master(master) => Some(master),
+            Process::Replica(_) => None,
+        }
+    }
 }
 
 impl<M: StateMachine> Part for Chain<M> {

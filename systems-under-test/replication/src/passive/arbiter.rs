@@ -41,7 +41,7 @@ pub(super) struct Arbiter {
     setup: PassiveSetup,
     members: Members,
     directory: DirectorySync,
-    stored: StoredConfiguration,
+    pub(super) stored: StoredConfiguration,
     state: ArbiterState,
     /// The last announcement: the epoch, the version, and whether there was a primary.
     announced: Option<(Epoch, u64, bool)>,

@@ -3,6 +3,7 @@
 use stormglass_core::context::Context;
 use stormglass_core::disk::{Disk, DiskError, SyncId};
 use stormglass_core::id::NodeId;
+use stormglass_core::journal::Replay;
 use stormglass_core::system::System;
 use stormglass_kit::{DurableRegister, RecoveryError};
 
@@ -89,6 +90,12 @@ impl StoredConfiguration {
 /// The configuration that would survive a power failure now, for monitors. It is empty on a new disk.
 pub(super) fn durable_configuration(disk: &Disk, folder: &str) -> Configuration {
     decode(DurableRegister::on_disk(disk, &[folder, CONFIGURATION_FILE].concat()))
+}
+
+/// The last durable configuration before any torn record, for monitors. A restart discards the records behind a torn one.
+pub(super) fn recoverable_configuration(disk: &Disk, folder: &str) -> Option<Configuration> {
+    let (file, mut replay) = (disk.durable(&[folder, CONFIGURATION_FILE].concat())?, Replay::default());
+    std::iter::from_fn(|| replay.next(file)).last().map(decode)
 }
 
 fn decode([epoch, version, primary, in_sync, _]: EncodedConfiguration) -> Configuration {

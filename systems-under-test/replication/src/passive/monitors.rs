@@ -11,10 +11,11 @@ mod losses_explained;
 mod epochs_never_regress;
 mod epochs_on_disk;
 mod replicas_equal;
+mod level_restored;
 
 use stormglass_core::prelude::*;
-use stormglass_kit::monitors::{Claim, EqualStates, Monitored, PromisesOnDisk, StateAt, violated};
-use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, StateMachine};
+use stormglass_kit::monitors::{Claim, EqualStates, Monitored, PromisesOnDisk, StateAt, log_kept, violated};
+use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol, StateMachine};
 
 use super::{Event, Lsn, Passive, Settings};
 use crate::common::{Log, epoch_on_disk};
@@ -24,6 +25,7 @@ pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
     settings: &Settings,
     group: &Group,
 ) -> Vec<Box<dyn Monitor<S>>> {
+    let recovery = Passive::<M>::recovers_within(settings, 0, 0).expect("no node has stopped");
     vec![
         one_primary_per_epoch::OnePrimaryPerEpoch::default().lift(group),
         log_matching::LogMatching::default().lift(group),
@@ -35,6 +37,8 @@ pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
         losses_explained::LossesExplained::default().lift(group),
         epochs_never_regress::EpochsNeverRegress::default().lift(group),
         replicas_equal::ReplicasEqual::new(settings.failover_after * 2).lift(group),
+        log_kept(durable_log::<M>, |event| matches!(event, Event::Rewound { .. })).lift(group),
+        level_restored::LevelRestored::new(settings.mode, recovery).lift(group),
     ]
 }
 
@@ -53,6 +57,10 @@ impl<M: StateMachine> Monitored for Passive<M> {
         epoch_on_disk(group.disk(node), group.folder())
     }
 
+    fn promise_in_memory(&self) -> Option<u64> {
+        Some(self.replica()?.epoch().0)
+    }
+
     fn applied(&self) -> Option<Lsn> {
         self.replica().map(|replica| replica.files.log.last_index())
     }
@@ -61,4 +69,10 @@ impl<M: StateMachine> Monitored for Passive<M> {
 /// The log of a replica; `None` if the replica is down.
 fn log_of<M: StateMachine>(group: &dyn GroupView<Passive<M>>, id: NodeId) -> Option<&Log<M::Command>> {
     group.part(id)?.replica().map(|replica| &replica.files.log)
+}
+
+/// The log of a running replica, and the index up to which it must keep it.
+fn durable_log<M: StateMachine>(node: &Passive<M>) -> Option<(&Log<M::Command>, Lsn)> {
+    let files = &node.replica()?.files;
+    Some((&files.log, files.durable()))
 }

@@ -34,6 +34,14 @@ impl<M: StateMachine> Passive<M> {
             Process::Arbiter(_) => None,
         }
     }
+
+    /// The same for the arbiter.
+    pub(super) fn arbiter(&self) -> Option<&Arbiter> {
+        match self.boot.running()? {
+            Process::Arbiter(arbiter) => Some(arbiter),
+            Process::Replica(_) => None,
+        }
+    }
 }
 
 impl<M: StateMachine> Part for Passive<M> {

@@ -9,7 +9,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
-use crate::passive::configuration::durable_configuration;
+use crate::passive::configuration::{durable_configuration, recoverable_configuration};
 use crate::passive::types::Epoch;
 use crate::passive::{Event, Passive};
 
@@ -44,13 +44,21 @@ fn check_appointment<M: StateMachine>(
     Some(format!("{did}, but its disk has {on_disk}"))
 }
 
+/// Describes the configuration on the disk of a restarted arbiter, unless the arbiter has it or a later one.
+fn check_recovery<M: StateMachine>(arbiter: NodeId, group: &dyn GroupView<Passive<M>>) -> Option<String> {
+    let known = group.part(arbiter)?.arbiter()?.stored.current();
+    let stored = recoverable_configuration(group.disk(arbiter), group.folder())?;
+    let is_kept = known == stored || (known.epoch, known.version) > (stored.epoch, stored.version);
+    (!is_kept).then(|| format!("{arbiter} restarted with {known:?}, but its disk has {stored:?}"))
+}
+
 impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsOnDisk {
     fn name(&self) -> &'static str {
         NAME
     }
 
     fn about(&self) -> &'static str {
-        "epochs and appointments are on disk before a node announces them"
+        "epochs and appointments are on disk before a node announces them, and a restarted arbiter has its configuration"
     }
 
     fn on_event(
@@ -61,6 +69,7 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsOnDisk {
         group: &dyn GroupView<Passive<M>>,
     ) -> Verdict {
         let wrong = match *event {
+            Event::Started { .. } if node == group.nodes()[0] => check_recovery(node, group),
             Event::Sealing { epoch } => check_appointment(node, epoch, None, group),
             Event::Appointed { epoch, primary, .. } => check_appointment(node, epoch, Some(primary), group),
             _ => return Verdict::Ok,
