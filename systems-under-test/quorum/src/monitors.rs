@@ -1,5 +1,7 @@
 //! The invariants of nodes and disks. They hold in every mode.
 
+mod versions_kept;
+
 use stormglass_core::coverage::Coverage;
 use stormglass_core::journal::latest_first;
 use stormglass_core::prelude::*;
@@ -16,6 +18,7 @@ pub(crate) fn all(settings: Settings) -> Vec<Box<dyn Monitor<Quorum>>> {
         Box::new(AcknowledgedOnDisk::default()),
         Box::new(NoRegress { settings, promised: SortedMap::new(), judged: 0 }),
         Box::new(Convergence { settings, cases: Coverage::new("keys", 0, 0), ..Convergence::default() }),
+        Box::new(versions_kept::VersionsKept::new(settings)),
     ]
 }
 
