@@ -17,7 +17,7 @@ pub(super) struct Authority {
     settings: Settings,
     jobs: Jobs,
     /// For each endpoint, until when it counts as healthy.
-    healthy_until: Vec<Time>,
+    pub healthy_until: Vec<Time>,
     /// How many answers from the active plan have named each endpoint.
     tally: Tally,
 }

@@ -3,6 +3,7 @@
 mod plans;
 mod answers;
 mod connections;
+mod endpoints_return;
 
 use std::convert::Infallible;
 
@@ -62,6 +63,7 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Dns>>> {
         Box::new(answers::TtlRespected::new(settings.lifetimes)),
         Box::new(connections::ConnectionsExpire::new(settings.lifetimes)),
         Box::new(connections::ConnectionsByWeight::default()),
+        Box::new(endpoints_return::EndpointsReturn::new(settings)),
     ];
     monitors.extend(Raft::<Zone>::monitors(&settings.raft, &Group::first(settings.name_servers as usize)));
     monitors
