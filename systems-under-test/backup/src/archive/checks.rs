@@ -1,6 +1,7 @@
 //! The monitors of backups. They inspect the stores, because a job that reports success proves nothing.
 //!
-//! A location is not judged after a fault has destroyed data on its disk.
+//! A location is not judged after a fault has destroyed data on its disk. After a wipe, `restorable` and `single-writer` judge it again
+//! as soon as backups have resumed.
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::monitor::KnownFault;
@@ -17,18 +18,22 @@ use crate::store::ObjectStore;
 #[must_use]
 pub fn monitors<S: Embeds<ObjectStore>>(settings: &BackupSettings) -> Vec<Box<dyn Monitor<S>>> {
     vec![
-        Restorable { bases_kept: settings.bases_kept as usize, cases: Coverage::new("store changes", 0, 0) }
-            .lift(&Group::ALL),
-        SingleWriter { cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
+        Restorable {
+            bases_kept: settings.bases_kept as usize,
+            whole: SortedMap::new(),
+            cases: Coverage::new("store changes", 0, 0),
+        }
+        .lift(&Group::ALL),
+        SingleWriter { whole: SortedMap::new(), cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
         RestoresComplete { cases: Coverage::new("restores", 0, 0), ..RestoresComplete::default() }
             .lift(&Group::ALL),
     ]
 }
 
-/// The latest fault that has destroyed data on the disk of a node.
-pub(crate) fn damage(node: NodeId, faults: &[KnownFault]) -> Option<&KnownFault> {
-    let destroys = |kind| ["wipe", "bit-rot", "lying-sync", "misdirected-write"].contains(&kind);
-    faults.iter().rfind(|fault| destroys(fault.kind) && fault.nodes.contains(&node))
+/// Whether a fault destroys data on the disk of a node.
+pub(crate) fn damages(node: NodeId, fault: &KnownFault) -> bool {
+    ["wipe", "bit-rot", "lying-sync", "misdirected-write"].contains(&fault.kind)
+        && fault.nodes.contains(&node)
 }
 
 /// A violation if there is a problem.
@@ -36,16 +41,20 @@ pub(crate) fn verdict(check: &str, at: Time, problem: Option<String>) -> Verdict
     problem.map_or(Verdict::Ok, |summary| Violation { at: Some(at), ..Violation::new(check, summary) }.into())
 }
 
-/// A violation if there is a problem in a store that has all its data. Counts the case.
+/// A violation if there is a problem in a store that has all its data. Counts the case. A wipe is no excuse if the store was `whole` after it.
 fn store_verdict(
     check: &str,
     at: Time,
     store: NodeId,
+    whole: Option<Time>,
     problem: Option<String>,
     cases: &mut Coverage,
     group: &dyn GroupView<ObjectStore>,
 ) -> Verdict {
-    let is_judged = cases.count(damage(store, &group.faults()).is_none());
+    let is_repaired =
+        |fault: &KnownFault| fault.kind == "wipe" && fault.until.is_some_and(|until| Some(until) < whole);
+    let excuses = |fault: &KnownFault| damages(store, fault) && !is_repaired(fault);
+    let is_judged = cases.count(!group.faults().iter().any(excuses));
     let problem = problem.filter(|_| is_judged);
     verdict(check, at, problem.map(|problem| format!("in the store {store}, {problem}")))
 }
@@ -58,6 +67,8 @@ fn manifest<T: serde::de::DeserializeOwned>(store: &ObjectStore, ago: usize) -> 
 #[derive(Clone)]
 struct Restorable {
     bases_kept: usize,
+    /// When each store last had a complete backup.
+    whole: SortedMap<NodeId, Time>,
     cases: Coverage,
 }
 
@@ -107,7 +118,15 @@ impl PartMonitor<ObjectStore> for Restorable {
                 return Verdict::Ok;
             }
             (Event::Stored(_) | Event::Deleted(_), Some(store)) if !store.versions(MANIFEST).is_empty() => {
-                self.problem(store)
+                let problem = self.problem(store);
+                // Pieces are deleted only after a complete backup.
+                if problem.is_none()
+                    && matches!(event, Event::Deleted(_))
+                    && manifest::<Manifest>(store, 0).is_some_and(|latest| !latest.pieces.is_empty())
+                {
+                    self.whole.insert(node, at);
+                }
+                problem
             }
             (Event::Stored(_) | Event::Deleted(_), None) => {
                 self.cases.excused += 1;
@@ -115,7 +134,7 @@ impl PartMonitor<ObjectStore> for Restorable {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, node, problem, &mut self.cases, group)
+        store_verdict(self.name(), at, node, self.whole.get(&node).copied(), problem, &mut self.cases, group)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -125,6 +144,8 @@ impl PartMonitor<ObjectStore> for Restorable {
 
 #[derive(Clone)]
 struct SingleWriter {
+    /// When the manifest of each store last changed as it should.
+    whole: SortedMap<NodeId, Time>,
     cases: Coverage,
 }
 
@@ -158,6 +179,9 @@ impl PartMonitor<ObjectStore> for SingleWriter {
                         new.node, new.epoch, old.node, old.epoch
                     )
                 });
+                if problem.is_none() {
+                    self.whole.insert(node, at);
+                }
                 (node, problem)
             }
             Event::Fenced { store, .. } if group.part(store).is_none() => {
@@ -170,7 +194,15 @@ impl PartMonitor<ObjectStore> for SingleWriter {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, store, problem, &mut self.cases, group)
+        store_verdict(
+            self.name(),
+            at,
+            store,
+            self.whole.get(&store).copied(),
+            problem,
+            &mut self.cases,
+            group,
+        )
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -238,7 +270,7 @@ impl PartMonitor<ObjectStore> for RestoresComplete {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, store, problem, &mut self.cases, group)
+        store_verdict(self.name(), at, store, None, problem, &mut self.cases, group)
     }
 
     fn figures(&self) -> Vec<Figure> {

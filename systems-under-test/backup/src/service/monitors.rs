@@ -4,6 +4,7 @@ mod consistent_restores;
 mod epochs;
 mod losses_explained;
 mod objectives;
+mod backups_resume;
 
 use stormglass_core::monitor::Monitor;
 
@@ -17,5 +18,6 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Backup>>> {
     monitors.push(Box::new(losses_explained::LossesExplained::new(settings)));
     monitors.push(Box::new(objectives::RecoveryPoint::new(settings)));
     monitors.push(Box::new(objectives::RecoveryTime::new(settings)));
+    monitors.push(Box::new(backups_resume::BackupsResume::new(settings)));
     monitors
 }

@@ -118,4 +118,9 @@ impl Settings {
         }
         self.backups().check().and(self.store.check())
     }
+
+    /// The time after the last fault in which a primary serves again.
+    pub(super) fn recovery(&self) -> Duration {
+        self.detection + self.watch_interval * 2 + self.request_timeout * 12
+    }
 }

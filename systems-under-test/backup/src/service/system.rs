@@ -109,8 +109,7 @@ impl System for Backup {
 
     /// A standby detects the loss, and needs about a dozen requests to take over. A stopped local store does not matter.
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
-        let Settings { detection, watch_interval, request_timeout, .. } = self.settings;
-        Some(detection + watch_interval * 2 + request_timeout * 12)
+        Some(self.settings.recovery())
     }
 
     fn conditions(&self) -> Vec<&'static str> {

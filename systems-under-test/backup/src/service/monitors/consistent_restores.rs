@@ -5,7 +5,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::Index;
 
-use crate::archive::{damage, verdict};
+use crate::archive::{damages, verdict};
 use crate::service::{Backup, ServiceEvent};
 use crate::{Event, Job, Point, Target};
 
@@ -99,7 +99,7 @@ impl Monitor<Backup> for ConsistentRestores {
                 if let (Target::Time(target), Some(&began)) = (target, self.began.get(&(node, store, job))) {
                     let early = self.too_early(node, store, began, point, target);
                     was_early = early.is_some();
-                    let early = early.filter(|_| damage(store, &world.faults()).is_none());
+                    let early = early.filter(|_| !world.faults().iter().any(|fault| damages(store, fault)));
                     problem = problem.or(self.too_late(node, point, target)).or(early);
                 }
                 let is_excused = was_early && problem.is_none();

@@ -6,7 +6,7 @@ use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 
 use super::epochs::{Epochs, Takeover, describe};
-use crate::archive::{damage, verdict};
+use crate::archive::{damages, verdict};
 use crate::service::{Backup, ServiceEvent, Settings};
 
 /// Faults that cannot keep a primary from the vault.
@@ -31,7 +31,11 @@ impl LossesExplained {
         let Takeover { old, restorer, lost, .. } = takeover;
         let earlier = &self.faults[..self.faults.partition_point(|fault| fault.at <= restorer.recovered)];
         if restorer.node == old.node {
-            return damage(old.node, earlier);
+            // A wipe before an epoch began has destroyed none of its writes.
+            let is_over = |fault: &KnownFault| {
+                fault.kind == "wipe" && fault.until.is_some_and(|until| until < old.recovered)
+            };
+            return earlier.iter().rfind(|fault| damages(old.node, fault) && !is_over(fault));
         }
         let first = lost.first()?.at;
         let possible = earlier.iter().filter(|fault| {
