@@ -3,6 +3,7 @@
 mod settings;
 mod node;
 mod controller;
+mod fails_back;
 mod client;
 mod judges;
 mod latency;
@@ -71,7 +72,10 @@ impl System for CrossRegion {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<CrossRegion>>> {
-        crate::monitors_with_detection(&self.settings.store, self.settings.detection, regions)
+        let mut monitors =
+            crate::monitors_with_detection(&self.settings.store, self.settings.detection, regions);
+        monitors.push(Box::new(fails_back::FailsBack::new(&self.settings)));
+        monitors
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {

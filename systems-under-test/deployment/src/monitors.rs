@@ -3,6 +3,7 @@
 mod decisions;
 mod audit;
 mod traffic;
+mod fails_back;
 mod pages;
 mod backups;
 mod parts;
@@ -32,6 +33,7 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
         with_layout::<backups::BackedUpElsewhere>(system),
     ];
     monitors.extend(parts::monitors(system));
+    monitors.push(Box::new(fails_back::FailsBack::new(system)));
     monitors
 }
 

@@ -224,4 +224,9 @@ impl Controller {
         }
         self.announced = new.clone();
     }
+
+    /// Whether failbacks wait because of the flap limit, for monitors.
+    pub(crate) fn is_flapping(&self, layout: &Layout) -> bool {
+        self.failover.is_flapping(layout)
+    }
 }

@@ -93,7 +93,7 @@ impl Failover {
         votes.majority(&|report| report.verified == epoch).then_some(Change::Verify { epoch })
     }
 
-    fn is_flapping(&self, layout: &Layout) -> bool {
+    pub(super) fn is_flapping(&self, layout: &Layout) -> bool {
         self.recent.len() >= layout.settings().flap_limit as usize && !layout.has(DeploymentBug::NoDamping)
     }
 

@@ -15,7 +15,18 @@ impl Invariant for TrafficFollows {
     fn check(&mut self, _event: &Event, step: &mut Step<'_>) -> Result<(), String> {
         self.0.run(step, &|step, directory| {
             let active = directory.active(step.layout);
-            let wrong = directory.routed(step.layout).into_iter().find(|region| !active.contains(region))?;
+            let routed = directory.routed(step.layout);
+            let Some(&wrong) = routed.iter().find(|region| !active.contains(region)) else {
+                let has_clients = |region| {
+                    step.layout.cluster.clients().any(|client| step.layout.region_of(client) == region)
+                };
+                let &idle =
+                    active.iter().find(|&&region| !routed.contains(&region) && has_clients(region))?;
+                return Some(format!(
+                    "{} accepts writes, but DNS does not even send it its own clients",
+                    step.layout.name(idle)
+                ));
+            };
             Some(format!(
                 "DNS points to {}, although writes go to {}",
                 step.layout.name(wrong),
