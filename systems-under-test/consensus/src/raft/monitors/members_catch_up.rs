@@ -49,6 +49,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for MembersCatchUp {
         "at the end of a run, long after the last fault, every member has applied the committed entries or is still catching up"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Applied { .. } | Event::Installed { .. } | Event::Committed { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         match *event {
             Event::Applied { .. } | Event::Installed { .. } => _ = self.advanced.insert(node, at),
