@@ -41,8 +41,8 @@ struct Transaction {
     participants: Vec<NodeId>,
     /// The participants whose disk holds a prepared record.
     prepared: SortedSet<NodeId>,
-    /// Since when a participant may be blocked.
-    voted: Option<Time>,
+    /// Since when each participant may be blocked. A delayed PREPARE can cause a vote long after the others.
+    voted: SortedMap<NodeId, Time>,
     decisions: SortedMap<NodeId, Decision>,
 }
 
@@ -67,7 +67,7 @@ impl<T: Copy + Ord + Display> AtomicCommitment<T> {
                     let transaction = self.transactions.entry(txn).or_default();
                     transaction.prepared.insert(node);
                     // A participant that crashes before it sends the vote is in doubt too.
-                    transaction.voted.get_or_insert(at);
+                    transaction.voted.entry(node).or_insert(at);
                     Verdict::Ok
                 }
                 Step::Decided(txn, decision) | Step::DecidedUnanimously(txn, decision) => {
@@ -135,7 +135,7 @@ impl<S: Commitment> Monitor<S> for AtomicCommitment<S::TxnId> {
                 Verdict::Ok
             }
             Some(Step::VotedYes(txn)) => {
-                self.transactions.entry(txn).or_default().voted.get_or_insert(at);
+                self.transactions.entry(txn).or_default().voted.entry(node).or_insert(at);
                 Verdict::Ok
             }
             Some(Step::Decided(txn, decision)) => self.decided(at, node, txn, decision),
@@ -171,7 +171,7 @@ impl<S: Commitment> Monitor<S> for AtomicCommitment<S::TxnId> {
         for &node in &nodes {
             for txn in world.node(node).map(S::undecided).unwrap_or_default() {
                 let Some(transaction) = self.transactions.get(&txn) else { continue };
-                let Some(voted) = transaction.voted else { continue };
+                let Some(&voted) = transaction.voted.get(&node) else { continue };
                 if coordinator_serves && at.since(voted) > self.recovery {
                     self.judged += 1;
                     let summary = format!("AC5: all faults are over, but {node} never decided");
