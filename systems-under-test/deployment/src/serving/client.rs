@@ -20,8 +20,10 @@ pub struct DeploymentClient {
     id: ClientId,
     resolver: Resolver,
     pool: Pool,
-    /// Selects the balancer within a region.
-    turn: usize,
+    /// Selects the balancer within each region. With one count for all, a client that alternates between two regions would skip balancers.
+    turns: Vec<usize>,
+    /// The region of the latest attempt.
+    region: usize,
     sequence: Sequence,
     open: Option<KvOp>,
     /// Whether the open operation waits for DNS.
@@ -34,11 +36,12 @@ impl DeploymentClient {
         let mut name_servers = layout.controllers.clone();
         name_servers.sort_unstable_by_key(|&node| (layout.latency(region, layout.region_of(node)), node));
         DeploymentClient {
+            turns: vec![id.0 as usize; layout.stacks.len()],
             layout,
             id,
             pool: Pool::new(dns, Name(region as u64), name_servers.clone()).with_bug(bug),
             resolver: Resolver::new(dns, name_servers).with_bug(bug),
-            turn: id.0 as usize,
+            region: 0,
             sequence: Sequence(0),
             open: None,
             resolving: false,
@@ -57,9 +60,10 @@ impl DeploymentClient {
         let Route::Use(Endpoint(region)) = route else {
             return cx.set_timer(Timer::Attempt, self.layout.settings().dns().query_timeout);
         };
-        let balancers = &self.layout.stacks[usize::from(region)].balancers;
+        self.region = region.into();
+        let balancers = &self.layout.stacks[self.region].balancers;
         let request = Request { client: self.id, sequence: self.sequence, op };
-        cx.send(balancers[self.turn % balancers.len()], Message::Request(request));
+        cx.send(balancers[self.turns[self.region] % balancers.len()], Message::Request(request));
         cx.set_timer(Timer::Attempt, self.layout.settings().attempt_timeout);
     }
 
@@ -83,7 +87,7 @@ impl DeploymentClient {
 
     /// The current attempt has failed.
     fn disconnect(&mut self) {
-        self.turn += usize::from(!self.resolving);
+        self.turns[self.region] += usize::from(!self.resolving);
         self.pool.failed();
     }
 }
