@@ -42,7 +42,7 @@ fn draw_kinds(kinds: &[Kind], seed: Seed) -> Vec<Kind> {
         Kind::Partition | Kind::Pause | Kind::RegionOutage | Kind::WanCut => 45,
         // A node that only some others hear is worse than a lost one.
         Kind::Sever => 35,
-        Kind::StallDisk | Kind::CrashAtPoint => 25,
+        Kind::StallDisk | Kind::CrashAtPoint | Kind::ClockJump => 25,
         _ => (300 / kinds.len() as u64).min(50),
     };
     let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).below(100);
@@ -139,6 +139,9 @@ impl Series {
         let reaches_clients = self.kind.family() == Family::Clock && self.kind.reaches_clients();
         if reaches_clients && source.participants.clients > 0 && draws.below(4) == 0 {
             fault.targets_mut().into_iter().for_each(|target| *target = Target::Clients(1));
+        } else if let (Fault::ClockJump(jump), 0) = (&mut fault, draws.below(2)) {
+            // A wrong time server misleads all nodes.
+            jump.target = Target::All;
         }
         fault
     }
