@@ -46,12 +46,12 @@ SYSTEMS = {
     "storage/src/volume": "raft-on-volume",
 }
 
-# Checks, figures, declarations and texts are not protocol code.
+# Checks and what only they read, figures, declarations and texts are not protocol code.
 OTHER_FILES = re.compile(
     r"monitor|judge|measurement|/(lib|compat|system|parts?|settings|bugs|conditions|event|operation|no_effect|checks"
     r"|prediction|latency|client_recovery|promises|fails_back)\.rs$"
 )
-OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics)$")
+OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequent_kind)$")
 # Neither are the lines that plant a bug or name a condition.
 OTHER_LINES = re.compile(r"Bug::|sometimes\(")
 
