@@ -18,6 +18,8 @@ use crate::trigger::{NodeEvent, Trigger};
 
 /// The largest number of faults of one kind.
 const FAULTS_MAX: u64 = 60;
+/// A fault names at most this many nodes, so that it stays readable.
+const NAMED_MAX: usize = 16;
 
 pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> {
     let drifts = if kinds.contains(&Kind::ClockDrift) { worst_drifts(source) } else { Vec::new() };
@@ -229,14 +231,15 @@ fn companions(source: &FaultSource<'_>, kinds: &[Kind], faults: &[DrawnFault]) -
     companions
 }
 
-/// In a third of the seeds, each clock is as fast or as slow as the nemesis allows, for the whole storm.
+/// In a third of the seeds, the clocks of the first nodes are as fast or as slow as the nemesis allows, for the whole storm.
 fn worst_drifts(source: &FaultSource<'_>) -> Vec<DrawnFault> {
     let draws = &mut random::draws(source.seed, Purpose::Nemesis, "drifts");
     let most = source.nemesis.clocks.drift_ppm_max.min(999_999) as i32;
     if most == 0 || draws.below(3) > 0 {
         return Vec::new();
     }
-    let (slow, fast): (Vec<_>, Vec<_>) = source.nodes.iter().copied().partition(|_| draws.below(2) == 0);
+    let (slow, fast): (Vec<_>, Vec<_>) =
+        source.nodes.iter().copied().take(NAMED_MAX).partition(|_| draws.below(2) == 0);
     let Timeline { warm_up, heal, .. } = source.timeline;
     let drift = |(number, nodes, ppm)| {
         let inject = Fault::ClockDrift(ClockDrift { target: Target::Nodes(nodes), ppm, clock: Clock::Both });

@@ -19,7 +19,7 @@ fn no_format_hides_unchecked_alerts() {
     assert_eq!((junit.matches("<testcase ").count(), junit.matches("<skipped ").count()), (3, 2), "{junit}");
     assert_eq!(run(" --format github", "::warning ").matches("::alerts NOT CHECKED").count(), 2);
     check(&folder, "PATH= run late.toml --format junit", (3, "<skipped "));
-    check(&folder, "PATH= replay drill.toml --seed 0", (0, "every check except alerts"));
+    check(&folder, "PATH= replay drill.toml --seed 0", (0, "each check that judged something except alerts"));
 }
 
 #[test]
