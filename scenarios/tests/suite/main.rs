@@ -22,6 +22,7 @@ mod installed;
 mod looking;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod maelstrom;
+mod mended;
 mod migrations;
 mod mistakes;
 mod models;

@@ -1,0 +1,23 @@
+//! Plans on which storms found defects of correct systems.
+
+use stormglass::cli::exit::ExitStatus;
+
+use crate::support::stormglass;
+
+fn passes(plan: &str) {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("plan.toml");
+    std::fs::write(&file, plan).unwrap();
+    let (text, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
+}
+
+#[test]
+fn a_client_that_alternates_between_regions_tries_all_their_balancers() {
+    passes(include_str!("../mended/same-balancer.plan"));
+}
+
+#[test]
+fn a_site_that_returns_many_elections_behind_blocks_no_transaction() {
+    passes(include_str!("../mended/elections-behind.plan"));
+}
