@@ -34,6 +34,7 @@ mod primary;
 mod journal;
 mod client;
 mod client_recovery;
+mod redo_judge;
 mod monitors;
 mod prediction;
 

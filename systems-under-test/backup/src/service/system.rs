@@ -7,7 +7,7 @@ use stormglass_subject::{SystemUnderTest, lost_kv_writes};
 
 use super::{
     BackupClient, BackupNode, Location, ServiceEvent, ServiceMessage, ServiceTimer, Settings,
-    client_recovery, monitors, prediction,
+    client_recovery, monitors, prediction, redo_judge,
 };
 use crate::archive::BackupSetup;
 use crate::{BackupBug, ObjectStore, conditions};
@@ -47,6 +47,7 @@ pub(crate) fn subject() -> SystemUnderTest<Backup> {
         .measured_by(prediction::recovery_times)
         .reporting(client_recovery::figures)
         .partly_judged_by(client_recovery::CHECK, client_recovery::ABOUT, client_recovery::judge)
+        .partly_judged_by(redo_judge::CHECK, redo_judge::ABOUT, redo_judge::judge)
 }
 
 impl Backup {
