@@ -14,7 +14,7 @@ use stormglass_consensus::raft::{RaftBug, RaftSetup};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
-use stormglass_kit::{Embeds, Protocol};
+use stormglass_kit::{Embeds, Part, Protocol};
 
 use crate::{
     CrossRegionBug, RegionRaft, Regions, Store, StoreEvent, StoreMessage, StoreSetup, StoreTimer, conditions,
@@ -88,7 +88,7 @@ impl System for CrossRegion {
     }
 
     fn frequent_kind(event: &StoreEvent) -> Option<u8> {
-        <Store as stormglass_kit::Part>::frequent_kind(event)
+        Store::frequent_kind(event)
     }
 
     fn recovers_within(&self, _nodes: usize, stopped: usize) -> Option<Duration> {

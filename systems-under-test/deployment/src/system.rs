@@ -5,9 +5,10 @@ use stormglass_balancing::balancer::{self, Balancing, BalancingBug};
 use stormglass_consensus::raft::{Raft, RaftBug};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
-use stormglass_cross_region::{CrossRegionBug, StoreSetup};
+use stormglass_cross_region::{CrossRegionBug, Store, StoreSetup};
 use stormglass_detection::DetectionBug;
 use stormglass_dns::DnsBug;
+use stormglass_kit::Part;
 use stormglass_kit::Protocol;
 
 use crate::control::Directory;
@@ -90,9 +91,7 @@ impl System for Deployment {
         match event {
             Event::Balancing(_) => Some(0),
             Event::Probed(..) => Some(1),
-            Event::Store(event) => {
-                Some(<stormglass_cross_region::Store as stormglass_kit::Part>::frequent_kind(event)? + 2)
-            }
+            Event::Store(event) => Some(Store::frequent_kind(event)? + 2),
             _ => None,
         }
     }

@@ -5,7 +5,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_subject::system_under_test::is_linearizable;
-use stormglass_subject::{Judgement, SystemUnderTest, WholeRun};
+use stormglass_subject::{Absence, Judgement, SystemUnderTest, WholeRun};
 
 use crate::{Content, Mode, Quorum, RegisterOp, RegisterRet};
 
@@ -14,12 +14,7 @@ type Observed = Operation<RegisterOp, RegisterRet>;
 /// The system with its checks on histories.
 pub(crate) fn subject() -> SystemUnderTest<Quorum> {
     SystemUnderTest::unjudged()
-.serving(|system: &Quorum, absence, _| {
-let (settings, nodes) = (system.settings, absence.cluster().nodes());
-let needed = settings.read_quorum.max(settings.write_quorum) as usize;
-// All absent nodes may be replicas of the key.
-needed + nodes.len() - absence.working(nodes) <= nodes.len().min(settings.replicas as usize)
-})
+        .serving(|system, absence, _| serves(system, absence))
         .partly_judged_by(
             "linearizable",
             "in ABD mode, every operation takes effect at one moment between its invocation and its completion",
@@ -30,6 +25,13 @@ needed + nodes.len() - absence.working(nodes) <= nodes.len().min(settings.replic
             "a read returns what was written and, unless quorums are sloppy, was not overwritten before the read began",
             regular,
         )
+}
+
+fn serves(system: &Quorum, absence: &Absence<'_>) -> bool {
+    let (settings, nodes) = (system.settings, absence.cluster().nodes());
+    let needed = settings.read_quorum.max(settings.write_quorum) as usize;
+    // All absent nodes may be replicas of the key.
+    needed + nodes.len() - absence.working(nodes) <= nodes.len().min(settings.replicas as usize)
 }
 
 /// ABD keeps its tombstones, so a delete is the write of a unique value.

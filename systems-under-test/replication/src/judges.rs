@@ -2,6 +2,7 @@
 //!
 //! They check client histories. The monitors of each system check its internal state.
 
+use crate::ChainKv;
 use crate::PassiveKv;
 use crate::passive::{Acknowledged, Level, Mode};
 use stormglass_core::history::{Operation, OperationId};
@@ -10,7 +11,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_judges::durability;
 use stormglass_linearizability::{KvModel, linearizable};
-use stormglass_subject::{Judgement, SystemUnderTest, lost_kv_writes};
+use stormglass_subject::{Absence, Judgement, SystemUnderTest, linearizable_kv, lost_kv_writes};
 
 /// The history of the clients, with durability levels.
 type ClientHistory = History<KvOp, Acknowledged>;
@@ -20,15 +21,7 @@ type KvHistory = History<KvOp, KvRet>;
 /// Passive replication with its judges.
 pub(crate) fn passive() -> SystemUnderTest<PassiveKv> {
     SystemUnderTest::unjudged()
-.serving(|system: &crate::PassiveKv, absence, _| {
-let (replicas, working) = replicas(absence);
-match system.settings().mode {
-Mode::Asynchronous => working > 0,
-// A promotion must hear one of the replicas that have each acknowledged entry.
-Mode::SemiSynchronous { backups, .. } => working > backups.into() && replicas - working <= backups.into(),
-Mode::Synchronous { min_in_sync } => absence.was_whole() && working >= min_in_sync.into(),
-}
-})
+        .serving(|system, absence, _| passive_serves(system, absence))
         .lost_writes_found_by(|history: &ClientHistory, settled_at| {
             let unswapped =
                 |answer: &Acknowledged| may_be_lost(answer) && answer.ret == KvRet::Swapped(false);
@@ -52,14 +45,25 @@ Mode::Synchronous { min_in_sync } => absence.was_whole() && working >= min_in_sy
         )
 }
 
+fn passive_serves(system: &PassiveKv, absence: &Absence<'_>) -> bool {
+    let (replicas, working) = replicas(absence);
+    match system.settings().mode {
+        Mode::Asynchronous => working > 0,
+        // A promotion must hear one of the replicas that have each acknowledged entry.
+        Mode::SemiSynchronous { backups, .. } => {
+            working > backups.into() && replicas - working <= backups.into()
+        }
+        Mode::Synchronous { min_in_sync } => absence.was_whole() && working >= min_in_sync.into(),
+    }
+}
+
 /// Chain replication with its judges. After earlier faults, the absent replica may be the whole chain.
-pub(crate) fn chain() -> SystemUnderTest<crate::ChainKv> {
-    stormglass_subject::linearizable_kv()
-        .serving(|_, absence, _| absence.was_whole() && replicas(absence).1 > 0)
+pub(crate) fn chain() -> SystemUnderTest<ChainKv> {
+    linearizable_kv().serving(|_, absence, _| absence.was_whole() && replicas(absence).1 > 0)
 }
 
 /// The number of replicas, and of those that can take over. None can without the first node, which appoints them.
-fn replicas(absence: &stormglass_subject::Absence<'_>) -> (usize, usize) {
+fn replicas(absence: &Absence<'_>) -> (usize, usize) {
     let (first, replicas) = absence.cluster().nodes().split_at(1);
     (replicas.len(), if absence.working(first) == 1 { absence.working(replicas) } else { 0 })
 }

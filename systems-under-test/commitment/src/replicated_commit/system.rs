@@ -4,12 +4,15 @@ use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup, conditions_without_cl
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
+use stormglass_kit::Group;
 use stormglass_kit::Protocol;
+use stormglass_subject::Absence;
 
 use super::bugs::ReplicatedCommitBug;
 use super::client::ClientSession;
 use super::conditions;
 use super::event::Event;
+use super::layout::COORDINATORS;
 use super::message::{Message, Timer};
 use super::node::{GroupNode, SHARD_LEADER};
 use super::settings::Settings;
@@ -28,11 +31,9 @@ stormglass_kit::setup! {
 
 impl ReplicatedCommit {
     /// Whether the coordinator and every shard have a majority.
-    pub(crate) fn serves_during(&self, absence: &stormglass_subject::Absence<'_>) -> bool {
-        let shards = self.settings.shards as usize;
-        let groups = (0..shards)
-            .map(|shard| stormglass_kit::Group::shard(shard, shards))
-            .chain([super::layout::COORDINATORS]);
+    pub(crate) fn serves_during(&self, absence: &Absence<'_>) -> bool {
+        let shards = self.settings.shards;
+        let groups = (0..shards).map(|shard| Group::shard(shard, shards)).chain([COORDINATORS]);
         groups
             .map(|group| group.nodes(absence.cluster()))
             .all(|nodes| nodes.is_empty() || absence.leaves_majority_of(nodes))

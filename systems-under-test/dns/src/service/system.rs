@@ -5,6 +5,7 @@ use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
 use stormglass_kit::{Command, Embeds, Index, Protocol};
+use stormglass_subject::Absence;
 
 use super::client::DnsClient;
 use super::conditions;
@@ -25,7 +26,7 @@ stormglass_kit::setup! {
 
 impl Dns {
     /// A request needs one node of each job on its way. An edit needs a majority of the name servers, and an enactor.
-    pub(crate) fn owes(&self, absence: &stormglass_subject::Absence<'_>, op: &RequestOp) -> bool {
+    pub(crate) fn owes(&self, absence: &Absence<'_>, op: &RequestOp) -> bool {
         let jobs = self.settings.jobs(absence.cluster());
         let has_any = |nodes: &[NodeId]| absence.working(nodes) > 0;
         let can_publish = absence.leaves_majority_of(&jobs.name_servers) && has_any(&jobs.enactors);
