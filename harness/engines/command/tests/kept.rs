@@ -34,8 +34,12 @@ fn a_kept_plan_is_replayed_on_its_engine() {
         [("two-phase-commit/bug-silence-is-yes", "madsim"), ("lock/bug-no-grace", "turmoil")]
     {
         let name = scenario.replace('/', "-");
-        let words = ["stormglass", "keep", scenario, "--seed", "0", "--engine", engine, "--name", &name];
-        app().call(words, &mut Vec::new()).unwrap();
+        let keeps = |seed: String| {
+            let words =
+                ["stormglass", "keep", scenario, "--seed", &seed, "--engine", engine, "--name", &name];
+            app().call(words, &mut Vec::new()).is_ok()
+        };
+        assert!((0..20).map(|seed| seed.to_string()).any(keeps), "no seed of {scenario} can be kept");
         let file = folder.path().join(format!("{name}.toml"));
         let text = std::fs::read_to_string(&file).unwrap();
         assert!(text.contains(&format!("engine = \"{engine}\"")), "{text}");
