@@ -57,14 +57,17 @@ impl Chooser {
         }
     }
 
-    /// Handles a change of the servers. The remaining ones keep their current weight.
+    /// Handles a change of the servers. The remaining ones keep their current weight, up to two cycles.
     pub(super) fn changed(&mut self, servers: &[(NodeId, u64)], system: &Balancing) {
         if let Chooser::SmoothWeighted { current_weight } = self {
             if system.has(BalancingBug::WeightedRebuilt) {
                 current_weight.clear();
             }
-            let kept =
-                |&(server, _): &(NodeId, u64)| (server, current_weight.get(&server).copied().unwrap_or(0));
+            // After weights have fallen a hundredfold, an old lead would last for a hundred cycles.
+            let most = 2 * servers.iter().map(|&(_, weight)| weight as i64).sum::<i64>();
+            let kept = |&(server, _): &(NodeId, u64)| {
+                (server, current_weight.get(&server).copied().unwrap_or(0).clamp(-most, most))
+            };
             *current_weight = servers.iter().map(kept).collect();
         }
     }
@@ -225,6 +228,17 @@ mod tests {
             current_weight.values().all(|&current_weight| current_weight == 0),
             "after a full cycle all current weights are zero"
         );
+    }
+
+    #[test]
+    fn a_lead_from_greater_weights_lasts_at_most_two_cycles() {
+        let servers = [(NodeId(1), 1), (NodeId(2), 1)];
+        let mut chooser = Chooser::SmoothWeighted {
+            current_weight: [(NodeId(1), 100), (NodeId(2), -100)].into_iter().collect(),
+        };
+        chooser.changed(&servers, &system());
+        let Chooser::SmoothWeighted { mut current_weight } = chooser else { unreachable!() };
+        assert!((0..6).any(|_| smooth_weighted(&servers, &mut current_weight) == Some(NodeId(2))));
     }
 
     /// The next turn follows by id, also when servers come and go.
