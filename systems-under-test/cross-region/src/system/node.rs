@@ -29,10 +29,11 @@ impl RegionNode {
             return;
         };
         let (regions, now) = (&self.store.regions, cx.elapsed());
-        for region in regions.others(status.region) {
-            regions.nodes(region).iter().for_each(|&node| cx.send(node, StoreMessage::Status(status)));
-        }
         let controller = self.controller.get_or_insert_default();
+        let announced = controller.announce(status, &self.settings, now);
+        for region in regions.others(status.region) {
+            regions.nodes(region).iter().for_each(|&node| cx.send(node, StoreMessage::Status(announced)));
+        }
         controller.hear(status, now);
         if let Some(appointment) = controller.decide(status, &self.settings, regions, now) {
             self.store.on_message(me.into(), StoreMessage::Appoint(appointment), cx);
