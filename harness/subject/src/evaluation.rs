@@ -18,14 +18,14 @@ use crate::whole_run::WholeRun;
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
-pub(crate) type IsOwed<S> = fn(&S, &Absence<'_>, &<S as System>::Op) -> bool;
+type IsOwed<S> = dyn Fn(&WholeRun<'_, S>, &Absence<'_>, &<S as System>::Op) -> bool + Send + Sync;
 
 /// A check of a whole run.
 pub(crate) enum RunCheck<S: System> {
     Whole(fn(&WholeRun<'_, S>) -> Verdict),
     Partial(fn(&WholeRun<'_, S>) -> Judgement),
     Recovery(Objective<S>),
-    Serving(IsOwed<S>),
+    Serving(Box<IsOwed<S>>),
 }
 
 /// Everything that a system adds to a finished run.
@@ -105,7 +105,7 @@ impl<S: System> Evaluation<S> {
                 RunCheck::Serving(is_owed) => {
                     let within = system.recovers_within(plan.cluster.nodes().len(), 0);
                     serving::judge(plan, whole.cluster, run, within, &|absence, id| {
-                        is_owed(system, absence, &whole.history.operation(id).op)
+                        is_owed(&whole, absence, &whole.history.operation(id).op)
                     })
                 }
             };

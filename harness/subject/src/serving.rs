@@ -43,6 +43,12 @@ impl Absence<'_> {
         self.cluster
     }
 
+    /// When it began and ended.
+    #[must_use]
+    pub const fn span(&self) -> &Range<Time> {
+        &self.span
+    }
+
     /// How many of these nodes work.
     #[must_use]
     pub fn working(&self, nodes: &[NodeId]) -> usize {

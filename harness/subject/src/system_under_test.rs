@@ -28,12 +28,12 @@ use stormglass_plan::workload::Operations;
 
 use crate::any_system::{AnySystem, ConfiguredSystem};
 use crate::engines::{EngineSet, Runners};
-use crate::evaluation::{Evaluation, IsOwed, Objective, RunCheck};
+use crate::evaluation::{Evaluation, Objective, RunCheck};
 use crate::history::ClientHistory;
 use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS};
 use crate::judgement::Judgement;
 use crate::migrations::Migrations;
-use crate::serving::SERVES;
+use crate::serving::{Absence, SERVES};
 use crate::simulation::{FinishedRun, Simulation};
 use crate::whole_run::WholeRun;
 
@@ -121,11 +121,20 @@ impl<S: System> SystemUnderTest<S> {
         self
     }
 
-    /// Adds the check `serves`. `is_owed` says whether the system serves an operation during an [`Absence`](crate::Absence) of nodes. It then
+    /// Adds the check `serves`. `is_owed` says whether the system serves an operation during an [`Absence`] of nodes. It then
     /// has the time of [`System::recovers_within`] to do so.
     #[must_use]
-    pub fn serving(mut self, is_owed: IsOwed<S>) -> SystemUnderTest<S> {
-        self.evaluation().checks.push((SERVES, RunCheck::Serving(is_owed)));
+    pub fn serving(self, is_owed: fn(&S, &Absence<'_>, &S::Op) -> bool) -> SystemUnderTest<S> {
+        self.serving_in_run(move |run, absence, op| is_owed(run.system, absence, op))
+    }
+
+    /// As [`SystemUnderTest::serving`], if the answer depends on what happened in the run, such as the orders of an operator.
+    #[must_use]
+    pub fn serving_in_run(
+        mut self,
+        is_owed: impl Fn(&WholeRun<'_, S>, &Absence<'_>, &S::Op) -> bool + Send + Sync + 'static,
+    ) -> SystemUnderTest<S> {
+        self.evaluation().checks.push((SERVES, RunCheck::Serving(Box::new(is_owed))));
         self
     }
 

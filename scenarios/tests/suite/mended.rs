@@ -1,4 +1,4 @@
-//! Plans on which storms found defects of correct systems.
+//! Plans on which storms found defects of correct systems, or of their checks.
 
 use stormglass::cli::exit::ExitStatus;
 
@@ -20,4 +20,14 @@ fn a_client_that_alternates_between_regions_tries_all_their_balancers() {
 #[test]
 fn a_site_that_returns_many_elections_behind_blocks_no_transaction() {
     passes(include_str!("../mended/elections-behind.plan"));
+}
+
+#[test]
+fn a_primary_that_hears_no_region_is_replaced_within_the_rto() {
+    passes(include_str!("../mended/deaf-primary.plan"));
+}
+
+#[test]
+fn a_fleet_owes_nothing_while_its_working_servers_are_drained() {
+    passes(include_str!("../mended/all-drained.plan"));
 }

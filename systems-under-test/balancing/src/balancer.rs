@@ -50,6 +50,7 @@
 mod system;
 mod settings;
 mod fleet;
+mod promises;
 mod message;
 mod event;
 mod host;
@@ -83,6 +84,7 @@ pub use host::Host;
 pub use message::{Answer, AttemptId, Message, Order, RequestId, Timer};
 pub use monitors::{Member, monitors};
 pub use node::FleetNode;
+pub(crate) use promises::is_owed;
 pub use queue::{Admission, Queue};
 pub use reporter::Reporter;
 pub use settings::{Deadlines, Policy, Settings, Sharing};

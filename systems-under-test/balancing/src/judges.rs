@@ -19,7 +19,7 @@ const ENOUGH: u64 = 50;
 
 /// The balancers, with their monitors and the check on their tallies.
 pub(crate) fn subject() -> SystemUnderTest<Balancing> {
-    SystemUnderTest::unjudged().serving(Balancing::owes).judged_by(
+    SystemUnderTest::unjudged().serving_in_run(crate::balancer::is_owed).judged_by(
         "distribution",
         "requests are distributed by weight; a correct balancer fails this test less than once in 10¹⁰ tallies",
         by_weight,

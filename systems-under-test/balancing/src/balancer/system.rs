@@ -2,7 +2,6 @@
 
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
-use stormglass_subject::Absence;
 
 use super::bugs::BalancingBug;
 use super::client::FleetClient;
@@ -34,14 +33,6 @@ stormglass_kit::setup! {
 }
 
 impl Balancing {
-    /// A request needs one balancer. With fewer than a majority of the servers, the rest may be overloaded, and balancers ignore health.
-    pub(crate) fn owes(&self, absence: &Absence<'_>, op: &RequestOp) -> bool {
-        let Fleet { balancers, servers } = Fleet::new(&self.settings, absence.cluster());
-        matches!(op, RequestOp::Serve { .. })
-            && absence.working(&balancers) > 0
-            && absence.leaves_majority_of(&servers)
-    }
-
     /// Plants a bug, for a system that embeds a fleet.
     #[must_use]
     pub const fn with_bug(self, bug: Option<BalancingBug>) -> Balancing {
