@@ -98,7 +98,10 @@ impl FailoverClient {
         }
         self.latest = epoch;
         self.route = Some((epoch, primary));
-        self.route_confirmed = cx.elapsed();
+        // An answer that no request waits for may have been on its way for any time.
+        if self.open.is_some() {
+            self.route_confirmed = cx.elapsed();
+        }
         match self.open {
             Some(Open { sent: None, .. }) => self.send_request(false, cx),
             // The epoch in which the request was sent is over.
