@@ -9,6 +9,9 @@ use crate::host::{Host, Job, Message, Timer, up_to};
 /// The longest wait after the first error. It doubles with each further error, up to the timeout.
 const BACKOFF: Duration = Duration::from_millis(20);
 
+/// The parts of an upload that are on their way at once. One after the other, their retries would add up.
+const PARTS_AT_ONCE: usize = 8;
+
 /// A connection to an object store, with one operation at a time. It retries until the store gives a definite response. A new operation
 /// replaces the open one.
 #[derive(Clone, Debug)]
@@ -17,7 +20,8 @@ pub struct StoreConnection {
     job: Job,
     timeout: Duration,
     bug: Option<BackupBug>,
-    open: Option<(u64, Request)>,
+    /// The unanswered requests, with their ids. Only an upload has several.
+    open: Vec<(u64, Request)>,
     backoff: Duration,
     upload: Option<Upload>,
     /// The keys of the previous pages of a listing.
@@ -30,6 +34,8 @@ struct Upload {
     key: String,
     condition: Condition,
     parts: Vec<Body>,
+    /// How many parts were sent.
+    sent: u32,
     /// The numbers of the parts that the store has confirmed.
     stored: Vec<u32>,
 }
@@ -43,7 +49,7 @@ impl StoreConnection {
             job,
             timeout,
             bug,
-            open: None,
+            open: Vec::new(),
             backoff: BACKOFF,
             upload: None,
             listed: Vec::new(),
@@ -59,7 +65,7 @@ impl StoreConnection {
     /// Whether no operation is open.
     #[must_use]
     pub const fn is_idle(&self) -> bool {
-        self.open.is_none()
+        self.open.is_empty()
     }
 
     /// Reads a version of an object, or the latest. The response is `Found` or `NotFound`.
@@ -83,8 +89,10 @@ impl StoreConnection {
             return self.request(Request::Put { key, checksum: body.checksum(), body, condition }, cx);
         }
         let parts = body.0.chunks(part_size).map(|part| Body(part.to_vec())).collect();
-        self.upload = Some(Upload { id: cx.rng().next(), key, condition, parts, stored: Vec::new() });
-        self.upload_from(0, cx);
+        self.upload =
+            Some(Upload { id: cx.rng().next(), key, condition, parts, sent: 0, stored: Vec::new() });
+        self.open.clear();
+        self.continue_upload(cx);
     }
 
     /// Deletes objects. The response is `Done`.
@@ -108,27 +116,25 @@ impl StoreConnection {
     /// Handles a message. Returns the response that ends the operation.
     pub fn on_message(&mut self, message: &Message, cx: &mut dyn Host) -> Option<Response> {
         let Message::Response(id, response) = message else { return None };
-        let (id, request) = self.open.take_if(|(open, _)| open == id)?;
+        let (id, request) = self.open.remove(self.open.iter().position(|(open, _)| open == id)?);
         match (request, response) {
             (Request::Put { condition: Condition::Always, .. }, Response::InternalError)
                 if self.bug == Some(BackupBug::FailedUploadIgnored) =>
             {
                 return Some(Response::InternalError);
             }
-            (Request::PutPart { part, .. }, Response::SlowDown)
-                if self.bug == Some(BackupBug::ResumeSkipsPart) =>
-            {
-                self.upload_from(part + 1, cx);
+            (Request::PutPart { .. }, Response::SlowDown) if self.bug == Some(BackupBug::ResumeSkipsPart) => {
+                self.continue_upload(cx);
             }
             (request, Response::InternalError | Response::SlowDown | Response::BadChecksum) => {
-                self.open = Some((id, request));
+                self.open.push((id, request));
                 let wait = self.backoff / 2 + up_to(self.backoff / 2, cx.rng());
                 self.backoff = (self.backoff * 2).min(self.timeout);
                 cx.set_timer(self.timer(), wait);
             }
             (Request::PutPart { part, .. }, _) => {
                 self.upload.as_mut()?.stored.push(part);
-                self.upload_from(part + 1, cx);
+                self.continue_upload(cx);
             }
             // Either the upload is missing, or the object that must match.
             (Request::Complete { key, condition: Condition::Matches(_), .. }, Response::NotFound) => {
@@ -145,8 +151,8 @@ impl StoreConnection {
             {
                 cx.sometimes(conditions::UPLOAD_RESTARTED, true);
                 let upload = self.upload.as_mut()?;
-                (upload.id, upload.stored) = (cx.rng().next(), Vec::new());
-                self.upload_from(0, cx);
+                (upload.id, upload.sent, upload.stored) = (cx.rng().next(), 0, Vec::new());
+                self.continue_upload(cx);
             }
             (Request::List { prefix, .. }, Response::Page { keys, next: Some(next) }) => {
                 self.listed.extend_from_slice(keys);
@@ -165,32 +171,51 @@ impl StoreConnection {
         Response::Page { keys: std::mem::take(&mut self.listed), next: None }
     }
 
-    /// Uploads this part, or completes the upload after its last part.
-    fn upload_from(&mut self, part: u32, cx: &mut dyn Host) {
-        let Some(Upload { id, key, condition, parts, stored }) = &self.upload else { return };
-        let request = match parts.get(part as usize) {
-            Some(body) => {
-                Request::PutPart { upload: *id, part, body: body.clone(), checksum: body.checksum() }
-            }
-            None => Request::Complete {
+    /// Sends the next parts, or completes the upload when all are answered.
+    fn continue_upload(&mut self, cx: &mut dyn Host) {
+        if self.open.is_empty() {
+            cx.set_timer(self.timer(), self.timeout);
+        }
+        self.backoff = BACKOFF;
+        let Some(Upload { id: upload, key, condition, parts, sent, stored }) = &mut self.upload else {
+            return;
+        };
+        for body in parts.iter().skip(*sent as usize).take(PARTS_AT_ONCE - self.open.len()) {
+            let id = cx.rng().next();
+            let request = Request::PutPart {
+                upload: *upload,
+                part: *sent,
+                body: body.clone(),
+                checksum: body.checksum(),
+            };
+            cx.send(self.store, Message::Request(id, request.clone()));
+            self.open.push((id, request));
+            *sent += 1;
+        }
+        if self.open.is_empty() {
+            stored.sort_unstable();
+            let request = Request::Complete {
                 key: key.clone(),
-                upload: *id,
+                upload: *upload,
                 parts: stored.clone(),
                 condition: *condition,
-            },
-        };
-        self.request(request, cx);
+            };
+            self.request(request, cx);
+        }
     }
 
     fn request(&mut self, request: Request, cx: &mut dyn Host) {
-        self.open = Some((cx.rng().next(), request));
+        self.open.clear();
+        self.open.push((cx.rng().next(), request));
         self.backoff = BACKOFF;
         self.send(cx);
     }
 
     fn send(&self, cx: &mut dyn Host) {
-        if let Some((id, request)) = &self.open {
+        for (id, request) in &self.open {
             cx.send(self.store, Message::Request(*id, request.clone()));
+        }
+        if !self.is_idle() {
             cx.set_timer(self.timer(), self.timeout);
         }
     }
