@@ -31,3 +31,18 @@ fn a_primary_that_hears_no_region_is_replaced_within_the_rto() {
 fn a_fleet_owes_nothing_while_its_working_servers_are_drained() {
     passes(include_str!("../mended/all-drained.plan"));
 }
+
+#[test]
+fn a_client_does_not_trust_a_route_that_it_did_not_wait_for() {
+    passes(include_str!("../mended/late-route.plan"));
+}
+
+#[test]
+fn the_retries_of_one_upload_cause_no_takeover() {
+    passes(include_str!("../mended/slow-upload.plan"));
+}
+
+#[test]
+fn a_client_finds_the_new_primary_region_within_the_rto() {
+    passes(include_str!("../mended/dead-nodes.plan"));
+}

@@ -1,5 +1,5 @@
 //! A client starts at a random node of the nearest region, and stays with a node while it answers. It tries the nodes of a region
-//! in turn, so that it soon finds their leader.
+//! in turn, so that it soon finds their leader. After a timeout it asks all nodes of a region at once, because more of them may be gone.
 
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -19,6 +19,8 @@ pub struct RegionClient {
     node: Option<NodeId>,
     /// For each region that the client has tried: the index of the last node.
     tried: Vec<Option<usize>>,
+    /// Whether an attempt has timed out since the last success.
+    is_searching: bool,
     sequence: Sequence,
     pending: Option<KvOp>,
 }
@@ -38,6 +40,7 @@ impl RegionClient {
             region,
             node: None,
             tried,
+            is_searching: false,
             sequence: Sequence(0),
             pending: None,
         }
@@ -50,7 +53,9 @@ impl RegionClient {
             let next = tried.map_or_else(|| cx.rng().below(nodes.len() as u64) as usize, |last| last + 1);
             nodes[*tried.insert(next % nodes.len())]
         });
-        cx.send(node, StoreMessage::Request(Request { client: self.id, sequence: self.sequence, op }));
+        for &node in nodes.iter().filter(|&&other| other == node || self.is_searching) {
+            cx.send(node, StoreMessage::Request(Request { client: self.id, sequence: self.sequence, op }));
+        }
         cx.set_timer(Timer::Attempt, self.settings.attempt_timeout);
     }
 
@@ -101,7 +106,14 @@ impl Client<CrossRegion> for RegionClient {
         let StoreMessage::Reply { sequence, result, .. } = message else { return };
         match result {
             _ if self.pending.is_none() || sequence != self.sequence => {}
-            Ok(ret) => self.complete(Outcome::Ok(ret), cx),
+            Ok(ret) => {
+                if std::mem::take(&mut self.is_searching)
+                    && let Some(node) = from.node()
+                {
+                    (self.region, self.node) = (self.regions.of(node).unwrap_or(self.region), Some(node));
+                }
+                self.complete(Outcome::Ok(ret), cx);
+            }
             Err(_) if from.node() != self.node => {}
             Err(refusal) => {
                 match refusal {
@@ -124,6 +136,7 @@ impl Client<CrossRegion> for RegionClient {
             );
         }
         if self.node.is_some() {
+            self.is_searching = true;
             self.on_failure();
         }
         self.attempt(op, cx);
