@@ -167,7 +167,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// "If a server receives a RequestVote request within the minimum election timeout of hearing from a
     /// current leader, it does not update its term or grant its vote" (dissertation §4.2.3).
-    fn has_live_leader(&self, now: Time) -> bool {
+    pub(super) fn has_live_leader(&self, now: Time) -> bool {
         let settings = &self.setup.settings;
         let for_lease = settings.lease_reads && !self.has(RaftBug::LeaseWithoutStickiness);
         if !settings.check_quorum && !for_lease {

@@ -2,6 +2,8 @@
 //! logs of the leaders for all higher-numbered terms" (Figure 3).
 //!
 //! This applies only to *higher-numbered* terms: a server may win the election of an old term after a newer term has committed more.
+//!
+//! Few runs go on to elect a server that lacks an entry, so the first commit of each term also asks whether one could win.
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
@@ -50,7 +52,10 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LeaderCompleteness {
             Event::Committed { index, term, digest } => {
                 if index > self.furthest {
                     self.furthest = index;
-                    self.committed.insert(term, Committed { index, digest, by: node });
+                    let committed = Committed { index, digest, by: node };
+                    if self.committed.insert(term, committed).is_none() && !M::ADMINISTERED {
+                        return no_rival(at, committed, group);
+                    }
                 }
                 return Verdict::Ok;
             }
@@ -79,4 +84,20 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for LeaderCompleteness {
     fn coverage(&self) -> Option<Coverage> {
         Some(Coverage::new("elections", self.judged, self.excused))
     }
+}
+
+/// No running server that lacks the entry has a log that is as up-to-date as those of a majority (§5.4.1).
+#[cold]
+fn no_rival<M: StateMachine>(at: Time, committed: Committed, group: &dyn GroupView<Raft<M>>) -> Verdict {
+    let Committed { index, digest, by } = committed;
+    let logs = || group.nodes().iter().filter_map(|&id| Some((id, log_of(group, id)?)));
+    let rival = logs().find(|(_, log)| {
+        let votes = logs().filter(|(_, voter)| voter.last() <= log.last()).count();
+        log.digest(index) != Some(digest) && votes * 2 > group.nodes().len()
+    });
+    let Some((rival, _)) = rival else { return Verdict::Ok };
+    let summary =
+        format!("{by} committed index {index}, but {rival} lacks it and could still win an election");
+    let evidence = [rival, by].map(|id| describe_entry(group, id, index)).to_vec();
+    violated(NAME, at, format!("index {index}"), summary, evidence)
 }

@@ -1,5 +1,5 @@
 //! Election Safety: "at most one leader can be elected in a given term" (Figure 3). A lease promises more: while a leader uses it, no
-//! later term has a leader.
+//! later term has a leader, and none could get one.
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
@@ -9,6 +9,8 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::violated;
+use crate::raft::message::Ballot;
+use crate::raft::replica::RoleState;
 use crate::raft::types::Term;
 use crate::raft::{Event, Raft};
 
@@ -31,13 +33,30 @@ impl<M: StateMachine> PartMonitor<Raft<M>> for OneLeaderPerTerm {
     }
 
     fn reads(&self, event: &Event) -> bool {
-        matches!(event, Event::BecameLeader { .. } | Event::LeaseRead { .. })
+        matches!(
+            event,
+            Event::BecameLeader { .. }
+                | Event::LeaseRead { .. }
+                | Event::Voted { .. }
+                | Event::Started { .. }
+        )
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<Raft<M>>) -> Verdict {
         match *event {
             Event::BecameLeader { term } => {
-                self.on_elected(at, node, term).and(no_earlier_lease(at, node, term, group))
+                self.on_elected(at, node, term)
+                    .and(no_earlier_lease(at, term, group, || format!("{node} won term {term}")))
+            }
+            Event::Voted { term, candidate } if candidate == node && overrides_leases(node, group) => {
+                no_earlier_lease(at, term, group, || {
+                    format!("{node} asks for votes in term {term} that ignore leases")
+                })
+            }
+            Event::Started { term, .. } if !M::ADMINISTERED && majority_would_vote(at, group) => {
+                no_earlier_lease(at, term.next(), group, || {
+                    format!("after the restart of {node}, a majority would vote")
+                })
             }
             Event::LeaseRead { term } => self.on_lease_read(at, node, term),
             _ => Verdict::Ok,
@@ -80,9 +99,9 @@ impl OneLeaderPerTerm {
 #[cold]
 fn no_earlier_lease<M: StateMachine>(
     at: Time,
-    winner: NodeId,
     term: Term,
     group: &dyn GroupView<Raft<M>>,
+    danger: impl FnOnce() -> String,
 ) -> Verdict {
     let holder = group.nodes().iter().find_map(|&node| {
         let replica = group.part(node)?.replica()?;
@@ -90,7 +109,17 @@ fn no_earlier_lease<M: StateMachine>(
             .then(|| (node, replica.term()))
     });
     let Some((node, earlier)) = holder else { return Verdict::Ok };
-    let summary =
-        format!("{winner} won term {term}, but {node} would still read under its lease of term {earlier}");
+    let summary = format!("{}, but {node} would still read under its lease of term {earlier}", danger());
     violated(NAME, at, format!("term {term}"), summary, Vec::new())
+}
+
+fn overrides_leases<M: StateMachine>(node: NodeId, group: &dyn GroupView<Raft<M>>) -> bool {
+    let replica = group.part(node).and_then(Raft::replica);
+    replica.is_some_and(|it| matches!(it.role, RoleState::Candidate { ballot: Ballot::Transfer, .. }))
+}
+
+fn majority_would_vote<M: StateMachine>(at: Time, group: &dyn GroupView<Raft<M>>) -> bool {
+    let is_bound =
+        |node: NodeId| Some(group.part(node)?.replica()?.has_live_leader(group.clock(node)?.elapsed(at)));
+    group.nodes().iter().filter(|&&node| is_bound(node) == Some(false)).count() * 2 > group.nodes().len()
 }
