@@ -21,16 +21,21 @@ pub(super) const ABOUT: &str =
 
 type BankOperation = Operation<BankOp, BankRet>;
 
-/// The possible balances of an account.
-#[derive(Clone, Copy)]
-struct BalanceRange {
+type Changes = SortedMap<u64, Change>;
+
+/// The possible changes of the balance of an account.
+#[derive(Clone, Copy, Default)]
+struct Change {
     least: i64,
     most: i64,
 }
 
 /// Checks every read on its own.
 pub(super) fn ledger(history: &History<BankOp, BankRet>) -> Verdict {
+    // What an operation means for all later reads is settled once it has completed, so it is counted only once.
+    let (mut settled, mut open) = (Changes::new(), Vec::<&BankOperation>::new());
     for (index, read) in history.operations().iter().enumerate() {
+        open.push(read);
         let Some(BankRet::Balances(balances)) = read.outcome.ok() else { continue };
         let whole: i64 = balances.iter().filter_map(|&(_, balance)| balance).sum();
         let Some(initial) = whole.checked_div(balances.len() as i64) else { continue };
@@ -38,10 +43,15 @@ pub(super) fn ledger(history: &History<BankOp, BankRet>) -> Verdict {
         if initial * balances.len() as i64 != whole {
             continue;
         }
-        let bounds = bounds(history.operations(), read, initial);
+        let is_settled = |it: &mut &BankOperation| it.completed.is_none_or(|at| at < read.invoked);
+        add_changes(&mut settled, open.extract_if(.., is_settled), read);
+        let began_meanwhile = |it: &&BankOperation| read.completed.is_none_or(|at| it.invoked <= at);
+        let later = history.operations()[index + 1..].iter().take_while(began_meanwhile);
+        let mut changes = settled.clone();
+        add_changes(&mut changes, open.iter().copied().chain(later), read);
         for &(account, balance) in balances {
-            let BalanceRange { least, most } =
-                bounds.get(&account).copied().unwrap_or(BalanceRange { least: initial, most: initial });
+            let change = changes.get(&account).copied().unwrap_or_default();
+            let (least, most) = (initial + change.least, initial + change.most);
             let Some(balance) = balance.filter(|balance| !(least..=most).contains(balance)) else { continue };
             let allowed = if least == most { least.to_string() } else { format!("{least} to {most}") };
             let summary = format!(
@@ -60,9 +70,12 @@ pub(super) fn ledger(history: &History<BankOp, BankRet>) -> Verdict {
     Verdict::Ok
 }
 
-/// The possible balances of each account that a transfer may have changed before the read.
-fn bounds(operations: &[BankOperation], read: &BankOperation, initial: i64) -> SortedMap<u64, BalanceRange> {
-    let mut bounds: SortedMap<u64, BalanceRange> = SortedMap::new();
+/// Adds what these operations may have changed before the read.
+fn add_changes<'h>(
+    changes: &mut Changes,
+    operations: impl Iterator<Item = &'h BankOperation>,
+    read: &BankOperation,
+) {
     for operation in operations {
         let BankOp::Transfer { from, to, amount } = operation.op else { continue };
         let happened = match operation.outcome {
@@ -72,11 +85,8 @@ fn bounds(operations: &[BankOperation], read: &BankOperation, initial: i64) -> S
             Outcome::Info(_) => false,
             _ => continue,
         };
-        if read.completed.is_some_and(|completed| completed < operation.invoked) {
-            continue;
-        }
         for (account, by) in [(from, -amount), (to, amount)] {
-            let bound = bounds.entry(account).or_insert(BalanceRange { least: initial, most: initial });
+            let bound = changes.entry(account).or_default();
             if happened || by < 0 {
                 bound.least += by;
             }
@@ -85,7 +95,6 @@ fn bounds(operations: &[BankOperation], read: &BankOperation, initial: i64) -> S
             }
         }
     }
-    bounds
 }
 
 #[cfg(test)]

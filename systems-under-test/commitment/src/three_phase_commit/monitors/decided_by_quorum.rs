@@ -47,12 +47,18 @@ impl Monitor<ThreePhaseCommit> for DecidedByQuorum {
         }
         self.judged += 1;
         let proposal = Record { txn, fact: Fact::Ready(decision, election) };
-        let holds = |site: &&NodeId| {
-            let journal = world.disk(**site).durable(JOURNAL_FILE).unwrap_or_default();
-            latest_first(journal).any(|words| words == proposal.words())
-        };
         let (nodes, majority) = (world.cluster().nodes(), world.cluster().majority());
-        let ready = nodes.iter().filter(holds).count();
+        let journal =
+            |&site: &NodeId| latest_first(world.disk(site).durable(JOURNAL_FILE).unwrap_or_default());
+        // The proposal is near the end of a journal, or not in it. So the journals are read side by side.
+        let (mut journals, mut ready): (Vec<_>, usize) = (nodes.iter().map(journal).collect(), 0);
+        while ready < majority && !journals.is_empty() {
+            journals.retain_mut(|records| {
+                let holds = records.next().map(|words| words == proposal.words());
+                ready += usize::from(holds == Some(true));
+                holds == Some(false)
+            });
+        }
         if ready >= majority {
             return Verdict::Ok;
         }
