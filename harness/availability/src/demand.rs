@@ -79,7 +79,7 @@ impl Demand {
         end: Time,
     ) -> Demand {
         let mut served: Vec<Time> = samples.iter().filter_map(|sample| sample.served()).collect();
-        served.sort_unstable();
+        crate::nearly_sorted::sort(&mut served);
         let counted: Vec<&Sample> = samples.iter().copied().filter(|sample| sample.counts).collect();
         let requests: Vec<DemandSpan> = counted.iter().map(|sample| request(sample, &served, end)).collect();
         let (quiet, mut demand_spans) = (limits.quiet(&counted), Vec::<DemandSpan>::new());
@@ -94,7 +94,11 @@ impl Demand {
                 _ => demand_spans.push(*request),
             }
         }
-        let (counted, requests) = without_local_outages(samples, counted.into_iter().zip(requests), clients);
+        let (counted, requests) =
+            match clients.values().any(|client| client.gaps.iter().any(|gap| gap.is_outage)) {
+                true => without_local_outages(samples, counted.into_iter().zip(requests), clients),
+                false => (counted, requests),
+            };
         // For each request, the latest end of it and all earlier requests.
         let latest_ends: Vec<Time> = requests
             .iter()
@@ -104,9 +108,10 @@ impl Demand {
             })
             .collect();
         let mut gaps = gaps(&demand_spans, &requests, &latest_ends, &served);
+        let mut due = 0..0;
         for gap in &mut gaps {
-            let due = requests.partition_point(|it| it.from < gap.from)
-                ..requests.partition_point(|it| it.from < gap.until);
+            due.start = skip_while(&requests, due.end, |from| from < gap.from);
+            due.end = skip_while(&requests, due.start, |from| from < gap.until);
             gap.is_outage = limits.is_outage(gap.length(), &counted[due.clone()], gap.until);
             let resumed = (due.start.max(1)..due.end).rfind(|&index| {
                 (gap.from..requests[index].from).contains(&latest_ends[index - 1])
@@ -168,15 +173,21 @@ fn without_local_outages<'s>(
     // For each time at which a successful request was sent, the first success of it and of all later ones.
     let mut successes: Vec<(Time, Time)> =
         samples.iter().filter_map(|sample| sample.sent.zip(sample.served())).collect();
-    successes.sort_unstable();
+    crate::nearly_sorted::sort(&mut successes);
     for index in (1..successes.len()).rev() {
         successes[index - 1].1 = successes[index - 1].1.min(successes[index].1);
     }
+    let outages: BTreeMap<ClientId, Vec<&Gap>> = clients
+        .iter()
+        .map(|(&client, own)| (client, own.gaps.iter().filter(|gap| gap.is_outage).collect()))
+        .collect();
     let others_served = |sample: &Sample| {
-        let gaps = &clients.get(&sample.client)?.gaps;
-        let outage = gaps[..gaps.partition_point(|gap| gap.from <= sample.due)].last()?;
+        let own = outages.get(&sample.client)?;
+        let outage = own[..own.partition_point(|gap| gap.from <= sample.due)]
+            .last()
+            .filter(|gap| sample.due < gap.until)?;
         let &(_, at) = successes.get(successes.partition_point(|&(sent, _)| sent <= outage.from))?;
-        (outage.is_outage && sample.due < outage.until && at < outage.until).then_some(at)
+        (at < outage.until).then_some(at)
     };
     let clip = |(sample, span): (&'s Sample, DemandSpan)| match others_served(sample) {
         None => Some((sample, span)),
@@ -191,7 +202,7 @@ fn gaps(
     latest_ends: &[Time],
     served: &[Time],
 ) -> Vec<Gap> {
-    let mut gaps = Vec::new();
+    let (mut gaps, mut invoked) = (Vec::with_capacity(served.len()), 0);
     for span in demand_spans {
         let inside =
             served.partition_point(|&at| at < span.from)..served.partition_point(|&at| at <= span.until);
@@ -201,7 +212,12 @@ fn gaps(
             if let Some(from) = open_since.filter(|&from| from < at) {
                 gaps.push(Gap::new(from, at, GapEnd::Served));
             }
-            open_since = next_request(at, requests, latest_ends);
+            invoked = skip_while(requests, invoked, |from| from <= at);
+            // The next client waits at once if another request is open.
+            open_since = match invoked > 0 && latest_ends[invoked - 1] > at {
+                true => Some(at),
+                false => requests.get(invoked).map(|request| request.from),
+            };
         }
         if let Some(from) = open_since.filter(|&from| from < span.until) {
             let ended = if nothing_after { GapEnd::Never } else { GapEnd::Silence };
@@ -211,13 +227,9 @@ fn gaps(
     gaps
 }
 
-/// After a success at `at`, when the next client began to wait. That is at once if another request was open.
-fn next_request(at: Time, requests: &[DemandSpan], latest_ends: &[Time]) -> Option<Time> {
-    let invoked = requests.partition_point(|request| request.from <= at);
-    if invoked > 0 && latest_ends[invoked - 1] > at {
-        return Some(at);
-    }
-    requests.get(invoked).map(|request| request.from)
+/// The index of the first request from `start` on that does not begin `early`.
+fn skip_while(requests: &[DemandSpan], start: usize, early: impl Fn(Time) -> bool) -> usize {
+    start + requests[start..].iter().take_while(|request| early(request.from)).count()
 }
 
 #[cfg(test)]

@@ -66,13 +66,13 @@ impl Percentiles {
     /// The percentiles of latencies in any order, by nearest rank; `None` if there are none.
     #[must_use]
     pub fn of(mut latencies: Vec<Duration>) -> Option<Percentiles> {
-        latencies.sort_unstable();
-        let rank = |per_mille: usize| (latencies.len() * per_mille).div_ceil(1_000).checked_sub(1);
-        Some(Percentiles {
-            p50: latencies[rank(500)?],
-            p99: latencies[rank(990)?],
-            p99_9: latencies[rank(999)?],
-        })
+        let mut below = 0;
+        let mut next = |per_mille: usize| {
+            let rank = (latencies.len() * per_mille).div_ceil(1_000).checked_sub(1)?;
+            let start = std::mem::replace(&mut below, rank);
+            Some(*latencies[start..].select_nth_unstable(rank - start).1)
+        };
+        Some(Percentiles { p50: next(500)?, p99: next(990)?, p99_9: next(999)? })
     }
 }
 
