@@ -177,6 +177,7 @@ fn encode<const N: usize>(bytes: &mut Vec<u8>, previous_check: u32, synced: u32,
     check
 }
 
+#[inline]
 fn check(previous_check: u32, synced: u32, words: &[u64]) -> u32 {
     let header = u64::from(previous_check) << 32 | u64::from(synced);
     words.iter().fold(header, |check, &word| mix(check, word)) as u32

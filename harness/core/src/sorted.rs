@@ -123,7 +123,13 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        self.0.binary_search_by(|(other, _)| other.borrow().cmp(key))
+        // Large maps mostly grow at their end, and their latest keys are used most.
+        let len = self.0.len();
+        let start = if len > 32 && self.0[len - 4].0.borrow() <= key { len - 4 } else { 0 };
+        match self.0[start..].binary_search_by(|(other, _)| other.borrow().cmp(key)) {
+            Ok(index) => Ok(start + index),
+            Err(index) => Err(start + index),
+        }
     }
 
     /// The value of a key.

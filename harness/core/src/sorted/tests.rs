@@ -14,8 +14,8 @@ fn a_map_behaves_as_a_btree_map() {
     for seed in 0..200 {
         let mut draws = draws(seed);
         let (mut map, mut model) = (SortedMap::new(), BTreeMap::new());
-        for value in 0..60 {
-            let key = draws.below(20);
+        for value in 0..60 + seed {
+            let key = draws.below(20 + seed);
             match draws.below(8) {
                 0..3 => assert_eq!(map.insert(key, value), model.insert(key, value)),
                 3 => {
