@@ -89,9 +89,11 @@ impl System for Deployment {
 
     fn frequent_kind(event: &Event) -> Option<u8> {
         match event {
-            Event::Balancing(_) => Some(0),
-            Event::Probed(..) => Some(1),
-            Event::Store(event) => Some(Store::frequent_kind(event)? + 2),
+            Event::Probed(..) => Some(0),
+            Event::Balancing(event) => {
+                Some(stormglass_balancing::balancer::FleetNode::frequent_kind(event)? * 2 + 1)
+            }
+            Event::Store(event) => Some(Store::frequent_kind(event)? * 2 + 2),
             _ => None,
         }
     }

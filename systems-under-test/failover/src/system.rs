@@ -4,6 +4,7 @@ use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup, conditions_without_cl
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
+use stormglass_kit::Part as _;
 use stormglass_kit::Protocol;
 use stormglass_state_machines::Directory;
 
@@ -73,6 +74,13 @@ impl System for Failover {
 
     fn buggify_points(&self) -> Vec<&'static str> {
         Raft::<Directory>::buggify_points(&self.settings.raft)
+    }
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Directory(event) => Some(Raft::<Directory>::frequent_kind(event)? + 1),
+            _ => Some(0),
+        }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Failover>>> {

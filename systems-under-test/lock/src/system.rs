@@ -4,7 +4,7 @@ use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
-use stormglass_kit::{Group, Protocol};
+use stormglass_kit::{Group, Part as _, Protocol};
 use stormglass_state_machines::LockTable;
 
 use crate::bugs::LockBug;
@@ -81,6 +81,13 @@ impl System for Lock {
 
     fn buggify_points(&self) -> Vec<&'static str> {
         Raft::<LockTable>::buggify_points(&self.settings.raft)
+    }
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Table(event) => Some(Raft::<LockTable>::frequent_kind(event)? + 1),
+            _ => Some(0),
+        }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Lock>>> {

@@ -24,6 +24,7 @@ impl Ring {
         &self.nodes[(key % count as u64) as usize..][..count]
     }
 
+    #[inline]
     pub(crate) fn replicas(&self, key: u64) -> &[NodeId] {
         &self.preference_list(key)[..self.replicas]
     }

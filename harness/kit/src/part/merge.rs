@@ -31,6 +31,8 @@ impl<S: System> Merged<S> {
             if !verdict.is_ok() {
                 return verdict;
             }
+            // It owns nothing, and dropping it would be a call.
+            std::mem::forget(verdict);
         }
         Verdict::Ok
     }

@@ -64,6 +64,7 @@ impl Group {
     }
 
     /// The nodes of this group, in ascending order of id.
+    #[inline]
     #[must_use]
     pub fn nodes(self, cluster: &Cluster) -> &[NodeId] {
         let nodes = cluster.nodes();

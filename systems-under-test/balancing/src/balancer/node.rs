@@ -53,6 +53,19 @@ impl Part for FleetNode {
     type Message = Message;
     type Timer = Timer;
     type Event = Event;
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Probed { .. } => Some(0),
+            Event::Sent { .. } => Some(1),
+            Event::Queued { .. } => Some(2),
+            Event::Served { .. } => Some(3),
+            Event::Finished { .. } => Some(4),
+            Event::AttemptEnded { .. } => Some(5),
+            Event::Answered { .. } => Some(6),
+            _ => None,
+        }
+    }
 }
 
 impl Member for FleetNode {

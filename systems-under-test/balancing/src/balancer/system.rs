@@ -62,6 +62,10 @@ impl System for Balancing {
         self.settings.drawn()
     }
 
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        <FleetNode as stormglass_kit::Part>::frequent_kind(event)
+    }
+
     fn monitors(&self) -> Vec<Box<dyn Monitor<Balancing>>> {
         monitors::all(&self.settings)
     }

@@ -5,6 +5,7 @@ use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
 use stormglass_kit::Group;
+use stormglass_kit::Part as _;
 use stormglass_kit::Protocol;
 use stormglass_subject::Absence;
 
@@ -84,6 +85,14 @@ impl System for ReplicatedCommit {
 
     fn buggify_points(&self) -> Vec<&'static str> {
         Raft::<Shard>::buggify_points(&self.settings.raft)
+    }
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Coordinator(event) => Some(Raft::<super::Decisions>::frequent_kind(event)? * 2 + 1),
+            Event::Shard(event) => Some(Raft::<Shard>::frequent_kind(event)? * 2 + 2),
+            _ => Some(0),
+        }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<ReplicatedCommit>>> {

@@ -4,7 +4,7 @@ use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
-use stormglass_kit::{Command, Embeds, Index, Protocol};
+use stormglass_kit::{Command, Embeds, Index, Part as _, Protocol};
 use stormglass_subject::Absence;
 
 use super::client::DnsClient;
@@ -79,6 +79,13 @@ impl System for Dns {
             DrawnSetting::span("check-timeout", check_timeout..=check_timeout * 3 / 2),
         ];
         [own, stormglass_consensus::drawn_in!("raft")].concat()
+    }
+
+    fn frequent_kind(event: &Event) -> Option<u8> {
+        match event {
+            Event::Zone(event) => Some(Raft::<Zone>::frequent_kind(event)? + 1),
+            _ => Some(0),
+        }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Dns>>> {

@@ -52,6 +52,13 @@ impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
         self.monitor.about()
     }
 
+    fn reads(&self, event: &Event<S::Event>) -> bool {
+        match event {
+            Event::System(event) => self.monitor.reads(event),
+            Event::Volume(_) => true,
+        }
+    }
+
     fn on_event(
         &mut self,
         at: Time,

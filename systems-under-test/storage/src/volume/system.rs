@@ -84,6 +84,13 @@ impl<S: System> System for OnVolume<S> {
         self.inner.check_cluster(cluster)
     }
 
+    fn frequent_kind(event: &Self::Event) -> Option<u8> {
+        match event {
+            Event::System(event) => S::frequent_kind(event),
+            Event::Volume(_) => None,
+        }
+    }
+
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> =
             vec![Box::new(KeepsData::new(self.volume)), Box::new(RedundancyRestored::new(self.volume))];

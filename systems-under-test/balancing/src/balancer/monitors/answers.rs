@@ -24,6 +24,10 @@ impl<N: Member> PartMonitor<N> for ServedAsTold {
         "the server named in the reply has served that client's request"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Answered { .. } | Event::Finished { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Finished { request: RequestId { client, sequence }, .. } => {

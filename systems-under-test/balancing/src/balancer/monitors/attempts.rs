@@ -24,6 +24,10 @@ impl<N: Member> PartMonitor<N> for AttemptLimit {
         "a balancer retries a request at most `retries` times"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         if !sent.is_retry {
@@ -59,6 +63,10 @@ impl<N: Member> PartMonitor<N> for WithinBudget {
 
     fn about(&self) -> &'static str {
         "in any period, a balancer sends at most `burst` retries, plus `ratio` for each request"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. } | Event::Started)
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
@@ -103,6 +111,10 @@ impl<N: Member> PartMonitor<N> for WithinDeadline {
 
     fn about(&self) -> &'static str {
         "no attempt gets more time than its client has left"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {

@@ -79,6 +79,10 @@ impl<N: Member> PartMonitor<N> for AllChosenAgain {
         "after all faults are over, every balancer uses every available server, without panic mode"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::CandidatesChanged { .. } | Event::Draining(_) | Event::Started)
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::Started => {

@@ -30,6 +30,10 @@ impl<N: Member> PartMonitor<N> for NoExpiredWork {
         "no server starts to serve a request after its balancer has stopped waiting"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Served { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Served { waited, patience } if self.deadlines != Deadlines::None => {

@@ -24,6 +24,10 @@ impl<N: Member> PartMonitor<N> for BoundedLoad {
         "consistent hashing: a server that has its share of the load, times the balance factor, is not chosen"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(with_room) = servers_with_room(&sent) else { return Verdict::Ok };
@@ -61,6 +65,10 @@ impl<N: Member> PartMonitor<N> for Affinity {
 
     fn about(&self) -> &'static str {
         "consistent hashing: a key never moves between two servers that were both available and had room both times"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {

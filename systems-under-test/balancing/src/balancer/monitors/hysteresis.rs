@@ -34,6 +34,10 @@ impl<N: Member> PartMonitor<N> for RiseAndFall {
         "a server is taken down only after `fall` failed probes in a row, and brought up only after `rise` successful ones"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::HealthChanged { .. } | Event::Probed { .. } | Event::Started)
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Started => _ = self.streaks.remove(&node),

@@ -37,6 +37,10 @@ impl<N: Member> PartMonitor<N> for InFlightCounters {
         "the counters of requests in flight are exact, and return to zero when there are no more requests"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let Some(Dispatch { balancer, .. }) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         self.sent.insert(node, at);

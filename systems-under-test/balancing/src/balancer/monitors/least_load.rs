@@ -24,6 +24,10 @@ impl<N: Member> PartMonitor<N> for LeastOutstanding {
         "least outstanding: no candidate has fewer attempts in flight for its weight than the chosen one"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         if sent.is_retry || !matches!(sent.balancer.pool.chooser, Chooser::LeastOutstanding) {
@@ -62,6 +66,10 @@ impl<N: Member> PartMonitor<N> for TwoChoices {
 
     fn about(&self) -> &'static str {
         "two choices: the single worst server, by recent load reports and the requests sent since, is never chosen"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. })
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {

@@ -30,6 +30,10 @@ impl<N: Member> PartMonitor<N> for Panic {
         "a balancer ignores health if and only if fewer servers than the panic threshold are healthy"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::CandidatesChanged { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         let &Event::CandidatesChanged { accepting, healthy, panic, .. } = event else { return Verdict::Ok };
         self.judged += 1;
@@ -62,6 +66,10 @@ impl<N: Member> PartMonitor<N> for ServerToChoose {
 
     fn about(&self) -> &'static str {
         "no request is refused because all servers seem dead: the balancer tries one anyway"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::NoServerToChoose | Event::Sent { .. })
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {

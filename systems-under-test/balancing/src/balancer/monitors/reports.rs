@@ -28,6 +28,10 @@ impl<N: Member> PartMonitor<N> for InOrder {
         "a balancer never replaces a server's load report with an older one"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Sent { .. } | Event::Started)
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::Started => _ = self.latest.remove(&node),
@@ -82,6 +86,10 @@ impl<N: Member> PartMonitor<N> for LatestKnown {
 
     fn about(&self) -> &'static str {
         "after all faults are over, every balancer knows a recent load report of every server"
+    }
+
+    fn reads(&self, _: &Event) -> bool {
+        false
     }
 
     fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn GroupView<N>) -> Verdict {

@@ -24,6 +24,10 @@ impl<N: Member> PartMonitor<N> for RetryElsewhere {
         "a retry goes to another server than the first attempt, if there is one"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::CandidatesChanged { .. } | Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::CandidatesChanged { ref servers, .. } => _ = self.choices.insert(node, servers.len()),

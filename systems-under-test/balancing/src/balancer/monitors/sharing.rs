@@ -29,6 +29,10 @@ impl PartMonitor<FleetNode> for Moves {
         "a request moves at most once, leaves its queue and keeps its deadline; a draining server asks for none"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::AskedForWork { .. } | Event::Moved { .. })
+    }
+
     fn on_event(
         &mut self,
         at: Time,

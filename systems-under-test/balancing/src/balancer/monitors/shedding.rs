@@ -32,6 +32,17 @@ impl<N: Member> PartMonitor<N> for Shedding {
         "new requests are refused exactly while a queue is too long or too slow, or a balancer has too many in flight"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(
+            event,
+            Event::Queued { .. }
+                | Event::Refused { .. }
+                | Event::Sent { .. }
+                | Event::Served { .. }
+                | Event::Shed { .. }
+        )
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let in_flight = || balancer(fleet, node).map(|balancer| balancer.in_flight.len());
         let queued = || fleet.part(node)?.queued();

@@ -91,6 +91,10 @@ impl<N: Member> PartMonitor<N> for Starvation {
         "no available server is skipped for long, also while servers and weights change"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::CandidatesChanged { .. } | Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::CandidatesChanged { servers, .. } => {

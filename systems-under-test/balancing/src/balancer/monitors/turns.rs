@@ -55,6 +55,10 @@ impl<N: Member> PartMonitor<N> for Turns {
         "round robin: between two turns of one server, every server that was available all the time has a turn"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::CandidatesChanged { .. } | Event::Sent { .. })
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match event {
             Event::CandidatesChanged { servers, .. } => self.rounds.entry(node).or_default().changed(servers),

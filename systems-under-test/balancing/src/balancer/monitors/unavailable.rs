@@ -85,6 +85,13 @@ impl<N: Member> PartMonitor<N> for Unavailable {
         }
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(
+            event,
+            Event::CandidatesChanged { .. } | Event::Draining(_) | Event::Sent { .. } | Event::Started
+        )
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         if matches!(event, Event::Sent { .. }) && !self.since.is_empty() {
             self.count(at, node, fleet);

@@ -26,6 +26,10 @@ impl<N: Member> PartMonitor<N> for Weights {
         "a balancer uses the new weight of a server within the detection bound"
     }
 
+    fn reads(&self, event: &Event) -> bool {
+        matches!(event, Event::Draining(_) | Event::Sent { .. } | Event::Started)
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         if matches!(event, Event::Started | Event::Draining(_))
             && let Some(server) = fleet.part(node).and_then(N::reporter)
