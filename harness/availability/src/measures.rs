@@ -47,7 +47,7 @@ impl Measures {
         let counted = || samples.iter().filter(|sample| sample.counts);
         let percentiles = Percentiles::of(counted().filter_map(Sample::latency).collect());
         let mut successes: Vec<Time> = samples.iter().filter_map(Sample::served).collect();
-        successes.sort_unstable();
+        crate::nearly_sorted::sort(&mut successes);
         let left_out = (samples.len() - counted().count()) as u64;
         Measures { measured, interruptions, losses, percentiles, successes, unsent, left_out }
     }

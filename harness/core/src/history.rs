@@ -116,6 +116,12 @@ impl<O, R> History<O, R> {
         History::default()
     }
 
+    /// An empty history with room for this many operations.
+    #[must_use]
+    pub fn with_capacity(operations: usize) -> Self {
+        History { operations: Vec::with_capacity(operations), ..History::default() }
+    }
+
     /// Records that `process` invokes `op`.
     pub fn invoke(&mut self, process: ProcessId, client: ClientId, op: O, at: Time) -> OperationId {
         let invoked = self.moment(at);

@@ -27,11 +27,11 @@ pub(crate) struct Ledger<S: System> {
 }
 
 impl<S: System> Ledger<S> {
-    pub(crate) fn new(seed: Seed, cluster: &Cluster) -> Ledger<S> {
+    pub(crate) fn new(seed: Seed, cluster: &Cluster, operations: usize) -> Ledger<S> {
         Ledger {
             digest: RollingDigest::new(seed, cluster.len()),
             stats: Stats::default(),
-            history: History::new(),
+            history: History::with_capacity(operations),
             server: None,
             processes: cluster.clients().count() as u64,
             downs: Vec::new(),

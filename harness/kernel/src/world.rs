@@ -110,7 +110,7 @@ impl<S: System> World<S> {
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
             node_events,
-            ledger: Ledger::new(plan.seed, cluster),
+            ledger: Ledger::new(plan.seed, cluster, plan.operations.len()),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
             causes: Causes::default(),
             observations: Vec::new(),

@@ -34,6 +34,10 @@ impl PartMonitor<Store> for Conflicts {
         "in active-active mode, a write replaces what its region has seen, and the greatest version wins"
     }
 
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         let (StoreEvent::Acknowledged(ack), Mode::ActiveActive) = (event, self.mode) else {
             return Verdict::Ok;

@@ -54,6 +54,10 @@ impl PartMonitor<Store> for Convergence {
         "when faults have ended, every region receives all records"
     }
 
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
+    }
+
     fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, _nodes: Nodes<'_>) -> Verdict {
         let StoreEvent::Stored { region, epoch, origin, last } = *event else { return Verdict::Ok };
         let source = (last.epoch, origin);

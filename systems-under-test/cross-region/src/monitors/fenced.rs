@@ -85,6 +85,10 @@ impl PartMonitor<Store> for Fenced {
         "an epoch has one primary region, and begins when enough regions accept nothing from earlier ones"
     }
 
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
+    }
+
     fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         match self.mistake(event, nodes) {
             Some((region, mistake)) => {

@@ -210,6 +210,10 @@ impl PartMonitor<Store> for Losses {
         "only a failover after a fault loses acknowledged writes: within the RPO, and none that a majority of regions had"
     }
 
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         match event {
             &StoreEvent::Promoted(appointment, ref fenced) => {

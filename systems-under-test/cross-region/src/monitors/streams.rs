@@ -25,6 +25,10 @@ impl PartMonitor<Store> for RegionsMatch {
         "regions with the same records have the same values"
     }
 
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
+    }
+
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         let StoreEvent::Stored { region, last, .. } = *event else { return Verdict::Ok };
         let Some(state) = state_of(node, nodes) else {
@@ -62,6 +66,10 @@ impl PartMonitor<Store> for ExecutedOnce {
 
     fn about(&self) -> &'static str {
         "a stream has each operation at most once, also if its client repeats it after a failover"
+    }
+
+    fn reads(&self, event: &StoreEvent) -> bool {
+        !matches!(event, StoreEvent::Raft(_))
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {

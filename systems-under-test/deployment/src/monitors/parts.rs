@@ -90,7 +90,10 @@ impl Monitor<Deployment> for Explained {
     }
 
     fn reads(&self, event: &Event) -> bool {
-        !matches!(event, Event::Balancing(_))
+        match event {
+            Event::Store(_) => self.store.reads(event),
+            other => !matches!(other, Event::Balancing(_) | Event::Probed(..)),
+        }
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<Deployment>) -> Verdict {
