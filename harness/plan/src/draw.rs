@@ -101,7 +101,9 @@ fn draw(
     let scenario = &*scenario.with_drawn_modes(seed, system.is_costly).0;
     let storm = &mut Storm::draw(scenario, seed, system.is_costly);
     let cluster = environment::cluster(&storm.members, seed);
-    storm.outlast((system.recovers_within)(cluster.nodes().len()));
+    let recovery = (system.recovers_within)(cluster.nodes().len());
+    storm.outlast(recovery);
+    storm.test_promise(scenario, seed, recovery);
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);

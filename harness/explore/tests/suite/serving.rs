@@ -19,14 +19,25 @@ struct Echo {
 }
 
 #[derive(Clone, Debug)]
-struct Server;
+struct Server {
+    is_booting: bool,
+}
 
 impl Node<Echo> for Server {
-    fn on_start(&mut self, _cx: &mut Context<'_, Echo>) {}
-    fn on_timer(&mut self, _timer: u8, _cx: &mut Context<'_, Echo>) {}
+    fn on_start(&mut self, cx: &mut Context<'_, Echo>) {
+        self.is_booting &= cx.disk().exists("booted");
+        cx.disk().open("booted").ok();
+        cx.disk().sync_directory();
+        cx.set_timer(0, SECOND * 4);
+    }
+    fn on_timer(&mut self, _timer: u8, _cx: &mut Context<'_, Echo>) {
+        self.is_booting = false;
+    }
     fn on_message(&mut self, from: Address, request: u64, cx: &mut Context<'_, Echo>) {
         cx.emit(request);
-        cx.send(from, request);
+        if !self.is_booting {
+            cx.send(from, request);
+        }
     }
 }
 
@@ -91,13 +102,13 @@ impl System for Echo {
     type Op = KvOp;
     type Ret = KvRet;
     fn node(&self, _id: NodeId, _cluster: &Cluster) -> Server {
-        Server
+        Server { is_booting: self.flaw == "hasty and slow" }
     }
     fn client(&self, id: ClientId, _cluster: &Cluster) -> Caller {
         Caller { flaw: self.flaw.clone(), id, requests: 0, is_open: false }
     }
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
-        (self.flaw != "no-promise").then_some(SECOND * 6)
+        (self.flaw != "no-promise").then_some(SECOND * if self.flaw.starts_with("hasty") { 2 } else { 6 })
     }
     fn frequent_kind(request: &u64) -> Option<u8> {
         Some((request % 2) as u8)
@@ -189,4 +200,14 @@ fn a_general_storm_keeps_nodes_away_for_long_enough() {
 fn monitors_get_their_frequent_events_also_after_others_have_stopped() {
     let report = run(&scenario("objections").clients(1), 1);
     assert_eq!(Vec::from_iter(report.verdicts.iter().map(Verdict::check)), ["a", "b", "c", "d"]);
+}
+
+#[test]
+fn a_promise_is_tested_although_the_settle_phase_is_longer() {
+    let failures = |flaw| {
+        let until_the_heal = scenario(flaw).fault(crash(3, 21));
+        (0..20).filter(|&seed| run(&until_the_heal, seed).verdict.check() == "recovers").count()
+    };
+    assert!(failures("hasty and slow") > 0);
+    assert_eq!(failures("hasty"), 0);
 }

@@ -143,6 +143,18 @@ impl Storm {
         }
     }
 
+    /// Only requests show whether a system has recovered, so a third of the seeds end the default settle phase at the promised time. The run keeps its length.
+    pub(crate) fn test_promise(&mut self, scenario: &Scenario, seed: Seed, recovery: Option<Duration>) {
+        let Phases { settle, finish, .. } = self.phases;
+        let has_faults = scenario.nemesis.is_some() || !scenario.faults.is_empty();
+        let is_free = settle == Phases::default().settle && !finish.is_zero() && !has_bounds(scenario);
+        if let Some(recovery) = recovery.filter(|&recovery| has_faults && is_free && recovery < settle)
+            && random::draws(seed, Purpose::Nemesis, "settle").below(3) == 0
+        {
+            (self.phases.settle, self.phases.finish) = (recovery, finish + (settle - recovery));
+        }
+    }
+
     /// Of three settings that the scenario leaves open, how many are drawn. Some bugs need two features to be off at once.
     pub(crate) fn drawn_thirds(&self, seed: Seed) -> u64 {
         match self.shape {

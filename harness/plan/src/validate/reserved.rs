@@ -73,7 +73,8 @@ impl Scenario {
         }
         if variety.shapes.as_ref().is_some_and(Vec::is_empty) {
             let problem = Problem::new("nemesis.shapes", "the list of shapes is empty");
-            problems.push(problem.expected("at least one of \"spread\", \"dense\" and \"long\""));
+            problems
+                .push(problem.expected("at least one of \"spread\", \"dense\", \"long\" and \"lasting\""));
         }
         if let Some(index) = variety.timers.iter().flatten().position(|timer| timer.is_zero()) {
             let problem = Problem::new(format!("nemesis.timers[{index}]"), "a timer takes some time");
