@@ -169,13 +169,26 @@ impl Tally {
         Checked::in_sweep(&self.figures)
     }
 
+    /// As [`Checked::missing`], and also a nemesis that the budget kept from all nodes.
+    #[must_use]
+    pub fn missing(&self, scenario: &Scenario) -> Option<String> {
+        let is_spared = |kind: &Kind| self.always_spared().any(|(spared, _)| spared == *kind);
+        let is_idle = scenario
+            .nemesis
+            .as_ref()
+            .and_then(|it| it.faults.as_ref())
+            .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
+        let reason = || "no fault happened, because the `budget` spared every node".to_owned();
+        self.checked().missing(scenario).or_else(|| (is_idle && self.faults == 0).then(reason))
+    }
+
     /// The outcome of the sweep, compared with what the scenario expects.
     #[must_use]
     pub fn outcome(&self, scenario: &Scenario) -> Outcome {
         match (&scenario.expect, &self.found) {
             (Expect::Ok, _) if self.violated > 0 => Outcome::Violated,
             (Expect::Ok, _) if self.unknown > 0 || self.skipped > 0 => Outcome::Unknown,
-            (Expect::Ok, _) if self.checked().missing(scenario).is_some() => Outcome::Unknown,
+            (Expect::Ok, _) if self.missing(scenario).is_some() => Outcome::Unknown,
             (Expect::Ok, _) => Outcome::Ok,
             (Expect::Violated | Expect::ViolatedBy(_), Some(_)) => Outcome::Found,
             (Expect::Violated | Expect::ViolatedBy(_), None) if self.skipped > 0 => Outcome::Unknown,

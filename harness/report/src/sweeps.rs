@@ -75,7 +75,7 @@ impl ScenarioResult<'_> {
             }
             (_, Outcome::NotFound) => format!("no violation in {runs} seeds, where one was expected"),
             (_, Outcome::Unknown) if self.tally.unknown == 0 && self.tally.skipped == 0 => {
-                self.tally.checked().missing(self.scenario).unwrap_or_default()
+                self.tally.missing(self.scenario).unwrap_or_default()
             }
             (_, Outcome::Unknown) if self.tally.unknown == 0 => {
                 format!("interrupted after {runs} seeds; {} were not run", self.tally.skipped)

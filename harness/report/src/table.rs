@@ -71,7 +71,7 @@ fn outcome(scenario: &Scenario, tally: &Tally) -> String {
         }
         Outcome::NotFound => "NOT FOUND".to_owned(),
         Outcome::Unknown if tally.unknown == 0 && tally.skipped == 0 => {
-            format!("UNKNOWN: {}", tally.checked().missing(scenario).unwrap_or_default())
+            format!("UNKNOWN: {}", tally.missing(scenario).unwrap_or_default())
         }
         Outcome::Unknown if tally.unknown == 0 => {
             format!("INTERRUPTED, {} seeds not run", tally.skipped)

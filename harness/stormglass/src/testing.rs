@@ -223,7 +223,7 @@ fn judge(
             Ok(None)
         }
         Outcome::Unknown if tally.first_unknown.is_none() => {
-            Err(format!("{}: {}", scenario.name, tally.checked().missing(scenario).unwrap_or_default()))
+            Err(format!("{}: {}", scenario.name, tally.missing(scenario).unwrap_or_default()))
         }
         Outcome::Violated => found(scenario, tally.first_violation(), range.end - range.start),
         Outcome::Unknown => found(scenario, tally.first_unknown.as_ref(), range.end - range.start),

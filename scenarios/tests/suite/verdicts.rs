@@ -217,3 +217,9 @@ fn a_quick_takeover_of_a_backup_hides_no_long_wait_of_a_client() {
     assert_eq!(result["figures"]["takeover time"]["beyond"], 0);
     assert_eq!(result["figures"]["RTO"]["beyond"], 1);
 }
+
+#[test]
+fn a_storm_whose_faults_are_all_spared_is_undecided() {
+    let page = output(r#"run raft/storm --seeds 3 --set nemesis.faults=["wipe"]"#, ExitStatus::Undecided);
+    assert_has(&page, &["UNKNOWN: no fault happened"]);
+}
