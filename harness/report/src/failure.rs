@@ -203,7 +203,11 @@ fn others(page: &mut String, report: &Report, shown: &Report) {
         page.push('\n');
     }
     for verdict in others {
-        line(page, "also", &verdict.to_string());
+        let text = match shown.verdicts.iter().find(|own| own.check() == verdict.check()) {
+            Some(own) => own.to_string(),
+            None => format!("{verdict} (before minimizing)"),
+        };
+        line(page, "also", &text);
     }
 }
 

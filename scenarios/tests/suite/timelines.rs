@@ -25,3 +25,18 @@ fn a_timeline_shows_what_led_to_the_violation() {
     });
     snapshots(|| insta::assert_snapshot!("timelines", pages.join("\n")));
 }
+
+#[test]
+fn a_verdict_on_a_logged_event_quotes_it() {
+    let (page, _) = stormglass(&[
+        "run",
+        "deployment/storm",
+        "--set",
+        "bug=dns/fails-closed",
+        "--seeds",
+        "10",
+        "--no-shrink",
+    ])
+    .unwrap();
+    assert!(page.contains("has logged: answers"), "{page}");
+}

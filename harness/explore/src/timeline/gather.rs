@@ -88,7 +88,8 @@ fn operations(violation: &Violation, run: &TracedRun<'_>, named: &BTreeSet<Opera
     let mut sources: BTreeSet<OperationId> =
         conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
     let all = run.outline.operations().len();
-    if conflicting.len() == 1 && sources.is_empty() && all <= FEW_OPERATIONS {
+    let lacks_one = conflicting.len() > 1 && all == conflicting.len() + 1;
+    if (conflicting.len() == 1 && sources.is_empty() || lacks_one) && all <= FEW_OPERATIONS {
         sources.extend((0..all).map(OperationId));
     }
     sources.extend(named);
@@ -171,7 +172,7 @@ impl<'g> ViolationContext<'g> {
             Kind::Fault if record.text.ends_with(" ends") && self.restarts_at(record.at) => return None,
             Kind::Fault => {
                 let text = fault::words(record, self.run.plan, self.run.injected_faults);
-                ("fault".to_owned(), text, self.is_relevant(record))
+                ("fault".to_owned(), text, self.is_relevant(record) || self.begins_one_of_few(record))
             }
             // The line of the fault is sufficient.
             Kind::Crash if record.text.starts_with("and loses 0 ") && self.was_affected_at(record) => {
@@ -241,6 +242,12 @@ impl<'g> ViolationContext<'g> {
     /// Whether this is the beginning of a fault that affected no node or client.
     fn has_no_target(&self, record: &Record) -> bool {
         self.run.injected_faults.iter().any(|injected| injected.id == record.id && injected.on.is_empty())
+    }
+
+    /// A minimized run needs each of its faults, however long ago it ended.
+    fn begins_one_of_few(&self, record: &Record) -> bool {
+        let faults = self.run.injected_faults;
+        faults.len() <= FAULTS && faults.iter().any(|injected| injected.id == record.id)
     }
 
     /// Whether the beginning or end of a fault, a crash or a restart belongs to a relevant fault.

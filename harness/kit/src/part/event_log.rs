@@ -96,8 +96,19 @@ where
             return Verdict::Ok;
         };
         let group = members(|node| Some((self.find)(node)?.0), world);
-        let mut verdicts = events.map(|event| self.monitor.on_event(at, node, event, &group));
-        verdicts.find(|verdict| !verdict.is_ok()).unwrap_or(Verdict::Ok)
+        for event in events {
+            match self.monitor.on_event(at, node, event, &group) {
+                Verdict::Ok => {}
+                Verdict::Violated(mut violation) => {
+                    violation
+                        .evidence
+                        .push(format!("since its previous event, {node} has logged: {event:?}"));
+                    return Verdict::Violated(violation);
+                }
+                unknown @ Verdict::Unknown(_) => return unknown,
+            }
+        }
+        Verdict::Ok
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
