@@ -180,7 +180,8 @@ fn encode<const N: usize>(bytes: &mut Vec<u8>, previous_check: u32, synced: u32,
 #[inline]
 fn check(previous_check: u32, synced: u32, words: &[u64]) -> u32 {
     let header = u64::from(previous_check) << 32 | u64::from(synced);
-    words.iter().fold(header, |check, &word| mix(check, word)) as u32
+    // Never zero, because a hole in the file would then be a valid record.
+    (words.iter().fold(header, |check, &word| mix(check, word)) as u32).max(1)
 }
 
 /// Reads the valid records of a journal file from its beginning. Can continue after the file has grown.
@@ -245,6 +246,14 @@ mod tests {
     use super::*;
 
     const RECORD: usize = Replay::<7>::RECORD;
+
+    #[test]
+    fn a_hole_is_no_record() {
+        let hole = [0; 3 * RECORD];
+        assert_eq!(Replay::<7>::default().next(&hole), None);
+        assert_eq!(latest_first::<7>(&hole).next(), None);
+        assert_eq!(Replay::<7>::default().next(&file(&[0])), Some([0; 7]));
+    }
 
     fn file(synced: &[u32]) -> Vec<u8> {
         let (mut bytes, mut check) = (Vec::new(), 0);
