@@ -91,6 +91,9 @@ impl Restorable {
             return Some(format!("the manifest lists {}, which {problem}", piece.key));
         }
         let bases = latest.bases().count();
+        if bases > self.bases_kept {
+            return Some(format!("{bases} bases are kept instead of {}", self.bases_kept));
+        }
         let expired = bases < self.bases_kept && manifest::<Manifest>(store, 1)?.bases().count() > bases;
         expired.then(|| format!("only {bases} bases are left, and {} must be kept", self.bases_kept))
     }

@@ -9,7 +9,7 @@ use stormglass_kit::monitors::{intact_since, violation};
 use crate::service::Dns;
 use crate::service::message::Event;
 use crate::service::settings::Settings;
-use crate::{Endpoints, Records, Zone};
+use crate::{Endpoint, Endpoints, Records, Zone};
 
 /// Compares answers with the active plan, and samples the health checks of all name servers.
 #[derive(Clone, Debug)]
@@ -66,6 +66,11 @@ impl Monitor<Dns> for EndpointsReturn {
             && let Some((_, plan)) = zone.active(reply.query.name)
         {
             self.judged += 1;
+            if let Some(endpoint) = overlooked(at, node, *healthy, world) {
+                let summary =
+                    format!("{endpoint:?} passes the health checks of {node}, but does not count as healthy");
+                return violation(self.name(), at, node, summary);
+            }
             if let Some(missing) = left_out(plan, *healthy, reply.answer.records()) {
                 return violation(
                     self.name(),
@@ -92,4 +97,11 @@ fn left_out(plan: Records, healthy: Endpoints, answer: Records) -> Option<Record
     plan.only(&|endpoint, record| {
         healthy.contains(endpoint) && !record.is_backup() && !named.contains(endpoint)
     })
+}
+
+/// A name server that finds nothing healthy names all endpoints, which hides that its checks are of no use.
+fn overlooked(at: Time, node: NodeId, healthy: Endpoints, world: &dyn View<Dns>) -> Option<Endpoint> {
+    let (now, server) = (world.clock(node)?.elapsed(at), world.node(node)?.authority.as_ref()?);
+    let passing = (0..).zip(&server.healthy_until).filter(|&(_, &until)| now < until);
+    passing.map(|(place, _)| Endpoint(place)).find(|&endpoint| !healthy.contains(endpoint))
 }
