@@ -94,7 +94,7 @@ async fn server(cx: AsyncContext<Shop>, settings: Shop) {
 }
 
 async fn client(cx: AsyncContext<Shop>, server: NodeId) {
-    // A client can crash too. After its restart, it must not use the same ids again.
+    // After a crash, a client must use new ids. They can be smaller, because a clock can jump back.
     for request in cx.wall_clock().as_nanos().. {
         let op = cx.next_operation().await;
         cx.send(server, Message::Request { id: request, op });

@@ -86,7 +86,7 @@ async fn server(cx: AsyncContext<Shop>, backup: NodeId, bug: Option<ShopBug>) {
 
 /// A client sends one request at a time.
 async fn client(cx: AsyncContext<Shop>, primary: NodeId, backup: NodeId) {
-    // A client can crash too. After its restart, it must not use the same ids again.
+    // After a crash, a client must use new ids. They can be smaller, because a clock can jump back.
     for request in cx.wall_clock().as_nanos().. {
         let op = cx.next_operation().await;
         let server = if matches!(op, KvOp::Read { .. }) { backup } else { primary };

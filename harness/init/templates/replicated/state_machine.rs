@@ -101,7 +101,7 @@ struct Customer {
 
 impl Client<Shop> for Customer {
     fn on_start(&mut self, cx: &mut Context<'_, Shop>) {
-        // A client can crash too. After its restart, it must not use the same ids again.
+        // After a crash, a client must use new ids. They can be smaller, because a clock can jump back.
         self.request = cx.wall_clock().as_nanos();
     }
 
