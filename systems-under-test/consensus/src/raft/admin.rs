@@ -114,7 +114,7 @@ impl<M: StateMachine> Replica<M> {
 
     /// Whether the session would skip this operation when it is applied. That is too late for an operation that takes effect when it is
     /// appended.
-    fn is_repeated(&self, of: ClientId, number: Sequence) -> bool {
+    pub(super) fn is_repeated(&self, of: ClientId, number: Sequence) -> bool {
         if self.has(RaftBug::RetriedChangeAppended) {
             return false;
         }

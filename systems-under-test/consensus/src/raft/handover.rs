@@ -66,7 +66,7 @@ impl<M: StateMachine> Replica<M> {
         }
     }
 
-    /// A leader whose removal is committed tells the others so, hands over to the voter with the longest log, and steps down.
+    /// The leader tells the others what is committed, such as its removal, hands over to the voter with the longest log, and steps down.
     pub(super) fn resign<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         self.broadcast(cx);
         if let RoleState::Leader(leader) = &self.role

@@ -80,6 +80,15 @@ impl<M: StateMachine> Raft<M> {
         }
     }
 
+    /// If this server leads, it hands over to the voter with the longest log.
+    pub fn resign<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
+        if let Boot::Running(replica) = &mut self.replica
+            && replica.is_leader()
+        {
+            replica.resign(cx);
+        }
+    }
+
     /// The leader, as far as this server knows.
     #[must_use]
     pub fn leader(&self) -> Option<NodeId> {

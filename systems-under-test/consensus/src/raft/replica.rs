@@ -178,11 +178,7 @@ impl<M: StateMachine> Replica<M> {
                 self.on_request_vote(peer, ballot, term, last, cx);
             }
             Message::Vote { ballot, term, granted } => self.on_vote(peer, ballot, term, granted, cx),
-            Message::TimeoutNow { term } => {
-                if M::ADMINISTERED {
-                    self.on_timeout_now(term, cx);
-                }
-            }
+            Message::TimeoutNow { term } => self.on_timeout_now(term, cx),
             Message::NotMember { term } => {
                 if M::ADMINISTERED {
                     self.on_not_member(peer, term, cx);

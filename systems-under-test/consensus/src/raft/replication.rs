@@ -147,8 +147,15 @@ impl<M: StateMachine> Replica<M> {
                 cx.send(client, S::message(Message::Reply { sequence, ret }));
             }
             OperationStatus::Superseded => {}
+            // Retries would lengthen the queue that causes them.
+            OperationStatus::New if self.has_backlog() && self.is_repeated(client, sequence) => {}
             OperationStatus::New => self.submit(Command::Client { client, sequence, op }, op, cx),
         }
+    }
+
+    /// Whether more entries are uncommitted than can be in flight.
+    fn has_backlog(&self) -> bool {
+        self.log.last_index() > self.commit_index.plus(self.setup.settings.max_entries_in_flight.into())
     }
 
     /// Sends heartbeats. They prevent elections, and carry the commit index.
