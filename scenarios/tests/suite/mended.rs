@@ -46,3 +46,33 @@ fn the_retries_of_one_upload_cause_no_takeover() {
 fn a_client_finds_the_new_primary_region_within_the_rto() {
     passes(include_str!("../mended/dead-nodes.plan"));
 }
+
+#[test]
+fn a_leader_whose_messages_hold_up_a_failover_resigns() {
+    passes(include_str!("../mended/slow-leader.plan"));
+}
+
+#[test]
+fn a_hole_in_a_new_journal_stops_no_server() {
+    passes(include_str!("../mended/journal-hole.plan"));
+}
+
+#[test]
+fn retries_do_not_sustain_the_backlog_of_a_leader() {
+    passes(include_str!("../mended/retry-backlog.plan"));
+}
+
+#[test]
+fn a_primary_leader_without_contact_resigns() {
+    passes(include_str!("../mended/severed-leader.plan"));
+}
+
+#[test]
+fn a_takeover_that_makes_progress_is_not_overtaken() {
+    passes(include_str!("../mended/long-fetch.plan"));
+}
+
+#[test]
+fn late_reports_do_not_prevent_a_failback() {
+    passes(include_str!("../mended/late-status.plan"));
+}

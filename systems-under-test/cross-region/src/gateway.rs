@@ -3,6 +3,7 @@
 //! It acts only on committed state, and changes this state only through the log. So it keeps nothing on disk, and a deposed leader can
 //! only repeat what was true before.
 
+mod contact;
 mod link;
 mod shipping;
 mod takeover;
@@ -15,6 +16,7 @@ use crate::{
     Appointment, CrossRegionBug, Epoch, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
     StoreEvent, StoreMessage, StoreSetup, conditions,
 };
+use contact::Contact;
 use link::Link;
 use serving::Service;
 use takeover::Progress;
@@ -65,6 +67,7 @@ pub(crate) struct Gateway {
     seen: Vec<Option<RecordId>>,
     takeover: Progress,
     service: Service,
+    contact: Contact,
 }
 
 impl Gateway {
@@ -83,6 +86,13 @@ impl Gateway {
         } else if step.state.is_appointed() {
             self.takeover.advance(&self.links, step);
         }
+    }
+
+    /// Whether another node of the region should try to reach the other regions.
+    pub(crate) fn should_resign(&self, step: &Step<'_>) -> bool {
+        !self.is_serving()
+            && step.regions.nodes(step.state.region).len() > 1
+            && self.contact.is_lost(&self.links, step)
     }
 
     pub(crate) const fn is_serving(&self) -> bool {
@@ -132,6 +142,7 @@ impl Gateway {
         self.epoch = step.state.appointment.epoch;
         self.seen = vec![None; step.state.streams.len()];
         self.takeover = Progress::new(step.now());
+        self.contact = Contact::new(step.elapsed);
         std::mem::take(&mut self.service).refuse_all(step);
         if step.setup.settings.mode != Mode::ActiveActive {
             step.events.push(StoreEvent::Entered(step.state.region, step.state.appointment));
@@ -154,6 +165,9 @@ impl Gateway {
         let link = &mut self.links[region];
         link.leader = Some((from, step.elapsed));
         let (current, old) = (appointment.epoch == self.epoch, appointment.epoch < self.epoch);
+        if current {
+            self.contact.hear(&message, step);
+        }
         match message {
             StoreMessage::Ship(shipment)
                 if current && step.state.is_appointed() && !step.state.is_active() =>

@@ -201,6 +201,7 @@ impl Store {
             commands: Vec::new(),
             reached: Vec::new(),
         };
+        let resigns = matches!(input, Input::Heartbeat) && gateway.should_resign(&step);
         gateway.step(input, &mut step);
         let Step { events, messages, commands, reached, .. } = step;
         for condition in reached {
@@ -213,6 +214,9 @@ impl Store {
             cx.send(to, <S as Embeds<Store>>::message(message));
         }
         self.raft.propose_all(&commands, cx);
+        if resigns {
+            self.raft.resign(cx);
+        }
     }
 }
 

@@ -20,10 +20,20 @@ pub(super) struct Controller {
     disturbed: Time,
     /// Since when no majority of the regions has reported.
     alone: Option<Time>,
+    /// The position of the primary at the previous decision.
+    position: Option<u64>,
 }
 
 impl Controller {
     pub(super) fn hear(&mut self, status: Status, now: Time) {
+        // A late status of an earlier epoch says nothing about the present.
+        if self
+            .reports
+            .get(&status.region)
+            .is_some_and(|(known, _)| known.appointment.epoch > status.appointment.epoch)
+        {
+            return;
+        }
         self.reports.insert(status.region, (status, now));
         if status.serving && status.appointment.epoch == self.epoch {
             self.trusted = now;
@@ -53,6 +63,14 @@ impl Controller {
         self.alone = (!has_majority).then(|| self.alone.unwrap_or(now));
         // A region that is cut off must not fence a healthy primary when it returns.
         if !has_majority && !settings.store.force_failover {
+            self.trusted = now;
+        }
+        // A new primary that fetches the records of this region is making progress.
+        let position = self.reports.get(&primary).map(|(status, _)| status.position);
+        if let (Some(before), Some(after)) = (std::mem::replace(&mut self.position, position), position)
+            && before < after
+            && after < own.position
+        {
             self.trusted = now;
         }
         let is_close = |status: &Status| status.position <= own.position + u64::from(settings.store.batch);

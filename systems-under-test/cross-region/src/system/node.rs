@@ -4,7 +4,7 @@ use stormglass_core::prelude::*;
 
 use super::controller::Controller;
 use super::{CrossRegion, Settings, Timer};
-use crate::{Mode, RegionState, Store, StoreMessage};
+use crate::{Mode, RegionState, Status, Store, StoreMessage};
 
 /// A node of the system.
 #[derive(Clone, Debug)]
@@ -22,11 +22,30 @@ impl RegionNode {
         RegionNode { settings, store, controller: None }
     }
 
+    /// The followers of a standby region watch the primary too, so that a change of their leader does not delay a failover.
+    fn watch(&mut self, now: Time) {
+        let Some(state) =
+            self.store.state().filter(|state| !state.is_appointed() && !self.settings.store.force_failover)
+        else {
+            self.controller = None;
+            return;
+        };
+        let status = Status {
+            region: state.region,
+            appointment: state.appointment,
+            serving: false,
+            position: state.position(),
+            lag: Duration::ZERO,
+        };
+        let controller = self.controller.get_or_insert_default();
+        controller.hear(status, now);
+        controller.decide(status, &self.settings, &self.store.regions, now);
+    }
+
     fn report_and_decide(&mut self, next: Duration, cx: &mut Context<'_, CrossRegion>) {
         cx.set_timer(Timer::Report, next);
         let (Some(status), Some(me)) = (self.store.status(), self.store.leader()) else {
-            self.controller = None;
-            return;
+            return self.watch(cx.elapsed());
         };
         let (regions, now) = (&self.store.regions, cx.elapsed());
         let controller = self.controller.get_or_insert_default();
@@ -60,7 +79,9 @@ impl Node<CrossRegion> for RegionNode {
             (&StoreMessage::Status(status), _) => {
                 if let Some(controller) = &mut self.controller {
                     controller.hear(status, cx.elapsed());
-                    self.store.on_message(from, StoreMessage::Appoint(status.appointment), cx);
+                    if self.store.status().is_some() {
+                        self.store.on_message(from, StoreMessage::Appoint(status.appointment), cx);
+                    }
                 }
             }
             _ => self.store.on_message(from, message, cx),
