@@ -76,3 +76,18 @@ fn a_takeover_that_makes_progress_is_not_overtaken() {
 fn late_reports_do_not_prevent_a_failback() {
     passes(include_str!("../mended/late-status.plan"));
 }
+
+#[test]
+fn a_spare_catches_up_with_a_rewound_tail() {
+    passes(include_str!("../mended/rewound-tail.plan"));
+}
+
+#[test]
+fn a_new_client_restarts_an_abandoned_ballot() {
+    passes(include_str!("../mended/abandoned-ballots.plan"));
+}
+
+#[test]
+fn a_region_that_catches_up_does_not_take_over() {
+    passes(include_str!("../mended/long-catch-up.plan"));
+}

@@ -20,7 +20,7 @@ pub(super) struct Controller {
     disturbed: Time,
     /// Since when no majority of the regions has reported.
     alone: Option<Time>,
-    /// The position of the primary at the previous decision.
+    /// The position of the primary or of this region at the previous decision, whichever was behind.
     position: Option<u64>,
 }
 
@@ -65,11 +65,11 @@ impl Controller {
         if !has_majority && !settings.store.force_failover {
             self.trusted = now;
         }
-        // A new primary that fetches the records of this region is making progress.
-        let position = self.reports.get(&primary).map(|(status, _)| status.position);
+        // A takeover makes progress while the new primary catches up with this region, or this region with it.
+        let differing = self.reports.get(&primary).filter(|(status, _)| status.position != own.position);
+        let position = differing.map(|(status, _)| status.position.min(own.position));
         if let (Some(before), Some(after)) = (std::mem::replace(&mut self.position, position), position)
             && before < after
-            && after < own.position
         {
             self.trusted = now;
         }

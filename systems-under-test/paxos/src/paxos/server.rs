@@ -69,7 +69,14 @@ impl Server {
     fn on_propose(&mut self, client: ClientId, propose: Propose, cx: &mut Context<'_, Paxos>) {
         let Propose { decree, value } = propose;
         let clients = match self.proposers.get_mut(&decree) {
-            Some(proposer) if !proposer.clients.contains(&client) => return proposer.clients.push(client),
+            Some(proposer) if !proposer.clients.contains(&client) => {
+                proposer.clients.push(client);
+                // The clients of an older ballot have gone elsewhere, so nobody else would start it again.
+                if cx.elapsed().since(proposer.since) <= self.paxos.settings().retry_max {
+                    return;
+                }
+                mem::take(&mut proposer.clients)
+            }
             Some(proposer) => {
                 cx.sometimes(conditions::PROPOSER_STARTS_AGAIN, true);
                 mem::take(&mut proposer.clients)

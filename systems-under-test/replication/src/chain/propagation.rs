@@ -28,6 +28,9 @@ impl<M: StateMachine> Replica<M> {
         };
         let committed = self.store.committed.applied;
         for stream in self.place.streams.iter_mut().filter(|stream| due(stream, last)) {
+            // The own log may have been rewound since the stream began.
+            let own = self.store.log().last_index();
+            (stream.next, stream.matched) = (stream.next.min(own.next()), stream.matched.min(own));
             let transfer =
                 self.store.transfer(stream.next, last, self.setup.settings.max_entries_per_message);
             let end = transfer.last().lsn;
