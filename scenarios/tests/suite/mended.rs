@@ -25,6 +25,7 @@ fn a_site_that_returns_many_elections_behind_blocks_no_transaction() {
 #[test]
 fn a_primary_that_hears_no_region_is_replaced_within_the_rto() {
     passes(include_str!("../mended/deaf-primary.plan"));
+    passes(include_str!("../mended/deaf-then-isolated.plan"));
 }
 
 #[test]

@@ -18,8 +18,8 @@ pub(super) struct Controller {
     trusted: Time,
     /// The last time when the primary or a majority was missing.
     disturbed: Time,
-    /// Since when no majority of the regions has reported.
-    alone: Option<Time>,
+    /// Whether no majority of the regions has reported recently.
+    is_deaf: bool,
     /// The position of the primary or of this region at the previous decision, whichever was behind.
     position: Option<u64>,
 }
@@ -41,9 +41,11 @@ impl Controller {
     }
 
     /// The status for the other regions. A primary that does not hear them would otherwise keep their trust until its RPO stops it.
-    pub(super) fn announce(&self, own: Status, settings: &Settings, now: Time) -> Status {
-        let is_deaf = self.alone.is_some_and(|since| now.since(since) > settings.detection / 2);
-        Status { serving: own.serving && (!is_deaf || own.appointment.takeover == Takeover::Forced), ..own }
+    pub(super) fn announce(&self, own: Status) -> Status {
+        Status {
+            serving: own.serving && (!self.is_deaf || own.appointment.takeover == Takeover::Forced),
+            ..own
+        }
     }
 
     pub(super) fn decide(
@@ -60,7 +62,7 @@ impl Controller {
         let is_recent = |time: Time| now.since(time) <= settings.report_interval() * 2;
         self.reports.retain(|_, &mut (_, heard)| is_recent(heard));
         let has_majority = self.reports.len() >= regions.majority();
-        self.alone = (!has_majority).then(|| self.alone.unwrap_or(now));
+        self.is_deaf = !has_majority;
         // A region that is cut off must not fence a healthy primary when it returns.
         if !has_majority && !settings.store.force_failover {
             self.trusted = now;

@@ -49,7 +49,7 @@ impl RegionNode {
         };
         let (regions, now) = (&self.store.regions, cx.elapsed());
         let controller = self.controller.get_or_insert_default();
-        let announced = controller.announce(status, &self.settings, now);
+        let announced = controller.announce(status);
         for region in regions.others(status.region) {
             regions.nodes(region).iter().for_each(|&node| cx.send(node, StoreMessage::Status(announced)));
         }
