@@ -71,7 +71,7 @@ impl Server {
         let clients = match self.proposers.get_mut(&decree) {
             Some(proposer) if !proposer.clients.contains(&client) => {
                 proposer.clients.push(client);
-                // The clients of an older ballot have gone elsewhere, so nobody else would start it again.
+                // The clients of an older ballot have gone elsewhere, so they will not start it again.
                 if cx.elapsed().since(proposer.since) <= self.paxos.settings().retry_max {
                     return;
                 }
