@@ -24,6 +24,8 @@ pub struct Store {
     term: Option<u64>,
     /// A leader has it from when its state is current.
     gateway: Option<Gateway>,
+    /// Whether the leader of an active primary also resigns without contact. Its successor measures the lag from zero, which hides it from alerts.
+    pub(crate) resigns_while_active: bool,
     /// The number of applied commands that the gateway has seen.
     applied: u64,
 }
@@ -55,7 +57,15 @@ impl Store {
             regions.nodes(region),
         );
         let raft = raft.starting_from(RegionState::new(&setup, region, regions.count()));
-        Store { setup, regions: regions.clone(), raft, term: None, gateway: None, applied: 0 }
+        Store {
+            setup,
+            regions: regions.clone(),
+            raft,
+            term: None,
+            gateway: None,
+            resigns_while_active: false,
+            applied: 0,
+        }
     }
 
     /// What this node has applied; `None` before it has read its disk.
@@ -201,7 +211,9 @@ impl Store {
             commands: Vec::new(),
             reached: Vec::new(),
         };
-        let resigns = matches!(input, Input::Heartbeat) && gateway.should_resign(&step);
+        let resigns = matches!(input, Input::Heartbeat)
+            && (self.resigns_while_active || !state.is_active())
+            && gateway.should_resign(&step);
         gateway.step(input, &mut step);
         let Step { events, messages, commands, reached, .. } = step;
         for condition in reached {

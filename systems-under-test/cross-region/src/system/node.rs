@@ -18,7 +18,8 @@ impl RegionNode {
     /// The role of the leader in a region that is not primary.
     pub(super) const STANDBY: Role = Role("standby-leader");
 
-    pub(super) const fn new(settings: Settings, store: Store) -> RegionNode {
+    pub(super) const fn new(settings: Settings, mut store: Store) -> RegionNode {
+        store.resigns_while_active = true;
         RegionNode { settings, store, controller: None }
     }
 
