@@ -92,3 +92,9 @@ fn a_new_client_restarts_an_abandoned_ballot() {
 fn a_region_that_catches_up_does_not_take_over() {
     passes(include_str!("../mended/long-catch-up.plan"));
 }
+
+#[test]
+fn some_administrative_operation_meets_no_fault() {
+    let (text, status) = stormglass(&["replay", "multi-paxos-admin/storm", "--seed", "940004875"]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
+}

@@ -3,9 +3,9 @@
 use std::marker::PhantomData;
 use std::mem;
 
-use stormglass_core::random::Draws;
+use stormglass_core::random::{Draws, Purpose};
 
-use super::{OperationSlot, Operations, Schedule, Workload, sort_by_time};
+use super::{OperationSlot, Operations, Schedule, Timeline, Workload, sort_by_time};
 use crate::problem::Problem;
 use crate::scenario::Scenario;
 
@@ -45,9 +45,17 @@ impl<O: Operations> Schedule<'_, O> {
     }
 
     /// Adds operations between the existing ones, like [`Schedule::traffic`]. Surges and hot keys do not affect them.
-    pub fn background(&mut self, rate: u32, op: impl FnMut(OperationSlot, &mut Draws) -> O) {
+    /// If there are any, one is in the last phase, so that faults cannot make all of them fail.
+    pub fn background(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws) -> O) {
         let load_faults = mem::take(&mut self.load_faults);
-        self.traffic(rate, op);
+        let before = self.operations.len();
+        self.traffic(rate, &mut op);
+        let Timeline { settle, end, .. } = *self.timeline;
+        if let Some(last) = self.operations[before..].last().filter(|last| last.at < settle && settle < end) {
+            let slot = OperationSlot { id: self.next_id, client: last.client, hot: false };
+            let op = op(slot, &mut Draws::new(self.root.child(slot.id), Purpose::Workload));
+            self.push(settle, slot.client, op);
+        }
         self.load_faults = load_faults;
         sort_by_time(&mut self.operations);
     }
