@@ -1,24 +1,39 @@
-"""Runs a virtual day and ten days of a deployment with the given command, and prints their CPU time and peak memory."""
+"""Runs a virtual day and ten days of a deployment with the given command, and prints their CPU time and peak memory.
+
+The day is repeated while the ten days run, on the same core, so that both see the same speed of the machine.
+"""
 
 import os
 import subprocess
 import sys
 from pathlib import Path
+from statistics import mean
 
 SCENARIO = Path(__file__).parents[2] / "snapshots/inputs/day.toml"
 
 
-def measure(program: str, days: int) -> float:
+def start(program: str, days: int) -> subprocess.Popen[bytes]:
     command = [program, "replay", str(SCENARIO), "--seed", "0", "--set", f"phases.chaos={24 * days}h"]
-    child = subprocess.Popen(command, stdout=subprocess.DEVNULL)
+    return subprocess.Popen(command, stdout=subprocess.DEVNULL)
+
+
+def cost(child: subprocess.Popen[bytes]) -> tuple[float, float]:
+    """Waits for a run, and returns its CPU seconds and megabytes."""
     _, status, usage = os.wait4(child.pid, 0)
     if status != 0:
-        sys.exit(f"this run has failed: {' '.join(command)}")
-    seconds = usage.ru_utime + usage.ru_stime
-    print(f"{days:2} d: {seconds:.1f} CPU s, {usage.ru_maxrss * 1024 / 1e6:.0f} MB", flush=True)
-    return seconds
+        sys.exit(f"this run has failed: {child.args!r}")
+    return usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024 / 1e6
+
+
+def main(program: str) -> None:
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+    with start(program, 10) as long_run:
+        seconds, megabytes = zip(*(cost(start(program, 1)) for _ in range(10)), strict=True)
+        long_seconds, long_megabytes = cost(long_run)
+    print(f" 1 d: {mean(seconds):.1f} CPU s, {max(megabytes):.0f} MB")
+    print(f"10 d: {long_seconds:.1f} CPU s, {long_megabytes:.0f} MB")
+    print(f"ten days take {long_seconds / mean(seconds):.1f} times the CPU time of one")
 
 
 if __name__ == "__main__":
-    one, ten = (measure(sys.argv[1], days) for days in (1, 10))
-    print(f"ten days take {ten / one:.1f} times the CPU time of one")
+    main(sys.argv[1])
