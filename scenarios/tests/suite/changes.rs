@@ -5,6 +5,7 @@ use stormglass::explore::{Case, Report};
 use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
+use stormglass::subject::system_under_test::is_linearizable;
 use stormglass_scenarios::registry;
 
 use crate::support::stormglass;
@@ -145,18 +146,56 @@ fn clients_are_served_while_a_restore_waits_for_its_object_store() {
     );
 }
 
-/// After the longer wipe, another region takes over with all data.
+/// The replicas of the store in each region, and in both.
+const EAST: &str = "'n2', 'n3', 'n4'";
+const WEST: &str = "'n11', 'n12', 'n13'";
+const BOTH: &str = "'n2', 'n3', 'n4', 'n11', 'n12', 'n13'";
+const ALONE: &str = "params.serve-alone = true\n";
+const ACTIVE: &str = "params.replication = 'active-active'\n";
+
+fn wipe(nodes: &str, lasts: &str) -> String {
+    format!(
+        "budget = 'unlimited'\n[[fault]]\nat = '18s'\nlasts = '{lasts}'\ninject.wipe.target = [{nodes}]\n"
+    )
+}
+
 #[test]
 fn a_wipe_and_its_restore_are_one_loss() {
-    for lasts in ["100ms", "1200ms"] {
-        let wipe = format!(
-            "budget = 'unlimited'\nparams.serve-alone = true\nfault = [{{ at = '18s', lasts = '{lasts}', inject.wipe.target = ['n2', 'n3', 'n4'] }}]\n"
-        );
-        let drill = Drill::run(
-            &(wipe + "params.backups-kept = 9\n" + &command("30s", "leader", "restore all 7s")),
-            0,
-        );
+    for (mode, nodes, lasts, seed) in [
+        (ALONE, EAST, "100ms", 0),
+        (ALONE, EAST, "1s", 0),
+        (ALONE, EAST, "1200ms", 0),
+        (ALONE, BOTH, "900ms", 3),
+        (ACTIVE, EAST, "1s", 0),
+        (ACTIVE, BOTH, "1s", 0),
+    ] {
+        // Each active region has a leader, and a second restore would also undo the writes after the first one.
+        let restore = command("30s", if mode == ACTIVE { "n2" } else { "leader" }, "restore all 7s");
+        let drill =
+            Drill::run(&format!("{mode}params.backups-kept = 9\n{}{restore}", wipe(nodes, lasts)), seed);
         drill.assert_lost(8, 7.0, drill.times_of("Backup(restore from").last().unwrap());
+    }
+}
+
+#[test]
+fn a_wipe_loses_all_writes_that_no_region_brings_back() {
+    for (mode, nodes) in [(ALONE, BOTH), (ACTIVE, EAST)] {
+        Drill::run(&(mode.to_owned() + &wipe(nodes, "100ms")), 0).assert_lost(8, 0.0, 18.0);
+    }
+}
+
+/// Synchronous writes succeed only if both regions have them. The verdict excuses a wipe, so the history is judged here.
+#[test]
+fn a_wiped_region_gets_all_data_from_another_one_and_serves_it() {
+    for (seed, (nodes, region)) in (0..).zip([(EAST, 0), (WEST, 1)]) {
+        let switch = command("30s", "controller", ["fail-over us-east-1", "fail-over us-west-2"][region]);
+        let drill = Drill::run(
+            &format!("params.replication = 'synchronous'\n{}{switch}", wipe(nodes, "100ms")),
+            seed,
+        );
+        assert!(drill.times_of(&format!("region {region} serves")).any(|at| at > 19.0));
+        assert!(drill.successes().any(|(.., began, _)| (25.0..29.0).contains(&began)));
+        assert!(drill.figure("lost writes") < 1.0 && is_linearizable(&drill.history).is_ok());
     }
 }
 

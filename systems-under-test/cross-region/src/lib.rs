@@ -32,6 +32,7 @@ mod settings;
 mod stream;
 mod command;
 mod state;
+mod transfer;
 mod message;
 mod event;
 mod gateway;

@@ -9,6 +9,7 @@ use stormglass_core::op::kv::KvRet;
 use stormglass_core::time::Duration;
 use stormglass_kit::Sequence;
 
+use crate::transfer::Base;
 use crate::{Appointment, Lineage, Record, RecordId, Region, RegionCommand, Request};
 
 /// A message to or from a node of the store. Answers go to the sender.
@@ -74,6 +75,8 @@ pub struct Shipment {
     /// The record before the first one.
     pub(crate) after: RecordId,
     pub(crate) records: Vec<Record>,
+    /// What the records up to `after` have done, if they are trimmed and the receiver may lack them.
+    pub(crate) base: Option<Base>,
 }
 
 impl fmt::Debug for Shipment {

@@ -10,6 +10,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::{Sequence, StateMachine};
 
 use crate::stream::Stream;
+use crate::transfer::{Base, LOADER, Pieces};
 use crate::{
     Appointment, CrossRegionBug, Epoch, Mode, Record, RecordId, Region, RegionCommand, Request, StoreSetup,
 };
@@ -41,6 +42,7 @@ pub struct RegionState {
     header: Option<RegionCommand>,
     /// The stream to which copies belong, and the record before the next copy. `None` if copies are rejected.
     intake: Option<(usize, RecordId)>,
+    pieces: Pieces,
 }
 
 /// What the records of the streams have done.
@@ -150,6 +152,13 @@ impl RegionState {
             Some(RegionCommand::Request { client, sequence, version }) => {
                 self.on_request(request(client, sequence), version);
             }
+            Some(RegionCommand::Copy { client: LOADER, sequence, .. }) => {
+                if let KvOp::Cas { key, expect, value } = op
+                    && let Some(base) = self.pieces.add([key, expect, value], sequence)
+                {
+                    self.load(base);
+                }
+            }
             Some(RegionCommand::Copy { client, sequence, version }) => {
                 self.on_copy(Record::Operation(request(client, sequence), version));
             }
@@ -207,6 +216,14 @@ impl RegionState {
         let current = epoch == self.appointment.epoch || self.has(CrossRegionBug::OldEpochAccepted);
         let accepted = current && !self.is_active() && self.streams[0].lineage.contains(after);
         self.intake = accepted.then_some((0, after));
+        self.pieces = Pieces::default();
+    }
+
+    /// Replaces the stream, unless it has the records of the base.
+    fn load(&mut self, Base { stream, data }: Base) {
+        if self.intake.is_some() && !self.streams[0].lineage.contains(stream.lineage.last()) {
+            (self.streams[0], self.base, self.data) = (stream, data.clone(), data);
+        }
     }
 
     fn on_copy(&mut self, record: Record) {

@@ -73,7 +73,7 @@ impl Store {
         }
     }
 
-    /// If Raft takes snapshots, streams then drop the records that all regions have. A region that loses its disks can no longer catch up.
+    /// If Raft takes snapshots, streams then drop the records that all regions have.
     #[must_use]
     pub fn trimming(self) -> Store {
         Store { trims: true, ..self }

@@ -6,6 +6,7 @@ use super::Step;
 use super::link::Link;
 use crate::command::add_copies;
 use crate::state::TRIMMER;
+use crate::transfer::Base;
 use crate::{
     CrossRegionBug, Lineage, Mode, RecordId, Region, RegionCommand, Shipment, StoreMessage, conditions,
 };
@@ -36,11 +37,14 @@ fn ship(link: &mut Link, step: &mut Step<'_>) {
 /// Sends at most `limit` records after a position. Returns the position of the last one.
 fn send_records(link: &Link, after: u64, limit: u32, step: &mut Step<'_>) -> u64 {
     let stream = step.state.own_stream();
-    // An old cursor can be before the trimmed records, although every region has them.
-    let after = if limit > 0 { after.max(stream.trimmed) } else { after };
+    // Either the cursor is old, or the region has lost its disks.
+    let is_trimmed = limit > 0 && after < stream.trimmed;
+    let base = (is_trimmed && step.setup.settings.mode != Mode::ActiveActive).then(|| Base::of(step.state));
+    let after = if is_trimmed { stream.trimmed } else { after };
     let last = stream.len().min(after + u64::from(limit));
     let records = stream.after(after).take(limit as usize).collect();
-    let shipment = Shipment { appointment: step.state.appointment, after: stream.lineage.at(after), records };
+    let shipment =
+        Shipment { appointment: step.state.appointment, after: stream.lineage.at(after), records, base };
     link.send(StoreMessage::Ship(Box::new(shipment)), step);
     last
 }
@@ -76,6 +80,10 @@ pub(super) fn on_cursor(link: &mut Link, lineage: Lineage, step: &mut Step<'_>) 
         if confirmed < link.cursor {
             step.reached.push(conditions::OLD_CURSOR);
         }
+        // A region that reports no records may have lost its disks.
+        if confirmed == 0 && link.cursor > 0 {
+            (link.cursor, link.sent) = (0, 0);
+        }
         link.cursor = link.cursor.max(confirmed);
         if link.sent <= link.cursor && link.cursor < stream.len() {
             ship(link, step);
@@ -90,7 +98,9 @@ pub(super) fn on_fetch(link: &Link, lineage: &Lineage, step: &mut Step<'_>) {
 /// Proposes the new records of a shipment. The cursor is sent when they are committed, or at once if there are none.
 pub(super) fn on_shipment(link: &mut Link, shipment: &Shipment, step: &mut Step<'_>) {
     let known = link.copied.saturating_sub(shipment.after.position) as usize;
-    if known >= shipment.records.len() {
+    let has = link.copied.max(step.state.streams[step.state.stream_of(link.region)].len());
+    let leaves_gap = shipment.after.position > has && shipment.base.is_none();
+    if known >= shipment.records.len() || leaves_gap {
         return send_cursor(link, step);
     }
     link.copied = shipment.after.position + shipment.records.len() as u64;
@@ -101,6 +111,12 @@ pub(super) fn on_shipment(link: &mut Link, shipment: &Shipment, step: &mut Step<
 pub(super) fn propose_copies(from: Region, shipment: &Shipment, skip: usize, step: &mut Step<'_>) {
     let (skipped, records) = shipment.records.split_at(skip);
     let after = skipped.iter().fold(shipment.after, RecordId::next);
+    if let Some(base) = &shipment.base
+        && skip == 0
+        && !step.state.own_stream().lineage.contains(after)
+    {
+        base.add_pieces(shipment.appointment.epoch, &mut step.commands);
+    }
     step.commands.push(match step.setup.settings.mode {
         Mode::ActiveActive => RegionCommand::Merge { origin: from as u64, after: after.position },
         _ => RegionCommand::Follow {

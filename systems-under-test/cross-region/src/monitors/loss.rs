@@ -39,7 +39,7 @@ pub(super) struct Loss {
     region: String,
     first: Write,
     pub(super) last: Write,
-    /// One for each record.
+    /// One for each request.
     pub(super) writes: Vec<Write>,
     pub(super) cause: Option<KnownFault>,
     /// Whether a forced failover has given up the bounds.
@@ -58,7 +58,7 @@ impl Loss {
     }
 
     pub(super) fn add(&mut self, write: Write) {
-        if self.writes.iter().all(|known| known.ack.record != write.ack.record) {
+        if self.writes.iter().all(|known| known.ack.request != write.ack.request) {
             self.writes.push(write);
             self.first = std::cmp::min_by_key(self.first, write, |write| write.at);
             self.last = std::cmp::max_by_key(self.last, write, |write| write.at);

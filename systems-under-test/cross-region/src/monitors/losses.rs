@@ -35,8 +35,8 @@ pub(super) struct Losses {
     lost: SortedMap<Epoch, Loss>,
     superseded: Superseded,
     records: AllRecords,
-    /// The latest wipe that lost writes, and the records before it.
-    wiped: Option<(KnownFault, AllRecords)>,
+    /// When wipes have lost writes. Records are then numbered anew.
+    wipes: Vec<Time>,
     /// Known at the end of the run.
     undone: Undone,
 }
@@ -57,7 +57,7 @@ impl Losses {
             aftermath,
             superseded: Superseded::default(),
             records: AllRecords::default(),
-            wiped: None,
+            wipes: Vec::new(),
             undone: Undone::default(),
             promotions: Vec::new(),
             latest: (Appointment::FIRST.epoch, Lineage::default()),
@@ -74,6 +74,12 @@ impl Losses {
             Mode::Asynchronous => (self.settings.rpo, self.settings.rpo_writes),
             Mode::Synchronous | Mode::ActiveActive => (Duration::ZERO, 0),
         }
+    }
+
+    /// Sorts the writes of a key by their execution.
+    fn order(&self, write: &Write) -> impl Ord + Copy {
+        let record = (self.settings.mode != Mode::ActiveActive).then_some(write.ack.record);
+        (self.wipes.iter().filter(|&&wipe| wipe < write.at).count(), record, write.at)
     }
 
     /// Files a write as kept or as lost.
@@ -115,38 +121,29 @@ impl Losses {
         violation(self.name(), at, format!("region {region}"), summary)
     }
 
-    /// If this node of a new primary was not wiped, it may still have what a wipe has lost elsewhere.
-    fn regain(&mut self, node: NodeId, lineage: &Lineage) {
-        let Some((wipe, records)) = self.wiped.take_if(|(wipe, _)| !wipe.nodes.contains(&node)) else {
-            return;
-        };
-        self.records = records;
-        self.superseded.regained(lineage, wipe.at);
-        for loss in self.lost.values_mut().filter(|loss| loss.is_wipe()) {
-            loss.writes
-                .extract_if(.., |write| lineage.contains(write.ack.record))
-                .for_each(|write| self.kept.push(write));
-        }
-        self.lost.retain(|_, loss| !loss.writes.is_empty());
-    }
-
-    /// A node serves with a disk that was wiped. It may have forgotten its epoch, so no takeover shows what it lacks.
+    /// A node serves with a disk that was wiped. It may have forgotten its epoch, so no takeover shows what it lacks. In active–active mode, the
+    /// stream is that of `region`, which never gets its own records back.
     fn serves_after_wipe(
         &mut self,
         at: Time,
         node: NodeId,
+        region: Option<Region>,
         serving: (Epoch, Lineage),
         nodes: Nodes<'_>,
     ) -> Verdict {
         let wipe =
             nodes.faults().into_iter().rfind(|fault| fault.kind == "wipe" && fault.nodes.contains(&node));
         let Some(wipe) = wipe else { return Verdict::Ok };
-        let lost: Vec<Write> =
-            self.kept.extract(|write| write.at <= wipe.at && !serving.1.contains(write.ack.record));
+        let is_gone = |ack: &Acknowledgement| {
+            region.is_none_or(|it| it == ack.region) && !serving.1.contains(ack.record)
+        };
+        let lost: Vec<Write> = self.kept.extract(|write| write.at <= wipe.at && is_gone(&write.ack));
         let Some(&first) = lost.first() else { return Verdict::Ok };
-        self.superseded.taken_over(&serving.1);
+        self.superseded.take_back(is_gone);
+        self.records.keep(region.unwrap_or(0), &serving.1);
         self.latest = serving;
-        self.wiped = Some((wipe.clone(), std::mem::take(&mut self.records)));
+        self.wipes.push(wipe.at);
+
         let loss = self
             .lost
             .entry(first.ack.appointment.epoch)
@@ -209,17 +206,21 @@ impl PartMonitor<Store> for Losses {
                 self.stored.insert((epoch, region), last.position);
                 Verdict::Ok
             }
+            &StoreEvent::Stored { region, epoch, origin, last }
+                if self.settings.mode == Mode::ActiveActive && region == origin && last.position == 0 =>
+            {
+                self.serves_after_wipe(at, node, Some(region), (epoch, Lineage::default()), nodes)
+            }
             StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
                 self.latest = (appointment.epoch, lineage.clone());
                 self.takeovers += 1;
-                self.regain(node, lineage);
-                self.superseded.taken_over(lineage);
+                self.superseded.take_back(|ack| !lineage.contains(ack.record));
                 let writes = std::mem::take(&mut self.kept);
                 // The last violation has the whole loss.
                 writes.iter().fold(Verdict::Ok, |verdict, write| self.judge(at, write, nodes).and(verdict))
             }
             StoreEvent::Serving(appointment, lineage) => {
-                self.serves_after_wipe(at, node, (appointment.epoch, lineage.clone()), nodes)
+                self.serves_after_wipe(at, node, None, (appointment.epoch, lineage.clone()), nodes)
             }
             StoreEvent::Acknowledged(ack) => {
                 self.superseded.answered(at, **ack, self.latest.0);
@@ -268,9 +269,9 @@ impl PartMonitor<Store> for Losses {
             // A restored value also stands for the earlier writes of its key.
             let regained = loss.writes.iter().filter(|write| self.undone.is_regained(&write.ack));
             let regained: SortedMap<u64, _> =
-                regained.map(|write| (write.ack.request.op.key(), write.ack.record)).collect();
-            let gone = loss.writes.iter().filter(|Write { ack, .. }| {
-                regained.get(&ack.request.op.key()).is_none_or(|&last| last < ack.record)
+                regained.map(|write| (write.ack.request.op.key(), self.order(write))).collect();
+            let gone = loss.writes.iter().filter(|write| {
+                regained.get(&write.ack.request.op.key()).is_none_or(|&last| last < self.order(write))
             });
             let gone = self.superseded.not_repeated(gone.map(|write| (write.at, write.ack)).collect());
             // Bounds judge each loss alone, so one gap in the data must not count as two.
@@ -295,7 +296,7 @@ impl PartMonitor<Store> for Losses {
         }
         match self.settings.mode {
             // Without failovers, `longest lag` says what the permanent loss of a region would cost.
-            Mode::ActiveActive if self.undone.is_empty() => Vec::new(),
+            Mode::ActiveActive if self.undone.is_empty() && self.lost.is_empty() => Vec::new(),
             _ => vec![rpo, writes, Figure::count(TAKEOVERS, f64::from(self.takeovers))],
         }
     }

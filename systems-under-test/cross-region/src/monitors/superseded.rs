@@ -7,7 +7,7 @@ use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::prelude::*;
 
 use super::packed::Packed;
-use crate::{Acknowledgement, Epoch, Lineage, Request};
+use crate::{Acknowledgement, Epoch, Request};
 
 #[derive(Clone, Default)]
 pub(super) struct Superseded {
@@ -42,18 +42,9 @@ impl Superseded {
         }
     }
 
-    /// A new primary serves with this stream.
-    pub(super) fn taken_over(&mut self, lineage: &Lineage) {
-        self.stale.extend(
-            self.standing.extract(|it| !lineage.contains(it.ack.record)).into_iter().map(Answered::parts),
-        );
-    }
-
-    /// A region that still has this stream serves, after the primary had lost it with its disks at this time.
-    pub(super) fn regained(&mut self, lineage: &Lineage, wiped: Time) {
-        for (at, ack) in self.stale.extract_if(.., |(at, ack)| *at <= wiped && lineage.contains(ack.record)) {
-            self.standing.push(Answered::new(at, ack));
-        }
+    /// The state from which the selected answers came is gone.
+    pub(super) fn take_back(&mut self, selects: impl Fn(&Acknowledgement) -> bool) {
+        self.stale.extend(self.standing.extract(|it| selects(&it.ack)).into_iter().map(Answered::parts));
     }
 
     /// The lost answers whose requests the primary that serves now has not executed again.

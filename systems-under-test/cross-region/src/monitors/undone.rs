@@ -9,7 +9,7 @@ use stormglass_core::op::kv::KvOp;
 
 use super::packed::Packed;
 use crate::state::{DELETED, OPERATOR};
-use crate::{Acknowledgement, Epoch, Record, RecordId, RegionState, Request};
+use crate::{Acknowledgement, Epoch, Lineage, Record, RecordId, RegionState, Request};
 
 /// Every record that a region has stored, by stream and epoch, with its position. Regions trim and rewind their own.
 #[derive(Clone, Default)]
@@ -17,18 +17,21 @@ pub(super) struct AllRecords(BTreeMap<(usize, Epoch), Packed<(u64, Record)>>);
 
 impl AllRecords {
     pub(super) fn add(&mut self, state: &RegionState) {
-        for (index, stream) in state.streams.iter().enumerate() {
-            let key = |position| (index, stream.lineage.at(position).epoch);
-            let is_new = |&(position, _): &(u64, Record)| {
-                self.0
-                    .get(&key(position))
-                    .and_then(|known| known.last())
-                    .is_none_or(|&(last, _)| last < position)
-            };
-            let known = stream.len() - stream.numbered().rev().take_while(is_new).count() as u64;
-            for (position, record) in (known + 1..).zip(stream.after(known)) {
-                self.0.entry(key(position)).or_default().push((position, record));
-            }
+        let (index, stream) = (state.stream_of(state.region), state.own_stream());
+        let key = |position| (index, stream.lineage.at(position).epoch);
+        let is_new = |&(position, _): &(u64, Record)| {
+            self.0.get(&key(position)).and_then(|known| known.last()).is_none_or(|&(last, _)| last < position)
+        };
+        let known = stream.len() - stream.numbered().rev().take_while(is_new).count() as u64;
+        for (position, record) in (known + 1..).zip(stream.after(known)) {
+            self.0.entry(key(position)).or_default().push((position, record));
+        }
+    }
+
+    /// Forgets the records that a stream has lost, because new ones will get their positions.
+    pub(super) fn keep(&mut self, stream: usize, lineage: &Lineage) {
+        for (&(_, epoch), records) in self.0.iter_mut().filter(|((index, _), _)| *index == stream) {
+            records.extract(|&(position, _)| !lineage.contains(RecordId { epoch, position }));
         }
     }
 
