@@ -13,18 +13,13 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
-use stormglass_core::clock::LocalClock;
-use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Effect;
-use stormglass_core::disk::Disk;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::milestone::Milestone;
-use stormglass_core::monitor::{KnownFault, View};
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
-use stormglass_core::tolerance::Impact;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
@@ -37,7 +32,7 @@ use crate::injected_faults::InjectedFaults;
 use crate::ledger::Ledger;
 use crate::network::{HeldMessages, Network, Reset};
 use crate::node_events::NodeEvents;
-use crate::operator::{Operator, RESTART};
+use crate::operator::Operator;
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event, Schedule};
 use crate::trace_buffer::TraceBuffer;
@@ -54,6 +49,7 @@ mod host_events;
 mod roles;
 mod records;
 mod snapshot;
+mod view;
 mod external;
 
 pub use snapshot::{FileSnapshot, HostSnapshot, HostStatus};
@@ -315,52 +311,6 @@ impl<S: System> World<S> {
 
     fn index_of(&self, member: Address) -> u32 {
         self.plan.cluster.index_of(member).expect("only members of the cluster act") as u32
-    }
-}
-
-impl<S: System> View<S> for World<S> {
-    fn cluster(&self) -> &Cluster {
-        &self.plan.cluster
-    }
-
-    fn node(&self, id: NodeId) -> Option<&S::Node> {
-        self.hosts.nodes()[self.plan.cluster.index_of(id.into())?].as_ref()
-    }
-
-    fn disk(&self, id: NodeId) -> &Disk {
-        self.hosts.disk(self.index_of(id.into()) as usize)
-    }
-
-    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
-        Some(self.hosts.clock(self.plan.cluster.index_of(id.into())?))
-    }
-
-    fn faults(&self) -> Vec<KnownFault> {
-        let mut faults = self.faults.known(&self.plan);
-        if let Some(operator) = self.operator() {
-            faults.extend_from_slice(&operator.restarts);
-            faults.sort_by_key(|fault| fault.at);
-        }
-        faults
-    }
-
-    fn impacts(&self) -> Vec<Impact> {
-        let mut impacts = self.faults.impacts(&self.plan);
-        if self.operator.is_some() {
-            let restarts = self.faults().into_iter().enumerate().filter(|(_, fault)| fault.kind == RESTART);
-            restarts.for_each(|(index, _)| impacts.insert(index, Impact::Down));
-        }
-        impacts
-    }
-
-    fn is_damaged(&self, id: NodeId) -> bool {
-        self.faults.damaged().contains(&(self.index_of(id.into()) as usize))
-    }
-
-    fn calm_since(&self) -> Option<Time> {
-        let restarted =
-            self.operator().and_then(|operator| operator.restarts.last()).map(|restart| restart.at);
-        Some(self.faults.calm_since()?.max(restarted.unwrap_or_default()))
     }
 }
 

@@ -20,6 +20,7 @@ pub mod whole_run;
 pub mod engines;
 pub mod system_under_test;
 mod evaluation;
+mod configured;
 mod fault_model;
 mod judgement;
 mod lost_writes;

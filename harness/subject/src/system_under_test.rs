@@ -10,24 +10,21 @@ use stormglass_core::bug::Bug;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::kv::{KvOp, KvRet};
-use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_judges::vacuity;
-use stormglass_kernel::MonitoredRun;
 use stormglass_linearizability::{KvModel, linearizable};
 use stormglass_plan::change::Changes;
 use stormglass_plan::configure::{SettingsSchema, configure, to_table};
-use stormglass_plan::engine::{EngineFor, Tracing};
+use stormglass_plan::engine::EngineFor;
 use stormglass_plan::operation::Op;
-use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Operations;
 
 use crate::any_system::{AnySystem, ConfiguredSystem};
+use crate::configured::Configured;
 use crate::engines::{EngineSet, Runners};
 use crate::evaluation::{Evaluation, Objective, RunCheck};
 use crate::history::ClientHistory;
@@ -35,7 +32,6 @@ use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS};
 use crate::judgement::Judgement;
 use crate::migrations::Migrations;
 use crate::serving::{Absence, SERVES};
-use crate::simulation::{FinishedRun, Simulation};
 use crate::whole_run::WholeRun;
 
 pub use crate::lost_writes::lost_kv_writes;
@@ -339,92 +335,4 @@ where
 /// The typed history of a run of this system.
 fn typed<S: System>(history: &dyn ClientHistory) -> &History<S::Op, S::Ret> {
     history.as_any().downcast_ref().expect("a system only judges histories of its own runs")
-}
-
-/// A system with its settings.
-struct Configured<S: System> {
-    system: S,
-    /// The versions in which changes restart nodes, by name.
-    versions: Vec<(String, S)>,
-    evaluation: Arc<Evaluation<S>>,
-    runners: Arc<Runners<S>>,
-}
-
-impl<S: System> Configured<S> {
-    /// The plan with all monitors on, if another check may read their figures. The verdicts of those that were off are dropped later.
-    fn monitored(&self, plan: &Arc<Plan>) -> Arc<Plan> {
-        match plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some()) {
-            true => Arc::new(Plan { checks: None, ..Plan::clone(plan) }),
-            false => plan.clone(),
-        }
-    }
-}
-
-impl<S: System> ConfiguredSystem for Configured<S>
-where
-    S::Op: Operations,
-{
-    fn draw(&self, scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
-        stormglass_plan::plan_for(&self.system, scenario, seed)
-    }
-
-    fn check_cluster(&self, plan: &Plan) -> Result<(), Problem> {
-        let path = if plan.topology.is_some() { "topology.regions" } else { "cluster.nodes" };
-        let cluster = plan.placed_cluster();
-        self.system.check_cluster(&cluster).map_err(|needs| Problem::new(path, needs))?;
-        for (name, version) in &self.versions {
-            version
-                .check_cluster(&cluster)
-                .map_err(|needs| Problem::new(format!("versions.{name}"), needs))?;
-        }
-        Changes::of(&plan.params).check_for(&self.system, plan)
-    }
-
-    fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
-        self.evaluation.add_to(&self.system, plan, run, wanted);
-    }
-
-    fn copies(&self) -> bool {
-        S::COPIES
-    }
-
-    fn is_costly(&self) -> bool {
-        S::COSTLY
-    }
-
-    fn judges_waits(&self) -> bool {
-        self.evaluation.judges_waits()
-    }
-
-    fn roles(&self) -> Option<Vec<Role>> {
-        Some(self.system.configured_roles())
-    }
-
-    fn buggify_points(&self) -> Vec<&'static str> {
-        self.system.buggify_points()
-    }
-
-    fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool {
-        self.system.recovers_within(nodes, stopped).is_some()
-    }
-
-    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
-        self.system.recovers_within(nodes, stopped)
-    }
-
-    fn may_lose_a_copy(&self, plan: &Plan) -> bool {
-        let (nodes, cluster) = (plan.cluster.nodes(), plan.placed_cluster());
-        self.system.survives(nodes.len()) > 0
-            && nodes.iter().any(|&node| self.system.survives_loss_of(node, &cluster))
-    }
-
-    fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {
-        let mut run = MonitoredRun::new(&self.system, &self.monitored(plan), tracing);
-        run.world_mut().set_versions(self.versions.clone());
-        Box::new(run)
-    }
-
-    fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun {
-        self.runners.run(engine, &self.system, &self.monitored(plan), tracing).into()
-    }
 }

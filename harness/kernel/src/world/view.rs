@@ -1,0 +1,59 @@
+//! What monitors see of the world.
+
+use stormglass_core::clock::LocalClock;
+use stormglass_core::cluster::Cluster;
+use stormglass_core::disk::Disk;
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{KnownFault, View};
+use stormglass_core::system::System;
+use stormglass_core::time::Time;
+use stormglass_core::tolerance::Impact;
+
+use super::World;
+use crate::operator::RESTART;
+
+impl<S: System> View<S> for World<S> {
+    fn cluster(&self) -> &Cluster {
+        &self.plan.cluster
+    }
+
+    fn node(&self, id: NodeId) -> Option<&S::Node> {
+        self.hosts.nodes()[self.plan.cluster.index_of(id.into())?].as_ref()
+    }
+
+    fn disk(&self, id: NodeId) -> &Disk {
+        self.hosts.disk(self.index_of(id.into()) as usize)
+    }
+
+    fn clock(&self, id: NodeId) -> Option<&LocalClock> {
+        Some(self.hosts.clock(self.plan.cluster.index_of(id.into())?))
+    }
+
+    fn faults(&self) -> Vec<KnownFault> {
+        let mut faults = self.faults.known(&self.plan);
+        if let Some(operator) = self.operator() {
+            faults.extend_from_slice(&operator.restarts);
+            faults.sort_by_key(|fault| fault.at);
+        }
+        faults
+    }
+
+    fn impacts(&self) -> Vec<Impact> {
+        let mut impacts = self.faults.impacts(&self.plan);
+        if self.operator.is_some() {
+            let restarts = self.faults().into_iter().enumerate().filter(|(_, fault)| fault.kind == RESTART);
+            restarts.for_each(|(index, _)| impacts.insert(index, Impact::Down));
+        }
+        impacts
+    }
+
+    fn is_damaged(&self, id: NodeId) -> bool {
+        self.faults.damaged().contains(&(self.index_of(id.into()) as usize))
+    }
+
+    fn calm_since(&self) -> Option<Time> {
+        let restarted =
+            self.operator().and_then(|operator| operator.restarts.last()).map(|restart| restart.at);
+        Some(self.faults.calm_since()?.max(restarted.unwrap_or_default()))
+    }
+}

@@ -1,0 +1,107 @@
+//! A system with the settings of one scenario or plan.
+
+use std::sync::Arc;
+
+use stormglass_core::random::Seed;
+use stormglass_core::system::{Role, System};
+use stormglass_core::time::Duration;
+use stormglass_kernel::MonitoredRun;
+use stormglass_plan::change::Changes;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Scenario;
+use stormglass_plan::workload::Operations;
+
+use crate::any_system::ConfiguredSystem;
+use crate::engines::Runners;
+use crate::evaluation::Evaluation;
+use crate::simulation::{FinishedRun, Simulation};
+
+/// A system with its settings.
+pub(crate) struct Configured<S: System> {
+    pub(crate) system: S,
+    /// The versions in which changes restart nodes, by name.
+    pub(crate) versions: Vec<(String, S)>,
+    pub(crate) evaluation: Arc<Evaluation<S>>,
+    pub(crate) runners: Arc<Runners<S>>,
+}
+
+impl<S: System> Configured<S> {
+    /// The plan with all monitors on, if another check may read their figures. The verdicts of those that were off are dropped later.
+    fn monitored(&self, plan: &Arc<Plan>) -> Arc<Plan> {
+        match plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some()) {
+            true => Arc::new(Plan { checks: None, ..Plan::clone(plan) }),
+            false => plan.clone(),
+        }
+    }
+}
+
+impl<S: System> ConfiguredSystem for Configured<S>
+where
+    S::Op: Operations,
+{
+    fn draw(&self, scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
+        stormglass_plan::plan_for(&self.system, scenario, seed)
+    }
+
+    fn check_cluster(&self, plan: &Plan) -> Result<(), Problem> {
+        let path = if plan.topology.is_some() { "topology.regions" } else { "cluster.nodes" };
+        let cluster = plan.placed_cluster();
+        self.system.check_cluster(&cluster).map_err(|needs| Problem::new(path, needs))?;
+        for (name, version) in &self.versions {
+            version
+                .check_cluster(&cluster)
+                .map_err(|needs| Problem::new(format!("versions.{name}"), needs))?;
+        }
+        Changes::of(&plan.params).check_for(&self.system, plan)
+    }
+
+    fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
+        self.evaluation.add_to(&self.system, plan, run, wanted);
+    }
+
+    fn copies(&self) -> bool {
+        S::COPIES
+    }
+
+    fn is_costly(&self) -> bool {
+        S::COSTLY
+    }
+
+    fn judges_waits(&self) -> bool {
+        self.evaluation.judges_waits()
+    }
+
+    fn roles(&self) -> Option<Vec<Role>> {
+        Some(self.system.configured_roles())
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.system.buggify_points()
+    }
+
+    fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool {
+        self.system.recovers_within(nodes, stopped).is_some()
+    }
+
+    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
+        self.system.recovers_within(nodes, stopped)
+    }
+
+    fn may_lose_a_copy(&self, plan: &Plan) -> bool {
+        let (nodes, cluster) = (plan.cluster.nodes(), plan.placed_cluster());
+        self.system.survives(nodes.len()) > 0
+            && nodes.iter().any(|&node| self.system.survives_loss_of(node, &cluster))
+    }
+
+    fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {
+        let mut run = MonitoredRun::new(&self.system, &self.monitored(plan), tracing);
+        run.world_mut().set_versions(self.versions.clone());
+        Box::new(run)
+    }
+
+    fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun {
+        self.runners.run(engine, &self.system, &self.monitored(plan), tracing).into()
+    }
+}
