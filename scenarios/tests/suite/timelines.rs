@@ -40,3 +40,14 @@ fn a_verdict_on_a_logged_event_quotes_it() {
     .unwrap();
     assert!(page.contains("has logged: answers"), "{page}");
 }
+
+#[test]
+fn a_story_ends_with_the_event_of_the_part_that_its_verdict_names() {
+    for (bug, event) in [
+        ("bug=dns/fails-closed", "answers the DNS query"),
+        ("bug=detection/timeout-of-one-period", "declares [n"),
+    ] {
+        let (page, _) = stormglass(&["run", "deployment/storm", "--set", bug, "--seeds", "4"]).unwrap();
+        assert!(page.lines().rfind(|line| line.contains('•')).unwrap().contains(event), "{page}");
+    }
+}

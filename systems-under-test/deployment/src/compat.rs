@@ -33,7 +33,8 @@ impl Deployment {
     /// # Errors
     /// If it cannot run with these settings.
     pub fn new(settings: Settings) -> Result<Deployment, SettingsError> {
-        Ok(Deployment { settings, open: Open::new(settings.open())? })
+        let open = Open::new(crate::settings::Settings { has_closed_events: true, ..settings.open() })?;
+        Ok(Deployment { settings, open })
     }
 
     /// The settings.

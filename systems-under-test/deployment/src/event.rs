@@ -5,6 +5,7 @@ use std::fmt;
 use serde::Serialize;
 use stormglass_balancing::balancer;
 use stormglass_consensus::raft;
+use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Duration;
 use stormglass_cross_region::{Epoch, Region, StoreEvent};
 
@@ -52,6 +53,10 @@ pub(crate) enum Event {
     Deleting(usize),
     /// The data with this priority is back, this long after the restore began.
     DataRestored(u32, Duration),
+    /// The failure detector of an observer now considers these nodes silent, and no others.
+    Silent(Vec<NodeId>),
+    /// A name server gives this client another answer than it last gave for the name.
+    Answered(Address, Box<stormglass_dns::Answer>),
 }
 
 /// A region, printed by name.
@@ -88,6 +93,9 @@ impl fmt::Debug for Event {
             Event::Started => f.write_str("has started"),
             Event::Deleting(keys) => write!(f, "deletes {keys} keys"),
             Event::DataRestored(priority, _) => write!(f, "has restored the data of priority {priority}"),
+            Event::Silent(nodes) if nodes.is_empty() => f.write_str("hears all nodes again"),
+            Event::Silent(nodes) => write!(f, "declares {nodes:?} failed"),
+            Event::Answered(to, answer) => write!(f, "answers the DNS query of {to} with {answer:?}"),
             Event::BackingUp => f.write_str("begins a backup"),
             Event::Balancing(event) => write!(f, "Balancing({event:?})"),
             Event::Store(event) => event.fmt(f),

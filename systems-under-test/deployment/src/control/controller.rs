@@ -7,7 +7,7 @@ use stormglass_core::metric::Metric;
 use stormglass_core::sorted::SortedMap;
 use stormglass_cross_region::{Appointment, Epoch, Region, StoreMessage, Takeover};
 use stormglass_detection::Watcher;
-use stormglass_dns::{Answer, AnswerLog, NameServer, Packet, Version, Zone};
+use stormglass_dns::{Answer, AnswerLog, Name, NameServer, Packet, Version, Zone};
 use stormglass_kit::{Protocol, StateMachine};
 
 use super::alerts::PendingAlerts;
@@ -29,6 +29,7 @@ pub(crate) struct Controller {
     pub(crate) directory: Raft<Directory>,
     observer: Observer,
     answers: AnswerLog,
+    last_answers: SortedMap<Name, Answer>,
     reports: SortedMap<NodeId, Report>,
     failover: Failover,
     alerts: PendingAlerts,
@@ -66,6 +67,7 @@ impl Controller {
             directory,
             observer: Observer::new(layout, number, cx.elapsed()),
             answers: AnswerLog::default(),
+            last_answers: SortedMap::new(),
             reports: SortedMap::new(),
             failover: Failover::new(cx.elapsed()),
             alerts: PendingAlerts::default(),
@@ -93,7 +95,8 @@ impl Controller {
                 }
             }
             (_, Message::Poll(at)) => {
-                cx.send(from, Message::Report(Box::new(self.observer.report(at, layout, now))));
+                let report = self.observer.report(at, layout, cx);
+                cx.send(from, Message::Report(Box::new(report)));
             }
             (Address::Node(node), Message::Report(report))
                 if self.reports.get(&node).is_none_or(|old| old.polled < report.polled) =>
@@ -110,6 +113,10 @@ impl Controller {
                 let healthy = self.observer.healthy();
                 let reply = server.reply(zone, query, healthy);
                 self.answers.record(from, reply, healthy);
+                let is_new = self.last_answers.insert(query.name, reply.answer) != Some(reply.answer);
+                if is_new && !layout.settings().has_closed_events {
+                    cx.emit(Event::Answered(from, Box::new(reply.answer)));
+                }
                 if self.directory.leader().is_none() && matches!(reply.answer, Answer::Records(..)) {
                     cx.sometimes(conditions::ANSWER_WITHOUT_LEADER, true);
                 }
@@ -184,7 +191,7 @@ impl Controller {
     fn poll(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         let now = cx.elapsed();
         self.reports.retain(|_, report| now.since(report.polled) < layout.settings().report_valid());
-        self.reports.insert(self.me, self.observer.report(now, layout, now));
+        self.reports.insert(self.me, self.observer.report(now, layout, cx));
         for &other in layout.controllers.iter().filter(|&&other| other != self.me) {
             cx.send(other, Message::Poll(now));
         }

@@ -66,6 +66,8 @@ pub(super) struct Observer {
     round: usize,
     targets: Vec<Target>,
     pub(super) nodes: Watcher,
+    /// The nodes that were silent when it last looked.
+    silent: Vec<NodeId>,
     /// The latest known appointment, and the number of the first probe after it.
     appointment: (Appointment, Sequence),
     verified: Epoch,
@@ -117,6 +119,7 @@ impl Observer {
             round: 0,
             targets: layout.stacks.iter().map(target).collect(),
             nodes: Watcher::new(&layout.cluster, probe_interval, detection, layout.system.detection_bug, now),
+            silent: Vec::new(),
             appointment: (Appointment::FIRST, sequence_at(now)),
             verified: Epoch(0),
         }
@@ -125,6 +128,7 @@ impl Observer {
     pub(super) fn on_round(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         let sequence = sequence_at(cx.elapsed());
         self.nodes.on_round(cx.elapsed());
+        self.find_silent(layout, cx);
         self.round += 1;
         for (region, target) in self.targets.iter_mut().enumerate() {
             if target.dormant && !target.is_off(layout) {
@@ -194,7 +198,16 @@ impl Observer {
         self.appointment = (appointment, sequence_at(now));
     }
 
-    pub(super) fn report(&mut self, polled: Time, layout: &Layout, now: Time) -> Report {
+    fn find_silent(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let before = std::mem::replace(&mut self.silent, self.nodes.silent(cx.elapsed()));
+        if before != self.silent && !layout.settings().has_closed_events {
+            cx.emit(Event::Silent(self.silent.clone()));
+        }
+    }
+
+    pub(super) fn report(&mut self, polled: Time, layout: &Layout, cx: &mut Cx<'_>) -> Report {
+        self.find_silent(layout, cx);
+        let now = cx.elapsed();
         let (observed, settings) = (self.nodes.clock().read(now), layout.settings());
         let recent = |at: Time| now.since(at) < settings.detection / 2;
         let opinion = |target: &Target| Opinion {
@@ -212,7 +225,7 @@ impl Observer {
             polled,
             verified: self.verified,
             regions: self.targets.iter().map(opinion).collect(),
-            silent: self.nodes.silent(now),
+            silent: self.silent.clone(),
         }
     }
 
