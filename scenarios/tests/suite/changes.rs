@@ -64,6 +64,15 @@ impl Drill {
         records.filter(move |record| record.text.starts_with(text)).map(|record| seconds(record.at))
     }
 
+    /// When a wiped active east adds the first record that the west copies again.
+    fn west_copies_again(&self) -> f64 {
+        let mut records =
+            self.report.trace.iter().flat_map(|trace| &trace.records).filter(|it| seconds(it.at) > 19.0);
+        let copied =
+            records.find(|it| it.text.starts_with("region 1 has record") && it.text.ends_with("of region 0"));
+        self.times_of(&copied.unwrap().text.replace("region 1", "region 0")).last().unwrap()
+    }
+
     /// The successful operations: key, result, and the seconds of their beginning and end.
     fn successes(&self) -> impl Iterator<Item = (u64, KvRet, f64, f64)> {
         self.history.operations().iter().filter_map(|one| {
@@ -173,15 +182,41 @@ fn a_wipe_and_its_restore_are_one_loss() {
         let restore = command("30s", if mode == ACTIVE { "n2" } else { "leader" }, "restore all 7s");
         let drill =
             Drill::run(&format!("{mode}params.backups-kept = 9\n{}{restore}", wipe(nodes, lasts)), seed);
-        drill.assert_lost(8, 7.0, drill.times_of("Backup(restore from").last().unwrap());
+        let restored = drill.times_of("Backup(restore from").last().unwrap();
+        drill.assert_lost(
+            8,
+            7.0,
+            if mode == ACTIVE { restored.max(drill.west_copies_again()) } else { restored },
+        );
     }
 }
 
 #[test]
 fn a_wipe_loses_all_writes_that_no_region_brings_back() {
-    for (mode, nodes) in [(ALONE, BOTH), (ACTIVE, EAST)] {
-        Drill::run(&(mode.to_owned() + &wipe(nodes, "100ms")), 0).assert_lost(8, 0.0, 18.0);
-    }
+    Drill::run(&(ALONE.to_owned() + &wipe(BOTH, "100ms")), 0).assert_lost(8, 0.0, 18.0);
+    let active = Drill::run(&(ACTIVE.to_owned() + &wipe(EAST, "100ms")), 0);
+    active.assert_lost(8, 0.0, active.west_copies_again());
+}
+
+#[test]
+fn two_wipes_are_two_losses() {
+    let again = format!("[[fault]]\nat = '28s'\nlasts = '100ms'\ninject.wipe.target = [{BOTH}]");
+    Drill::run(&(wipe(BOTH, "100ms") + &again), 0).assert_lost(8, 0.0, 18.0);
+}
+
+/// The east begins another epoch in order to serve alone.
+#[test]
+fn one_failover_is_one_loss_although_its_writes_are_of_two_epochs() {
+    let lines = "params.rpo = '10s'\nparams.detection = '5s'\nfault = [\
+            { at = '6s', lasts = '16s', inject.region-outage.region = 'us-west-2' },\
+            { at = '18s', lasts = '15s', inject.region-outage.region = 'us-east-1' }]";
+    Drill::run(&(ALONE.to_owned() + lines), 0).assert_lost(8, 5.95, 18.0);
+}
+
+#[test]
+fn a_region_whose_backups_ended_with_a_wipe_restores_those_of_another() {
+    let drill = Drill::run(&(wipe(EAST, "100ms") + &command("38s", "leader", "restore 0..6 26s")), 0);
+    drill.assert_lost(6, 25.95, drill.times_of("Backup(restore from").last().unwrap());
 }
 
 /// Synchronous writes succeed only if both regions have them. The verdict excuses a wipe, so the history is judged here.

@@ -1,4 +1,4 @@
-//! The acknowledged writes that one epoch has lost.
+//! Acknowledged writes that were lost together.
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::monitor::KnownFault;
@@ -32,7 +32,7 @@ impl From<PackedWrite> for Write {
     }
 }
 
-/// The lost writes of one epoch.
+/// The writes that one takeover or wipe has lost.
 #[derive(Clone)]
 pub(super) struct Loss {
     /// The name of the region that acknowledged them.

@@ -3,6 +3,10 @@
 //! An acknowledged write is lost if the primary of a later epoch serves without its record. This also finds lost writes that no client
 //! notices, because the key is written again.
 
+mod wipes;
+
+use std::collections::BTreeMap;
+
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
@@ -18,6 +22,7 @@ use super::{Nodes, TAKEOVERS, regions_of, state_of, violation};
 use crate::{
     Acknowledgement, Appointment, Epoch, Lineage, Mode, Region, Store, StoreEvent, StoreSettings, Takeover,
 };
+use wipes::ActiveWipes;
 
 #[derive(Clone)]
 pub(super) struct Losses {
@@ -27,16 +32,16 @@ pub(super) struct Losses {
     promotions: Vec<Promotion>,
     /// The latest epoch in which a primary has served, and its stream at that time.
     latest: (Epoch, Lineage),
-    takeovers: u32,
+    /// When each later epoch began to serve.
+    takeovers: Vec<(Time, Epoch)>,
     /// Up to which position each region has stored the stream of an epoch, during this epoch.
     stored: SortedMap<(Epoch, Region), u64>,
     kept: Packed<Write>,
-    /// By the epoch in which the writes were acknowledged.
-    lost: SortedMap<Epoch, Loss>,
+    /// By the time of the takeover or wipe that lost the writes, and by the epoch in which they were acknowledged.
+    lost: SortedMap<(Time, Epoch), Loss>,
     superseded: Superseded,
     records: AllRecords,
-    /// When wipes have lost writes. Records are then numbered anew.
-    wipes: Vec<Time>,
+    wipes: ActiveWipes,
     /// Known at the end of the run.
     undone: Undone,
 }
@@ -57,11 +62,11 @@ impl Losses {
             aftermath,
             superseded: Superseded::default(),
             records: AllRecords::default(),
-            wipes: Vec::new(),
+            wipes: ActiveWipes::default(),
             undone: Undone::default(),
             promotions: Vec::new(),
             latest: (Appointment::FIRST.epoch, Lineage::default()),
-            takeovers: 0,
+            takeovers: Vec::new(),
             stored: SortedMap::new(),
             kept: Packed::default(),
             lost: SortedMap::new(),
@@ -79,7 +84,7 @@ impl Losses {
     /// Sorts the writes of a key by their execution.
     fn order(&self, write: &Write) -> impl Ord + Copy {
         let record = (self.settings.mode != Mode::ActiveActive).then_some(write.ack.record);
-        (self.wipes.iter().filter(|&&wipe| wipe < write.at).count(), record, write.at)
+        (record, write.at)
     }
 
     /// Files a write as kept or as lost.
@@ -95,7 +100,10 @@ impl Losses {
                 .iter()
                 .filter(|it| appointment.epoch < it.appointment.epoch && it.appointment.epoch <= latest)
         };
-        let loss = self.lost.entry(appointment.epoch).or_insert_with(|| {
+        // What a replaced primary still acknowledges belongs to the takeover that replaced it.
+        let replaced = self.takeovers.iter().rev().take_while(|(_, epoch)| *epoch > appointment.epoch).last();
+        let lost_at = replaced.filter(|_| write.at == at).map_or(at, |&(at, _)| at);
+        let loss = self.lost.entry((lost_at, appointment.epoch)).or_insert_with(|| {
             let promoted = later().next().map_or(at, |promotion| promotion.at);
             Loss::new(write, cause(&write, promoted, at, self.aftermath, nodes), nodes)
         });
@@ -121,36 +129,16 @@ impl Losses {
         violation(self.name(), at, format!("region {region}"), summary)
     }
 
-    /// A node serves with a disk that was wiped. It may have forgotten its epoch, so no takeover shows what it lacks. In active–active mode, the
-    /// stream is that of `region`, which never gets its own records back.
-    fn serves_after_wipe(
-        &mut self,
-        at: Time,
-        node: NodeId,
-        region: Option<Region>,
-        serving: (Epoch, Lineage),
-        nodes: Nodes<'_>,
-    ) -> Verdict {
-        let wipe =
-            nodes.faults().into_iter().rfind(|fault| fault.kind == "wipe" && fault.nodes.contains(&node));
-        let Some(wipe) = wipe else { return Verdict::Ok };
-        let is_gone = |ack: &Acknowledgement| {
-            region.is_none_or(|it| it == ack.region) && !serving.1.contains(ack.record)
-        };
-        let lost: Vec<Write> = self.kept.extract(|write| write.at <= wipe.at && is_gone(&write.ack));
-        let Some(&first) = lost.first() else { return Verdict::Ok };
-        self.superseded.take_back(is_gone);
-        self.records.keep(region.unwrap_or(0), &serving.1);
-        self.latest = serving;
-        self.wipes.push(wipe.at);
-
-        let loss = self
-            .lost
-            .entry(first.ack.appointment.epoch)
-            .or_insert_with(|| Loss::new(first, Some(wipe), nodes));
-        lost.into_iter().for_each(|write| loss.add(write));
-        let summary = format!("{}, but only a failover may lose writes", loss.describe());
-        violation(self.name(), at, format!("region {}", first.ack.region), summary)
+    /// The writes that each takeover or wipe has lost, of all epochs.
+    fn by_event(&self) -> impl Iterator<Item = Loss> {
+        let mut merged: BTreeMap<Time, Loss> = BTreeMap::new();
+        for (&(at, _), loss) in self.lost.iter() {
+            merged
+                .entry(at)
+                .and_modify(|all| loss.writes.iter().for_each(|&write| all.add(write)))
+                .or_insert_with(|| loss.clone());
+        }
+        merged.into_values()
     }
 }
 
@@ -206,14 +194,12 @@ impl PartMonitor<Store> for Losses {
                 self.stored.insert((epoch, region), last.position);
                 Verdict::Ok
             }
-            &StoreEvent::Stored { region, epoch, origin, last }
-                if self.settings.mode == Mode::ActiveActive && region == origin && last.position == 0 =>
-            {
-                self.serves_after_wipe(at, node, Some(region), (epoch, Lineage::default()), nodes)
+            &StoreEvent::Stored { region, origin, last, .. } if self.settings.mode == Mode::ActiveActive => {
+                self.on_active_stored(at, node, (origin, region), last.position, nodes)
             }
             StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
                 self.latest = (appointment.epoch, lineage.clone());
-                self.takeovers += 1;
+                self.takeovers.push((at, appointment.epoch));
                 self.superseded.take_back(|ack| !lineage.contains(ack.record));
                 let writes = std::mem::take(&mut self.kept);
                 // The last violation has the whole loss.
@@ -224,8 +210,9 @@ impl PartMonitor<Store> for Losses {
             }
             StoreEvent::Acknowledged(ack) => {
                 self.superseded.answered(at, **ack, self.latest.0);
-                if ack.is_write() {
-                    self.judge(at, Write { at, node, ack: **ack }, nodes)
+                let write = Write { at, node, ack: **ack };
+                if ack.is_write() && !self.loses_to_wipe(write, nodes) {
+                    self.judge(at, write, nodes)
                 } else {
                     Verdict::Ok
                 }
@@ -265,7 +252,7 @@ impl PartMonitor<Store> for Losses {
                 retractions.add_stale(answer(at, &ack));
             }
         }
-        for loss in self.lost.values() {
+        for loss in self.by_event() {
             // A restored value also stands for the earlier writes of its key.
             let regained = loss.writes.iter().filter(|write| self.undone.is_regained(&write.ack));
             let regained: SortedMap<u64, _> =
@@ -275,7 +262,7 @@ impl PartMonitor<Store> for Losses {
             });
             let gone = self.superseded.not_repeated(gone.map(|write| (write.at, write.ack)).collect());
             // Bounds judge each loss alone, so one gap in the data must not count as two.
-            match loss.is_wipe() || times.contains(&loss.last.at) {
+            match loss.is_wipe() && !self.undone.is_empty() || times.contains(&loss.last.at) {
                 true => undone.extend(gone),
                 false => retractions.add_loss(gone),
             }
@@ -286,18 +273,19 @@ impl PartMonitor<Store> for Losses {
 
     /// The worst loss of the run, because the bounds are for one failover.
     fn figures(&self) -> Vec<Figure> {
-        let longest = self.lost.values().map(Loss::span).max().unwrap_or_default();
-        let largest = self.lost.values().map(|loss| loss.writes.len()).max().unwrap_or(0);
-        let details: Vec<String> = self.lost.values().map(Loss::describe).collect();
+        let losses: Vec<Loss> = self.by_event().collect();
+        let longest = losses.iter().map(Loss::span).max().unwrap_or_default();
+        let largest = losses.iter().map(|loss| loss.writes.len()).max().unwrap_or(0);
+        let details: Vec<String> = losses.iter().map(Loss::describe).collect();
         let mut rpo = Figure::time("RPO", longest);
         let mut writes = Figure::count("lost writes", largest as f64).about(details.join("; "));
-        if !self.settings.force_failover && self.undone.is_empty() {
+        if !self.settings.force_failover && self.undone.is_empty() && !losses.iter().any(Loss::is_wipe) {
             (rpo, writes) = (rpo.at_most(self.bounds().0), writes.at_most(f64::from(self.bounds().1)));
         }
         match self.settings.mode {
             // Without failovers, `longest lag` says what the permanent loss of a region would cost.
             Mode::ActiveActive if self.undone.is_empty() && self.lost.is_empty() => Vec::new(),
-            _ => vec![rpo, writes, Figure::count(TAKEOVERS, f64::from(self.takeovers))],
+            _ => vec![rpo, writes, Figure::count(TAKEOVERS, self.takeovers.len() as f64)],
         }
     }
 }

@@ -132,13 +132,11 @@ impl Edit {
             &Step::BackingUp(target) => {
                 let is_saved = |writer: &Writer| writer.saved().is_some_and(|saved| saved.cut >= self.began);
                 if target == Target::Latest || writer.is_none_or(is_saved) {
-                    let others =
-                        layout.stacks.iter().map(|stack| stack.archive).filter(|&other| other != archive);
-                    self.step = Step::Reading(
-                        Box::new(Restorer::start(setup(layout), archive, target, cx)),
-                        target,
-                        others.collect(),
-                    );
+                    // The own backups come first, unless their writer is fenced and they have ended.
+                    let mut archives: Vec<NodeId> = layout.stacks.iter().map(|stack| stack.archive).collect();
+                    archives.sort_by_key(|&it| (it == archive) == writer.is_some());
+                    let first = Restorer::start(setup(layout), archives.pop().unwrap_or(archive), target, cx);
+                    self.step = Step::Reading(Box::new(first), target, archives);
                 }
                 Progress::Waiting("a backup of the latest changes")
             }
