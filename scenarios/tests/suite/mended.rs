@@ -98,3 +98,11 @@ fn some_administrative_operation_meets_no_fault() {
     let (text, status) = stormglass(&["replay", "multi-paxos-admin/storm", "--seed", "940004875"]).unwrap();
     assert_eq!(status, ExitStatus::Ok, "{text}");
 }
+
+/// The writes of each epoch alone are within the bound.
+#[test]
+fn a_promotion_that_loses_writes_of_two_epochs_is_one_loss() {
+    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/mended/loss-of-two-epochs.plan");
+    let (text, _) = stormglass(&["replay", plan]).unwrap();
+    assert!(text.contains("121 acknowledged writes were lost"), "{text}");
+}

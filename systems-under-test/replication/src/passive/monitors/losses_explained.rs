@@ -23,7 +23,7 @@ pub(super) struct LossesExplained {
     kept: Vec<Promise>,
     latest: Option<(Epoch, ReplicaSet)>,
     primary: Option<NodeId>,
-    /// The lost writes, by the epoch in which they were acknowledged.
+    /// For the epoch of each promotion, the writes that it has lost.
     lost: SortedMap<Epoch, Vec<Answer>>,
     acknowledged: u64,
     /// How many of these were not checked.
@@ -68,6 +68,7 @@ impl LossesExplained {
             (promise.is_known, self.excused) = (false, self.excused + 1);
         }
         (self.latest, self.primary) = (Some((epoch, answered)), Some(primary));
+        let writes = self.lost.entry(epoch).or_default();
         let Some(log) = log_of(group, primary) else { return Verdict::Ok };
         let members = Members::new(primary, group.nodes());
         let took_part = |id| members.only(id).without(answered) == ReplicaSet::default();
@@ -75,12 +76,15 @@ impl LossesExplained {
         let lost: Vec<Promise> = self.kept.extract_if(.., |promise| lost(promise)).collect();
         let wrong = lost.iter().find(|promise| promise.is_known && took_part(promise.by));
         let verdict = wrong.map_or(Verdict::Ok, |promise| unexplained(at, promise, epoch));
-        lost.iter().for_each(|promise| self.lose(promise));
+        writes.extend(lost.into_iter().filter_map(|promise| promise.write));
         verdict
     }
 
+    /// Adds a write of a replaced primary to the loss of the promotion that replaced it.
     fn lose(&mut self, promise: &Promise) {
-        self.lost.entry(promise.epoch).or_default().extend(promise.write.clone());
+        if let Some((_, writes)) = self.lost.iter_mut().find(|(epoch, _)| **epoch > promise.epoch) {
+            writes.extend(promise.write.clone());
+        }
     }
 }
 
