@@ -7,7 +7,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kit::{GroupView, PartMonitor, StateMachine};
 
 use super::{log_of, violated};
-use crate::passive::types::Lsn;
+use crate::passive::types::{Epoch, Lsn};
 use crate::passive::{Event, Passive};
 
 const NAME: &str = "replicas-equal";
@@ -17,7 +17,9 @@ const NAME: &str = "replicas-equal";
 pub(super) struct ReplicasEqual {
     /// Entries that are younger than this at the end may still be in flight.
     in_flight: Duration,
+    /// That of the latest epoch. A paused replica may accept an earlier appointment later.
     primary: Option<NodeId>,
+    epoch: Epoch,
     /// When it became primary. Until its first messages arrive, the others may have entries of its predecessor.
     promoted: Time,
     written: Vec<(Time, Lsn)>,
@@ -30,6 +32,7 @@ impl ReplicasEqual {
         ReplicasEqual {
             in_flight,
             primary: None,
+            epoch: Epoch(0),
             promoted: Time::ZERO,
             written: Vec::new(),
             judged: 0,
@@ -61,8 +64,8 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for ReplicasEqual {
         _group: &dyn GroupView<Passive<M>>,
     ) -> Verdict {
         match *event {
-            Event::BecamePrimary { .. } => {
-                (self.primary, self.promoted) = (Some(node), at);
+            Event::BecamePrimary { epoch } if epoch >= self.epoch => {
+                (self.primary, self.epoch, self.promoted) = (Some(node), epoch, at);
                 self.written.clear();
             }
             Event::Appended { last, .. } if self.primary == Some(node) => self.written.push((at, last.lsn)),
