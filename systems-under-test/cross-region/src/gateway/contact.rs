@@ -22,6 +22,10 @@ impl Contact {
 
     /// Notes a message of the current epoch.
     pub(super) fn hear(&mut self, message: &StoreMessage, step: &Step<'_>) {
+        // A cursor may answer a late message of an earlier epoch, so it shows no contact.
+        if matches!(message, StoreMessage::Cursor(..)) {
+            return;
+        }
         let asks =
             matches!(message, StoreMessage::Ship(it) if it.after.position == 0 && it.records.is_empty());
         let now = step.elapsed;
