@@ -31,6 +31,8 @@ pub struct Interruption {
     pub(super) served: Option<Time>,
     /// The first operation that the client sent in vain.
     pub operation: Option<OperationId>,
+    /// When the client began to wait.
+    asked: Time,
     /// Whether it is the rest of a wait in which the client was cut off.
     is_rest: bool,
     /// The times in which the client was cut off, if its wait continued after them.
@@ -45,13 +47,15 @@ impl Interruption {
     }
 
     /// The wait on a clock that runs only in this window. A cut of the client turns that clock back as it does the whole wait.
+    /// The time before the client asked counts at most as long as it then waited: one slow request does not show an outage before it.
     #[must_use]
     pub fn within(&self, window: &Range<Time>) -> Range<Time> {
         let mut start = window.start;
         for cut in self.cuts.iter().filter(|cut| cut.end > window.start && cut.start < window.end) {
             start = (start + cut.end.since(cut.start.max(window.start)) * 2).min(cut.end);
         }
-        start.max(self.span.start)..self.span.end.min(window.end)
+        let shown = Time::ZERO + self.asked.since(Time::ZERO).saturating_sub(self.span.end.since(self.asked));
+        start.max(self.span.start).max(shown)..self.span.end.min(window.end)
     }
 
     /// How long it may have lasted, if requests ended before it did. `None` if it may never have ended.
@@ -104,6 +108,7 @@ pub(super) fn interruptions(
                 served,
                 recovered,
                 operation,
+                asked: gap.from,
                 is_rest: false,
                 cuts: Vec::new(),
             };
@@ -244,11 +249,18 @@ mod tests {
             span,
             recovered: true,
             served: None,
+            asked: at(5),
             operation: None,
             is_rest: false,
             cuts,
         };
         let within = |from| wait.within(&(at(from)..at(40)));
         assert_eq!([0, 10, 20, 29].map(within), [23, 28, 33, 33].map(|from| at(from)..at(34)));
+        let idle_until = |asked| {
+            Interruption { span: at(0)..at(10), asked: at(asked), cuts: Vec::new(), ..wait.clone() }
+                .within(&(at(0)..at(40)))
+                .start
+        };
+        assert_eq!([1, 5, 9].map(idle_until), [0, 0, 8].map(at));
     }
 }

@@ -51,6 +51,7 @@ fn a_client_finds_the_new_primary_region_within_the_rto() {
 #[test]
 fn a_leader_whose_messages_hold_up_a_failover_resigns() {
     passes(include_str!("../mended/slow-leader.plan"));
+    passes(include_str!("../mended/slow-old-primary.plan"));
 }
 
 #[test]
@@ -105,4 +106,14 @@ fn a_promotion_that_loses_writes_of_two_epochs_is_one_loss() {
     let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/mended/loss-of-two-epochs.plan");
     let (text, _) = stormglass(&["replay", plan]).unwrap();
     assert!(text.contains("121 acknowledged writes were lost"), "{text}");
+}
+
+#[test]
+fn a_late_appointment_does_not_change_whose_log_all_must_have() {
+    passes(include_str!("../mended/late-appointment.plan"));
+}
+
+#[test]
+fn a_client_that_asks_nothing_does_not_miss_the_rto() {
+    passes(include_str!("../mended/idle-client.plan"));
 }
