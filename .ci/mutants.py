@@ -93,9 +93,8 @@ def protocol_mutants() -> list[str]:
     return sorted(names)
 
 
-def try_mutants(mutants: list[str], seeds: int, output: Path, baseline: bool) -> dict[str, str]:
-    """The outcomes of mutants that have the same storms."""
-    path = path_of(mutants[0])
+def try_mutants(mutants: list[str], path: str, seeds: int, output: Path, baseline: bool) -> dict[str, str]:
+    """The outcomes of mutants in the storms of a key of SYSTEMS."""
     crates = {"stormglass-" + path.split("/")[0] for path in SYSTEMS}
     settings = [f"{crate}.{it}" for crate in sorted(crates) for it in ["incremental=true", "codegen-units=256"]]
     cargo = ["--package=stormglass-scenarios", "--test=storms", "--no-default-features"]
@@ -144,7 +143,11 @@ def main() -> None:
         for path in sorted({path_of(name) for name in batch}, key=lambda path: (path != "consensus", path == "deployment", path)):
             output = WORK / f"sample-{options.sample}/{counts.total()}"
             mutants = [name for name in batch if path_of(name) == path]
-            for name, outcome in try_mutants(mutants, options.seeds, output, path not in passed).items():
+            outcomes = try_mutants(mutants, path, options.seeds, output, path not in passed)
+            # Only the deployment trims the streams of the store and takes images of them.
+            if path == "cross-region" and (missed := [name for name in outcomes if outcomes[name] == "missed"]):
+                outcomes |= try_mutants(missed, "deployment", options.seeds, output / "deployment", path not in passed)
+            for name, outcome in outcomes.items():
                 print(f"{outcome:9}{name}", flush=True)
                 counts[outcome] += 1
             passed.add(path)
