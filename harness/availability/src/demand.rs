@@ -78,9 +78,11 @@ impl Demand {
         limits: &Limits,
         end: Time,
     ) -> Demand {
-        let mut served: Vec<Time> = samples.iter().filter_map(|sample| sample.served()).collect();
-        crate::nearly_sorted::sort(&mut served);
-        let counted: Vec<&Sample> = samples.iter().copied().filter(|sample| sample.counts).collect();
+        let (mut served, mut counted) =
+            (Vec::with_capacity(samples.len()), Vec::with_capacity(samples.len()));
+        served.extend(samples.iter().filter_map(|sample| sample.served()));
+        stormglass_core::numbered::sort_nearly_sorted(&mut served);
+        counted.extend(samples.iter().copied().filter(|sample| sample.counts));
         let requests: Vec<DemandSpan> = counted.iter().map(|sample| request(sample, &served, end)).collect();
         let (quiet, mut demand_spans) = (limits.quiet(&counted), Vec::<DemandSpan>::new());
         for request in &requests {
@@ -173,7 +175,7 @@ fn without_local_outages<'s>(
     // For each time at which a successful request was sent, the first success of it and of all later ones.
     let mut successes: Vec<(Time, Time)> =
         samples.iter().filter_map(|sample| sample.sent.zip(sample.served())).collect();
-    crate::nearly_sorted::sort(&mut successes);
+    stormglass_core::numbered::sort_nearly_sorted(&mut successes);
     for index in (1..successes.len()).rev() {
         successes[index - 1].1 = successes[index - 1].1.min(successes[index].1);
     }

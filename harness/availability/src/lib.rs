@@ -43,7 +43,6 @@ mod losses;
 mod attribution;
 mod measure;
 mod measures;
-mod nearly_sorted;
 mod recovery;
 mod requests;
 mod sample;

@@ -44,12 +44,13 @@ impl Limits {
             .filter(|sample| !sample.local)
             .filter_map(|sample| Some(sample.served()?.since(sample.sent?)))
             .collect();
-        times.sort_unstable();
-        let mut limits = Limits { usual: Some(times[times.len() / 2]), pause, ..Limits::fixed(settings) };
+        let count = times.len();
+        let usual = *times.select_nth_unstable(count / 2).1;
+        let mut limits = Limits { usual: Some(usual), pause, ..Limits::fixed(settings) };
         limits.interval = median_interval(samples.iter()).map(|interval| (interval, samples.len()));
         if limits.follows_the_system() {
             // Outages can slow down many requests, so this takes a fast one.
-            limits.long = limits.long.max(times[times.len() / 4] * 3);
+            limits.long = limits.long.max(*times[..=count / 2].select_nth_unstable(count / 4).1 * 3);
         }
         limits
     }

@@ -65,7 +65,7 @@ impl Measures {
         let percentiles = Percentiles::of(latencies.clone());
         let without_leader = times_without_leader(&measured.failovers, samples, end);
         let mut successes: Vec<Time> = samples.iter().filter_map(Sample::served).collect();
-        crate::nearly_sorted::sort(&mut successes);
+        stormglass_core::numbered::sort_nearly_sorted(&mut successes);
         let left_out = (samples.len() - counted().count()) as u64;
         Measures {
             measured,

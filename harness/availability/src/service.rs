@@ -151,7 +151,7 @@ impl Service {
         settings: &MeasurementSettings,
     ) -> Service {
         let mut completions: Vec<Time> = samples.iter().filter_map(|sample| sample.completed).collect();
-        crate::nearly_sorted::sort(&mut completions);
+        stormglass_core::numbered::sort_nearly_sorted(&mut completions);
         let unavailable = |gap: &Gap| Unavailable {
             from: gap.from,
             until: gap.until,

@@ -133,6 +133,7 @@ pub mod settings;
 mod settling;
 pub mod sorted;
 pub mod numbered;
+mod nearly_sorted;
 pub mod journal;
 pub mod durable_counters;
 pub mod history;

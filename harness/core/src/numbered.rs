@@ -7,6 +7,8 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::slice;
 
+pub use crate::nearly_sorted::sort_nearly_sorted;
+
 /// A map from numbers to values, in the order of the numbers. Entries cannot be removed.
 ///
 /// ```
@@ -151,7 +153,7 @@ fn arrange<T>(items: &mut [T], order: &mut [(u64, usize)]) {
 
 /// Sorts pairs of a number and an index.
 pub fn sort_pairs(pairs: &mut [(u64, usize)]) {
-    pairs.sort_unstable();
+    sort_nearly_sorted(pairs);
 }
 
 /// Sorts numbers.

@@ -79,6 +79,7 @@ impl Verdict {
     }
 
     /// The more severe of two verdicts: `Violated` before `Unknown` before `Ok`. If they are equally severe, the first.
+    #[inline]
     pub fn and(self, other: Verdict) -> Verdict {
         if other.severity() > self.severity() { other } else { self }
     }

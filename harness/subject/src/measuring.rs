@@ -32,7 +32,8 @@ pub fn due_operations<'p>(
         sent.entry(operation.client).or_default().push_back((OperationId(index), operation.invoked.at));
     }
     let chaos = plan.timeline.chaos;
-    let due = plan.operations.iter().take_while(|planned| planned.at <= ended).map(|planned| {
+    let count = plan.operations.iter().take_while(|planned| planned.at <= ended).count();
+    let due = plan.operations[..count].iter().map(|planned| {
         let own = sent.get_mut(&planned.client);
         let next = own.and_then(|own| own.pop_front_if(|&mut (_, at)| planned.at >= chaos || at < chaos));
         (planned, next.map(|(id, _)| id))

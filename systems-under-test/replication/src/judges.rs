@@ -122,7 +122,7 @@ fn without_levels(history: &ClientHistory, may_be_forgotten: impl Fn(&Acknowledg
         moments.extend(one.completed.filter(|_| !open).map(|completed| (completed.rank, index)));
     }
     sort_pairs(&mut moments);
-    let mut plain = History::new();
+    let mut plain = History::with_capacity(history.len());
     for (rank, index) in moments {
         let one = &history.operations()[index];
         let outcome = match &one.outcome {

@@ -5,6 +5,9 @@ use std::ops::{Deref, Range};
 use super::SECTOR;
 use super::content::units;
 
+/// Files below this size grow fourfold, because doubling copies their bytes twice as often.
+const SMALL: usize = 256 << 10;
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Dense {
     bytes: Vec<u8>,
@@ -34,6 +37,9 @@ impl Dense {
     /// Writes `bytes` at `offset`. A gap before them becomes a hole.
     pub(super) fn put(&mut self, offset: usize, bytes: &[u8]) {
         if offset == self.bytes.len() && self.holes.is_empty() {
+            if bytes.len() > self.bytes.capacity() - offset && offset < SMALL {
+                self.bytes.reserve(3 * offset + bytes.len());
+            }
             return self.bytes.extend_from_slice(bytes);
         }
         if offset > self.bytes.len() {

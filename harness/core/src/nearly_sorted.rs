@@ -1,7 +1,7 @@
 //! Sorts lists that are nearly in order, such as the completions of requests in the order in which they were due.
 
 /// Sorts by insertion while that takes few moves, and then by the standard library.
-pub(crate) fn sort<T: Copy + Ord>(items: &mut [T]) {
+pub fn sort_nearly_sorted<T: Copy + Ord>(items: &mut [T]) {
     let mut moves = 0;
     for next in 1..items.len() {
         let (item, mut place) = (items[next], next);
@@ -19,7 +19,7 @@ pub(crate) fn sort<T: Copy + Ord>(items: &mut [T]) {
 
 #[cfg(test)]
 mod tests {
-    use stormglass_core::random::mix;
+    use crate::random::mix;
 
     #[test]
     fn any_disorder_is_sorted() {
@@ -27,7 +27,7 @@ mod tests {
             let mut items: Vec<u64> = (0..500).map(|index| index + mix(index, 1) % disorder).collect();
             let mut expected = items.clone();
             expected.sort_unstable();
-            super::sort(&mut items);
+            super::sort_nearly_sorted(&mut items);
             assert_eq!(items, expected);
         }
     }
