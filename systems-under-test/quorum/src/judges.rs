@@ -30,6 +30,9 @@ pub(crate) fn subject() -> SystemUnderTest<Quorum> {
 fn serves(system: &Quorum, absence: &Absence<'_>) -> bool {
     let (settings, nodes) = (system.settings, absence.cluster().nodes());
     let needed = settings.read_quorum.max(settings.write_quorum) as usize;
+    if settings.mode == Mode::Sloppy {
+        return absence.working(nodes) >= needed;
+    }
     // All absent nodes may be replicas of the key.
     needed + nodes.len() - absence.working(nodes) <= nodes.len().min(settings.replicas as usize)
 }
