@@ -14,84 +14,84 @@ fn passes(plan: &str) {
 
 #[test]
 fn a_client_that_alternates_between_regions_tries_all_their_balancers() {
-    passes(include_str!("../mended/same-balancer.plan"));
+    passes(include_str!("../../../snapshots/mended/same-balancer.plan"));
 }
 
 #[test]
 fn a_site_that_returns_many_elections_behind_blocks_no_transaction() {
-    passes(include_str!("../mended/elections-behind.plan"));
+    passes(include_str!("../../../snapshots/mended/elections-behind.plan"));
 }
 
 #[test]
 fn a_primary_that_hears_no_region_is_replaced_within_the_rto() {
-    passes(include_str!("../mended/deaf-primary.plan"));
-    passes(include_str!("../mended/deaf-then-isolated.plan"));
+    passes(include_str!("../../../snapshots/mended/deaf-primary.plan"));
+    passes(include_str!("../../../snapshots/mended/deaf-then-isolated.plan"));
 }
 
 #[test]
 fn a_fleet_owes_nothing_while_its_working_servers_are_drained() {
-    passes(include_str!("../mended/all-drained.plan"));
+    passes(include_str!("../../../snapshots/mended/all-drained.plan"));
 }
 
 #[test]
 fn a_client_does_not_trust_a_route_that_it_did_not_wait_for() {
-    passes(include_str!("../mended/late-route.plan"));
+    passes(include_str!("../../../snapshots/mended/late-route.plan"));
 }
 
 #[test]
 fn the_retries_of_one_upload_cause_no_takeover() {
-    passes(include_str!("../mended/slow-upload.plan"));
+    passes(include_str!("../../../snapshots/mended/slow-upload.plan"));
 }
 
 #[test]
 fn a_client_finds_the_new_primary_region_within_the_rto() {
-    passes(include_str!("../mended/dead-nodes.plan"));
+    passes(include_str!("../../../snapshots/mended/dead-nodes.plan"));
 }
 
 #[test]
 fn a_leader_whose_messages_hold_up_a_failover_resigns() {
-    passes(include_str!("../mended/slow-leader.plan"));
-    passes(include_str!("../mended/slow-old-primary.plan"));
+    passes(include_str!("../../../snapshots/mended/slow-leader.plan"));
+    passes(include_str!("../../../snapshots/mended/slow-old-primary.plan"));
 }
 
 #[test]
 fn a_hole_in_a_new_journal_stops_no_server() {
-    passes(include_str!("../mended/journal-hole.plan"));
+    passes(include_str!("../../../snapshots/mended/journal-hole.plan"));
 }
 
 #[test]
 fn retries_do_not_sustain_the_backlog_of_a_leader() {
-    passes(include_str!("../mended/retry-backlog.plan"));
+    passes(include_str!("../../../snapshots/mended/retry-backlog.plan"));
 }
 
 #[test]
 fn a_primary_leader_without_contact_resigns() {
-    passes(include_str!("../mended/severed-leader.plan"));
+    passes(include_str!("../../../snapshots/mended/severed-leader.plan"));
 }
 
 #[test]
 fn a_takeover_that_makes_progress_is_not_overtaken() {
-    passes(include_str!("../mended/long-fetch.plan"));
+    passes(include_str!("../../../snapshots/mended/long-fetch.plan"));
 }
 
 #[test]
 fn late_reports_do_not_prevent_a_failback() {
-    passes(include_str!("../mended/late-status.plan"));
+    passes(include_str!("../../../snapshots/mended/late-status.plan"));
 }
 
 #[test]
 fn a_spare_catches_up_with_a_rewound_tail() {
-    passes(include_str!("../mended/rewound-tail.plan"));
+    passes(include_str!("../../../snapshots/mended/rewound-tail.plan"));
 }
 
 #[test]
 fn a_new_client_restarts_an_abandoned_ballot() {
-    passes(include_str!("../mended/abandoned-ballots.plan"));
+    passes(include_str!("../../../snapshots/mended/abandoned-ballots.plan"));
 }
 
 #[test]
 fn a_region_that_catches_up_does_not_take_over() {
-    passes(include_str!("../mended/long-catch-up.plan"));
+    passes(include_str!("../../../snapshots/mended/long-catch-up.plan"));
 }
 
 #[test]
@@ -103,17 +103,17 @@ fn some_administrative_operation_meets_no_fault() {
 /// The writes of each epoch alone are within the bound.
 #[test]
 fn a_promotion_that_loses_writes_of_two_epochs_is_one_loss() {
-    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/mended/loss-of-two-epochs.plan");
+    let plan = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/mended/loss-of-two-epochs.plan");
     let (text, _) = stormglass(&["replay", plan]).unwrap();
     assert!(text.contains("121 acknowledged writes were lost"), "{text}");
 }
 
 #[test]
 fn a_late_appointment_does_not_change_whose_log_all_must_have() {
-    passes(include_str!("../mended/late-appointment.plan"));
+    passes(include_str!("../../../snapshots/mended/late-appointment.plan"));
 }
 
 #[test]
 fn a_client_that_asks_nothing_does_not_miss_the_rto() {
-    passes(include_str!("../mended/idle-client.plan"));
+    passes(include_str!("../../../snapshots/mended/idle-client.plan"));
 }

@@ -146,3 +146,8 @@ fn the_former_name_of_the_panic_mode_opens_with_a_warning() {
         "{report}"
     );
 }
+
+#[test]
+fn the_tour_of_a_clone_leaves_no_file_out() {
+    assert_eq!(stormglass_scenarios::library().left_out().len(), 0);
+}
