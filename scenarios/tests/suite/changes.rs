@@ -14,7 +14,7 @@ const DRILL: &str = r#"
 name = "drill"
 about = "A drill."
 system = "deployment"
-workload.kv = { keys = 8, rate = 10 }
+workload.kv.rate = 10
 phases = { warm-up = "3s", chaos = "37s" }
 topology.preset = "aws"
 topology.regions = [
@@ -31,7 +31,8 @@ params.data = [{ priority = 7, size = "5GB" }, { priority = 2, keys = "0..6", si
 "#;
 
 fn case(lines: &str) -> Result<Box<dyn Case>, String> {
-    let source = Source::new("drill.toml", format!("{DRILL}{lines}"));
+    let keys = if lines.contains("workload.kv.keys") { "" } else { "workload.kv.keys = 8\n" };
+    let source = Source::new("drill.toml", format!("{DRILL}{keys}{lines}"));
     let scenario = source.scenario(&["deployment"]).map_err(|error| error.to_string())?;
     registry()
         .get("deployment")
@@ -220,12 +221,16 @@ fn a_region_whose_backups_ended_with_a_wipe_restores_those_of_another() {
 }
 
 /// Synchronous writes succeed only if both regions have them. The verdict excuses a wipe, so the history is judged here.
+/// With few keys, later writes would hide missing data.
 #[test]
 fn a_wiped_region_gets_all_data_from_another_one_and_serves_it() {
     for (seed, (nodes, region)) in (0..).zip([(EAST, 0), (WEST, 1)]) {
         let switch = command("30s", "controller", ["fail-over us-east-1", "fail-over us-west-2"][region]);
         let drill = Drill::run(
-            &format!("params.replication = 'synchronous'\n{}{switch}", wipe(nodes, "100ms")),
+            &format!(
+                "workload.kv.keys = 100\nparams.replication = 'synchronous'\n{}{switch}",
+                wipe(nodes, "100ms")
+            ),
             seed,
         );
         assert!(drill.times_of(&format!("region {region} serves")).any(|at| at > 19.0));
