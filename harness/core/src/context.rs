@@ -287,6 +287,11 @@ impl<S: System> DiskHandle<'_, S> {
         self.disk.exists(name)
     }
 
+    /// The names of all files, in order.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.disk.names()
+    }
+
     /// The whole content of `file`.
     pub fn read(&mut self, file: FileId) -> Result<&[u8], DiskError> {
         self.disk.read(file)
@@ -341,6 +346,16 @@ impl<S: System> DiskHandle<'_, S> {
         let mark = self.disk.rename(from, to)?;
         self.effects.push(Effect::Write { mark });
         Ok(())
+    }
+
+    /// Replaces the prefix `from` with `to` in all names, atomically: `new/` with `current/`. A file with the name `to` is deleted. The change
+    /// is durable only after a completed [`DiskHandle::sync_directory`].
+    ///
+    /// # Panics
+    /// If a longer name begins with `to`.
+    pub fn rename_folder(&mut self, from: &str, to: &str) {
+        let mark = self.disk.rename_folder(from, to);
+        self.effects.push(Effect::Write { mark });
     }
 
     /// Deletes a file. The change is durable only after a completed [`DiskHandle::sync_directory`].

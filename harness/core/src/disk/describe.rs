@@ -10,7 +10,9 @@ impl Disk {
         if let Ok(index) = self.pending_names.binary_search_by_key(&mark, |(at, _)| *at) {
             return Some(match &self.pending_names[index].1 {
                 NameChange::Create(name, _) => format!("create {name}"),
-                NameChange::Rename(from, to) => format!("rename {from} to {to}"),
+                NameChange::Rename(from, to) | NameChange::RenameFolder(from, to) => {
+                    format!("rename {from} to {to}")
+                }
                 NameChange::Remove(name) => format!("remove {name}"),
                 NameChange::Metadata(_) => "change the folder entries".to_owned(),
             });

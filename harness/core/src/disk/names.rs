@@ -12,6 +12,7 @@ type Updates = Vec<(Vec<u8>, Option<Vec<u8>>)>;
 pub(super) enum NameChange {
     Create(String, FileId),
     Rename(String, String),
+    RenameFolder(String, String),
     Remove(String),
     Metadata(Updates),
 }
@@ -34,6 +35,12 @@ impl Disk {
     pub fn metadata(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         let entries = self.metadata.iter().flat_map(|metadata| &metadata.cached);
         entries.map(|(key, value)| (&key[..], &value[..]))
+    }
+
+    /// See [`DiskHandle::rename_folder`](crate::context::DiskHandle::rename_folder).
+    pub(crate) fn rename_folder(&mut self, from: &str, to: &str) -> WriteMark {
+        assert!(self.names().all(|name| name == to || !name.starts_with(to)), "`{to}` is not empty");
+        self.change_names(NameChange::RenameFolder(from.to_owned(), to.to_owned()))
     }
 
     /// Adds an entry to the journal.
@@ -90,7 +97,7 @@ impl Disk {
             NameChange::Metadata(updates) => {
                 update(&mut self.metadata.get_or_insert_default().cached, updates);
             }
-            NameChange::Rename(..) | NameChange::Remove(_) => {}
+            NameChange::Rename(..) | NameChange::RenameFolder(..) | NameChange::Remove(_) => {}
         }
         if let Some(deleted) = apply(&mut self.names, change) {
             self.files[deleted.0 as usize].has_name = false;
@@ -103,6 +110,12 @@ fn apply(names: &mut BTreeMap<String, FileId>, change: &NameChange) -> Option<Fi
     match change {
         NameChange::Create(name, file) => names.insert(name.clone(), *file),
         NameChange::Rename(from, to) => names.remove(from).and_then(|file| names.insert(to.clone(), file)),
+        NameChange::RenameFolder(from, to) => {
+            let moved: Vec<_> = names.extract_if(.., |name, _| name.starts_with(from)).collect();
+            let replaced = names.remove(to);
+            names.extend(moved.into_iter().map(|(name, file)| (name.replacen(from, to, 1), file)));
+            replaced
+        }
         NameChange::Remove(name) => names.remove(name),
         NameChange::Metadata(_) => None,
     }
