@@ -10,6 +10,7 @@ use stormglass_core::context::Context;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 
 use super::ExternalWorld;
@@ -112,6 +113,11 @@ impl<S: System> ExternalWorld<S> {
             Fate::Held(fault) => ByteFate::Held(fault),
             Fate::Lost(_) => ByteFate::Lost,
         }
+    }
+
+    /// Adds something that only the engine sees to the trace, such as a packet. This has no effect on the run.
+    pub fn add_record(&mut self, record: Record) {
+        self.run.world_mut().add_record(record);
     }
 
     /// Whether a fault blocks all traffic from one host to another.

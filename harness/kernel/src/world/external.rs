@@ -3,6 +3,7 @@
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Record;
 
 use super::World;
 use crate::hosts::Hosts;
@@ -66,6 +67,11 @@ impl<S: System> World<S> {
         stats.duplicated += u64::from(matches!(fate, Fate::ArrivesTwice(..)));
         stats.dropped += u64::from(matches!(fate, Fate::Lost(_)));
         fate
+    }
+
+    /// Adds a record of the engine to the trace, which stays in order of time.
+    pub(crate) fn add_record(&mut self, record: Record) {
+        self.record(|world| Record { at: record.at.max(world.now()), ..record });
     }
 
     /// Counts a message that cannot be decoded.
