@@ -335,7 +335,10 @@ impl Case for PreparedCase {
     }
 
     fn record_incident(&self, seed: Seed, messages: Messages) -> Result<(Recording, Incident), Problem> {
-        self.needs_kernel("drawn")?;
+        if !self.repeats() {
+            let problem = format!("a run on {} cannot be drawn: it is not deterministic", self.engine_name());
+            return Err(Problem::new("engine", problem).help("use another engine, or the default"));
+        }
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
         case.recorded(&plan, messages)

@@ -7,6 +7,7 @@
 //! A long run has no trace in this second pass, which finds its milestones. A third pass records excerpts around them.
 
 mod excerpts;
+mod other_engines;
 mod recorder;
 mod snapshots;
 mod survey;
@@ -20,10 +21,10 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Trace};
 use stormglass_logging::Listener;
-use stormglass_plan::engine::Tracing;
+use stormglass_plan::engine::{InjectedFault, Tracing};
 use stormglass_plan::plan::{Plan, Timeline};
 use stormglass_plan::problem::Problem;
-use stormglass_subject::Simulation;
+use stormglass_subject::{ClientHistory, Simulation};
 
 use crate::incident::{Incident, Messages, Traffic};
 use crate::minimized::PANIC;
@@ -167,6 +168,9 @@ impl PreparedCase {
             ));
         }
         let case = PreparedCase { measures: true, source: PlanSource::Plan(plan.clone()), ..self.clone() };
+        if let Some(engine) = &self.engine {
+            return case.recorded_on(engine.name, plan, messages);
+        }
         // Most events of costly systems are routine ones, which are not shown, and the output of programs is wanted whole.
         let is_whole =
             messages == Messages::All || (messages == Messages::Selected && self.system.is_costly());
@@ -209,7 +213,8 @@ impl PreparedCase {
             violation.at = Some(simulation.now());
             report.verdict = violation.into();
         }
-        let moments = excerpts::Moments::of(&report, &*simulation, &survey.marks);
+        let moments =
+            excerpts::Moments::of(&report, simulation.history(), simulation.injected_faults(), &survey.marks);
         let traffic = traffic(plan, simulation);
         let (recording, spans) = match messages {
             Messages::Between(from, until) => {
@@ -262,8 +267,8 @@ fn members(plan: &Plan) -> Vec<Member> {
     (0..plan.cluster.len()).map(|index| member(plan.cluster.address_at(index))).collect()
 }
 
-fn recorded_faults(plan: &Plan, simulation: &dyn Simulation) -> Vec<RecordedFault> {
-    let faults = simulation.injected_faults().iter().map(|injected| RecordedFault {
+fn recorded_faults(plan: &Plan, faults: &[InjectedFault]) -> Vec<RecordedFault> {
+    let faults = faults.iter().map(|injected| RecordedFault {
         name: plan.faults[injected.fault].inject.name().to_owned(),
         plan: plan.faults[injected.fault].inject.to_string(),
         at: injected.at,
@@ -276,14 +281,13 @@ fn recorded_faults(plan: &Plan, simulation: &dyn Simulation) -> Vec<RecordedFaul
 
 /// The operations that were open in these times, and those of the violation.
 fn recorded_operations(
-    simulation: &dyn Simulation,
+    history: &dyn ClientHistory,
     report: &Report,
     spans: &[Span],
 ) -> Vec<RecordedOperation> {
     let violation = report.verdict.violation();
     let conflicting: BTreeSet<&OperationId> =
         violation.iter().flat_map(|violation| &violation.operations).collect();
-    let history = simulation.history();
     let outline = history.outline();
     let operations = (0..).map(OperationId).zip(outline.operations()).filter(|(id, operation)| {
         let (from, until) = (operation.invoked.at, operation.completed.map_or(Time::MAX, |moment| moment.at));

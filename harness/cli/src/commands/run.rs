@@ -13,7 +13,7 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use crate::app::App;
 use crate::args::{Jobs, seeds};
 use crate::exit::{ExitStatus, UsageError};
-use crate::library::{KERNEL, Loaded};
+use crate::library::Loaded;
 use crate::output::{Output, count, notice, print};
 use crate::side_failure::SideFailure;
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
@@ -166,10 +166,10 @@ impl Run {
             case = case.on(engine).map_err(|problem| UsageError::new(problem.to_string()))?;
             loaded.set_engine(case.engine());
         }
-        if case.engine() != KERNEL && self.report.html.is_some() {
+        if !case.repeats() && self.report.html.is_some() {
             let (name, engine) = (&loaded.scenario.name, case.engine());
             return Err(UsageError::new(format!(
-                "`{name}` runs on {engine}, but only the kernel supports HTML pages; remove --html"
+                "`{name}` runs on {engine}, where a run cannot be repeated for its page; remove --html"
             )));
         }
         if self.availability {

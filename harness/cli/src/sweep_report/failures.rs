@@ -34,8 +34,8 @@ pub(super) struct FailurePages<'a> {
     pub(super) html: Option<&'a Path>,
     /// The scenario and seed that show each minimized kind of failure.
     pub(super) minimized: BTreeMap<FailureKind, String>,
-    /// The HTML pages that have been written, by scenario and seed.
-    pub(super) written: BTreeMap<(String, Seed), PathBuf>,
+    /// The HTML pages that have been written, by scenario, engine and seed.
+    pub(super) written: BTreeMap<(String, Option<String>, Seed), PathBuf>,
 }
 
 impl FailurePages<'_> {
@@ -113,7 +113,7 @@ impl FailurePages<'_> {
     /// The name of the HTML page of a run, if it has been written.
     #[cfg(feature = "report")]
     pub(super) fn file_name(&self, result: &SweepResult, seed: Seed) -> Option<String> {
-        let file = self.written.get(&(result.scenario.name.clone(), seed))?;
+        let file = self.written.get(&(result.scenario.name.clone(), result.scenario.engine.clone(), seed))?;
         Some(file.file_name()?.to_string_lossy().into_owned())
     }
 
@@ -144,11 +144,17 @@ impl FailurePages<'_> {
         let scenario = &result.scenario;
         let subject = self.app.registry.get(&scenario.system).expect("the scenario has just run");
         let case = subject.case(scenario).map_err(|problem| UsageError::new(problem.to_string()))?;
-        let file = html_page::file_in(folder, &scenario.name, failure.report.seed);
+        // With `--engine all`, a seed can fail on several engines.
+        let name = match case.engines().first().is_none_or(|&default| default == case.engine()) {
+            true => scenario.name.clone(),
+            false => format!("{}-{}", scenario.name, case.engine()),
+        };
+        let file = html_page::file_in(folder, &name, failure.report.seed);
         files::replace(&file, |out| {
             html_page::write(self.app, &*case, failure, Messages::Selected, self.jobs, out)
         })?;
-        self.written.insert((scenario.name.clone(), failure.report.seed), file.clone());
+        self.written
+            .insert((scenario.name.clone(), scenario.engine.clone(), failure.report.seed), file.clone());
         Ok(file.display().to_string())
     }
 }

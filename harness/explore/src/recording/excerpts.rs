@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
-use stormglass_subject::Simulation;
+use stormglass_plan::engine::InjectedFault;
+use stormglass_subject::ClientHistory;
 
 use super::survey::Survey;
 use super::{Recording, Span};
@@ -37,15 +38,19 @@ pub(super) struct Moments {
 impl Moments {
     /// The moments of a run that has ended. Faults and each kind of milestone take turns, so a frequent kind displaces no other. Those
     /// nearest to the violation come first, or else the earliest ones from the first fault.
-    pub(super) fn of(report: &Report, simulation: &dyn Simulation, marks: &Marks) -> Moments {
+    pub(super) fn of(
+        report: &Report,
+        history: &dyn ClientHistory,
+        faults: &[InjectedFault],
+        marks: &Marks,
+    ) -> Moments {
         let mut violation = Vec::new();
         if let Some(found) = report.verdict.violation() {
-            let outline = simulation.history().outline();
+            let outline = history.outline();
             let operations = found.operations.iter().rev().filter_map(|id| outline.operations().get(id.0));
             let times = operations.map(|operation| operation.completed.unwrap_or(operation.invoked).at);
             violation.extend(found.at.into_iter().chain(times).take(OF_VIOLATION));
         }
-        let faults = simulation.injected_faults();
         let edges = faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
         let mut kinds = BTreeMap::from([(None, edges.collect::<Vec<Time>>())]);
         for mark in marks.in_order() {

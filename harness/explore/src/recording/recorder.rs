@@ -116,8 +116,12 @@ impl<'s> Recorder<'s> {
         Recording {
             members: members(self.plan),
             phases: self.plan.timeline,
-            faults: simulation.map(|run| recorded_faults(self.plan, run)).unwrap_or_default(),
-            operations: simulation.map(|run| recorded_operations(run, &report, spans)).unwrap_or_default(),
+            faults: simulation
+                .map(|run| recorded_faults(self.plan, run.injected_faults()))
+                .unwrap_or_default(),
+            operations: simulation
+                .map(|run| recorded_operations(run.history(), &report, spans))
+                .unwrap_or_default(),
             report,
             trace: Trace { records: self.records },
             role_changes: self.role_changes,

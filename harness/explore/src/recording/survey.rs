@@ -1,6 +1,7 @@
 //! What is noted about every step of a run, also of one that is too long to trace: its milestones, and how dense its events are.
 
 use stormglass_core::time::Time;
+use stormglass_core::trace::Record;
 use stormglass_subject::Simulation;
 
 use super::Span;
@@ -41,6 +42,15 @@ impl Survey {
             }
         }));
         survey
+    }
+
+    /// The survey of a trace, in which each record counts as a step.
+    pub(super) fn of_records(records: &[Record]) -> Survey {
+        let empty = Survey::new(records.len() as u64);
+        Survey {
+            times: records.iter().step_by(empty.stride as usize).map(|record| record.at).collect(),
+            ..empty
+        }
     }
 
     pub(super) fn note_step(&mut self, simulation: &dyn Simulation) {
