@@ -1,7 +1,9 @@
 //! What scenarios do not check: the applications are deterministic, and their runs are not vacuous.
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+use stormglass::core::trace::Kind;
 use stormglass::explore::Case;
+use stormglass::explore::incident::Messages;
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::nemesis::{Nemesis, Profile};
 use stormglass::plan::scenario::Phases;
@@ -55,4 +57,44 @@ fn the_same_seed_gives_the_same_run() {
         }
         assert!(crashes > 3 && successes > 500, "{system}: {crashes} crashes, {successes} successes");
     }
+}
+
+/// The counters of the run are kept apart from its trace.
+#[test]
+fn a_recording_has_every_packet_crash_and_operation() {
+    let case = case("axum", Profile::Everything);
+    let mut losses = 0;
+    for seed in (0..5).map(Seed) {
+        let (report, recording) = (case.run(seed, Tracing::Off).unwrap(), case.record(seed).unwrap());
+        let records = &recording.trace.records;
+        assert_eq!((recording.report.digest, recording.operations.len()), (report.digest, report.invoked));
+        let downs = recording.role_changes.iter().filter(|change| change.role.is_none());
+        assert_eq!(downs.count() as u64, report.stats.crashes);
+        // A handshake counts in both directions.
+        let sends = records.iter().filter(|record| record.kind == Kind::Send);
+        assert_eq!(
+            sends.map(|send| 1 + u64::from(send.text.starts_with("SYN"))).sum::<u64>(),
+            report.stats.sent
+        );
+        assert!(records.is_sorted_by_key(|record| record.at));
+        for (record, parent) in records.iter().zip(recording.trace.parents()) {
+            match record.kind {
+                Kind::Deliver => assert_eq!(records[parent.unwrap()].text, record.text),
+                Kind::Drop if parent.is_some() => losses += 1,
+                _ => {}
+            }
+        }
+    }
+    assert!(losses > 0);
+}
+
+#[test]
+fn an_excerpt_has_the_events_of_its_time() {
+    let case = case("axum", Profile::Calm);
+    let [from, until] = [1, 2].map(|seconds| Time::ZERO + Duration::from_secs(seconds));
+    let (excerpt, incident) = case.record_incident(Seed(0), Messages::Between(from, until)).unwrap();
+    let mut records = case.record(Seed(0)).unwrap().trace.records;
+    records.retain(|record| (from..=until).contains(&record.at));
+    assert!(records.iter().any(|record| record.text.starts_with("HTTP/1.1 200 OK")));
+    assert_eq!((excerpt.trace.records, incident.excerpts), (records, Some(vec![from..=until])));
 }

@@ -13,6 +13,7 @@ use std::error::Error;
 use std::fmt::{Debug, Display};
 use std::future::Future;
 use std::hash::Hash;
+use std::net::Ipv4Addr;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -29,6 +30,10 @@ use crate::hosted::Hosted;
 /// The error that a server or a client ends with.
 pub type BoxError = Box<dyn Error + Send + Sync>;
 
+/// 198.18.0.0, which is reserved for tests of networks (RFC 2544). The internet does not route it.
+pub const TEST_NETWORK: Ipv4Addr = Ipv4Addr::new(198, 18, 0, 0);
+pub(crate) const DEFAULT_NETWORK: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 0);
+
 /// An ordinary async program. The value holds its settings, which are read from the `[params]` table of a scenario.
 ///
 /// The program must be deterministic: it uses ordered collections, and takes random numbers and time from its host. Statics survive a crash, so it
@@ -36,6 +41,12 @@ pub type BoxError = Box<dyn Error + Send + Sync>;
 pub trait Application: Clone + Send + Sync + 'static {
     /// The name in scenarios and lists: `axum-kv`.
     const NAME: &'static str;
+
+    /// The network of the hosts. Servers, then clients, have the addresses after this one.
+    ///
+    /// Prefer [`TEST_NETWORK`]. Real networks use the default, 10.0.0.0, too. It remains the default because applications send and store
+    /// addresses, so their saved plans depend on them.
+    const NETWORK: Ipv4Addr = DEFAULT_NETWORK;
 
     /// The operations of the workload.
     type Op: Clone + Debug + Display + Hash + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static;

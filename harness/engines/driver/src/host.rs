@@ -18,7 +18,7 @@ use stormglass_core::time::Time;
 use crate::application::Application;
 use crate::disk::HostDisk;
 use crate::hosted::{ClientInbox, HostEvent, Hosted, ServerInbox};
-use crate::shared_run::{SharedRun, ip};
+use crate::shared_run::SharedRun;
 
 /// The harness API of a server.
 pub type ServerHost<A> = Host<A, NodeId>;
@@ -51,7 +51,7 @@ impl<A: Application, Id: Copy> Host<A, Id> {
     /// The IP address of this host.
     #[must_use]
     pub fn address(&self) -> IpAddr {
-        ip(self.handle.index())
+        self.handle.shared_run().address(self.handle.index())
     }
 
     /// All servers and their addresses, including this host if it is a server.

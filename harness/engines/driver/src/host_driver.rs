@@ -12,6 +12,7 @@ use std::task::{Poll, Waker};
 use stormglass_core::context::Context;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{ByteFate, ExternalWorld, OutgoingMessage, Reset};
 use stormglass_plan::engine::{Run, Tracing};
@@ -215,6 +216,11 @@ impl<S: System> HostDriver<S> {
     #[must_use]
     pub fn byte_fate(&self, from: usize, to: usize, bytes: u64, now: Time) -> ByteFate {
         self.with(|world| world.byte_fate(from, to, bytes, now))
+    }
+
+    /// Adds something that only the engine sees to the trace, such as a packet.
+    pub fn add_record(&self, record: Record) {
+        self.with(|world| world.add_record(record));
     }
 
     /// Whether a fault blocks all traffic from one host to another.

@@ -21,7 +21,7 @@ mod host_driver;
 mod thread;
 mod compat;
 
-pub use application::{Application, BoxError};
+pub use application::{Application, BoxError, TEST_NETWORK};
 pub use background::run_with_background;
 pub use clock::{Clock, STARTUP_TIME};
 pub use compat::root::*;

@@ -14,18 +14,22 @@ use stormglass_core::system::Awaited;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 
-use crate::application::Application;
+use crate::application::{Application, DEFAULT_NETWORK};
 use crate::background::run_with_background;
 use crate::clock::Clock;
+use crate::disk::HostDisk;
 use crate::host::{Handle, Host};
 use crate::host_driver::HostDriver;
 use crate::hosted::{HostEvent, Hosted};
 
-/// The IP address of the host with this index in the cluster.
+/// The IP address of the host with this index in the cluster, in the default network.
 #[must_use]
 pub fn ip(host: usize) -> IpAddr {
-    let number = host as u32 + 1;
-    IpAddr::V4(Ipv4Addr::from(u32::from(Ipv4Addr::new(10, 0, 0, 0)) + number))
+    address_in(DEFAULT_NETWORK, host)
+}
+
+fn address_in(network: Ipv4Addr, host: usize) -> IpAddr {
+    IpAddr::V4(Ipv4Addr::from(u32::from(network) + host as u32 + 1))
 }
 
 /// A run of an application, shared by the programs of all hosts on one thread.
@@ -130,6 +134,24 @@ impl<A: Application> SharedRun<A> {
         self.cluster.address_at(host)
     }
 
+    /// The IP address of a host.
+    #[must_use]
+    pub fn address(&self, host: usize) -> IpAddr {
+        const {
+            assert!(
+                matches!(A::NETWORK.octets()[0], 1..=126 | 128..=223),
+                "`NETWORK` must be a unicast address, and not loopback"
+            );
+        }
+        address_in(A::NETWORK, host)
+    }
+
+    /// The disk of a host. On the disk of a client, syncs never complete.
+    #[must_use]
+    pub fn disk(self: &Rc<Self>, host: usize) -> HostDisk<A> {
+        HostDisk::of(Handle::new(self.clone(), host))
+    }
+
     /// How many disk accesses have failed only because their host had crashed or the run was over.
     #[must_use]
     pub fn refused_accesses(&self) -> u64 {
@@ -148,7 +170,7 @@ impl<A: Application> SharedRun<A> {
     /// The names and addresses of all servers.
     pub(crate) fn servers(&self) -> Vec<(NodeId, IpAddr)> {
         let nodes = self.cluster.nodes().iter().enumerate();
-        nodes.map(|(index, &id)| (id, ip(index))).collect()
+        nodes.map(|(index, &id)| (id, self.address(index))).collect()
     }
 
     fn wake(&self, host: usize) {

@@ -24,7 +24,7 @@ use crate::net::{TcpListener, TcpStream};
 pub async fn serve(port: u16, services: Routes) -> Result<(), BoxError> {
     let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?;
     let server = Server::builder().layer(MapResponseLayer::new(with_fixed_date)).add_routes(services);
-    Ok(server.serve_with_incoming(Incoming::new(listener)).await?)
+    Ok(server.serve_with_incoming(Incoming(listener)).await?)
 }
 
 /// Replaces hyper's date header, which contains the real date. Header compression would make the segment lengths depend on it.
@@ -67,30 +67,13 @@ async fn stream(to: Uri) -> io::Result<TokioIo<TcpStream>> {
 }
 
 /// A stream of accepted connections.
-struct Incoming {
-    accepts: Pin<Box<dyn Future<Output = (TcpListener, io::Result<TcpStream>)> + Send>>,
-}
-
-impl Incoming {
-    fn new(listener: TcpListener) -> Incoming {
-        Incoming { accepts: Box::pin(accept(listener)) }
-    }
-}
-
-async fn accept(listener: TcpListener) -> (TcpListener, io::Result<TcpStream>) {
-    let accepted = listener.accept().await.map(|(stream, _)| stream);
-    (listener, accepted)
-}
+struct Incoming(TcpListener);
 
 impl tokio_stream::Stream for Incoming {
     type Item = io::Result<TcpStream>;
 
-    fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        let Poll::Ready((listener, accepted)) = self.accepts.as_mut().poll(cx) else {
-            return Poll::Pending;
-        };
-        self.accepts = Box::pin(accept(listener));
-        Poll::Ready(Some(accepted))
+    fn poll_next(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
+        self.0.poll_accept(cx).map_ok(|(stream, _)| stream).map(Some)
     }
 }
 

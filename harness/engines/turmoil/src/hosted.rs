@@ -9,15 +9,19 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use stormglass_core::cluster::Cluster;
+use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
+use stormglass_core::trace::{self, Record};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_engine_driver::{
-    Application, ByteFate, HostDriver, Hosted, REAL_TIME_LIMIT, SharedRun, ThreadExit, ip, run_with_exit,
+    Application, ByteFate, HostDriver, Hosted, REAL_TIME_LIMIT, SharedRun, ThreadExit, run_with_exit,
 };
 use stormglass_plan::engine::{EngineFor, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
+use crate::current::CurrentHost;
+use crate::fs::Volume;
 use crate::host::{TurmoilClock, plan_time};
 use crate::net;
 use crate::packets::{NetworkView, PacketQueues};
@@ -99,7 +103,7 @@ fn run<A: Application>(
         move |info| panicking.on_panic(info),
         || {
             let mut sim = hosted_run.start(plan.seed.0);
-            hosted_run.fail(hosted_run.simulate(&mut sim).err());
+            hosted_run.fail(hosted_run.simulate(&mut sim, tracing).err());
             driver.stop();
             // All hosts are stopped, even after a panic: destructors may need the simulation.
             for host in 0..driver.hosts() {
@@ -107,6 +111,7 @@ fn run<A: Application>(
             }
         },
     );
+    CurrentHost::clear();
     hosted_run.finish()
 }
 
@@ -117,11 +122,12 @@ impl<A: Application> HostedRun<A> {
         // A program that is being stopped reads the clock outside of its host.
         let current_time = move || turmoil::sim_elapsed().map_or_else(|| clock.get(), plan_time);
         let hosts = driver.hosts();
+        let shared_run = SharedRun::new(application, driver, cluster, current_time);
         HostedRun {
-            shared_run: SharedRun::new(application, driver, cluster, current_time),
             cluster: cluster.clone(),
             now,
-            hosts: (0..hosts).map(|host| (ip(host), host)).collect(),
+            hosts: (0..hosts).map(|host| (shared_run.address(host), host)).collect(),
+            shared_run,
             crash_count: RefCell::new(vec![0; hosts]),
             down: RefCell::new(vec![false; hosts]),
             panics: Rc::default(),
@@ -140,14 +146,22 @@ impl<A: Application> HostedRun<A> {
             .tick_duration(Duration::from_millis(1))
             .tcp_capacity(CAPACITY)
             .udp_capacity(CAPACITY)
-            .build();
+            // Only the placeholders of names get such addresses, so they differ from those of all hosts.
+.ip_version(turmoil::IpVersion::V6)
+.build();
+        let names =
+            self.hosts.iter().map(|(&address, &host)| (self.shared_run.name(host).to_string(), address));
+        let placeholders = Rc::new(net::register_names(&sim, names));
         let addresses: Vec<IpAddr> = self.hosts.keys().copied().collect();
         for (&address, &host) in &self.hosts {
             let (shared_run, panics) = (self.shared_run.clone(), self.panics.clone());
+            let volume = Volume::new(shared_run.disk(host), shared_run.name(host));
+            let current = CurrentHost { address, volume, placeholders: placeholders.clone() };
             sim.host(address, move || {
-                let (shared_run, panics) = (shared_run.clone(), panics.clone());
+                let (shared_run, panics, current) = (shared_run.clone(), panics.clone(), current.clone());
                 async move {
                     panics.register_host(host);
+                    current.register(host);
                     shared_run.run_host(host, &TurmoilClock).await;
                     Ok(())
                 }
@@ -162,8 +176,8 @@ impl<A: Application> HostedRun<A> {
     }
 
     /// Runs the simulation until the run is over or a program panics.
-    fn simulate(&self, sim: &mut turmoil::Sim<'_>) -> Result<(), Panic> {
-        let mut packets = PacketQueues::default();
+    fn simulate(&self, sim: &mut turmoil::Sim<'_>, tracing: Tracing) -> Result<(), Panic> {
+        let mut packets = PacketQueues::new(tracing);
         let driver = &self.shared_run.driver;
         loop {
             self.now.set(plan_time(sim.elapsed()));
@@ -213,7 +227,7 @@ impl<A: Application> HostedRun<A> {
             let restarts = !gone || restarting_hosts.contains(&host);
             if self.down.borrow()[host] && restarts {
                 self.down.borrow_mut()[host] = false;
-                sim.bounce(ip(host));
+                sim.bounce(self.shared_run.address(host));
             } else if host >= nodes && gone {
                 let nothing = driver.run_due_events(host, self.now.get());
                 debug_assert!(nothing.is_empty(), "applications send through their own sockets");
@@ -226,7 +240,7 @@ impl<A: Application> HostedRun<A> {
     fn stop_host(&self, sim: &mut turmoil::Sim<'_>, host: usize) -> Result<(), Panic> {
         let refused = self.shared_run.refused_accesses();
         self.stopping.set(Some((host, refused)));
-        let panic = self.panics.catch_drops(host, || sim.crash(ip(host)));
+        let panic = self.panics.catch_drops(host, || sim.crash(self.shared_run.address(host)));
         self.stopping.set(None);
         panic.filter(|_| !self.has_missed_disk(refused)).map_or(Ok(()), Err)
     }
@@ -322,5 +336,15 @@ impl<A: Application> NetworkView for HostedRun<A> {
 
     fn is_fault_active(&self, fault: usize) -> bool {
         self.shared_run.driver.is_fault_active(fault)
+    }
+
+    fn is_cut(&self, from: usize, to: usize) -> bool {
+        self.shared_run.driver.is_cut(from, to)
+    }
+
+    fn record(&self, kind: trace::Kind, host: usize, peer: usize, id: CausalId, text: &str) {
+        let [address, peer] = [host, peer].map(|host| Some(self.cluster.address_at(host)));
+        let record = Record { at: self.now.get(), address, peer, kind, id, cause: id, text: text.to_owned() };
+        self.shared_run.driver.add_record(record);
     }
 }

@@ -26,6 +26,8 @@
 //! ]
 //! ```
 
+mod current;
+pub mod fs;
 #[cfg(feature = "grpc")]
 pub mod grpc;
 mod host;
@@ -34,11 +36,13 @@ pub mod http;
 mod hosted;
 mod journal;
 pub mod net;
+mod packet_text;
 mod packets;
 mod panics;
 pub mod prelude;
 mod run;
 mod seeding;
+pub mod task;
 #[cfg(feature = "http")]
 mod compat;
 

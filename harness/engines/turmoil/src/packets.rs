@@ -16,9 +16,14 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::net::IpAddr;
 
+use stormglass_core::random::CausalId;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace;
 use stormglass_engine_driver::ByteFate;
-use turmoil::{LinksIter, Protocol, Segment};
+use stormglass_plan::engine::Tracing;
+use turmoil::{LinksIter, Protocol, Segment, SentRef};
+
+use crate::packet_text::describe;
 
 /// How long a sender waits for an acknowledgement before it sends a segment again. Doubles after every attempt.
 const INITIAL_RETRY: Duration = Duration::from_millis(200);
@@ -41,15 +46,19 @@ pub(crate) trait NetworkView {
     fn byte_fate(&self, from: usize, to: usize, bytes: u64) -> ByteFate;
     /// Whether the fault with this index still holds messages back.
     fn is_fault_active(&self, fault: usize) -> bool;
+    /// Whether a fault blocks all traffic from one host to another.
+    fn is_cut(&self, from: usize, to: usize) -> bool;
+    /// Adds an event of a packet to the trace.
+    fn record(&self, kind: trace::Kind, host: usize, peer: usize, id: CausalId, text: &str);
 }
 
 /// All packets in flight, by link, in turmoil's order.
-#[derive(Default)]
 pub(crate) struct PacketQueues {
     links: BTreeMap<(IpAddr, IpAddr), VecDeque<Packet>>,
+    /// The number of packets so far; `None` if they are not traced.
+    traced: Option<u64>,
 }
 
-#[derive(Clone, Copy)]
 struct Packet {
     from: usize,
     to: usize,
@@ -60,6 +69,8 @@ struct Packet {
     /// The time until the next attempt if the packet is lost.
     retry_after: Duration,
     state: State,
+    /// The id of the latest attempt and the text, if packets are traced.
+    traced: Option<(CausalId, String)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -79,6 +90,11 @@ enum State {
 }
 
 impl PacketQueues {
+    pub(crate) fn new(tracing: Tracing) -> PacketQueues {
+        let traced = matches!(tracing, Tracing::On | Tracing::Before(_)).then_some(0);
+        PacketQueues { links: BTreeMap::new(), traced }
+    }
+
     /// Processes all packets in flight, and lets turmoil deliver those that have arrived.
     pub(crate) fn deliver_due(&mut self, links: LinksIter<'_>, now: Time, network: &impl NetworkView) {
         for link in links {
@@ -88,13 +104,13 @@ impl PacketQueues {
             let mut known = queue.len();
             for (index, sent) in link.enumerate() {
                 if index == queue.len() {
-                    let (from, to) = sent.pair();
-                    let (from, to) = (network.host(from.ip()), network.host(to.ip()));
-                    queue.push_back(Packet::new(from, to, sent.protocol(), now, network));
+                    self.traced = self.traced.map(|count| count + 1);
+                    queue.push_back(Packet::new(&sent, self.traced.map(CausalId::from_u64), now, network));
                 }
                 known = known.saturating_sub(1);
                 if queue[index].arrives(now, network) {
                     queue[index].state = State::Delivered;
+                    queue[index].record_arrival(network);
                     sent.deliver();
                 }
             }
@@ -104,8 +120,10 @@ impl PacketQueues {
 }
 
 impl Packet {
-    fn new(from: usize, to: usize, protocol: &Protocol, now: Time, network: &impl NetworkView) -> Packet {
-        let (kind, bytes) = match protocol {
+    fn new(sent: &SentRef<'_>, id: Option<CausalId>, now: Time, network: &impl NetworkView) -> Packet {
+        let (from, to) = (network.host(sent.pair().0.ip()), network.host(sent.pair().1.ip()));
+        let traced = id.map(|id| (id, describe(sent.pair(), sent.protocol())));
+        let (kind, bytes) = match sent.protocol() {
             Protocol::Tcp(Segment::Syn(_)) => (Kind::Handshake, 0),
             Protocol::Tcp(Segment::Data(_, bytes)) => (Kind::Segment, bytes.len()),
             Protocol::Tcp(Segment::Fin(_) | Segment::Rst) => (Kind::Segment, 0),
@@ -113,7 +131,8 @@ impl Packet {
         };
         let retry_after = if kind == Kind::Handshake { HANDSHAKE_RETRY } else { INITIAL_RETRY };
         let (bytes, sender_boot) = (bytes as u64 + HEADERS, network.crash_count(from));
-        let mut packet = Packet { from, to, kind, bytes, sender_boot, retry_after, state: State::Lost };
+        let mut packet =
+            Packet { from, to, kind, bytes, sender_boot, retry_after, state: State::Lost, traced };
         // The host has crashed, but its tasks have not been stopped yet: nothing that they send leaves the host.
         if !network.is_gone(from) {
             packet.send(now, network);
@@ -123,23 +142,38 @@ impl Packet {
 
     /// Sends the packet now: the plan's network decides its fate.
     fn send(&mut self, now: Time, network: &impl NetworkView) {
+        if let Some((id, text)) = &mut self.traced {
+            *id = id.child(0);
+            network.record(trace::Kind::Send, self.from, self.to, *id, text);
+        }
         let there = network.byte_fate(self.from, self.to, self.bytes);
         let back = (self.kind == Kind::Handshake).then(|| network.byte_fate(self.to, self.from, HEADERS));
         self.state = match (delay_of(there), back.map_or(Ok(Duration::ZERO), delay_of)) {
             (Ok(there), Ok(back)) => State::Arrives(now + there + back),
             (Err(Some(fault)), _) | (_, Err(Some(fault))) => State::Held(fault),
-            _ => self.after_loss(now),
+            _ if network.is_cut(self.from, self.to) => self.after_loss(now, "the link is cut", network),
+            (Ok(_), _) => self.after_loss(now, "the answer to the handshake was lost", network),
+            _ => self.after_loss(now, "in the network", network),
         };
     }
 
     /// A lost datagram stays lost. TCP sends a lost segment again, each time after a longer delay.
-    fn after_loss(&mut self, now: Time) -> State {
+    fn after_loss(&mut self, now: Time, why: &str, network: &impl NetworkView) -> State {
+        if let Some((id, _)) = self.traced {
+            network.record(trace::Kind::Drop, self.from, self.to, id, why);
+        }
         if self.kind == Kind::Datagram {
             return State::Lost;
         }
         let retry_at = now + self.retry_after;
         self.retry_after = (self.retry_after + self.retry_after).min(MAX_RETRY);
         State::Retry(retry_at)
+    }
+
+    fn record_arrival(&self, network: &impl NetworkView) {
+        if let Some((id, text)) = &self.traced {
+            network.record(trace::Kind::Deliver, self.to, self.from, *id, text);
+        }
     }
 
     /// Updates the state to the current time. Returns whether the packet has arrived.
@@ -158,7 +192,7 @@ impl Packet {
         match self.state {
             // The receiver is down.
             State::Arrives(at) if at <= now && network.is_gone(self.to) => {
-                self.state = self.after_loss(now);
+                self.state = self.after_loss(now, "the receiver is down", network);
                 false
             }
             State::Arrives(at) => at <= now,

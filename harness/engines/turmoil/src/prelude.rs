@@ -2,8 +2,10 @@
 
 pub use stormglass_core::history::Outcome;
 pub use stormglass_core::op::kv::{KvOp, KvRet};
+/// The `Duration` of `stormglass::prelude`, for a file that hides it with `use std::time::Duration`.
+pub use stormglass_core::time::Duration as VirtualDuration;
 pub use stormglass_engine_driver::{
-    Application, BoxError, ClientHost, HostDisk, HostEvent, Hosted, ServerHost,
+    Application, BoxError, ClientHost, HostDisk, HostEvent, Hosted, ServerHost, TEST_NETWORK,
 };
 
 #[cfg(feature = "grpc")]

@@ -14,7 +14,7 @@ use madsim::runtime::{Handle, NodeHandle};
 use send_wrapper::SendWrapper;
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_engine_driver::{Application, Clock as _, HostDriver, Hosted, SharedRun, ip};
+use stormglass_engine_driver::{Application, Clock as _, HostDriver, Hosted, SharedRun};
 use stormglass_plan::engine::{Run, Tracing};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Network, Plan};
@@ -73,12 +73,13 @@ async fn simulate<A: Application>(system: &Hosted<A>, plan: &Plan, driver: &Host
 }
 
 fn boot<A: Application>(shared_run: &Rc<SharedRun<A>>, clock: &MadsimClock, host: usize) -> NodeHandle {
+    let address = shared_run.address(host);
     let captured = SendWrapper::new((shared_run.clone(), clock.clone()));
     let host_task = move || {
         let (shared_run, clock) = (*captured).clone();
         run_host(shared_run, clock, host)
     };
-    Handle::current().create_node().name(format!("host {host}")).ip(ip(host)).init(host_task).build()
+    Handle::current().create_node().name(format!("host {host}")).ip(address).init(host_task).build()
 }
 
 /// Runs one host. A panic ends its program and becomes a violation with the name of the host.

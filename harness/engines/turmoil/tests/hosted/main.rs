@@ -2,8 +2,12 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod echo;
+mod files;
+mod like_tokio;
 mod panics;
 mod reach;
+mod script;
+mod sockets;
 
 use std::sync::Arc;
 
