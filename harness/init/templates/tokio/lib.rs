@@ -1,7 +1,9 @@
 //! A key-value service on axum, with a planted bug. Replace the routes with those of your service.
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Json, Router, routing::post};
@@ -26,6 +28,7 @@ struct Shop {
 
 impl Application for Shop {
     const NAME: &'static str = "shop";
+    const NETWORK: Ipv4Addr = TEST_NETWORK;
     type Op = KvOp;
     type Ret = KvRet;
     type Event = Revision;
@@ -35,7 +38,7 @@ impl Application for Shop {
     }
 
     fn client(&self, host: ClientHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
-        let mut server = http::Client::new(host.servers()[0].1, 80);
+        let mut server = http::Client::new(host.servers()[0].1, 80).timeout(Duration::from_secs(1));
         http::for_each_op(host, async move |op| server.post("/", &op).await?.json())
     }
 
@@ -44,8 +47,8 @@ impl Application for Shop {
     }
 
     /// This long after all faults have ended, every new operation must succeed.
-    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
-        Some(Duration::from_secs(2))
+    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<VirtualDuration> {
+        Some(VirtualDuration::from_secs(2))
     }
 
     fn bugs() -> &'static [Bug] {
@@ -60,6 +63,8 @@ impl Application for Shop {
 
 /// Runs from each boot until the next crash.
 async fn serve(host: ServerHost<Shop>, bug: Option<ShopBug>) -> Result<(), BoxError> {
+    // Storms aim many faults at the leader.
+    host.set_role(Role::LEADER);
     let (journal, writes) = Journal::open(host.clone(), "journal").await;
     host.emit(Revision(writes.len()));
     let store = Arc::new(Mutex::new(Store { host, journal, writes, bug }));
