@@ -241,6 +241,11 @@ published-table *crates: (published "table" crates)
 openraft-table:
     @systems-under-test/published/openraft/table
 
+# Runs mini-redis on turmoil with only its imports changed: `just mini-redis replay mini-redis/crashes --seed 1`.
+[group('published crates')]
+mini-redis *arguments="run --all":
+    @STORMGLASS_COMMAND="just mini-redis" harness/engines/mini-redis/run {{arguments}}
+
 # Compares the kernel with a bare event loop, in one run on the same state machines; with instruction counts. `just bench engines` compares it with madsim and turmoil.
 [group('measure')]
 bench *arguments:
