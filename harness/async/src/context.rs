@@ -7,7 +7,7 @@ use std::cell::{RefCell, RefMut};
 use std::collections::VecDeque;
 use std::fmt;
 use std::future::{Future, poll_fn};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use std::task::Poll;
 
@@ -39,6 +39,7 @@ struct Mailbox<S: System> {
     role: Role,
     awaited: Option<Awaited>,
     boot: Arc<Boot>,
+    shown: Vec<(&'static str, Weak<RefCell<dyn fmt::Debug>>)>,
 }
 
 impl<S: System> Clone for AsyncContext<S> {
@@ -114,7 +115,11 @@ impl<S: System> AsyncContext<S> {
         self.completed(sync)
     }
 
-    fn completed(&self, sync: SyncId) -> impl Future<Output = Result<(), DiskError>> + use<'_, S> {
+    pub(crate) fn in_step<T>(&self, act: impl FnOnce(&mut Context<'_, S>) -> T) -> T {
+        self.mailbox().step.with(act)
+    }
+
+    pub(crate) fn completed(&self, sync: SyncId) -> impl Future<Output = Result<(), DiskError>> + use<'_, S> {
         poll_fn(move |_| self.poll_sync(sync))
     }
 
@@ -185,6 +190,16 @@ impl<S: System> AsyncContext<S> {
         self.mailbox().step.with(|cx| access(&mut cx.disk()))
     }
 
+    /// Makes a value part of the state that pages and `replay --at` show, until it is dropped. It is formatted only then.
+    #[must_use]
+    pub fn shown<T: fmt::Debug + 'static>(&self, name: &'static str, value: T) -> Rc<RefCell<T>> {
+        let value = Rc::new(RefCell::new(value));
+        let shown = &mut self.mailbox().shown;
+        shown.retain(|(_, value)| value.strong_count() > 0);
+        shown.push((name, Rc::downgrade(&value) as Weak<RefCell<dyn fmt::Debug>>));
+        value
+    }
+
     /// Sets the role of the node, so that faults can target it.
     pub fn set_role(&self, role: Role) {
         self.mailbox().role = role;
@@ -210,6 +225,7 @@ impl<S: System> AsyncContext<S> {
             role: Role::MEMBER,
             awaited: None,
             boot: Arc::new(Boot::new()),
+            shown: Vec::new(),
         };
         AsyncContext { mailbox: Rc::new(RefCell::new(mailbox)) }
     }
@@ -289,6 +305,12 @@ impl<S: System> AsyncContext<S> {
         f: &'a mut fmt::DebugStruct<'b, 'c>,
     ) -> &'a mut fmt::DebugStruct<'b, 'c> {
         let mailbox = self.mailbox.borrow();
+        for (name, value) in mailbox.shown.iter().filter_map(|(name, value)| Some((name, value.upgrade()?))) {
+            match value.try_borrow() {
+                Ok(value) => f.field(name, &value),
+                Err(_) => f.field(name, &format_args!("<borrowed>")),
+            };
+        }
         f.field("role", &mailbox.role)
             .field("awaits", &mailbox.awaited)
             .field("messages", &mailbox.messages.len())

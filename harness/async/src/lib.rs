@@ -95,6 +95,7 @@ mod process;
 mod context;
 mod sleep;
 mod race;
+mod journal;
 mod blocking;
 mod compat;
 
@@ -103,6 +104,7 @@ pub use blocking::Progress;
 pub use blocking::{Cursor, File, Io, blocking};
 pub use compat::root::*;
 pub use context::AsyncContext;
+pub use journal::Journal;
 pub use process::AsyncProcess;
 pub use race::{Either, Race, race};
 pub use sleep::{Elapsed, Sleep, Timeout};

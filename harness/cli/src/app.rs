@@ -6,6 +6,7 @@ use stormglass_explore::Registry;
 
 use crate::invocation::quoted;
 use crate::library::Library;
+use crate::plain_test::COMMAND;
 
 /// The `stormglass` command for a set of systems. Any crate can have its own in a few lines.
 pub struct App {
@@ -14,6 +15,8 @@ pub struct App {
     /// Its scenarios.
     pub library: Library,
     called: String,
+    /// Whether `called` starts a test, which takes the words from a variable.
+    is_test: bool,
     example: Option<String>,
     pub(crate) drill: Option<Drill>,
 }
@@ -29,7 +32,7 @@ impl App {
     /// A command with these systems and scenarios.
     #[must_use]
     pub fn new(registry: Registry, library: Library) -> App {
-        App { registry, library, called: "stormglass".to_owned(), example: None, drill: None }
+        App { registry, library, called: "stormglass".to_owned(), is_test: false, example: None, drill: None }
     }
 
     /// The same command, started with these words: `just storms`. They begin every command line that it prints.
@@ -59,6 +62,11 @@ impl App {
         App { library: self.library.moved_to(folder), called, ..self }
     }
 
+    /// The same command inside the test that these words start.
+    pub(crate) fn in_test(self, called: String) -> App {
+        App { called, is_test: true, ..self }
+    }
+
     /// The words before the subcommand.
     pub(crate) fn called(&self) -> &str {
         &self.called
@@ -66,7 +74,10 @@ impl App {
 
     /// The complete command line for a subcommand with its arguments, such as `replay raft/storm --seed 3`.
     pub(crate) fn line(&self, words: &str) -> String {
-        format!("{} {words}", self.called)
+        match self.is_test {
+            true => format!("{COMMAND}={} {}", quoted(words), self.called),
+            false => format!("{} {words}", self.called),
+        }
     }
 
     /// The scenario with the example of a failure.

@@ -53,8 +53,16 @@ impl App {
             Some(program) => self.called_as(program.to_string_lossy()),
             None => self,
         };
-        let parsed = app.parse(arguments).map_err(|error| UsageError::new(error.to_string().trim_end()))?;
-        app.execute(parsed, out)
+        app.parse_and_execute(arguments, out)
+    }
+
+    pub(crate) fn parse_and_execute(
+        self,
+        arguments: Vec<OsString>,
+        out: &mut dyn Write,
+    ) -> Result<ExitStatus, UsageError> {
+        let parsed = self.parse(arguments).map_err(|error| UsageError::new(error.to_string().trim_end()))?;
+        self.execute(parsed, out)
     }
 
     fn parse(&self, words: impl IntoIterator<Item = OsString>) -> Result<CommandLine, clap::Error> {

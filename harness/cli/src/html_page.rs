@@ -75,7 +75,10 @@ fn draw(
 fn blame(case: &dyn Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Option<Blame> {
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let check = &shown.verdict.violation()?.check;
-    if (failure.minimized.is_none() && events > LONGEST_BLAMED) || case.is_costly() || check == "determinism"
+    if (failure.minimized.is_none() && events > LONGEST_BLAMED)
+        || case.is_costly()
+        || check == "determinism"
+        || stormglass_explore::is_refusal(&shown.verdict)
     {
         return None;
     }

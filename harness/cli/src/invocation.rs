@@ -36,6 +36,29 @@ pub fn of_tested_package() -> Option<String> {
     Package::of_cargo()?.command(&profile(env::current_exe().ok()?.parent()?.parent()?)?)
 }
 
+/// The command line that runs one test of this process again, or all of them.
+#[must_use]
+pub fn of_test(name: Option<&str>) -> String {
+    let options = Package::of_cargo().and_then(|package| {
+        let (built, target) = test_binary()?;
+        Some(format!("{} -p {}{}", profile(&built)?, package.name, package.test_option(&target)))
+    });
+    let ignored = if env::args_os().any(|word| word == "--ignored" || word == "--include-ignored") {
+        " --include-ignored"
+    } else {
+        ""
+    };
+    let filter = name.map(|name| format!(" --{ignored} --exact {}", quoted(name)));
+    format!("cargo test{}{}", options.unwrap_or_default(), filter.unwrap_or_default())
+}
+
+/// The folder of the profile and the name of the crate, if this process is a test: `target/debug/deps/ping-0a1b`.
+pub(crate) fn test_binary() -> Option<(PathBuf, String)> {
+    let program = env::current_exe().ok()?;
+    let built = program.parent().filter(|folder| folder.ends_with("deps"))?.parent()?;
+    Some((built.to_owned(), program.file_stem()?.to_str()?.rsplit_once('-')?.0.to_owned()))
+}
+
 /// The same command, built with this profile option of `cargo run`: `--release`.
 pub(crate) fn with_profile(command: &str, profile: &str) -> String {
     // Debug builds are started without a profile.
@@ -96,6 +119,29 @@ impl Package {
             return self.folder.join("examples/stormglass.rs").is_file().then_some(command);
         }
         self.binary().map(|_| format!("{run} --"))
+    }
+
+    /// The option of `cargo test` that selects the crate with this name. If several targets have it, the option selects all tests.
+    fn test_option(&self, name: &str) -> String {
+        let named = self.manifest.get("test").and_then(Value::as_array).into_iter().flatten();
+        let mut tests: BTreeSet<String> =
+            named.filter_map(|test| Some(test.get("name")?.as_str()?.to_owned())).collect();
+        let files =
+            fs::read_dir(self.folder.join("tests")).into_iter().flatten().flatten().map(|entry| entry.path());
+        let files =
+            files.filter(|path| path.extension() == Some("rs".as_ref()) || path.join("main.rs").is_file());
+        tests.extend(files.filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned())));
+        let library =
+            self.manifest.get("lib").and_then(|library| library.get("name")?.as_str()).unwrap_or(&self.name);
+        let is_it = |target: &str| target.replace('-', "_") == name;
+        let mut options: Vec<String> =
+            tests.iter().filter(|test| is_it(test)).map(|test| format!(" --test {test}")).collect();
+        options.extend(
+            self.binaries().iter().filter(|binary| is_it(binary)).map(|binary| format!(" --bin {binary}")),
+        );
+        let has_library = self.manifest.contains_key("lib") || self.folder.join("src/lib.rs").is_file();
+        options.extend((has_library && is_it(library)).then(|| " --lib".to_owned()));
+        if options.len() == 1 { options.remove(0) } else { " --tests".to_owned() }
     }
 
     /// The binary that `cargo run` starts without `--bin`, if there is one.
@@ -177,6 +223,25 @@ mod tests {
             folder: path.join(name),
         };
         (folder, package)
+    }
+
+    #[test]
+    fn a_test_is_repeated_in_its_own_target() {
+        let (folder, package) = workspace("[workspace]");
+        for file in [
+            "storms/src/lib.rs",
+            "storms/tests/two-nodes.rs",
+            "storms/tests/suite/main.rs",
+            "tools/src/lib.rs",
+        ] {
+            let file = folder.path().join(file);
+            fs::create_dir_all(file.parent().unwrap()).unwrap();
+            fs::write(file, "").unwrap();
+        }
+        let options =
+            ["two_nodes", "suite", "shop_storms", "storms"].map(|name| package("storms").test_option(name));
+        assert_eq!(options, [" --test two-nodes", " --test suite", " --lib", " --bin storms"]);
+        assert_eq!(package("tools").test_option("tools"), " --tests");
     }
 
     #[test]

@@ -46,6 +46,8 @@ mod history_models;
 mod commands;
 mod suggestions;
 mod command_line;
+#[doc(hidden)]
+pub mod plain_test;
 mod compat;
 
 pub use app::App;

@@ -42,7 +42,9 @@ pub(crate) fn check_to_minimize<'r>(report: &'r Report, expect: &Expect) -> Opti
     };
     let first = report.verdict.violation().map(|violation| &violation.check[..]);
     // A run that is not deterministic cannot be minimized, and one that ends its process would end this one.
-    expected.or(first).filter(|check| !["determinism", ABORT].contains(check))
+    expected.or(first).filter(|check| {
+        !["determinism", ABORT].contains(check) && !stormglass_explore::is_refusal(&report.verdict)
+    })
 }
 
 /// Minimizes the failure of a report; `None` if that is not possible.

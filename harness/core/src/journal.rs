@@ -154,6 +154,15 @@ impl<const N: usize> Journal<N> {
         Ok(())
     }
 
+    /// A sync of this journal that has not completed, if there is one.
+    #[must_use]
+    pub fn pending_sync(&self) -> Option<SyncId> {
+        match self.name {
+            Name::Syncing(sync) => Some(sync),
+            Name::Volatile | Name::Durable => self.sync.map(|(sync, _)| sync),
+        }
+    }
+
     /// Handles a completed sync. Call [`Journal::flush`] to start the next one.
     pub fn on_synced(&mut self, completed: SyncId, result: &Result<(), DiskError>) {
         if self.name == Name::Syncing(completed) {

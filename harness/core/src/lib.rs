@@ -142,6 +142,7 @@ pub mod monitor;
 pub mod verdict;
 pub mod coverage;
 pub mod reach;
+pub mod real;
 pub mod tolerance;
 pub mod figure;
 pub mod metric;

@@ -3,8 +3,8 @@
 //! Nodes and clients are *sans-IO* state machines. The engine calls an `on_…` method for each input, and the method requests
 //! effects through the [`Context`]. This call is a *step*. The same code runs in the simulator and on real sockets.
 //!
-//! A step must be deterministic: it depends only on the state, the input and the context. Iterate only over ordered collections,
-//! use no threads or global variables, and draw random numbers only from [`Context::rng`].
+//! A step must be deterministic: it depends only on the state, the input and the context. Use no global variables. [`Real`] says
+//! what happens to code that goes around its context.
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
@@ -21,6 +21,7 @@ use crate::id::{Address, ClientId, NodeId};
 use crate::metric::Metric;
 use crate::milestone::Milestone;
 use crate::monitor::Monitor;
+use crate::real::Real;
 use crate::settings::DrawnSetting;
 use crate::time::{Duration, Time};
 
@@ -107,6 +108,12 @@ pub trait System: Clone + Send + Sync + 'static {
     /// Which setting cannot change during a run, in one sentence.
     fn check_version(&self, _version: &Self) -> Result<(), String> {
         Ok(())
+    }
+
+    /// Whether nodes and clients may use this part of the real machine. No fault reaches it, and a seed does not repeat it. By default,
+    /// they may use none, unless they have an [operating system](System::OPERATING_SYSTEM).
+    fn allows(&self, real: Real) -> bool {
+        Self::OPERATING_SYSTEM && real != Real::Threads
     }
 
     /// Creates the monitors that check the invariants of this system during one run.

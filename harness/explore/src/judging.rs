@@ -11,8 +11,8 @@ use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 
 use crate::minimized::PANIC;
 use crate::prepared::{Outline, PreparedCase};
-use crate::recovery;
 use crate::sweep::HANG;
+use crate::{outside, recovery};
 
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
@@ -62,6 +62,7 @@ impl PreparedCase {
             _ => {}
         }
         verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
+        outside::prefer_refusal(&mut verdicts);
         let expected_loss =
             run.beyond_budget.as_ref().and_then(|beyond| remove_expected_losses(beyond, &mut verdicts));
         JudgedRun { run, outline, verdicts, measures, expected_loss }
@@ -103,7 +104,7 @@ fn remove_expected_losses(beyond: &BudgetExceeded, verdicts: &mut Vec<Verdict>) 
     verdicts.retain(|verdict| {
         let Some(violation) = verdict.violation() else { return true };
         let excused = violation.at.is_none_or(|at| at >= beyond.at)
-            && !["limits", "availability"].contains(&&violation.check[..]);
+            && !["limits", "availability", outside::OUTSIDE].contains(&&violation.check[..]);
         if excused {
             first
                 .get_or_insert_with(|| format!("{}: {}; {}", violation.check, violation.summary, beyond.why));

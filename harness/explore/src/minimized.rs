@@ -18,6 +18,7 @@ use stormglass_subject::{ClientHistory, FinishedRun};
 use crate::blame::{Blame, BlameSearch, Forks, Moment};
 use crate::case::Case;
 use crate::cause::OutageCause;
+use crate::fresh_thread;
 use crate::panics::Panic;
 use crate::prepared::{Outline, PlanSource, PreparedCase};
 use crate::report::Report;
@@ -132,6 +133,10 @@ impl PreparedCase {
 
     /// Runs the plan, and returns its violation of the check of this name, or its panic if `check` is [`PANIC`].
     fn run_check(&self, plan: &Arc<Plan>, check: &str) -> CheckResult {
+        fresh_thread::run(&*self.system, || self.run_check_here(plan, check))
+    }
+
+    fn run_check_here(&self, plan: &Arc<Plan>, check: &str) -> CheckResult {
         let SingleCheckRun { judged, work, answers } = self.run_single_check(plan, check);
         let observed = judged.as_ref().ok().filter(|_| self.system.is_costly()).map(|judged| {
             let ids = planned(plan, &*judged.run.history, &judged.outline);

@@ -1,7 +1,7 @@
 //! Catches panics of the code under test, with their message and location, and does not print them.
 
-use std::cell::RefCell;
-use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
+use std::cell::{Cell, RefCell};
+use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, resume_unwind};
 
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
@@ -12,12 +12,16 @@ use stormglass_threads::panics::{handle, message};
 
 use crate::case::Case;
 use crate::minimized::PANIC;
+use crate::outside;
 use crate::report::Report;
 
 thread_local! {
     /// The panics within the current calls of [`catch_panic`].
     static SEEN: RefCell<Vec<Panic>> = const { RefCell::new(Vec::new()) };
+    static IS_CATCHING: Cell<bool> = const { Cell::new(false) };
 }
+
+const PREFIX: &str = "the code panicked: ";
 
 /// A panic that was caught.
 pub(crate) struct Panic {
@@ -29,7 +33,15 @@ pub(crate) struct Panic {
 
 impl Panic {
     fn new(message: &str, location: Option<String>) -> Panic {
-        Panic { text: format!("the code panicked: {message}"), location }
+        Panic { text: format!("{PREFIX}{message}"), location }
+    }
+
+    /// Continues a panic of another thread on this one.
+    pub(crate) fn resume(self) -> ! {
+        assert!(IS_CATCHING.get(), "{}", self.line());
+        let message = self.text[PREFIX.len()..].to_owned();
+        SEEN.with_borrow_mut(|seen| seen.push(self));
+        resume_unwind(Box::new(message))
     }
 
     /// The message and the location in one line.
@@ -47,12 +59,13 @@ impl Panic {
     /// The report of the run that ended with this panic. The run is repeated for its counts, and for its timeline if it was traced.
     pub(crate) fn report(self, case: &dyn Case, seed: Seed, tracing: Tracing) -> Report {
         let last = if tracing == Tracing::Off { None } else { case.last_steps(seed) };
-        let violation = Violation {
+        let mut violation = Violation {
             evidence: self.location.into_iter().collect(),
             at: last.as_ref().map(|last| last.at),
             subject: last.as_ref().and_then(|last| last.address).map(|address| address.to_string()),
             ..Violation::new(PANIC, self.text)
         };
+        outside::classify(&mut violation);
         let timeline = last.map(|last| last.timeline).unwrap_or_default();
         let report = Report { timeline, ..Report::without_result(seed, violation) };
         let Ok(Ok((plan, mut simulation))) = catch_panic(|| case.start(seed)) else { return report };
@@ -78,7 +91,9 @@ pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, Panic> {
         SEEN.with_borrow_mut(|seen| seen.push(panic));
     };
     let outer = SEEN.with_borrow(Vec::len);
+    let was_catching = IS_CATCHING.replace(true);
     let result = handle(store, || catch_unwind(AssertUnwindSafe(work)));
+    IS_CATCHING.set(was_catching);
     let seen = SEEN.with_borrow_mut(|seen| seen.split_off(outer));
     result.map_err(|payload| {
         // The code itself has caught the other panics. Engines add words to a message, which then matches none.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use stormglass_core::history::History;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Trace;
+use stormglass_core::trace::{Logs, Trace};
 use stormglass_core::verdict::Verdict;
 use stormglass_files::programs;
 use stormglass_kernel::Kernel;
@@ -32,7 +32,7 @@ use crate::report::Report;
 use crate::shrink::Options;
 use crate::timeline::{self, LastSteps, TracedRun};
 use crate::walk::{Walk, Walker};
-use crate::{modes, watchdog, written_faults};
+use crate::{fresh_thread, modes, watchdog, written_faults};
 
 /// Where the plan of a seed comes from.
 #[derive(Clone)]
@@ -177,26 +177,30 @@ impl PreparedCase {
 
     /// Runs a plan and judges it.
     pub(crate) fn run_and_judge(&self, plan: &Arc<Plan>, tracing: Tracing) -> JudgedRun {
-        let watched = watchdog::watch(&self.system, plan, self.engine_name());
+        let watch = || watchdog::watch(&self.system, plan, self.engine_name());
         let run = match &self.engine {
-            Some(engine) => self.system.run_on(engine.name, plan, tracing),
-            None => self.simulate(plan, tracing, Simulation::finish),
+            Some(engine) => {
+                let _watched = watch();
+                self.system.run_on(engine.name, plan, tracing)
+            }
+            None => self.with_logs(tracing, |logs| {
+                fresh_thread::finish(&*self.system, || {
+                    let _watched = watch();
+                    let mut simulation = self.system.start(plan, tracing);
+                    logs.into_iter().for_each(|logs| simulation.record_logs(logs));
+                    simulation.finish()
+                })
+            }),
         };
-        drop(watched);
         self.judge_run(plan, run)
     }
 
-    /// Starts a plan in the kernel, and passes it to `run`. Log lines go into its trace.
-    fn simulate<T>(&self, plan: &Arc<Plan>, tracing: Tracing, run: fn(Box<dyn Simulation>) -> T) -> T {
-        let Some(logs) = self.logs.as_ref().filter(|_| tracing != Tracing::Off) else {
-            return run(self.system.start(plan, tracing));
-        };
-        let listener = Listener::new(logs);
-        listener.capture(|| {
-            let mut simulation = self.system.start(plan, tracing);
-            simulation.record_logs(listener.logs());
-            run(simulation)
-        })
+    /// Calls `run` with the source of the log lines that this case selects, if it selects any and the run is traced.
+    pub(crate) fn with_logs<T>(&self, tracing: Tracing, run: impl FnOnce(Option<Arc<dyn Logs>>) -> T) -> T {
+        match self.logs.as_ref().filter(|_| tracing != Tracing::Off).map(Listener::new) {
+            Some(listener) => listener.capture(|| run(Some(listener.logs()))),
+            None => run(None),
+        }
     }
 }
 
@@ -255,16 +259,18 @@ impl Case for PreparedCase {
 
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
         let (case, plan) = self.with_drawn_settings(seed).ok().filter(|_| self.engine.is_none())?;
-        timeline::last_steps(&*case.system, &plan)
+        timeline::last_steps(&*case.system, &plan, || {})
     }
 
     fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
         let (case, plan) = self.with_drawn_settings(seed).ok().filter(|_| self.engine.is_none())?;
-        let trace = |mut simulation: Box<dyn Simulation>| {
+        let trace = |logs: Option<Arc<dyn Logs>>| {
+            let mut simulation = fresh_thread::start(&case.system, &plan, tracing);
+            logs.into_iter().for_each(|logs| simulation.record_logs(logs));
             drop(catch_panic(|| simulation.run_until(Time::MAX)));
             Trace { records: simulation.take_records() }
         };
-        catch_panic(|| case.simulate(&plan, tracing, trace)).ok()
+        catch_panic(|| case.with_logs(tracing, trace)).ok()
     }
 
     fn measuring(mut self: Box<Self>) -> Box<dyn Case> {
@@ -320,7 +326,7 @@ impl Case for PreparedCase {
         self.needs_kernel("scraped")?;
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
-        Ok((plan.clone(), case.system.start(&plan, Tracing::Off)))
+        Ok((plan.clone(), fresh_thread::start(&case.system, &plan, Tracing::Off)))
     }
 
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {

@@ -18,13 +18,14 @@ use std::sync::Arc;
 use stormglass_core::history::OperationId;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Logs, Trace};
-use stormglass_logging::Listener;
+use stormglass_core::trace::Trace;
+
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::{Plan, Timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
 
+use crate::fresh_thread::start_again;
 use crate::incident::{Incident, Messages, Traffic};
 use crate::minimized::PANIC;
 use crate::panics::catch_panic;
@@ -173,7 +174,7 @@ impl PreparedCase {
         if !is_whole {
             let report = run_catching_panics(&case, plan.seed, Tracing::Off)?;
             if (messages != Messages::Selected || report.stats.events > SHORT)
-                && let Ok(simulation) = catch_panic(|| self.system.start(plan, Tracing::Off))
+                && let Ok(simulation) = catch_panic(|| start_again(&self.system, plan, Tracing::Off))
             {
                 return Ok(self.record_excerpts(plan, report, simulation, messages));
             }
@@ -182,9 +183,9 @@ impl PreparedCase {
         let mut recorder =
             Recorder::new(plan, Messages::All, Snapshots::of_run(&report), Tidier::new(&*self.subject));
         let mut survey = Survey::new(report.stats.events);
-        let simulation = self.with_logs(|logs| {
+        let simulation = self.with_logs(Tracing::On, |logs| {
             // The report already contains the panic of a constructor.
-            let mut simulation = catch_panic(|| self.system.start(plan, Tracing::On)).ok()?;
+            let mut simulation = catch_panic(|| start_again(&self.system, plan, Tracing::On)).ok()?;
             logs.into_iter().for_each(|logs| simulation.record_logs(logs));
             while recorder.step(&mut *simulation, plan.timeline.end) {
                 survey.note_step(&*simulation);
@@ -232,20 +233,12 @@ impl PreparedCase {
         let steps = spans.iter().map(|span| survey.steps_in(span)).sum();
         let snapshots = Snapshots::of_excerpts(report, plan.cluster.len(), steps);
         let mut recorder = Recorder::new(plan, messages, snapshots, Tidier::new(&*self.subject));
-        let (simulation, recorded) = self.with_logs(|logs| {
-            let mut simulation = self.system.start(plan, Tracing::On);
+        let (simulation, recorded) = self.with_logs(Tracing::On, |logs| {
+            let mut simulation = start_again(&self.system, plan, Tracing::On);
             let recorded = recorder.record_spans(&mut *simulation, spans, logs.as_ref());
             (simulation, recorded)
         });
         (recorder.finish(report.clone(), Some(&*simulation), &recorded), recorded)
-    }
-
-    /// Calls `run` with the source of the log lines that this case selects, if it selects any.
-    fn with_logs<T>(&self, run: impl FnOnce(Option<Arc<dyn Logs>>) -> T) -> T {
-        match self.logs.as_ref().map(Listener::new) {
-            Some(listener) => listener.capture(|| run(Some(listener.logs()))),
-            None => run(None),
-        }
     }
 }
 

@@ -1,11 +1,13 @@
 //! The systems that a command can run, by name.
 
+use std::sync::Arc;
+
 use crate::subject::Subject;
 
 /// A list of systems, in the order in which they were added.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Registry {
-    subjects: Vec<Box<dyn Subject>>,
+    subjects: Vec<Arc<dyn Subject>>,
 }
 
 impl Registry {
@@ -23,7 +25,7 @@ impl Registry {
     pub fn with(mut self, subject: impl Into<Box<dyn Subject>>) -> Registry {
         let subject = subject.into();
         assert!(self.get(subject.name()).is_none(), "two systems have the name `{}`", subject.name());
-        self.subjects.push(subject);
+        self.subjects.push(subject.into());
         self
     }
 

@@ -22,6 +22,7 @@ use crate::case::Case;
 use crate::minimized::PANIC;
 use crate::modes;
 use crate::no_effect;
+use crate::outside::OUTSIDE;
 use crate::panics::catch_panic;
 use crate::prepared::{PlanSource, PreparedCase};
 use crate::report::ALERTS;
@@ -350,8 +351,8 @@ fn known_checks(
     };
     known("checks", counted.unwrap_or_default(), &[])?;
     match expect {
-        // A panic can violate any run, although no check has this name.
-        Some(Expect::ViolatedBy(names)) => known("expect.violated-by", names, &[PANIC]),
+        // Any run can violate these, although no system lists them.
+        Some(Expect::ViolatedBy(names)) => known("expect.violated-by", names, &[PANIC, OUTSIDE]),
         _ => Ok(()),
     }
 }

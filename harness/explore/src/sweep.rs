@@ -17,6 +17,7 @@ use stormglass_plan::problem::Problem;
 use crate::case::Case;
 use crate::judging::reported_limit;
 use crate::minimized::PANIC;
+use crate::outside::OUTSIDE;
 use crate::panics::catch_panic;
 use crate::report::Report;
 use crate::timeline;
@@ -115,7 +116,7 @@ pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
 /// As [`audited`], but only panics have a timeline. Most failures of a sweep are counted, not shown, and traces take time.
 fn audited_briefly(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
     audited_with(case, seed, |report, violation| match &violation.check[..] {
-        PANIC => timeline::tracing(report.stats.events, violation.at),
+        PANIC | OUTSIDE => timeline::tracing(report.stats.events, violation.at),
         _ => Tracing::Off,
     })
 }
@@ -191,8 +192,9 @@ fn nondeterministic(case: &dyn Case, seed: Seed, report: &Report) -> Result<Repo
         }
     }
     violation.evidence.push(
-        "a node, client or monitor uses something that does not depend on the seed: the order of a hash map, a real clock, \
-         a global, an address in memory"
+        match stormglass_threads::outside::CONFINES {
+true => "a node, client or monitor uses something that does not depend on the seed: a global, an address in memory, a hash map of a crate such as ahash or hashbrown, or what the system allows to be real",
+false => "a node, client or monitor uses something that does not depend on the seed: the order of a hash map, a random number generator, a real clock, a global, an address in memory" }
             .to_owned(),
     );
     let verdict = Verdict::from(violation);

@@ -28,8 +28,9 @@ use stormglass_core::trace::{Kind, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::{InjectedFault, Tracing};
 use stormglass_plan::plan::Plan;
-use stormglass_subject::{AnySystem, ClientHistory, ConfiguredSystem, Detail};
+use stormglass_subject::{AnySystem, ClientHistory, ConfiguredSystem, Detail, Simulation};
 
+use crate::fresh_thread;
 use crate::minimized::PANIC;
 use crate::panics::catch_panic;
 use crate::prepared::Outline;
@@ -125,22 +126,30 @@ pub struct LastSteps {
     pub timeline: Vec<Line>,
 }
 
-/// Runs a plan until it panics, and then again with a trace; `None` if no step panics.
-pub(crate) fn last_steps(system: &dyn ConfiguredSystem, plan: &Arc<Plan>) -> Option<LastSteps> {
+/// Runs a plan until it panics, and then again with a trace; `None` if no step panics. `prepare` runs first, on the thread of each run.
+pub(crate) fn last_steps(
+    system: &dyn ConfiguredSystem,
+    plan: &Arc<Plan>,
+    prepare: impl Fn() + Sync,
+) -> Option<LastSteps> {
     let panics = |tracing| {
+        prepare();
         let mut simulation = catch_panic(|| system.start(plan, tracing)).ok()?;
         catch_panic(|| simulation.run_until(plan.timeline.end)).is_err().then_some(simulation)
     };
-    let first = panics(Tracing::Off)?;
-    let at = first.now();
-    let mut simulation = panics(tracing(first.stats().events, Some(at)))?;
+    let (at, events) =
+        fresh_thread::run(system, || panics(Tracing::Off).map(|first| (first.now(), first.stats().events)))?;
+    fresh_thread::run(system, || Some(steps_before_panic(plan, &mut *panics(tracing(events, Some(at)))?, at)))
+}
+
+fn steps_before_panic(plan: &Plan, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
     let trace = Trace { records: simulation.take_records() };
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
     let run = TracedRun { plan, history, outline: &history.outline(), injected_faults, trace: &trace };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };
     let panicked = path::Path::of(&violation, &run, &trace.parents()).shown;
     let address = panicked.last().and_then(|&index| trace.records[index].address);
-    Some(LastSteps { at, address, timeline: of_violation(&violation, &run) })
+    LastSteps { at, address, timeline: of_violation(&violation, &run) }
 }
 
 /// Describes a record without its time.
@@ -149,7 +158,7 @@ pub(crate) fn text(record: &Record) -> String {
     match (record.kind, record.peer) {
         (Kind::Event, _) => format!("{address}  {}", wording::event(&record.text)),
         (Kind::Deliver, Some(from)) => format!("{from} → {address}  {}", wording::message(&record.text)),
-        (Kind::Timer, _) => format!("{address}  {} timer fired", wording::event(&record.text)),
+        (Kind::Timer, _) => format!("{address}  {}", wording::timer(&record.text)),
         (Kind::Complete, _) => record.text.clone(),
         _ => {
             let line = record.to_string();

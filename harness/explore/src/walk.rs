@@ -16,6 +16,7 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{ConfiguredSystem, Simulation};
 
+use crate::fresh_thread;
 use crate::panics::catch_panic;
 
 /// The largest number of copies.
@@ -78,12 +79,12 @@ pub(crate) struct Walker {
 impl Walker {
     /// Returns an error if the constructor of a node or client panics.
     pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Result<Walker, Problem> {
-        let simulation = catch_panic(|| system.start(&plan, Tracing::On))
+        let simulation = catch_panic(|| fresh_thread::start(&system, &plan, Tracing::On))
             .map_err(|panic| panic.problem("before the first event"))?;
         let (last, copies) = (Vec::new(), Vec::new());
         let mut walker =
             Walker { simulation, plan, system, events: 0, last, copies, stride: STRIDE, panic: None };
-        if walker.system.copies() {
+        if fresh_thread::can_copy(&*walker.system) {
             walker.keep_copy();
         }
         Ok(walker)
@@ -123,10 +124,13 @@ impl Walker {
 
     /// Goes back to the last copy that `fits`, or to the beginning.
     fn rewind(&mut self, fits: impl Fn(u64, &dyn Simulation) -> bool) {
+        if !fresh_thread::can_copy(&*self.system) {
+            self.copies.clear();
+        }
         let index = self.copies.iter().rposition(|(events, copy)| fits(*events, &**copy)).unwrap_or(0);
         (self.events, self.simulation) = match self.copies.get(index) {
             Some(copy) => copy.clone(),
-            None => (0, self.system.start(&self.plan, Tracing::On)),
+            None => (0, fresh_thread::start(&self.system, &self.plan, Tracing::On)),
         };
         self.last.clear();
         self.panic = None;

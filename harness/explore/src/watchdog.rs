@@ -110,8 +110,8 @@ impl Running {
         let resumption = self.progress.running().filter(|_| self.engine == Kernel::NAME)?;
         let (sender, found) = mpsc::channel();
         let repeat = move || {
-            Progress::panic_at(resumption);
-            sender.send(last_steps(&*self.system, &self.plan).and_then(|last| Some((last.address?, last.at))))
+            let last = last_steps(&*self.system, &self.plan, || Progress::panic_at(resumption));
+            sender.send(last.and_then(|last| Some((last.address?, last.at))))
         };
         thread::Builder::new().spawn(repeat).ok()?;
         found.recv_timeout(LATE_AFTER).ok()?

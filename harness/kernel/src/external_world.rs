@@ -251,8 +251,11 @@ impl<S: System> ExternalWorld<S> {
                 return;
             }
         }
-        self.run.world_mut().process_event(now, key, event);
-        self.end_step(lane);
+        let mut event = Some(event);
+        self.run.world().hosts().confinement().shared().run(&mut || {
+            self.run.world_mut().process_event(now, key, event.take().expect("this is called once"));
+            self.end_step(lane);
+        });
     }
 
     /// A step has ended: monitors check it, and its consequences are distributed.

@@ -3,6 +3,8 @@
 //! A host is identified by its index in the cluster: nodes first, then clients. Each kind of state has its own list. Most messages
 //! read only a gate and a node, and with ten thousand hosts memory accesses decide the speed.
 
+use std::sync::Arc;
+
 use stormglass_core::clock::LocalClock;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
@@ -13,8 +15,8 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::Plan;
 
 use crate::compiled_once::CompiledOnce;
+use crate::confinement::Confinement;
 use crate::queue::Key;
-use crate::single_thread;
 use crate::timers::{Popped, Timers};
 use crate::user_values::UserValues;
 use operating_system::OperatingSystem;
@@ -29,6 +31,7 @@ pub(crate) use repeated_crash::{RecoveryPosition, RepeatedCrash};
 mod client;
 mod clock;
 mod disk_faults;
+mod ending;
 mod inbox;
 mod operating_system;
 mod pending_crash;
@@ -54,6 +57,7 @@ pub(crate) struct Hosts<S: System> {
     applications: bool,
     /// The conditions and points of all hosts.
     reach: Reach,
+    confinement: Confinement,
 }
 
 /// What every input needs to know about its host.
@@ -91,7 +95,8 @@ struct Machine<S: System> {
 }
 
 impl<S: System> Hosts<S> {
-    pub(crate) fn new(system: &S, plan: &Plan, has_triggers: bool) -> Hosts<S> {
+    pub(crate) fn new(system: &S, plan: &Arc<Plan>, has_triggers: bool) -> Hosts<S> {
+        let confinement = Confinement::new(plan, &|real| system.allows(real));
         let cluster = &plan.cluster;
         let clock = if plan.format == 1 { LocalClock::of_format_1() } else { LocalClock::new() };
         let hosts = cluster.len();
@@ -107,11 +112,11 @@ impl<S: System> Hosts<S> {
         };
         let mut nodes = UserValues(Vec::with_capacity(cluster.nodes().len()));
         for &id in cluster.nodes() {
-            single_thread::create(id.into(), &mut || nodes.push(Some(system.node(id, cluster))));
+            confinement.create(nodes.len(), &mut || nodes.push(Some(system.node(id, cluster))));
         }
         let mut clients = UserValues(Vec::with_capacity(hosts - nodes.len()));
         for id in cluster.clients() {
-            single_thread::create(id.into(), &mut || {
+            confinement.create(nodes.len() + clients.len(), &mut || {
                 clients.push(ClientState::new(id, system.client(id, cluster)));
             });
         }
@@ -131,14 +136,12 @@ impl<S: System> Hosts<S> {
             watchers: u32::from(has_triggers),
             applications: false,
             reach: nothing_reached(&system.conditions(), &system.buggify_points(), plan),
+            confinement,
         }
     }
 
-    /// Drops the nodes and clients. A panic of a destructor is a panic of the run.
-    pub(crate) fn end(&mut self) {
-        self.nodes.end();
-        self.clients.end();
-        self.operating_systems.end();
+    pub(crate) const fn confinement(&self) -> &Confinement {
+        &self.confinement
     }
 
     pub(crate) const fn reach(&mut self) -> &mut Reach {
@@ -222,6 +225,7 @@ impl<S: System> Hosts<S> {
         }
         if let Some(node) = node {
             let machine = &mut self.machines[host as usize];
+            self.confinement.enter(host, now);
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.reach);
@@ -242,6 +246,7 @@ impl<S: System> Hosts<S> {
     ) {
         if let Some(state) = self.clients.get_mut(host as usize - self.nodes.len()) {
             let machine = &mut self.machines[host as usize];
+            self.confinement.enter(host, now);
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.reach);
@@ -304,7 +309,9 @@ impl<S: System> Hosts<S> {
     ) -> Vec<(S::Timer, Key)> {
         let clock = &mut self.machines[host as usize].clock;
         let before = *clock.local();
-        if !change(clock) {
+        let has_new_pace = change(clock);
+        self.confinement.set_clock(host, clock.local());
+        if !has_new_pace {
             return Vec::new();
         }
         self.clocks_changed = true;

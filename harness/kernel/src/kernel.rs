@@ -6,6 +6,7 @@ use stormglass_core::system::System;
 use stormglass_plan::engine::{Engine, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_threads::outside::{Real, on_fresh_thread};
 
 use crate::monitored_run::MonitoredRun;
 
@@ -21,6 +22,7 @@ impl Engine for Kernel {
     }
 
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
-        MonitoredRun::new(system, plan, tracing).finish()
+        let run = || MonitoredRun::new(system, plan, tracing).finish();
+        if system.allows(Real::Randomness) { run() } else { on_fresh_thread(run) }
     }
 }

@@ -91,7 +91,7 @@ mod monitors;
 mod external_world;
 mod world;
 mod schedule;
-mod single_thread;
+mod confinement;
 mod queue;
 mod hosts;
 mod timers;

@@ -8,9 +8,10 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, Recovery, Run, Tracing};
 use stormglass_plan::plan::Plan;
 use stormglass_threads::StepCounter;
+use stormglass_threads::outside::{Real, seeded};
 
+use crate::confinement::NO_HOST;
 use crate::monitors::{LIMITS, Monitors};
-use crate::single_thread;
 use crate::world::{Observation, World};
 
 /// A run with its monitors. A copy continues exactly like the original.
@@ -29,14 +30,17 @@ impl<S: System> MonitoredRun<S> {
     /// A run of the plan, before its first event. Monitors that the plan disables report no verdict.
     #[must_use]
     pub fn new(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> MonitoredRun<S> {
-        let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-        MonitoredRun {
-            world: World::new(system.clone(), plan.clone(), tracing),
-            monitors: Monitors::new(system, plan),
-            recovers_by: within.map(|within| (plan.timeline.heal + within).min(plan.timeline.end)),
-            recovery: None,
-            stopped: false,
-        }
+        // A `HashMap` of a monitor decides the order of all others on this thread.
+        seeded((!system.allows(Real::Randomness)).then_some(plan.seed), || {
+            let within = system.recovers_within(plan.cluster.nodes().len(), 0);
+            MonitoredRun {
+                world: World::new(system.clone(), plan.clone(), tracing),
+                monitors: Monitors::new(system, plan),
+                recovers_by: within.map(|within| (plan.timeline.heal + within).min(plan.timeline.end)),
+                recovery: None,
+                stopped: false,
+            }
+        })
     }
 
     /// The current state.
@@ -144,8 +148,8 @@ impl<S: System> MonitoredRun<S> {
     /// The event loop. Every system compiles it, so there is only one.
     fn process_events(&mut self, limit: Time, verdicts: usize) -> bool {
         let (mut paused, steps) = (false, StepCounter::of_this_thread());
-        single_thread::run(&mut || {
-            while !self.stopped && self.world.step(limit) {
+        self.world.hosts().confinement().shared().run(&mut || {
+            while !self.stopped && self.world.process_next(limit) {
                 self.check_step();
                 steps.increment();
                 if self.monitors.verdicts().len() >= verdicts || stormglass_threads::was_refused() {
@@ -169,6 +173,7 @@ impl<S: System> MonitoredRun<S> {
     fn notify_monitors(&mut self) {
         let MonitoredRun { monitors, world, .. } = self;
         let now = world.now();
+        world.hosts().confinement().enter(NO_HOST, now);
         if world.is_beyond_budget() {
             monitors.exceed_budget();
         }

@@ -17,15 +17,29 @@ impl<T> UserValues<T> {
     /// # Panics
     /// If a destructor panics. The later values stay in the list.
     pub(crate) fn end(&mut self) {
+        self.end_each(&mut || {});
+    }
+
+    /// The same, but calls `before` ahead of each destructor.
+    pub(crate) fn end_each(&mut self, before: &mut dyn FnMut()) {
         self.0.reverse();
-        while self.0.pop().is_some() {}
+        while let Some(value) = self.0.pop() {
+            before();
+            drop(value);
+        }
+    }
+
+    /// Drops the values of a run that has panicked or was abandoned, in which further panics mean nothing.
+    pub(crate) fn abandon(&mut self) {
+        if !self.0.is_empty() {
+            repeat_until_done(&mut || self.end());
+        }
     }
 }
 
-/// The run has panicked or was abandoned, so further panics mean nothing.
 impl<T> Drop for UserValues<T> {
     fn drop(&mut self) {
-        repeat_until_done(&mut || self.end());
+        self.abandon();
     }
 }
 

@@ -55,6 +55,9 @@ mod external;
 pub use snapshot::{FileSnapshot, HostSnapshot, HostStatus};
 
 /// A running system with its hosts, network and faults.
+///
+/// If its nodes use `thread_rng` or a `HashMap`, create it [on a fresh thread](stormglass_threads::outside::on_fresh_thread). A clone then
+/// continues with other random numbers.
 #[derive(Clone)]
 pub struct World<S: System> {
     system: S,
@@ -131,8 +134,15 @@ impl<S: System> World<S> {
     }
 
     /// Processes the next event if it is due by `limit`. Returns `false` if there is none.
-    #[inline]
     pub fn step(&mut self, limit: Time) -> bool {
+        let mut stepped = false;
+        self.hosts.confinement().shared().run(&mut || stepped = self.process_next(limit));
+        stepped
+    }
+
+    /// As [`World::step`], for a caller that confines the code of the nodes.
+    #[inline]
+    pub(crate) fn process_next(&mut self, limit: Time) -> bool {
         if !self.observations.is_empty() {
             self.observations.clear();
         }
@@ -146,8 +156,13 @@ impl<S: System> World<S> {
 
     /// Processes all events that are due by `limit`, and sets the clock to it.
     pub fn run_until(&mut self, limit: Time) {
-        while self.step(limit) {}
+        self.hosts.confinement().shared().run(&mut || self.process_until(limit));
         self.advance_clock(limit);
+    }
+
+    #[inline(never)]
+    fn process_until(&mut self, limit: Time) {
+        while self.process_next(limit) {}
     }
 
     pub(crate) fn advance_clock(&mut self, now: Time) {
@@ -273,7 +288,7 @@ impl<S: System> World<S> {
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|trace| trace.0.into_trace());
         let run = self.ledger.into_run(self.schedule.now());
-        self.hosts.end();
+        self.hosts.end(self.schedule.now());
         Run {
             figures: self.hosts.reach().figures(),
             verdicts,

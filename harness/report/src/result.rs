@@ -217,7 +217,8 @@ impl Tally {
 fn names_expected(report: &Report, expect: &Expect) -> bool {
     match expect {
         Expect::Ok => false,
-        Expect::Violated => true,
+        // Code that leaves the simulation has not been tested.
+        Expect::Violated => !stormglass_explore::is_refusal(&report.verdict),
         Expect::ViolatedBy(checks) => {
             let named = |verdict: &Verdict| checks.iter().any(|check| check == verdict.check());
             report.verdicts.iter().filter(|verdict| verdict.violation().is_some()).any(named)

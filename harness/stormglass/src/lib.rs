@@ -1,6 +1,8 @@
 //! Deterministic chaos testing for distributed systems.
 //!
-//! This is the only crate to depend on. It re-exports the others. Implement [`System`](core::system::System) with the types of
+//! This is the only crate to depend on. It re-exports the others. The smallest test is a [`Sim`] of async functions.
+//!
+//! For a larger system, implement [`System`](core::system::System) with the types of
 //! [`prelude`] and register it. Then you have a command line for your system, and a test for each scenario:
 //!
 //! ```no_run
@@ -24,6 +26,7 @@
 //! | check invariants during a run | [`core::monitor`] |
 //! | check what clients saw | [`SystemUnderTest`], [`check`] |
 //! | choose the cluster, the workload and the faults | [`Scenario`] |
+//! | let code use real files, sockets or clocks | [`outside`] |
 //! | run scenarios with `cargo test` | [`testing`] |
 //!
 //! # Features
@@ -57,12 +60,15 @@ pub use stormglass_report as report;
 pub use stormglass_strategies as strategies;
 pub use stormglass_subject as subject;
 pub use stormglass_threads as threads;
+pub use stormglass_threads::outside;
 
+pub mod sim;
 pub mod testing;
 mod upgrade;
 mod compat;
 
 pub use compat::{check, explore, plan};
+pub use sim::Sim;
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
 pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};

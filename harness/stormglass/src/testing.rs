@@ -10,6 +10,7 @@
 //! | `STORMGLASS_SEEDS` | `500`, `100..200` | the seeds to run |
 //! | `STORMGLASS_SEED` | `117` | runs one seed |
 //! | `STORMGLASS_EFFORT` | `more`, `2` | how much work goes into minimizing |
+//! | `STORMGLASS` | `replay ping --seed 3 --trace` | a command that [`check`] executes instead of the seeds |
 //! | `STORMGLASS_PROMTOOL` | `promtool` | the program that tests alerting rules, which must then exist |
 //!
 //! If the alerts of a scenario cannot be checked, for example without `promtool`, it has a second test, `NAME::alerts`, which is listed as
@@ -25,6 +26,7 @@ use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
 use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_cli::args::seeds;
 use stormglass_cli::invocation::of_tested_package;
+use stormglass_cli::plain_test::{COMMAND, PlainTest};
 use stormglass_cli::{App, Library};
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report, Subject, Sweep, unreached_points, with_timeline};
@@ -37,7 +39,7 @@ mod found;
 mod runner;
 
 use failures::Failures;
-use found::{Found, Written};
+use found::Found;
 
 /// Runs every scenario of `library` as a test. Call this in `main` of a test target with `harness = false`. Each test calls `registry` and
 /// `library` again, so tests only share the failures that they find.
@@ -130,14 +132,15 @@ fn trial(
         let loaded = app.library.load(&name, &app.registry).map_err(|error| error.to_string())?;
         // This reports errors with their place in the file.
         drop(loaded.case(&app.registry).map_err(|error| error.to_string())?);
-        match judge(&loaded.scenario, loaded.alerts()?.as_ref(), &app.registry, Written::InAFile)? {
+        match judge(&loaded.scenario, loaded.alerts()?.as_ref(), &app.registry)? {
             None => Ok(()),
             Some(found) => Err(Failed::from(failures.add(&name, found))),
         }
     })
 }
 
-/// Runs a scenario built in Rust, as the body of an ordinary test.
+/// Runs a scenario built in Rust, as the body of an ordinary test. Its plans in `snapshots/tests` run first. The plan and the page of a failure
+/// are saved in `target/stormglass`.
 ///
 /// # Panics
 /// If the scenario is invalid, or its result is not the expected one. The message contains the first failure, minimized. It also panics
@@ -156,6 +159,11 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
     if !problems.is_empty() {
         return Err(format!("scenario `{}` is invalid: {}", scenario.name, problems.join("\n")));
     }
+    if let Some(result) =
+        variable(COMMAND)?.and_then(|command| PlainTest::new(registry, &scenario).execute(&command))
+    {
+        return result;
+    }
     let subject = registry.get(&scenario.system);
     if let Some(case) = subject.and_then(|subject| subject.case(&scenario).ok()) {
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
@@ -166,16 +174,26 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
     drop(subject.map(Subject::migrations).unwrap_or_default().apply_to_scenario(&mut scenario));
     let alerts = AlertCheck::of(&scenario, Path::new(""))
         .map_err(|problem| format!("scenario `{}`: {problem}", scenario.name))?;
-    if let Some(found) = judge(&scenario, alerts.as_ref(), registry, Written::InRust)? {
-        // Tests run in parallel, so each uses one core.
-        return Err(format!("\n{}", found.minimized(registry, effort().unwrap_or_default(), 1)));
+    let test = PlainTest::new(registry, &scenario);
+    if variable("STORMGLASS_SEED")?.is_none() {
+        test.run_kept().map_err(|page| format!("\n{page}"))?;
+    }
+    if let Some(Found { scenario, report, .. }) = judge(&scenario, alerts.as_ref(), registry)? {
+        let case =
+            subject.and_then(|subject| subject.case(&scenario).ok()).expect("the scenario has just run");
+        return Err(format!("\n{}", test.explain(&scenario, &*case, &report, effort()?)));
     }
     unchecked_alerts(&scenario, registry)
         .map_or(Ok(()), |why| Err(format!("scenario `{}`: {why}", scenario.name)))
 }
 
+/// Whether the environment replaces the sweep of a test with one seed or a command.
+pub(crate) fn is_debugging() -> bool {
+    [COMMAND, "STORMGLASS_SEED"].iter().any(|name| std::env::var_os(name).is_some())
+}
+
 /// Unlike `eprintln!`, this is visible although the test passes.
-fn warn_about(scenario: &Scenario, warnings: &[String]) {
+pub(crate) fn warn_about(scenario: &Scenario, warnings: &[String]) {
     for warning in warnings {
         drop(writeln!(std::io::stderr(), "warning: {}: {warning}", scenario.name));
     }
@@ -198,7 +216,6 @@ fn judge(
     scenario: &Scenario,
     alerts: Option<&AlertCheck>,
     registry: &Registry,
-    written: Written,
 ) -> Result<Option<Found>, String> {
     effort()?;
     if needs_promtool(scenario) && unchecked_alerts(scenario, registry).is_some() {
@@ -210,7 +227,7 @@ fn judge(
         let report = report.expect("an outcome that is not ok has its report").clone();
         let case = registry.get(&scenario.system).and_then(|subject| subject.case(scenario).ok());
         let report = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
-        Ok(Some(Found { scenario: scenario.clone(), written, report, seeds }))
+        Ok(Some(Found { scenario: scenario.clone(), report, seeds }))
     };
     match tally.outcome(scenario) {
         Outcome::Ok => {

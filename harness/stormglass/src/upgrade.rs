@@ -6,6 +6,7 @@ use std::fmt::{self, Debug};
 use stormglass_core::change::{Order, Progress};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
 
 /// The system `upgrade`: each node runs either `Old` or `New`, and keeps its disk when a `[[change]]` restarts it in the other one.
 ///
@@ -145,6 +146,10 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
         points.sort_unstable();
         points.dedup();
         points
+    }
+
+    fn allows(&self, real: Real) -> bool {
+        self.old.allows(real) || self.new.allows(real)
     }
 
     fn survives(&self, nodes: usize) -> usize {

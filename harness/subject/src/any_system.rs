@@ -19,7 +19,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 
 use crate::engines::EngineSet;
-use crate::history::ClientHistory;
+use crate::history::{ClientHistory, HistoryCopier};
 use crate::judge::CheckInfo;
 use crate::migrations::Migrations;
 use crate::simulation::{FinishedRun, Simulation};
@@ -173,6 +173,12 @@ pub trait ConfiguredSystem: Send + Sync {
     /// Whether its budget lets a fault destroy the data of any node of this plan.
     fn may_lose_a_copy(&self, _plan: &Plan) -> bool {
         true
+    }
+
+    /// The function that copies its histories to another thread; `None` if its runs stay on the thread of the caller.
+    #[doc(hidden)]
+    fn history_copier(&self) -> Option<HistoryCopier> {
+        None
     }
 
     /// Starts a run in the kernel.

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use stormglass_core::history::History;
 use stormglass_core::random::Seed;
+use stormglass_core::real::Real;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kernel::MonitoredRun;
@@ -16,6 +18,7 @@ use stormglass_plan::workload::Operations;
 use crate::any_system::ConfiguredSystem;
 use crate::engines::Runners;
 use crate::evaluation::Evaluation;
+use crate::history::HistoryCopier;
 use crate::simulation::{FinishedRun, Simulation};
 
 /// A system with its settings.
@@ -93,6 +96,13 @@ where
         let (nodes, cluster) = (plan.cluster.nodes(), plan.placed_cluster());
         self.system.survives(nodes.len()) > 0
             && nodes.iter().any(|&node| self.system.survives_loss_of(node, &cluster))
+    }
+
+    fn history_copier(&self) -> Option<HistoryCopier> {
+        (!self.system.allows(Real::Randomness)).then_some(|history| {
+            let typed = history.as_any().downcast_ref::<History<S::Op, S::Ret>>();
+            Box::new(typed.expect("the history is of this system").clone())
+        })
     }
 
     fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {

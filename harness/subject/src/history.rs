@@ -31,6 +31,10 @@ pub trait ClientHistory {
     fn as_any(&self) -> &dyn Any;
 }
 
+/// Copies the history of one system, so that another thread can read it.
+#[doc(hidden)]
+pub type HistoryCopier = fn(&dyn ClientHistory) -> Box<dyn ClientHistory + Send>;
+
 impl<O, R> ClientHistory for History<O, R>
 where
     O: Operations,

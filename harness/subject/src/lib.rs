@@ -33,7 +33,7 @@ mod compat;
 pub use any_system::{AnySystem, ConfiguredSystem, Detail};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
 pub use fault_model::{FaultModel, Window};
-pub use history::ClientHistory;
+pub use history::{ClientHistory, HistoryCopier};
 pub use judge::CheckInfo;
 pub use judgement::Judgement;
 pub use lost_writes::linearizable_kv_losses;

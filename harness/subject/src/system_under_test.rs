@@ -23,6 +23,8 @@ use stormglass_plan::operation::Op;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 
+mod fixed;
+
 use crate::any_system::{AnySystem, ConfiguredSystem};
 use crate::configured::Configured;
 use crate::engines::{EngineSet, Runners};
@@ -272,18 +274,7 @@ where
     }
 
     fn checks(&self) -> Vec<CheckInfo> {
-        let (system, mut checks) = (S::default(), Vec::new());
-        for judge in &self.judges {
-            checks.push(CheckInfo { name: judge.name, about: judge.about });
-        }
-        for &(check, _) in &self.evaluation.checks {
-            checks.push(check);
-        }
-        for monitor in &system.monitors() {
-            checks.push(CheckInfo { name: monitor.name(), about: monitor.about() });
-        }
-        checks.extend([RECOVERS, AVAILABILITY]);
-        checks
+        self.checks_of(&S::default())
     }
 
     fn migrations(&self) -> Migrations {
@@ -313,9 +304,7 @@ where
     }
 
     fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
-        let history = typed::<S>(history);
-        let judges = self.judges.iter().filter(|judge| wanted(judge.name));
-        judges.map(|judge| (judge.judge)(history)).filter(|verdict| !verdict.is_ok()).collect()
+        self.verdicts(history, wanted)
     }
 
     fn judges(&self) -> Vec<&'static str> {
@@ -327,6 +316,33 @@ where
     }
 
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
+        self.losses(history, settled)
+    }
+}
+
+impl<S: System> SystemUnderTest<S> {
+    fn checks_of(&self, system: &S) -> Vec<CheckInfo> {
+        let mut checks = Vec::new();
+        for judge in &self.judges {
+            checks.push(CheckInfo { name: judge.name, about: judge.about });
+        }
+        for &(check, _) in &self.evaluation.checks {
+            checks.push(check);
+        }
+        for monitor in &system.monitors() {
+            checks.push(CheckInfo { name: monitor.name(), about: monitor.about() });
+        }
+        checks.extend([RECOVERS, AVAILABILITY]);
+        checks
+    }
+
+    fn verdicts(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+        let history = typed::<S>(history);
+        let judges = self.judges.iter().filter(|judge| wanted(judge.name));
+        judges.map(|judge| (judge.judge)(history)).filter(|verdict| !verdict.is_ok()).collect()
+    }
+
+    fn losses(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
         let losses = self.evaluation.losses.as_ref();
         losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
     }

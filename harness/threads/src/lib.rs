@@ -1,10 +1,10 @@
-//! Keeps code under test from starting threads. A seed cannot repeat what a thread does.
+//! Keeps code under test inside the simulation. A seed cannot repeat what threads, real clocks, sockets and files do.
 //!
-//! Engines call [`forbid`] around the code of nodes. If that code starts a thread, it gets an error, and the run fails.
+//! Engines run the code of nodes in [`outside::confine`]. There, clocks are virtual and random numbers follow the seed. Code that starts a
+//! thread, opens a connection or writes a file gets an error, and the run fails.
 //!
-//! This works on Linux with a dynamically linked glibc, where this crate replaces `pthread_create`. Elsewhere threads start as usual.
-//! Sanitizers replace the same function, so a build with a sanitizer leaves it alone. If another library replaces it too, build with
-//! `RUSTFLAGS="--cfg stormglass_allow_threads"`.
+//! This works on Linux with a dynamically linked glibc, where this crate replaces some functions of the C library. Elsewhere everything is
+//! real. A build with a sanitizer, or with `RUSTFLAGS="--cfg stormglass_allow_real"`, replaces nothing.
 //!
 //! The crate also watches the threads that run such code: see [`panics`], [`on_abort`] and [`StepCounter`].
 
@@ -12,73 +12,25 @@ mod aborts;
 pub mod panics;
 mod steps;
 
-use std::cell::Cell;
-
 pub use aborts::{AbortGuard, on_abort};
+pub use outside::scope::was_refused;
+pub use outside::threads::{REFUSED, allow, forbid};
 pub use steps::StepCounter;
 
-cfg_select! {
-    all(target_os = "linux", target_env = "gnu", not(any(target_feature = "crt-static", miri, stormglass_allow_threads))) => {
-        #[allow(unsafe_code, reason = "only the C library sees every new thread")]
-        mod pthread;
-        /// Whether this build notices new threads.
-        pub const DETECTS: bool = true;
-    }
-    _ => {
-        /// Whether this build notices new threads.
-        pub const DETECTS: bool = false;
-    }
-}
+#[allow(dead_code, reason = "without `c_library`, nothing reports to it")]
+pub mod outside;
 
-/// What to tell the user about a refused thread.
-pub const REFUSED: &str = "a thread was started inside the node, and a seed cannot repeat what threads do: turn off the background \
-                           threads of the library, and call their work from the node; if a thread only computes and is joined at once, \
-                           start it in `stormglass::threads::allow`";
+#[cfg(all(
+    target_os = "linux",
+    target_env = "gnu",
+    not(any(target_feature = "crt-static", miri, stormglass_allow_threads, stormglass_allow_real))
+))]
+#[allow(unsafe_code, reason = "only the C library sees every way out of the simulation")]
+mod c_library;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
-    Allowed,
-    Forbidden,
-    /// Forbidden, and some code has tried.
-    Refused,
-}
-
-thread_local! {
-    static STATE: Cell<State> = const { Cell::new(State::Allowed) };
-}
-
-/// Runs `work`, which cannot start threads. Other threads of the process still can.
-pub fn forbid<T>(work: impl FnOnce() -> T) -> T {
-    let _outer = Restore(STATE.replace(State::Forbidden));
-    work()
-}
-
-/// Runs `work`, which may start threads even inside a node. They must end before `work` returns, and their timing must not change its
-/// result. `work` must not wait for the simulation, for example in a sync.
-///
-/// ```
-/// use std::thread;
-/// use stormglass_threads::{allow, forbid};
-///
-/// let checksum = forbid(|| allow(|| thread::spawn(|| 6 * 7).join()));
-/// assert_eq!(checksum.unwrap(), 42);
-/// ```
-pub fn allow<T>(work: impl FnOnce() -> T) -> T {
-    let _outer = Restore(STATE.replace(State::Allowed));
-    work()
-}
-
-/// Whether code has tried to start a thread during the current call of [`forbid`].
-#[inline]
-#[must_use]
-pub fn was_refused() -> bool {
-    STATE.get() == State::Refused
-}
-
-struct Restore(State);
-
-impl Drop for Restore {
-    fn drop(&mut self) {
-        STATE.set(self.0);
-    }
-}
+/// Whether this build notices new threads.
+pub const DETECTS: bool = cfg!(all(
+    target_os = "linux",
+    target_env = "gnu",
+    not(any(target_feature = "crt-static", miri, stormglass_allow_threads, stormglass_allow_real))
+));

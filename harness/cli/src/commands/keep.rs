@@ -74,6 +74,12 @@ impl Keep {
     /// The check for which the run is kept.
     fn choose_check(&self, run: &SingleRun, report: &Report) -> Result<String, UsageError> {
         let (name, seed) = (&run.scenario.name, report.seed);
+        if stormglass_explore::is_refusal(&report.verdict) && self.check.is_none() {
+            return Err(UsageError::new(format!(
+                "`{name}` seed {seed} has no plan to keep: {}",
+                report.verdict
+            )));
+        }
         let passes = || {
             let verdict = &report.verdict;
             UsageError::new(format!(

@@ -12,6 +12,7 @@ use super::fork_pool::{ForkPool, with_fork_pool};
 use super::fork_worker::{ForkRequest, ForkWorker};
 use super::forks::{Forks, Passes};
 use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Moment};
+use crate::fresh_thread;
 use crate::panics::catch_panic;
 use crate::prepared::PreparedCase;
 use crate::timeline;
@@ -64,7 +65,7 @@ impl<'i> BlameSearch<'i> {
             }
         };
         // If the run panics, the times up to the panic are kept.
-        drop(catch_panic(&mut walk));
+        drop(catch_panic(|| fresh_thread::run(&*case.system, &mut walk)));
         BlameSearch { case, plan, check, forks, event_times }
     }
 
@@ -111,7 +112,7 @@ impl<'i> BlameSearch<'i> {
     fn events_between(&self, before: Option<Time>, at: Time) -> Vec<String> {
         let mut records: Vec<Record> = Vec::new();
         let traced = || {
-            let mut simulation = self.case.system.start(self.plan, Tracing::Off);
+            let mut simulation = fresh_thread::start_again(&self.case.system, self.plan, Tracing::Off);
             if let Some(before) = before {
                 simulation.run_until(before);
             }

@@ -13,6 +13,7 @@ use stormglass_subject::Simulation;
 
 use super::ForkMode;
 use super::fork_pool::{Fork, Worker};
+use crate::fresh_thread;
 use crate::panics::catch_panic;
 use crate::prepared::PreparedCase;
 
@@ -47,6 +48,7 @@ pub(crate) struct ForkWorker<'f> {
     plan: &'f Arc<Plan>,
     /// Copies along the run, in order of time.
     copies: Vec<Box<dyn Simulation>>,
+    can_copy: bool,
     capacity: usize,
     stride: u64,
     /// A copy near the current position of the search.
@@ -69,6 +71,7 @@ impl<'f> ForkWorker<'f> {
             check,
             plan,
             copies: Vec::new(),
+            can_copy: fresh_thread::can_copy(&*case.system),
             capacity,
             stride: STRIDE,
             nearby: None,
@@ -117,7 +120,7 @@ impl<'f> ForkWorker<'f> {
 impl Worker<ForkRequest> for ForkWorker<'_> {
     fn begin(&mut self, request: &ForkRequest) {
         let ForkRequest { plan, after, low, .. } = request;
-        if !self.case.system.copies() {
+        if !self.can_copy {
             return;
         }
         match self.paused.take() {
@@ -137,23 +140,28 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
 
     fn run(&mut self, request: &ForkRequest, salt: u64) -> Fork {
         let ForkRequest { plan, after, mode, .. } = request;
-        let fork = || {
-            let mut simulation = match &self.paused {
-                Some(paused) => paused.simulation.copy(),
-                None => {
-                    let mut simulation = self.start(plan);
-                    after.map(|after| simulation.run_until(after));
-                    simulation
+        let (case, check) = (self.case, self.check);
+        let run = |begin: &dyn Fn() -> Box<dyn Simulation>| {
+            let fork = || {
+                let mut simulation = begin();
+                simulation.fork(salt);
+                if *mode == ForkMode::ReseededWithoutFaults {
+                    simulation.cancel_faults();
                 }
+                simulation
             };
-            simulation.fork(salt);
-            if *mode == ForkMode::ReseededWithoutFaults {
-                simulation.cancel_faults();
-            }
+            let attempted = case.continue_single_check(plan, check, fork);
+            let work = if case.system.is_costly() { 1 } else { attempted.work };
+            Fork { passes: !attempted.violates(check), work }
+        };
+        let repeat = || {
+            let mut simulation = case.system.start(plan, Tracing::Off);
+            after.map(|after| simulation.run_until(after));
             simulation
         };
-        let attempted = self.case.continue_single_check(plan, self.check, fork);
-        let work = if self.case.system.is_costly() { 1 } else { attempted.work };
-        Fork { passes: !attempted.violates(self.check), work }
+        match &self.paused {
+            Some(paused) => run(&|| paused.simulation.copy()),
+            None => fresh_thread::run(&*case.system, || run(&repeat)),
+        }
     }
 }

@@ -192,7 +192,7 @@ impl<'g> ViolationContext<'g> {
                 (address, wording::event(&record.text), is_cause)
             }
             Kind::Timer if is_cause && record.address?.node().is_some() => {
-                (address, format!("{} timer fired", wording::event(&record.text)), true)
+                (address, wording::timer(&record.text), true)
             }
             Kind::Deliver if is_cause => {
                 (format!("{} → {address}", record.peer?), self.message(index)?, true)

@@ -19,6 +19,11 @@ pub(super) fn event(debug: &str) -> String {
     shortened(debug, lower, WIDTH)
 }
 
+/// The firing of a timer. A system with a single timer has no name for it.
+pub(super) fn timer(debug: &str) -> String {
+    if debug == "()" { "timer fired".to_owned() } else { format!("{} timer fired", event(debug)) }
+}
+
 /// A message, with its type name unchanged.
 pub(super) fn message(debug: &str) -> String {
     shortened(debug, str::to_owned, WIDTH)

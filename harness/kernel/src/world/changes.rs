@@ -140,6 +140,7 @@ impl<S: System> World<S> {
         if self.hosts.is_down(host) {
             return;
         }
+        self.hosts.confinement().enter(host, self.now());
         self.hosts.stop(host, BY_OPERATOR);
         let atomic_write = self.plan.disk.atomic_write as usize;
         self.hosts.disk_mut(host).crash(CrashLoss::Nothing, atomic_write, &mut Draws::new(id, Purpose::Disk));

@@ -1,25 +1,16 @@
 //! A run with an unexpected result, and its page.
 
-use stormglass_cli::invocation::{of_tested_package, quoted};
+use stormglass_cli::invocation::{of_test, of_tested_package, quoted};
 use stormglass_cli::minimizing::{command_to_continue, minimize_failure, shrink_options};
 use stormglass_explore::shrink::{Effort, EndReason};
 use stormglass_explore::{Registry, Report};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Failure, failure_page};
 
-/// Where a scenario is defined. This decides how its runs can be replayed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Written {
-    /// In a file, which the command line can read too.
-    InAFile,
-    /// In Rust code, so only the test can run it.
-    InRust,
-}
-
 /// A run with an unexpected result.
 pub(super) struct Found {
     pub(super) scenario: Scenario,
-    pub(super) written: Written,
+
     pub(super) report: Report,
     /// The number of seeds that were run.
     pub(super) seeds: u64,
@@ -64,12 +55,12 @@ impl Found {
 
     /// The command line that applies `verb` to this run, if the tested package has a command that knows the scenario.
     fn command(&self, verb: &str) -> Option<String> {
-        let command = of_tested_package().filter(|_| self.written == Written::InAFile)?;
+        let command = of_tested_package()?;
         Some(format!("{command} {verb} {} --seed {}", quoted(&self.scenario.name), self.report.seed))
     }
 
     /// The command line that tests only this seed.
     fn test(&self) -> String {
-        format!("STORMGLASS_SEED={} cargo test", self.report.seed)
+        format!("STORMGLASS_SEED={} {}", self.report.seed, of_test(Some(&self.scenario.name)))
     }
 }

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
 use stormglass_core::system::Checksum;
 use stormglass_kit::JoinedNames;
 
@@ -127,6 +128,10 @@ impl<S: System> System for OnVolume<S> {
     }
 
     /// Faults may damage drives of all nodes. But with limited spares they could destroy a volume, which is beyond the budget.
+    fn allows(&self, real: Real) -> bool {
+        self.inner.allows(real)
+    }
+
     fn survives(&self, nodes: usize) -> usize {
         self.volume.spares.map_or(nodes, |_| 0)
     }

@@ -95,6 +95,7 @@ impl<S: System> World<S> {
 
     fn renew_client(&mut self, host: u32) {
         let Address::Client(client) = self.address(host) else { unreachable!("only clients are replaced") };
+        self.hosts.confinement().enter(host, self.now());
         let client = self.system.client(client, &self.plan.cluster);
         if let Some(state) = self.hosts.client_mut(host as usize) {
             state.client = client;

@@ -131,6 +131,7 @@ impl<S: System> World<S> {
         let waiting = if S::OPERATING_SYSTEM && !unsynced.is_power_loss() {
             Some(self.hosts.kill(host, index))
         } else {
+            self.hosts.confinement().enter(host, self.now());
             self.hosts.stop(host, index);
             None
         };
@@ -221,6 +222,7 @@ impl<S: System> World<S> {
             self.faults.effect(stopped_by).down += down;
         }
         let killed = if S::OPERATING_SYSTEM { self.hosts.take_killed(host) } else { None };
+        self.hosts.confinement().enter(host, self.now());
         self.hosts.replace_node(
             host,
             killed.unwrap_or_else(|| self.system_of(node).node(node, &self.plan.cluster)),

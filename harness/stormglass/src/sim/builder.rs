@@ -1,0 +1,229 @@
+//! Collects the nodes, clients and checks of a test, and runs them.
+
+use std::cell::Cell;
+use std::iter::repeat_n;
+
+use stormglass_check::{Model, linearizable};
+use stormglass_cli::plain_test::scenario_name;
+use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::nemesis::{Nemesis, Profile};
+use stormglass_plan::scenario::{Phases, Scenario};
+use stormglass_plan::workload::{Operations, Workload};
+use stormglass_subject::judge::Judge;
+
+use super::events::AssertingMonitor;
+use super::system::program;
+use super::{Context, Message, Round, SimSystem, Value};
+use crate::{Registry, SystemUnderTest, testing};
+
+type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
+
+thread_local! {
+    /// How many simulations the current test has run.
+    static RUNS: Cell<u32> = const { Cell::new(0) };
+}
+
+/// Async functions that exchange messages of the type `M` under a storm. See the [module](super) for an example.
+///
+/// A test [with a workload](Sim::with_workload) also has operations `O` with results `R`.
+pub struct Sim<M: Message, O: Value = Round, R: Value = u64> {
+    system: SimSystem<M, O, R>,
+    workload: Workload,
+    nemesis: Nemesis,
+    judges: Vec<Judge<O, R>>,
+    edits: Vec<Edit>,
+    must_run: MustRun,
+}
+
+impl<M: Message> Sim<M> {
+    /// A test with 100 seeds, and all faults of nodes, disks, clocks and the network. Its clients never crash.
+    #[must_use]
+    pub fn new() -> Sim<M> {
+        let mut sim = Sim::with_workload(Workload::Custom(Default::default()));
+        sim.nemesis.except = vec![Kind::ClientDeath, Kind::StaleClient];
+        sim
+    }
+
+    /// Adds a client. Its function is called about ten times a second, before, during and after the faults, with the number of the
+    /// round from 0. A round begins after the last one has returned. The test fails if one never does.
+    pub fn client(&mut self, mut function: impl AsyncFnMut(Context<M>, u64) + Clone + Send + Sync + 'static) {
+        let mut rounds = 0;
+        self.workload_clients(1, async move |cx, Round {}| {
+            function(cx, rounds).await;
+            rounds += 1;
+            Outcome::Ok(rounds - 1)
+        });
+    }
+}
+
+impl<M: Message> Default for Sim<M> {
+    fn default() -> Sim<M> {
+        Sim::new()
+    }
+}
+
+impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
+    /// A test whose [clients](Sim::workload_clients) execute the operations of a workload. They crash too.
+    #[must_use]
+    pub fn with_workload(workload: impl Into<Workload>) -> Sim<M, O, R> {
+        let system = SimSystem {
+            nodes: Vec::new(),
+            clients: Vec::new(),
+            monitors: Vec::new(),
+            allowed: Vec::new(),
+            recovers_within: Phases::default().settle,
+        };
+        Sim {
+            system,
+            workload: workload.into(),
+            nemesis: Nemesis::default(),
+            judges: Vec::new(),
+            edits: Vec::new(),
+            must_run: MustRun,
+        }
+    }
+
+    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured.
+    pub fn node(
+        &mut self,
+        function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
+    ) -> NodeId {
+        self.system.nodes.push(program(function));
+        NodeId(self.system.nodes.len() as u32)
+    }
+
+    /// Adds several nodes with the same function.
+    pub fn nodes(
+        &mut self,
+        count: usize,
+        function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
+    ) -> Vec<NodeId> {
+        repeat_n(function, count).map(|function| self.node(function)).collect()
+    }
+
+    /// Adds clients that call this function for each operation of the workload.
+    pub fn workload_clients(
+        &mut self,
+        count: usize,
+        mut function: impl AsyncFnMut(Context<M, O, R>, O) -> Outcome<R> + Clone + Send + Sync + 'static,
+    ) {
+        let client = program(async move |cx: Context<M, O, R>| {
+            loop {
+                let op = cx.next_operation().await;
+                cx.complete(function(cx.clone(), op).await);
+            }
+        });
+        self.system.clients.extend(repeat_n(client, count));
+    }
+
+    /// Calls `assert` for each [event](Context::emit) of the type `E`, with the node or client that emitted it. Each run has a fresh clone
+    /// of what it has captured, which survives crashes. The test fails if it panics, or if no run has such an event.
+    pub fn monitor<E: 'static>(
+        &mut self,
+        name: &'static str,
+        assert: impl FnMut(Address, &E) + Clone + Send + Sync + 'static,
+    ) {
+        self.system.monitors.push(AssertingMonitor::new(name, assert));
+    }
+
+    /// Checks that the results of the workload are those of a single object that behaves like `model`.
+    pub fn linearizable(&mut self, model: impl Model<Op = O, Ret = R> + Send + Sync + 'static) {
+        self.judge("linearizable", move |history| linearizable(&model, history));
+    }
+
+    /// Judges the history of each run. The verdicts get this name.
+    pub fn judge(
+        &mut self,
+        name: &'static str,
+        judge: impl Fn(&History<O, R>) -> Verdict + Send + Sync + 'static,
+    ) {
+        let judge = Box::new(move |history: &History<O, R>| {
+            let mut verdict = judge(history);
+            match &mut verdict {
+                Verdict::Violated(violation) => violation.check = name.to_owned(),
+                Verdict::Unknown(undecided) => undecided.check = name.to_owned(),
+                Verdict::Ok => {}
+            }
+            verdict
+        });
+        self.judges.push(Judge { name, about: "a check of this test", judge });
+    }
+
+    /// Draws only the faults of this profile.
+    pub const fn faults(&mut self, profile: Profile) {
+        self.nemesis.profile = profile;
+    }
+
+    /// Sets how long the nodes may take to serve again after the last fault. A round or an operation may then take a quarter of this.
+    /// The default is 5 seconds.
+    pub const fn recovers_within(&mut self, span: Duration) {
+        self.system.recovers_within = span;
+    }
+
+    /// Lets all nodes and clients use this part of the real machine.
+    pub fn allow(&mut self, real: Real) {
+        self.system.allowed.push(real);
+    }
+
+    /// Changes anything else, such as the seeds, the network, or faults at fixed times: `sim.scenario(|it| it.seeds(1000))`.
+    pub fn scenario(&mut self, edit: impl FnOnce(Scenario) -> Scenario + 'static) {
+        self.edits.push(Box::new(edit));
+    }
+
+    /// Runs the seeds, as [`testing::check`] does.
+    ///
+    /// # Panics
+    /// If a run fails. The message is its story, minimized, with the commands to repeat, trace and keep it.
+    #[track_caller]
+    pub fn run(self) {
+        let scenario = self.default_scenario();
+        let Sim { system, judges, edits, must_run, .. } = self;
+        std::mem::forget(must_run);
+        let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario));
+        assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
+        assert!(
+            judges.is_empty() || !system.clients.is_empty(),
+            "the test judges a history, but has no clients"
+        );
+        if system.monitors.is_empty() && system.clients.is_empty() {
+            let warning = "without a client or a monitor, a node that never reaches its assertions passes";
+            testing::warn_about(&scenario, &[warning.to_owned()]);
+        }
+        let tested = judges
+            .into_iter()
+            .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
+        testing::check(&Registry::new().with(tested.fixed(system.clone())), &scenario);
+        if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
+            assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
+        }
+    }
+
+    fn default_scenario(&self) -> Scenario {
+        let name = match RUNS.replace(RUNS.get() + 1) {
+            0 => scenario_name(),
+            earlier => format!("{}/{}", scenario_name(), earlier + 1),
+        };
+        let (within, usual) = (self.system.recovers_within, Phases::default());
+        let scenario = Scenario::named(name)
+            .system(SimSystem::<M, O, R>::NAME)
+            .nodes(self.system.nodes.len() as u32)
+            .clients(self.system.clients.len() as u32)
+            .phases(Phases { settle: within, finish: usual.finish.max(within * 2 / 5), ..usual })
+            .nemesis(self.nemesis.clone());
+        match self.system.clients.is_empty() {
+            true => scenario.checks(["-vacuity", "-recovers"]),
+            false => scenario.workload(self.workload.clone()),
+        }
+    }
+}
+
+/// Fails a test that would pass because it has forgotten to run.
+struct MustRun;
+
+impl Drop for MustRun {
+    fn drop(&mut self) {
+        assert!(std::thread::panicking(), "the `Sim` was never run: end the test with `sim.run()`");
+    }
+}

@@ -1,0 +1,141 @@
+//! What the functions of a test can do.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
+use std::fmt::Debug;
+use std::future::poll_fn;
+use std::ops::Deref;
+use std::rc::Rc;
+use std::task::Poll;
+
+use stormglass_async::AsyncContext;
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::random::Draws;
+use stormglass_core::time::Duration;
+
+use super::envelope::{Envelope, Message, Purpose, Sender};
+use super::events::Event;
+use super::{Round, SimSystem, Value};
+
+/// How long a call waits before it sends its request again.
+const RESEND: Duration = Duration::from_millis(100);
+
+/// The network of one node or client. Its clocks, timers and disk are those of the [`AsyncContext`] to which it dereferences.
+#[derive(Clone)]
+pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
+    inner: AsyncContext<SimSystem<M, O, R>>,
+    me: Address,
+    nodes: Rc<[NodeId]>,
+    inbox: Rc<RefCell<Inbox<M>>>,
+}
+
+struct Inbox<M> {
+    messages: VecDeque<(Sender, M)>,
+    /// The open calls, with their first replies.
+    calls: BTreeMap<u64, Option<M>>,
+}
+
+impl<M: Message, O: Value, R: Value> Context<M, O, R> {
+    pub(super) fn new(inner: AsyncContext<SimSystem<M, O, R>>, me: Address, nodes: &[NodeId]) -> Self {
+        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new() };
+        Context { inner, me, nodes: nodes.into(), inbox: Rc::new(RefCell::new(inbox)) }
+    }
+
+    /// The address of this node or client.
+    #[must_use]
+    pub const fn me(&self) -> Address {
+        self.me
+    }
+
+    /// All nodes, in the order in which the test added them.
+    #[must_use]
+    pub fn nodes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    /// All nodes except this one.
+    pub fn peers(&self) -> impl Iterator<Item = NodeId> {
+        self.nodes.iter().copied().filter(|&node| self.me != node.into())
+    }
+
+    /// Sends a message. It can be lost, duplicated, delayed or reordered.
+    pub fn send(&self, to: impl Into<Address>, message: M) {
+        self.inner.send(to, Envelope { purpose: Purpose::Plain, message });
+    }
+
+    /// Answers a message. If that was a call, the first answer to arrive becomes its result.
+    pub fn reply(&self, to: Sender, message: M) {
+        self.inner
+            .send(to.address, Envelope { purpose: to.call.map_or(Purpose::Plain, Purpose::Reply), message });
+    }
+
+    /// Sends a request every 100 ms until it is answered, so the receiver may get it more than once. To give up, wrap this in
+    /// [`timeout`](AsyncContext::timeout). Other messages wait for [`Context::recv`].
+    pub async fn call(&self, to: impl Into<Address>, request: M) -> M {
+        let (to, id) = (to.into(), self.rng(Draws::next));
+        self.inbox.borrow_mut().calls.insert(id, None);
+        let _open = OpenCall { inbox: &self.inbox, id };
+        loop {
+            self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
+            let reply = poll_fn(|_| {
+                self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
+            });
+            if let Ok(reply) = self.timeout(RESEND, reply).await {
+                return reply;
+            }
+        }
+    }
+
+    /// Receives the next message or call. No message is lost if this is cancelled.
+    pub async fn recv(&self) -> (Sender, M) {
+        poll_fn(|_| self.try_recv().map_or(Poll::Pending, Poll::Ready)).await
+    }
+
+    /// Returns a message or call that has already arrived, if there is one.
+    #[must_use]
+    pub fn try_recv(&self) -> Option<(Sender, M)> {
+        self.take(|inbox| inbox.messages.pop_front())
+    }
+
+    /// Shows an event in the story, and passes it to the [monitors](super::Sim::monitor) of its type.
+    pub fn emit(&self, event: impl Debug + Send + Sync + 'static) {
+        self.inner.emit(Event::new(event));
+    }
+
+    /// Sorts what has arrived, and then takes something from the inbox.
+    fn take<T>(&self, take: impl FnOnce(&mut Inbox<M>) -> Option<T>) -> Option<T> {
+        let inbox = &mut *self.inbox.borrow_mut();
+        while let Some((address, Envelope { purpose, message })) = self.inner.try_recv() {
+            match purpose {
+                Purpose::Plain => inbox.messages.push_back((Sender { address, call: None }, message)),
+                Purpose::Call(id) => inbox.messages.push_back((Sender { address, call: Some(id) }, message)),
+                Purpose::Reply(id) => {
+                    if let Some(reply @ None) = inbox.calls.get_mut(&id) {
+                        *reply = Some(message);
+                    }
+                }
+            }
+        }
+        take(inbox)
+    }
+}
+
+impl<M: Message, O: Value, R: Value> Deref for Context<M, O, R> {
+    type Target = AsyncContext<SimSystem<M, O, R>>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.inner
+    }
+}
+
+/// Forgets a call when it has returned or was cancelled.
+struct OpenCall<'c, M> {
+    inbox: &'c RefCell<Inbox<M>>,
+    id: u64,
+}
+
+impl<M> Drop for OpenCall<'_, M> {
+    fn drop(&mut self) {
+        self.inbox.borrow_mut().calls.remove(&self.id);
+    }
+}

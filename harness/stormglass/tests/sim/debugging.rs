@@ -1,0 +1,53 @@
+//! Follows the lines that a failing test prints.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::assert_contains;
+use crate::first_test::tickets;
+
+const TEST: &str = "debugging::tickets_grow";
+
+/// The test below runs this one with a bug.
+#[test]
+fn tickets_grow() {
+    tickets(std::env::var_os("FORGET").is_none()).run();
+}
+
+/// Runs a printed line with this program in place of cargo.
+fn follow(line: &str, folder: &Path) -> (bool, String) {
+    let (variables, cargo) = line.split_once("cargo test").unwrap();
+    assert!(cargo.ends_with(&format!(" -p stormglass --test sim -- --exact {TEST}")), "{cargo}");
+    let mut shell = Command::new("sh");
+    shell
+        .arg("-c")
+        .arg(format!("{variables} \"$0\" --exact {TEST} 2>&1"))
+        .arg(std::env::current_exe().unwrap());
+    let output = shell.current_dir(folder).output().unwrap();
+    (output.status.success(), String::from_utf8(output.stdout).unwrap())
+}
+
+#[test]
+#[cfg(unix)]
+fn a_failure_can_be_repeated_traced_inspected_and_kept() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |line: &str| follow(&format!("FORGET=1 {line}"), folder.path());
+    let plain = format!("cargo test -p stormglass --test sim -- --exact {TEST}");
+    let (passed, output) = run(&plain);
+    assert!(!passed);
+    let line = |word: &str| {
+        output.lines().find_map(|line| line.strip_prefix(&format!(" {word:<8} "))).expect(&output)
+    };
+    assert_contains(&std::fs::read_to_string(line("page")).unwrap(), &["<html", "came after"]);
+    assert_contains(&run(line("replay")).1, &[line("shrunk")]);
+    assert_contains(&run(line("trace")).1, &["deliver", "came after"]);
+    assert_contains(&run(&line("trace").replace("--trace", "--at 0s --node n1")).1, &["last: 0"]);
+    assert_contains(
+        &run(&line("trace").replace("--trace", "--tracer")).1,
+        &["STORMGLASS: ", "--tracer", "FAILED"],
+    );
+
+    assert!(run(line("keep")).0);
+    assert_contains(&run(&plain).1, &["snapshots/tests/sim.debugging.tickets_grow/", "It must pass now"]);
+    assert!(follow(&plain, folder.path()).0);
+}

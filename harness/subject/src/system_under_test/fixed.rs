@@ -1,0 +1,99 @@
+//! A system that is one given value, instead of being read from the settings of a scenario.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use stormglass_core::history::OperationId;
+use stormglass_core::prelude::*;
+use stormglass_plan::operation::Op;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::trigger::without_reserved;
+use stormglass_plan::workload::Operations;
+
+use super::SystemUnderTest;
+use crate::configured::Configured;
+use crate::{AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, EngineSet};
+
+struct Fixed<S: System> {
+    system: S,
+    tested: SystemUnderTest<S>,
+}
+
+impl<S: System<Op: Operations>> SystemUnderTest<S> {
+    /// As [`SystemUnderTest::erased`], for a system that holds closures. It has no settings and no planted bugs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fixed(self, system: S) -> Arc<dyn AnySystem> {
+        Arc::new(Fixed { system, tested: self })
+    }
+}
+
+impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
+    fn name(&self) -> &'static str {
+        S::NAME
+    }
+
+    fn bugs(&self) -> &'static [Bug] {
+        &[]
+    }
+
+    fn roles(&self) -> &'static [Role] {
+        S::roles()
+    }
+
+    fn workload(&self) -> &'static str {
+        S::Op::WORKLOAD
+    }
+
+    fn settings(&self) -> toml::Table {
+        toml::Table::new()
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
+    fn checks(&self) -> Vec<CheckInfo> {
+        self.tested.checks_of(&self.system)
+    }
+
+    fn engines(&self) -> &EngineSet {
+        &self.tested.engines
+    }
+
+    fn configure(
+        &self,
+        params: &toml::Table,
+        bug: Option<&str>,
+    ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
+        if bug.is_some() || !without_reserved(params).is_empty() {
+            let problem = Problem::new(
+                bug.map_or("params", |_| "bug"),
+                "this system has no settings and no planted bugs",
+            );
+            return Err(problem.help("use variables of the test, which its nodes capture"));
+        }
+        let (evaluation, runners) = (self.tested.evaluation.clone(), self.tested.runners.clone());
+        Ok(Arc::new(Configured { system: self.system.clone(), versions: Vec::new(), evaluation, runners }))
+    }
+
+    fn read_operation(&self, op: &Op, path: &str) -> Result<Op, Problem> {
+        op.read_as::<S::Op>(path)
+    }
+
+    fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+        self.tested.verdicts(history, wanted)
+    }
+
+    fn judges(&self) -> Vec<&'static str> {
+        self.tested.judges.iter().map(|judge| judge.name).collect()
+    }
+
+    fn finds_losses(&self) -> bool {
+        self.tested.evaluation.losses.is_some()
+    }
+
+    fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
+        self.tested.losses(history, settled)
+    }
+}
