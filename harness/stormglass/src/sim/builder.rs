@@ -206,12 +206,14 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             earlier => format!("{}/{}", scenario_name(), earlier + 1),
         };
         let (within, usual) = (self.system.recovers_within, Phases::default());
+        let mut nemesis = self.nemesis.clone();
+        nemesis.except.retain(|&kind| self.nemesis.profile.kinds().any(|drawn| drawn == kind));
         let scenario = Scenario::named(name)
             .system(SimSystem::<M, O, R>::NAME)
             .nodes(self.system.nodes.len() as u32)
             .clients(self.system.clients.len() as u32)
             .phases(Phases { settle: within, finish: usual.finish.max(within * 2 / 5), ..usual })
-            .nemesis(self.nemesis.clone());
+            .nemesis(nemesis);
         match self.system.clients.is_empty() {
             true => scenario.checks(["-vacuity", "-recovers"]),
             false => scenario.workload(self.workload.clone()),
