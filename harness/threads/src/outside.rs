@@ -9,7 +9,7 @@ pub(crate) mod threads;
 
 pub use randomness::{has_drawn_from_a_seed, is_fresh_thread, on_fresh_thread, seeded, thread_builder};
 pub use refusal::Refusal;
-pub use scope::{Machine, allow, confine};
+pub use scope::{Machine, allow, confine, first_refusal};
 pub use stormglass_core::real::Real;
 
 /// Whether this build simulates or refuses all of [`Real`]. On other processors, Linux only [detects](crate::DETECTS) threads.

@@ -6,6 +6,7 @@
 
 use std::mem;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
@@ -95,6 +96,12 @@ impl<S: System> ExternalWorld<S> {
             return None;
         }
         self.run.world_mut().hosts_mut().client_mut(host).map(|state| &mut state.client)
+    }
+
+    /// The clocks of a host.
+    #[must_use]
+    pub fn clock(&self, host: usize) -> LocalClock {
+        *self.run.world().hosts().clock(host)
     }
 
     /// Whether the node is down or the client is dead.

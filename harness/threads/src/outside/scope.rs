@@ -79,6 +79,12 @@ pub fn was_refused() -> bool {
     HAS_REFUSED.get()
 }
 
+/// The first refusal so far in the current call of [`confine`], for a panic hook that may not see that call return.
+#[must_use]
+pub fn first_refusal() -> Option<Refusal> {
+    SCOPE.is_set().then(|| SCOPE.with(|scope| scope.refusal.get().cloned()))?
+}
+
 pub(super) fn forbid<T>(real: Real, work: impl FnOnce() -> T) -> T {
     let allowed = ALLOWED.get() & !bit(real);
     let _outer = (replace(&ALLOWED, allowed), replace(&FORBIDDEN, bit(real)), replace(&HAS_REFUSED, false));
