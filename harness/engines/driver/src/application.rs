@@ -20,6 +20,7 @@ use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::monitor::Monitor;
+use stormglass_core::real::Real;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
@@ -36,8 +37,8 @@ pub(crate) const DEFAULT_NETWORK: Ipv4Addr = Ipv4Addr::new(10, 0, 0, 0);
 
 /// An ordinary async program. The value holds its settings, which are read from the `[params]` table of a scenario.
 ///
-/// The program must be deterministic: it uses ordered collections, and takes random numbers and time from its host. Statics survive a crash, so it
-/// must not keep state in them.
+/// The program must be deterministic. [`Real`] says what happens if it uses the real machine. Statics survive a crash, so it must not keep state
+/// in them.
 pub trait Application: Clone + Send + Sync + 'static {
     /// The name in scenarios and lists: `axum-kv`.
     const NAME: &'static str;
@@ -71,6 +72,11 @@ pub trait Application: Clone + Send + Sync + 'static {
     /// Runs a client: it takes [operations](ClientHost::next) one at a time, forever, and completes each. An error is a violation. If a client
     /// returns, the verdict is unknown.
     fn client(&self, host: ClientHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static;
+
+    /// Whether servers and clients may use this part of the real machine. No fault reaches it, and a seed does not repeat it.
+    fn allows(&self, _real: Real) -> bool {
+        false
+    }
 
     /// Creates the monitors of one run. They see the [events](crate::HostEvent), crashes, roles and disks of all servers.
     fn monitors(&self) -> Vec<Box<dyn Monitor<Hosted<Self>>>> {

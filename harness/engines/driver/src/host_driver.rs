@@ -9,6 +9,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -204,6 +205,12 @@ impl<S: System> HostDriver<S> {
         if !self.is_over() && !self.is_gone(host) {
             self.with(|world| world.sometimes(name, holds));
         }
+    }
+
+    /// The clocks of a host; `None` during a step, and after the run. This neither allocates nor panics.
+    #[must_use]
+    pub fn clock(&self, host: usize) -> Option<LocalClock> {
+        Some(self.inner.world.try_borrow().ok()?.as_ref()?.clock(host))
     }
 
     /// Whether the node is down or the client is dead.

@@ -10,6 +10,7 @@ use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
+use stormglass_core::real::Real;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Awaited, Client, Node, Role, System};
 use stormglass_core::time::Duration;
@@ -93,6 +94,10 @@ impl<A: Application> System for Hosted<A> {
 
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
         self.0.check_cluster(cluster)
+    }
+
+    fn allows(&self, real: Real) -> bool {
+        self.0.allows(real)
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {

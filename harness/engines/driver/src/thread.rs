@@ -6,11 +6,13 @@ use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
 
 use stormglass_core::history::History;
+use stormglass_core::real::Real;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, Run, Stats, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_threads::outside::seeded;
 
 /// How much longer than its virtual time a run may take in real time. After that it counts as hung.
 pub const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
@@ -68,7 +70,9 @@ pub fn run_with_exit<S: System>(
     let (system, owned_plan) = (system.clone(), plan.clone());
     let thread =
         std::thread::Builder::new().name(format!("{WORKER} {} on {engine}", plan.seed)).spawn(move || {
-            let run = work(&system, &owned_plan, tracing, ThreadExit(send.clone()));
+            // The engine's own hash maps ask for the keys that those of nodes then use too.
+            let seed = (!system.allows(Real::Randomness)).then_some(owned_plan.seed);
+            let run = seeded(seed, || work(&system, &owned_plan, tracing, ThreadExit(send.clone())));
             // The receiver may have timed out.
             drop(send.send(Ended::Returned(run)));
         });

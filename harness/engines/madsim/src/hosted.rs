@@ -6,6 +6,8 @@
 #[cfg(madsim)]
 mod hosts;
 #[cfg(madsim)]
+mod machine;
+#[cfg(madsim)]
 mod run;
 
 use std::sync::Arc;

@@ -23,6 +23,7 @@ use stormglass_plan::plan::Plan;
 use crate::current::CurrentHost;
 use crate::fs::Volume;
 use crate::host::{TurmoilClock, plan_time};
+use crate::machine::HostMachine;
 use crate::net;
 use crate::packets::{NetworkView, PacketQueues};
 use crate::panics::{Panic, Panics};
@@ -41,6 +42,10 @@ const CAPACITY: usize = 1 << 10;
 /// Explains the error of tokio's sockets, which do not work here.
 const REAL_SOCKETS_HINT: &str = "on turmoil, use the sockets of `stormglass_turmoil::net` or `turmoil::net`; those of `tokio::net` would \
      leave the simulation";
+
+/// Explains the threads that tokio starts.
+const THREADS_HINT: &str = "`tokio::fs`, `spawn_blocking` and host names in `tokio::net` need threads; import `stormglass_turmoil::fs`, \
+     `stormglass_turmoil::task` and `stormglass_turmoil::net` instead";
 
 /// Why a run has no verdict although no panic was the program's fault.
 const CANNOT_CONTINUE: &str = "a task of a host that had just crashed panicked twice, and the run cannot continue after that; the disk of \
@@ -83,6 +88,7 @@ struct HostedRun<A: Application> {
     crash_count: RefCell<Vec<u64>>,
     down: RefCell<Vec<bool>>,
     panics: Rc<Panics>,
+    machine: HostMachine<A>,
     /// The panic that has ended the run.
     failure: RefCell<Option<Panic>>,
     /// The host whose tasks are being dropped, and the number of refused disk accesses before that.
@@ -102,7 +108,7 @@ fn run<A: Application>(
     stormglass_threads::panics::handle(
         move |info| panicking.on_panic(info),
         || {
-            let mut sim = hosted_run.start(plan.seed.0);
+            let mut sim = hosted_run.machine.boot(|| hosted_run.start(plan.seed.0));
             hosted_run.fail(hosted_run.simulate(&mut sim, tracing).err());
             driver.stop();
             // All hosts are stopped, even after a panic: destructors may need the simulation.
@@ -123,14 +129,16 @@ impl<A: Application> HostedRun<A> {
         let current_time = move || turmoil::sim_elapsed().map_or_else(|| clock.get(), plan_time);
         let hosts = driver.hosts();
         let shared_run = SharedRun::new(application, driver, cluster, current_time);
+        let panics = Rc::<Panics>::default();
         HostedRun {
+            machine: HostMachine::new(application, shared_run.clone(), panics.clone()),
             cluster: cluster.clone(),
             now,
             hosts: (0..hosts).map(|host| (shared_run.address(host), host)).collect(),
             shared_run,
             crash_count: RefCell::new(vec![0; hosts]),
             down: RefCell::new(vec![false; hosts]),
-            panics: Rc::default(),
+            panics,
             failure: RefCell::default(),
             stopping: Cell::default(),
         }
@@ -180,6 +188,7 @@ impl<A: Application> HostedRun<A> {
         let mut packets = PacketQueues::new(tracing);
         let driver = &self.shared_run.driver;
         loop {
+            self.machine.elapsed.set(sim.elapsed());
             self.now.set(plan_time(sim.elapsed()));
             let nothing = driver.run_due_events(driver.nemesis(), self.now.get());
             debug_assert!(nothing.is_empty(), "applications send through their own sockets");
@@ -189,10 +198,10 @@ impl<A: Application> HostedRun<A> {
                 return Ok(());
             }
             sim.links(|links| packets.deliver_due(links, self.now.get(), self));
-            match self.panics.catch(|| sim.step()) {
+            match self.panics.catch(&self.machine, || sim.step()) {
                 Ok(Ok(_)) => {}
                 Ok(Err(error)) => return Err(Panic { message: error.to_string(), ..Panic::default() }),
-                Err(panic) if self.is_expected(panic.host) => {}
+                Err(panic) if self.is_expected(&panic) => {}
                 Err(panic) => return Err(panic),
             }
         }
@@ -227,7 +236,7 @@ impl<A: Application> HostedRun<A> {
             let restarts = !gone || restarting_hosts.contains(&host);
             if self.down.borrow()[host] && restarts {
                 self.down.borrow_mut()[host] = false;
-                sim.bounce(self.shared_run.address(host));
+                self.machine.boot(|| sim.bounce(self.shared_run.address(host)));
             } else if host >= nodes && gone {
                 let nothing = driver.run_due_events(host, self.now.get());
                 debug_assert!(nothing.is_empty(), "applications send through their own sockets");
@@ -240,9 +249,9 @@ impl<A: Application> HostedRun<A> {
     fn stop_host(&self, sim: &mut turmoil::Sim<'_>, host: usize) -> Result<(), Panic> {
         let refused = self.shared_run.refused_accesses();
         self.stopping.set(Some((host, refused)));
-        let panic = self.panics.catch_drops(host, || sim.crash(self.shared_run.address(host)));
+        let panic = self.panics.catch_drops(&self.machine, host, || sim.crash(self.shared_run.address(host)));
         self.stopping.set(None);
-        panic.filter(|_| !self.has_missed_disk(refused)).map_or(Ok(()), Err)
+        panic.filter(|panic| panic.is_refusal || !self.has_missed_disk(refused)).map_or(Ok(()), Err)
     }
 
     /// The disk of a host that is being stopped no longer works, so a panic after a disk access is not the program's fault.
@@ -251,16 +260,16 @@ impl<A: Application> HostedRun<A> {
     }
 
     /// Panics are expected in a host that has crashed, until turmoil has stopped its tasks.
-    fn is_expected(&self, host: Option<usize>) -> bool {
+    fn is_expected(&self, panic: &Panic) -> bool {
         let driver = &self.shared_run.driver;
-        host.is_some_and(|host| driver.is_between_steps() && driver.is_gone(host))
+        !panic.is_refusal && panic.host.is_some_and(|host| driver.is_between_steps() && driver.is_gone(host))
     }
 
     /// Runs in the panic hook. tokio then drops all tasks in an order that the seed does not decide, so their destructors must not
     /// change the run.
     fn on_panic(&self, info: &PanicHookInfo<'_>) {
         let first = self.panics.record(info).filter(|_| self.stopping.get().is_none());
-        if first.is_some_and(|panic| !self.is_expected(panic.host)) {
+        if first.is_some_and(|panic| !self.is_expected(&panic)) {
             self.shared_run.driver.stop();
         }
     }
@@ -274,10 +283,11 @@ impl<A: Application> HostedRun<A> {
             return;
         }
         self.fail(match self.stopping.get() {
-            Some((host, refused)) => {
-                self.panics.take_of_drops(host).filter(|_| !self.has_missed_disk(refused))
-            }
-            None => self.panics.take_first().filter(|panic| !self.is_expected(panic.host)),
+            Some((host, refused)) => self
+                .panics
+                .take_of_drops(host)
+                .filter(|panic| panic.is_refusal || !self.has_missed_disk(refused)),
+            None => self.panics.take_first().filter(|panic| !self.is_expected(panic)),
         });
         let is_complete = self.failure.borrow().is_some() || self.shared_run.driver.is_over();
         let mut run = self.finish();
@@ -295,6 +305,10 @@ impl<A: Application> HostedRun<A> {
 
     fn finish(&self) -> Run<A::Op, A::Ret> {
         let mut run = self.shared_run.driver.finish();
+        if self.failure.borrow().as_ref().is_some_and(|panic| panic.is_refusal) {
+            // Other verdicts are only consequences.
+            run.verdicts.clear();
+        }
         run.verdicts.extend(self.failure.take().map(|panic| self.violation(panic).into()));
         run
     }
@@ -306,6 +320,9 @@ impl<A: Application> HostedRun<A> {
         let mut evidence: Vec<String> = panic.location.into_iter().collect();
         if panic.message.contains("IO is disabled") {
             evidence.push(REAL_SOCKETS_HINT.to_owned());
+        }
+        if panic.message == stormglass_threads::REFUSED {
+            evidence.push(THREADS_HINT.to_owned());
         }
         if panic.in_drop {
             evidence.push(

@@ -6,25 +6,8 @@
 //! Ordinary tokio applications run on this engine too; see [`TurmoilHosts`]. They open their own connections, and the plan's network decides when
 //! each segment arrives. The features `http` and `grpc` provide servers and clients for axum and tonic.
 //!
-//! A program must not use real clocks, threads or sockets, because runs would not be reproducible. Sockets of `tokio::net` return an error. Clippy
-//! can find the others with this `clippy.toml` beside the program's `Cargo.toml`:
-//!
-//! ```toml
-//! disallowed-methods = [
-//!   { path = "std::time::Instant::now", reason = "tokio::time::Instant, or the host's elapsed()" },
-//!   { path = "std::time::SystemTime::now", reason = "the host's wall_clock()" },
-//!   { path = "std::thread::sleep", reason = "tokio::time::sleep: this one blocks all hosts" },
-//!   { path = "std::thread::spawn", reason = "tokio::spawn: threads run outside the simulation" },
-//!   { path = "tokio::task::spawn_blocking", reason = "its thread runs outside the simulation" },
-//!   { path = "std::net::TcpListener::bind", reason = "stormglass_turmoil::net" },
-//!   { path = "std::net::TcpStream::connect", reason = "stormglass_turmoil::net" },
-//!   { path = "std::net::UdpSocket::bind", reason = "turmoil::net::UdpSocket" },
-//! ]
-//! disallowed-types = [
-//!   { path = "std::collections::HashMap", reason = "iterates in a random order: BTreeMap" },
-//!   { path = "std::collections::HashSet", reason = "iterates in a random order: BTreeSet" },
-//! ]
-//! ```
+//! [`net`], [`fs`] and [`task`] replace tokio's modules with these names. On Linux, the clocks of `std` are virtual and random numbers follow the
+//! seed, and a run fails if it uses a real socket, writes a real file or starts a thread: see [`Real`](stormglass_core::real::Real).
 
 mod current;
 pub mod fs;
@@ -35,6 +18,7 @@ mod host;
 pub mod http;
 mod hosted;
 mod journal;
+mod machine;
 pub mod net;
 mod packet_text;
 mod packets;

@@ -2,6 +2,7 @@
 
 pub use stormglass_core::history::Outcome;
 pub use stormglass_core::op::kv::{KvOp, KvRet};
+pub use stormglass_core::real::Real;
 /// The `Duration` of `stormglass::prelude`, for a file that hides it with `use std::time::Duration`.
 pub use stormglass_core::time::Duration as VirtualDuration;
 pub use stormglass_engine_driver::{

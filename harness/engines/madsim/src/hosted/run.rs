@@ -1,6 +1,7 @@
 //! One run of an application on madsim.
 
 use std::any::Any;
+use std::cell::OnceCell;
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::pin;
@@ -18,9 +19,10 @@ use stormglass_engine_driver::{Application, Clock as _, HostDriver, Hosted, Shar
 use stormglass_plan::engine::{Run, Tracing};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Network, Plan};
-use stormglass_threads::REFUSED;
+use stormglass_threads::outside::confine;
 
 use super::hosts::Hosts;
+use super::machine::HostMachine;
 use crate::host::MadsimClock;
 use crate::runtime;
 
@@ -45,12 +47,18 @@ pub(super) fn run<A: Application>(
         );
         driver.report_verdict(Verdict::unknown("network", reason));
     }
-    let ran = catch_unwind(AssertUnwindSafe(|| runtime::block_on(&runtime, simulate(system, plan, &driver))));
+    let machine = HostMachine { application: &system.0, cluster: &plan.cluster, started: OnceCell::new() };
+    let (ran, refusal) = confine(&machine, || {
+        catch_unwind(AssertUnwindSafe(|| runtime.block_on(simulate(&machine, &driver))))
+    });
+    if let Some(refusal) = refusal {
+        // The run may be over, and the driver then accepts no verdict. Other verdicts are only consequences.
+        return Run {
+            verdicts: vec![Violation::new("panic", refusal.to_string()).into()],
+            ..driver.finish()
+        };
+    }
     if let Err(panic) = ran {
-        if panic_message(&*panic) == REFUSED {
-            // The run may be over, and the driver then accepts no verdict. Other verdicts are only consequences.
-            return Run { verdicts: vec![Violation::new("panic", REFUSED).into()], ..driver.finish() };
-        }
         // The program or a simulator spawned this task. madsim prints the name of its host.
         let summary = format!("a task of {} panicked: {}", plan.scenario, panic_message(&*panic));
         driver.report_verdict(Violation::new("panic", summary).into());
@@ -58,14 +66,15 @@ pub(super) fn run<A: Application>(
     driver.finish()
 }
 
-async fn simulate<A: Application>(system: &Hosted<A>, plan: &Plan, driver: &HostDriver<Hosted<A>>) {
+async fn simulate<A: Application>(machine: &HostMachine<'_, A>, driver: &HostDriver<Hosted<A>>) {
     let clock = MadsimClock::new();
     let shared_run = {
         let clock = clock.clone();
-        SharedRun::new(&system.0, driver.clone(), &plan.cluster, move || clock.now())
+        SharedRun::new(machine.application, driver.clone(), machine.cluster, move || clock.now())
     };
     let nodes = (0..driver.hosts()).map(|host| boot(&shared_run, &clock, host).id()).collect();
-    let hosts = Hosts::new(driver.clone(), nodes, plan.cluster.nodes().len());
+    let (_, nodes) = machine.started.get_or_init(|| (clock.clone(), nodes));
+    let hosts = Hosts::new(driver.clone(), nodes.clone(), machine.cluster.nodes().len());
     let nothing = |_| debug_assert!(false, "applications send through their own sockets");
     driver.drive(driver.nemesis(), &clock, nothing, || hosts.apply_plan(clock.now())).await;
     hosts.kill_all();

@@ -14,7 +14,7 @@ pub(crate) type Output = Result<Vec<String>, BoxError>;
 type Program = dyn Fn(Address) -> Pin<Box<dyn Future<Output = Output>>> + Send + Sync;
 
 #[derive(Clone)]
-struct Script(Arc<Program>, Arc<Mutex<Vec<String>>>);
+struct Script(Arc<Program>, Arc<Mutex<Vec<String>>>, Option<Real>);
 
 /// One server for four seconds, without faults.
 pub(crate) fn scenario() -> Scenario {
@@ -34,8 +34,17 @@ pub(crate) fn run<F: Future<Output = Output> + 'static>(
     seed: u64,
     program: impl Fn(Address) -> F + Send + Sync + 'static,
 ) -> (Vec<String>, Run<KvOp, KvRet>) {
+    run_allowing(None, scenario, seed, program)
+}
+
+pub(crate) fn run_allowing<F: Future<Output = Output> + 'static>(
+    allowed: Option<Real>,
+    scenario: &Scenario,
+    seed: u64,
+    program: impl Fn(Address) -> F + Send + Sync + 'static,
+) -> (Vec<String>, Run<KvOp, KvRet>) {
     let plan = Arc::new(stormglass_plan::plan::<KvOp>(scenario, Seed(seed)).unwrap());
-    let script = Hosted(Script(Arc::new(move |host| Box::pin(program(host))), Arc::default()));
+    let script = Hosted(Script(Arc::new(move |host| Box::pin(program(host))), Arc::default(), allowed));
     let run = TurmoilHosts.run(&script, &plan, Tracing::Off);
     (script.0.1.lock().unwrap().clone(), run)
 }
@@ -65,6 +74,10 @@ impl Application for Script {
     type Op = KvOp;
     type Ret = KvRet;
     type Event = String;
+
+    fn allows(&self, real: Real) -> bool {
+        self.2 == Some(real)
+    }
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
         self.clone().run(host.id().into())
