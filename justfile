@@ -61,7 +61,7 @@ test *arguments:
 [group('test')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check .ci/releases .ci/mutants.py
     ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py

@@ -104,7 +104,7 @@ macro_rules! implement {
 
 implement!(AsRef<TcpStream>: ReadHalf<'_>, WriteHalf<'_>, OwnedReadHalf, OwnedWriteHalf => {
     fn as_ref(&self) -> &TcpStream {
-        &self.0
+        std::ops::Deref::deref(&self.0)
     }
 });
 

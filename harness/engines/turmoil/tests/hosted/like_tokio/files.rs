@@ -46,7 +46,7 @@ async fn on_paths(path: &Path, other: &Path, draws: &mut Draws, out: &mut Vec<St
         8 => show!(out: fs::remove_dir(path).await),
         9 => show!(out: fs::remove_dir_all(path).await),
         10 => {
-            show!(out: list(path).await, fs::try_exists(path).await, fs::metadata(path).await.map(|it| it.is_dir()))
+            show!(out: list(path).await, fs::try_exists(path).await, fs::metadata(path).await.map(|it| it.is_dir()));
         }
         _ => show!(out: fs::rename(path, other).await),
     }
