@@ -246,6 +246,12 @@ openraft-table:
 bench *arguments:
     {{ if arguments =~ '^engines' { "cd harness/engines && cargo run -q --profile benchmark -p stormglass-engine-bench -- " + arguments } else { "cargo bench --profile " + (if arguments =~ "--quick" { "dev" } else { "sweep" }) + " -p stormglass-kernel --bench kernel -- " + arguments } }}
 
+# Builds the crates of all flavours of `init`, and compares their seeds per second.
+[group('measure')]
+bench-flavours:
+    cargo build -p stormglass-init
+    python3 -B scenarios/benches/flavours.py target/debug/stormglass-init target/bench-flavours
+
 # Runs a virtual day and ten days of a deployment, and compares their CPU time and memory.
 [group('measure')]
 bench-days:

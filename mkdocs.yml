@@ -31,6 +31,7 @@ nav:
   - Start:
       - index.md
       - install.md
+      - first-test.md
       - tutorial.md
       - first-scenario.md
       - limits.md
@@ -42,6 +43,8 @@ nav:
       - applications.md
       - programs.md
       - maelstrom.md
+      - operations.md
+      - outside.md
       - monitors.md
       - settings.md
       - storms.md
@@ -50,6 +53,7 @@ nav:
   - Failures and CI:
       - page.md
       - debugging.md
+      - showing.md
       - ci.md
       - fleet.md
   - Shipped systems:

@@ -2,6 +2,12 @@
 
 #[cfg(doctest)]
 mod guides {
+    #[doc = include_str!("first-test.md")]
+    struct FirstTest;
+    #[doc = include_str!("operations.md")]
+    struct Operations;
+    #[doc = include_str!("showing.md")]
+    struct Showing;
     #[doc = include_str!("first-system.md")]
     struct FirstSystem;
     #[doc = include_str!("blocking.md")]

@@ -4,15 +4,21 @@
 
 mod remote;
 
-use std::sync::Arc;
+use std::cell::Cell;
+use std::panic::resume_unwind;
+use std::sync::{Arc, mpsc};
+use std::thread;
 
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::{ConfiguredSystem, FinishedRun, HistoryCopier, Simulation};
-use stormglass_threads::outside::{has_drawn_from_a_seed, is_fresh_thread, on_fresh_thread};
+use stormglass_threads::outside::{has_drawn_from_a_seed, is_fresh_thread, on_fresh_thread, thread_builder};
 
 use crate::panics::catch_panic;
+use crate::shrink::{Options, Progress};
 use remote::RemoteSimulation;
+
+const THREAD_COST: u64 = 1_000;
 
 /// A finished run on its way to another thread.
 type SentRun = Box<dyn FnOnce() -> FinishedRun + Send>;
@@ -36,6 +42,36 @@ pub(crate) fn finish(
         Some(copier) => run(system, || send(work(), copier))(),
         None => work(),
     }
+}
+
+/// Moves a whole search to a fresh thread, so that its short runs do not need one each. Its progress is reported on this thread.
+pub(crate) fn search<T: Send>(options: &Options<'_>, work: impl FnOnce(&Options<'_>) -> T + Send) -> T {
+    if is_fresh_thread() {
+        return work(options);
+    }
+    let Options { effort, jobs, stop, watch } = *options;
+    let (sender, progress) = mpsc::channel();
+    thread::scope(|scope| {
+        let search = move || {
+            // Waking the other thread takes longer than a short run.
+            let last = Cell::new(None);
+            let watch = |now: Progress| {
+                if last.replace(Some((now.spent, now.best))) != Some((now.spent, now.best)) {
+                    _ = sender.send(now);
+                }
+            };
+            work(&Options { effort, jobs, stop, watch: &watch })
+        };
+        let search =
+            thread_builder().spawn_scoped(scope, search).expect("the system can start another thread");
+        progress.into_iter().for_each(watch);
+        search.join().unwrap_or_else(|panic| resume_unwind(panic))
+    })
+}
+
+/// The work of starting a thread, in events, if the run that has just ended on this one has used it up.
+pub(crate) fn cost(system: &dyn ConfiguredSystem) -> u64 {
+    if is_fresh_thread() || system.history_copier().is_none() { 0 } else { THREAD_COST }
 }
 
 /// Starts a simulation that the caller steps through.

@@ -161,6 +161,7 @@ impl PreparedCase {
                 (finding, OutageCause::default())
             }
         };
+        let work = work + self.subject.extra_cost() + fresh_thread::cost(&*self.system);
         CheckResult { finding, cause, work, observed }
     }
 }

@@ -355,14 +355,14 @@ impl Case for PreparedCase {
         }
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
-        case.minimized(&plan, check, options)
+        fresh_thread::search(options, |options| case.minimized(&plan, check, options))
     }
 
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
         self.needs_kernel("analyzed for blame")?;
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
-        Ok(case.blamed(&plan, check, forks))
+        Ok(fresh_thread::run(&*case.system, || case.blamed(&plan, check, forks)))
     }
 }
 

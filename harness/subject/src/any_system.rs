@@ -90,6 +90,12 @@ pub trait AnySystem: Send + Sync {
     /// The acknowledged writes that were lost, according to reads after `settled`.
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId>;
 
+    /// What a run costs beyond the usual, in events, when a failure is minimized.
+    #[doc(hidden)]
+    fn extra_cost(&self) -> u64 {
+        0
+    }
+
     /// How timelines and pages show a record of its trace.
     fn detail<'r>(&self, _record: &'r Record) -> Detail<'r> {
         Detail::Usual

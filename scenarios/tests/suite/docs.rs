@@ -57,6 +57,15 @@ fn every_link_works() {
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
 }
 
+/// The guide's copy is compiled and run.
+#[test]
+fn the_readme_shows_the_first_test_of_the_guide() {
+    let [readme, guide] =
+        ["README.md", "docs/first-test.md"].map(|page| fs::read_to_string(project().join(page)).unwrap());
+    let test = readme.split("```rust\n").nth(1).unwrap().split("```").next().unwrap();
+    assert!(guide.contains(test) && test.lines().count() <= 15, "{test}");
+}
+
 /// Executes one line of a guide.
 fn execute(line: &str, folder: &Path) {
     let (command, comment) = line.split_once('#').unwrap_or((line, ""));

@@ -14,6 +14,9 @@ const HOPS: usize = 4;
 /// Events that occur more often than this are not rare.
 const RARE: usize = 4;
 
+/// An assertion may be about any earlier message, so a panic shows all of them if there are at most this many.
+const FEW_MESSAGES: usize = 12;
+
 /// Indices of records in the trace.
 pub(super) struct Path {
     /// The events that show the violation, or the step that panicked with its events.
@@ -43,6 +46,10 @@ impl Path {
                     _ => break,
                 }
             }
+        }
+        let messages = (0..records.len()).filter(|&index| records[index].kind == Kind::Deliver);
+        if violation.check == PANIC && messages.clone().count() <= FEW_MESSAGES {
+            causes.extend(messages);
         }
         let is_on_path = |index: &usize| {
             records[*index].kind == Kind::Event

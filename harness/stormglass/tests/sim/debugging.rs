@@ -40,7 +40,7 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     };
     assert_contains(&std::fs::read_to_string(line("page")).unwrap(), &["<html", "came after"]);
     assert_contains(&run(line("replay")).1, &[line("shrunk")]);
-    assert_contains(&run(line("trace")).1, &["deliver", "came after"]);
+    assert_contains(&run(line("trace")).1, &["n1 ← c0  receives 0", "came after"]);
     assert_contains(&run(&line("trace").replace("--trace", "--at 0s --node n1")).1, &["last: 0"]);
     assert_contains(
         &run(&line("trace").replace("--trace", "--tracer")).1,

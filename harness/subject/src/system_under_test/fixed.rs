@@ -89,6 +89,11 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         self.tested.judges.iter().map(|judge| judge.name).collect()
     }
 
+    /// Plain tests are built without optimisation, and their smallest runs have a handful of events.
+    fn extra_cost(&self) -> u64 {
+        2_000
+    }
+
     fn finds_losses(&self) -> bool {
         self.tested.evaluation.losses.is_some()
     }

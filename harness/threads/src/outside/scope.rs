@@ -20,7 +20,7 @@ use super::Refusal;
 const BOOT: Duration = Duration::from_secs(1_000_000_000);
 
 /// Code that reads the same time this often is waiting for it to pass.
-const MAX_READS: u32 = 10_000_000;
+const MAX_READS: u32 = 1_000_000;
 
 /// The host whose code is running, as an engine simulates it.
 pub trait Machine {
