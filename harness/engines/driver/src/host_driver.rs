@@ -9,9 +9,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{ByteFate, ExternalWorld, OutgoingMessage, Reset};
 use stormglass_plan::engine::{Run, Tracing};
@@ -205,6 +207,12 @@ impl<S: System> HostDriver<S> {
         }
     }
 
+    /// The clocks of a host; `None` during a step, and after the run. This neither allocates nor panics.
+    #[must_use]
+    pub fn clock(&self, host: usize) -> Option<LocalClock> {
+        Some(self.inner.world.try_borrow().ok()?.as_ref()?.clock(host))
+    }
+
     /// Whether the node is down or the client is dead.
     #[must_use]
     pub fn is_gone(&self, host: usize) -> bool {
@@ -215,6 +223,11 @@ impl<S: System> HostDriver<S> {
     #[must_use]
     pub fn byte_fate(&self, from: usize, to: usize, bytes: u64, now: Time) -> ByteFate {
         self.with(|world| world.byte_fate(from, to, bytes, now))
+    }
+
+    /// Adds something that only the engine sees to the trace, such as a packet.
+    pub fn add_record(&self, record: Record) {
+        self.with(|world| world.add_record(record));
     }
 
     /// Whether a fault blocks all traffic from one host to another.

@@ -6,10 +6,12 @@
 
 use std::mem;
 
+use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 
 use super::ExternalWorld;
@@ -96,6 +98,12 @@ impl<S: System> ExternalWorld<S> {
         self.run.world_mut().hosts_mut().client_mut(host).map(|state| &mut state.client)
     }
 
+    /// The clocks of a host.
+    #[must_use]
+    pub fn clock(&self, host: usize) -> LocalClock {
+        *self.run.world().hosts().clock(host)
+    }
+
     /// Whether the node is down or the client is dead.
     #[must_use]
     pub fn is_gone(&self, host: usize) -> bool {
@@ -112,6 +120,11 @@ impl<S: System> ExternalWorld<S> {
             Fate::Held(fault) => ByteFate::Held(fault),
             Fate::Lost(_) => ByteFate::Lost,
         }
+    }
+
+    /// Adds something that only the engine sees to the trace, such as a packet. This has no effect on the run.
+    pub fn add_record(&mut self, record: Record) {
+        self.run.world_mut().add_record(record);
     }
 
     /// Whether a fault blocks all traffic from one host to another.
