@@ -17,7 +17,7 @@ use crate::output::notice;
 use crate::{App, Library, files, html_page, kept, plan_file};
 
 /// The variable with the arguments of a command that a test executes instead of its seeds.
-pub const COMMAND: &str = "STORMGLASS";
+pub const COMMAND: &str = "STORMGLASS_ARGS";
 
 /// One scenario in the test of the current thread.
 pub struct PlainTest {

@@ -10,7 +10,7 @@
 //! | `STORMGLASS_SEEDS` | `500`, `100..200` | the seeds to run |
 //! | `STORMGLASS_SEED` | `117` | runs one seed |
 //! | `STORMGLASS_EFFORT` | `more`, `2` | how much work goes into minimizing |
-//! | `STORMGLASS` | `replay ping --seed 3 --trace` | a command that [`check`] executes instead of the seeds |
+//! | `STORMGLASS_ARGS` | `replay ping --seed 3 --trace` | a command that [`check`] executes instead of the seeds |
 //! | `STORMGLASS_PROMTOOL` | `promtool` | the program that tests alerting rules, which must then exist |
 //!
 //! If the alerts of a scenario cannot be checked, for example without `promtool`, it has a second test, `NAME::alerts`, which is listed as
@@ -32,6 +32,7 @@ use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report, Subject, Sweep, unreached_points, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_report::reach::Reached;
 use stormglass_report::{Outcome, Tally};
 
 mod failures;
@@ -132,7 +133,7 @@ fn trial(
         let loaded = app.library.load(&name, &app.registry).map_err(|error| error.to_string())?;
         // This reports errors with their place in the file.
         drop(loaded.case(&app.registry).map_err(|error| error.to_string())?);
-        match judge(&loaded.scenario, loaded.alerts()?.as_ref(), &app.registry)? {
+        match judge(&loaded.scenario, loaded.alerts()?.as_ref(), &app.registry, |_, _| {})? {
             None => Ok(()),
             Some(found) => Err(Failed::from(failures.add(&name, found))),
         }
@@ -178,7 +179,9 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
     if variable("STORMGLASS_SEED")?.is_none() {
         test.run_kept().map_err(|page| format!("\n{page}"))?;
     }
-    if let Some(Found { scenario, report, .. }) = judge(&scenario, alerts.as_ref(), registry)? {
+    if let Some(Found { scenario, report, .. }) =
+        judge(&scenario, alerts.as_ref(), registry, warn_about_reach)?
+    {
         let case =
             subject.and_then(|subject| subject.case(&scenario).ok()).expect("the scenario has just run");
         return Err(format!("\n{}", test.explain(&scenario, &*case, &report, effort()?)));
@@ -199,6 +202,15 @@ pub(crate) fn warn_about(scenario: &Scenario, warnings: &[String]) {
     }
 }
 
+/// A plain test has no table of its conditions.
+fn warn_about_reach(scenario: &Scenario, tally: &Tally) {
+    let reached = Reached::of(scenario, tally);
+    warn_about(scenario, &reached.warnings());
+    if !reached.never().is_empty() {
+        warn_about(scenario, &[format!("no run reached: {}", reached.never().join("; "))]);
+    }
+}
+
 /// Why the alerts of a valid scenario are not checked, if they are not.
 fn unchecked_alerts(scenario: &Scenario, registry: &Registry) -> Option<String> {
     scenario.alerts.as_ref()?;
@@ -216,6 +228,7 @@ fn judge(
     scenario: &Scenario,
     alerts: Option<&AlertCheck>,
     registry: &Registry,
+    on_pass: fn(&Scenario, &Tally),
 ) -> Result<Option<Found>, String> {
     effort()?;
     if needs_promtool(scenario) && unchecked_alerts(scenario, registry).is_some() {
@@ -231,6 +244,7 @@ fn judge(
     };
     match tally.outcome(scenario) {
         Outcome::Ok => {
+            on_pass(scenario, &tally);
             let checked = tally.checked();
             let excused = checked
                 .all_excused()

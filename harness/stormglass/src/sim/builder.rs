@@ -73,6 +73,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             clients: Vec::new(),
             monitors: Vec::new(),
             allowed: Vec::new(),
+            buggify_points: Vec::new(),
             recovers_within: Phases::default().settle,
         };
         Sim {
@@ -154,6 +155,11 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     /// Draws only the faults of this profile.
     pub const fn faults(&mut self, profile: Profile) {
         self.nemesis.profile = profile;
+    }
+
+    /// Lets storms turn on these points of [`buggify`](stormglass_async::AsyncContext::buggify).
+    pub fn buggify_points(&mut self, names: &[&'static str]) {
+        self.system.buggify_points.extend(names);
     }
 
     /// Sets how long the nodes may take to serve again after the last fault. A round or an operation may then take a quarter of this.

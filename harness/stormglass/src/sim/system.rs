@@ -36,6 +36,7 @@ pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
     pub(super) clients: Vec<Program<M, O, R>>,
     pub(super) monitors: Vec<AssertingMonitor>,
     pub(super) allowed: Vec<Real>,
+    pub(super) buggify_points: Vec<&'static str>,
     pub(super) recovers_within: Duration,
 }
 
@@ -82,6 +83,10 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as Box<dyn Monitor<Self>>).collect()
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.buggify_points.clone()
     }
 
     fn allows(&self, real: Real) -> bool {

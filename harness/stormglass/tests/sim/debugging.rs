@@ -44,7 +44,7 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     assert_contains(&run(&line("trace").replace("--trace", "--at 0s --node n1")).1, &["last: 0"]);
     assert_contains(
         &run(&line("trace").replace("--trace", "--tracer")).1,
-        &["STORMGLASS: ", "--tracer", "FAILED"],
+        &["STORMGLASS_ARGS: ", "--tracer", "FAILED"],
     );
 
     assert!(run(line("keep")).0);

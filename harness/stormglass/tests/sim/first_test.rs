@@ -100,3 +100,12 @@ fn a_judge_counts_whatever_it_calls_its_verdict() {
     });
     assert_contains(&failure(sim), &["few", "too many", "operations → 3"]);
 }
+
+#[test]
+fn a_listed_point_fires() {
+    let mut sim = Sim::new();
+    sim.node(add_one);
+    sim.client(async |cx, _| assert!(!cx.buggify("rare"), "it fired"));
+    sim.buggify_points(&["rare"]);
+    assert_contains(&failure(sim), &["it fired"]);
+}
