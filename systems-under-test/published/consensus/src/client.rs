@@ -4,6 +4,7 @@ use stormglass::core::op::kv::KvOp;
 use stormglass::prelude::*;
 
 use crate::entry::Command;
+use crate::features::Features;
 use crate::system::{ConsensusLibrary, Cx, Message, Timer};
 
 const TIMEOUT: Duration = Duration::from_millis(150);
@@ -15,13 +16,14 @@ pub(crate) struct KvClient {
     id: ClientId,
     /// The first one gets the next request.
     nodes: Vec<NodeId>,
+    features: Features,
     request: u64,
     open: Option<Command>,
 }
 
 impl KvClient {
-    pub(crate) fn new(id: ClientId, cluster: &Cluster) -> KvClient {
-        KvClient { id, nodes: cluster.nodes().to_vec(), request: 0, open: None }
+    pub(crate) fn new(id: ClientId, cluster: &Cluster, features: Features) -> KvClient {
+        KvClient { id, nodes: cluster.nodes().to_vec(), features, request: 0, open: None }
     }
 
     fn send(&self, cx: &mut Cx<'_>) {
@@ -48,6 +50,10 @@ impl Client<ConsensusLibrary> for KvClient {
         self.request += 1;
         self.open = Some(Command { client: self.id, request: self.request, op });
         cx.set_timer(Timer::Deadline, DEADLINE);
+        // Any node can answer such a read. Half of them stay with the last node, which may be a deposed leader.
+        if self.features.skips_log(op) && cx.rng().below(2) == 0 {
+            cx.rng().shuffle(&mut self.nodes);
+        }
         self.send(cx);
     }
 

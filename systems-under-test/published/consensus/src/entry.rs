@@ -30,6 +30,16 @@ pub(crate) enum Entry {
 pub(crate) type Words = [u64; 6];
 
 impl Entry {
+    /// For libraries that replicate bytes.
+    pub(crate) fn pack(entries: &[Entry]) -> Vec<u8> {
+        entries.iter().flat_map(|entry| entry.encode()).flat_map(u64::to_le_bytes).collect()
+    }
+
+    pub(crate) fn unpack(bytes: &[u8]) -> Vec<Entry> {
+        let (entries, _) = bytes.as_chunks().0.as_chunks();
+        entries.iter().map(|words| Entry::decode(words.map(u64::from_le_bytes))).collect()
+    }
+
     pub(crate) fn encode(self) -> Words {
         match self {
             Entry::Command(Command { client, request, op }) => match op {

@@ -9,13 +9,19 @@
 //!                       server: syncs the changes; only then sends, applies, and takes the next inputs
 //! ```
 //!
+//! A library may name packets that need not wait for the sync. With `features.async-writes`, inputs do not wait either.
+//!
 //! To add a library, implement `replica::Replica` and list its versions in `system`.
 
 mod client;
 mod entry;
+mod features;
 mod monitors;
 mod omnipaxos;
+mod operator;
+mod raft;
 mod raftbare;
+mod reads;
 mod replica;
 mod server;
 mod sessions;

@@ -1,5 +1,6 @@
 //! Checks of what the libraries report as decided.
 
+use stormglass::core::sorted::SortedMap;
 use stormglass::prelude::*;
 
 use crate::entry::Entry;
@@ -9,6 +10,11 @@ type World<'a> = &'a dyn View<ConsensusLibrary>;
 
 pub(crate) fn all() -> Vec<Box<dyn Monitor<ConsensusLibrary>>> {
     vec![Box::new(Agreement::default()), Box::new(StaysDecided), Box::new(CatchesUp::default())]
+}
+
+/// Not for omnipaxos, where two nodes may have ballots with the same number.
+pub(crate) fn one_leader() -> Box<dyn Monitor<ConsensusLibrary>> {
+    Box::new(OneLeader::default())
 }
 
 /// Each entry with the node that decided it first.
@@ -48,6 +54,30 @@ impl Monitor<ConsensusLibrary> for Agreement {
             .into();
         }
         Verdict::Ok
+    }
+}
+
+/// The leader of each term.
+#[derive(Clone, Default)]
+struct OneLeader(SortedMap<u64, NodeId>);
+
+impl Monitor<ConsensusLibrary> for OneLeader {
+    fn name(&self) -> &'static str {
+        "one-leader"
+    }
+
+    fn about(&self) -> &'static str {
+        "at most one node leads in each term"
+    }
+
+    fn on_event(&mut self, _at: Time, node: NodeId, event: &Event, _world: World<'_>) -> Verdict {
+        let Event::Leads { term } = *event else { return Verdict::Ok };
+        match self.0.insert(term, node).filter(|&other| other != node) {
+            Some(other) => {
+                Violation::new(self.name(), format!("{other} and {node} both lead in term {term}")).into()
+            }
+            None => Verdict::Ok,
+        }
     }
 }
 

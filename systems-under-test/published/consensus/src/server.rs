@@ -1,15 +1,19 @@
-//! The event loop around a library. It works in rounds, and the library gets no input while the changes of a round are being synced.
+//! The event loop around a library. It works in rounds, and the library gets no input while the changes of a round are being synced,
+//! unless `features.async-writes` is on.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 
-use stormglass::core::journal::Journal;
+use stormglass::core::journal::{Journal, Position};
 use stormglass::core::op::kv::KvRet;
 use stormglass::core::sorted::SortedMap;
 use stormglass::prelude::*;
 
 use crate::entry::{Command, Entry};
-use crate::replica::{Packet, Replica, Setup};
+use crate::features::Features;
+use crate::operator::{Operator, Order};
+use crate::reads::Reads;
+use crate::replica::{Packet, Replica, Round, Setup};
 use crate::sessions::{Arrival, Sessions};
 use crate::store::{Register, SharedStore, Store};
 use crate::system::{ConsensusLibrary, Cx, Event, Message, TICK, Timer};
@@ -33,7 +37,13 @@ struct Running {
     inputs_per_round: usize,
     tick_due: bool,
     inbox: VecDeque<(Address, Message)>,
-    outbox: Vec<(NodeId, Packet)>,
+    /// Each round waits until the journal is durable up to its position.
+    unsynced: VecDeque<(Position, Round)>,
+    round_due: bool,
+    has_booted: bool,
+    features: Features,
+    operator: Option<Operator>,
+    reads: Reads,
     leads: Option<u64>,
     decided: usize,
     machine: Machine,
@@ -87,6 +97,7 @@ impl Server {
             store: store.clone(),
         };
         let mut running = Running {
+            operator: settings.has_features().then(|| Operator::new(setup.clone())),
             replica: (self.system.start)(setup),
             store,
             journal,
@@ -94,7 +105,11 @@ impl Server {
             inputs_per_round: settings.inputs_per_round as usize,
             tick_due: false,
             inbox: VecDeque::new(),
-            outbox: Vec::new(),
+            unsynced: VecDeque::new(),
+            round_due: false,
+            has_booted: false,
+            features: settings.features,
+            reads: Reads::new(self.id, boot),
             leads: None,
             decided: 0,
             machine: Machine::default(),
@@ -106,13 +121,13 @@ impl Server {
 
 impl Running {
     fn work(&mut self, cx: &mut Cx<'_>) {
-        while self.journal.durable() == self.journal.end() {
-            self.send(cx);
+        while self.release_rounds(cx) {
             self.apply(cx);
+            self.answer_reads(cx);
             if std::mem::take(&mut self.tick_due) {
-                self.replica.tick(cx.elapsed(), cx.rng());
-            } else if self.inbox.is_empty() {
-                return;
+                self.tick(cx);
+            } else if self.inbox.is_empty() && !self.round_due {
+                break;
             } else {
                 for _ in 0..self.inputs_per_round {
                     let Some((from, message)) = self.inbox.pop_front() else { break };
@@ -121,13 +136,55 @@ impl Running {
             }
             self.finish_round(cx);
         }
-        // After an error, the next tick tries again.
-        self.journal.flush(cx).ok();
+        if !self.unsynced.is_empty() {
+            // After an error, the next tick tries again.
+            self.journal.flush(cx).ok();
+        }
+    }
+
+    /// Sends the packets of the durable rounds. Returns whether the library may take inputs.
+    fn release_rounds(&mut self, cx: &mut Cx<'_>) -> bool {
+        while self.unsynced.front().is_some_and(|(end, _)| *end <= self.journal.durable())
+            && let Some((_, round)) = self.unsynced.pop_front()
+        {
+            if self.features.async_writes {
+                self.replica.execute(Order::Persisted(round.number));
+            }
+            self.send(round.packets, cx);
+        }
+        // The number of this boot must be durable before a read uses it.
+        self.has_booted |= self.unsynced.is_empty();
+        self.unsynced.is_empty() || (self.features.async_writes && self.has_booted)
+    }
+
+    fn tick(&mut self, cx: &mut Cx<'_>) {
+        let led = self.replica.leads().is_some();
+        self.replica.tick(cx.elapsed(), cx.rng());
+        let Some(operator) = &self.operator else { return };
+        let leads = self.replica.leads().is_some();
+        cx.sometimes("a leader without a quorum steps down", led && !leads);
+        cx.sometimes("several rounds wait for the disk", self.unsynced.len() > 1);
+        if let Some(order) = operator.tick(leads, cx) {
+            self.replica.execute(order);
+        }
+    }
+
+    fn answer_reads(&mut self, cx: &mut Cx<'_>) {
+        for command in self.reads.take_due(self.machine.applied) {
+            cx.sometimes("a leader reads without the log", self.leads.is_some());
+            cx.sometimes("a follower reads without the log", self.leads.is_none());
+            cx.send(command.client, Message::Response(command, command.op.apply(&mut self.machine.values)));
+        }
     }
 
     fn handle(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
         match (from.node(), message) {
-            (_, Message::Request(command)) if self.replica.leads().is_some() => self.replica.propose(command),
+            (_, Message::Request(command)) if self.features.skips_log(command.op) => {
+                self.replica.execute(Order::ReadIndex(self.reads.begin(command)));
+            }
+            (_, Message::Request(command)) if self.features.forwarding || self.replica.leads().is_some() => {
+                self.replica.propose(command)
+            }
             (_, Message::Request(command)) => cx.send(from, Message::NotLeader(command)),
             (Some(peer), Message::Peer(stamp, packet)) => {
                 match self.sessions.as_mut().zip(stamp).map(|(sessions, stamp)| sessions.accept(peer, stamp))
@@ -143,20 +200,27 @@ impl Running {
     }
 
     fn finish_round(&mut self, cx: &mut Cx<'_>) {
-        self.outbox = self.replica.finish_round(cx.rng());
+        let mut round = self.replica.finish_round(cx.rng());
         for record in self.store.borrow_mut().take_round() {
             self.journal.append(&record);
         }
+        round.conditions.drain(..).for_each(|(name, holds)| cx.sometimes(name, holds));
+        round.reads.drain(..).for_each(|(token, index)| self.reads.confirm(&token, index));
+        if !round.early.is_empty() {
+            self.send(std::mem::take(&mut round.early), cx);
+        }
+        self.round_due = round.has_more;
+        self.unsynced.push_back((self.journal.end(), round));
     }
 
-    fn send(&mut self, cx: &mut Cx<'_>) {
+    fn send(&mut self, packets: Vec<(NodeId, Packet)>, cx: &mut Cx<'_>) {
         let leads = self.replica.leads();
         if std::mem::replace(&mut self.leads, leads) != leads
             && let Some(term) = leads
         {
             cx.emit(Event::Leads { term });
         }
-        for (to, packet) in self.outbox.drain(..) {
+        for (to, packet) in packets {
             cx.send(to, Message::Peer(self.sessions.as_mut().map(|sessions| sessions.stamp(to)), packet));
         }
     }
@@ -170,6 +234,9 @@ impl Running {
         let entries =
             if to > self.machine.applied { self.replica.read(self.machine.applied) } else { Vec::new() };
         for &entry in &entries {
+            if let Some(operator) = &mut self.operator {
+                operator.on_applied(entry, cx);
+            }
             if let Entry::Command(command) = entry
                 && let Some(result) = self.machine.execute(command)
                 && self.leads.is_some()
@@ -215,6 +282,7 @@ impl Node<ConsensusLibrary> for Server {
             running.journal.on_synced(sync, &result);
             if result.is_ok() {
                 cx.point("synced");
+                running.round_due |= running.features.async_writes;
                 running.work(cx);
             }
         }
@@ -236,7 +304,15 @@ impl fmt::Debug for Server {
         let mut server = f.debug_struct("Server");
         if let Some(Running { leads, decided, store, machine, .. }) = &self.running {
             server.field("leads", leads).field("decided", decided).field("machine", machine);
-            server.field("log", &store.borrow().list(crate::store::List::Log));
+            let store = store.borrow();
+            if self.system.settings.has_features() {
+                server.field(
+                    "log",
+                    &(store.number(Register::Compacted) + 1..=store.number(Register::Accepted)),
+                );
+            } else {
+                server.field("log", &store.list(crate::store::List::Log));
+            }
         }
         server.finish()
     }

@@ -11,10 +11,11 @@ use stormglass::subject::AnySystem;
 
 use crate::client::KvClient;
 use crate::entry::{Command, Entry};
+use crate::features::Features;
 use crate::replica::{Packet, Start};
 use crate::server::Server;
 use crate::sessions::Stamp;
-use crate::{monitors, omnipaxos, raftbare};
+use crate::{monitors, omnipaxos, raft, raftbare};
 
 pub(crate) const TICK: Duration = Duration::from_millis(50);
 /// The libraries name no bound. This is about ten election timeouts.
@@ -43,6 +44,14 @@ pub(crate) struct Settings {
     pub(crate) change_voters_until: Duration,
     /// raftbare: whether the timeouts of candidates are shorter than those of followers.
     pub(crate) eager_candidates: bool,
+    /// raft: its optional features.
+    pub(crate) features: Features,
+}
+
+impl Settings {
+    pub(crate) fn has_features(&self) -> bool {
+        self.library == "raft"
+    }
 }
 
 impl Default for Settings {
@@ -55,6 +64,7 @@ impl Default for Settings {
             snapshots: false,
             change_voters_until: Duration::ZERO,
             eager_candidates: false,
+            features: Features::default(),
         }
     }
 }
@@ -72,16 +82,20 @@ impl TryFrom<Settings> for ConsensusLibrary {
     fn try_from(settings: Settings) -> Result<ConsensusLibrary, SettingsError> {
         nonzero_counts(&[("inputs-per-round", settings.inputs_per_round)])?;
         let versions = match &settings.library[..] {
-            "raftbare" if settings.sessions || settings.snapshots => {
+            "raftbare" | "omnipaxos" if settings.features != Features::default() => {
+                Err("`features` needs raft")
+            }
+            "raft" | "raftbare" if settings.sessions || settings.snapshots => {
                 Err("`sessions` and `snapshots` need omnipaxos")
             }
             "raftbare" => Ok(raftbare::VERSIONS),
-            "omnipaxos" if !settings.change_voters_until.is_zero() || settings.eager_candidates => {
+            "raft" | "omnipaxos" if !settings.change_voters_until.is_zero() || settings.eager_candidates => {
                 Err("`change-voters-until` and `eager-candidates` need raftbare")
             }
             "omnipaxos" if settings.snapshots => Ok(omnipaxos::VERSIONS_WITH_SNAPSHOTS),
             "omnipaxos" => Ok(omnipaxos::VERSIONS),
-            _ => Err("`library` must be raftbare or omnipaxos"),
+            "raft" => Ok(raft::VERSIONS),
+            _ => Err("`library` must be raft, raftbare or omnipaxos"),
         };
         let versions = versions.map_err(SettingsError::new)?;
         let Some(&(_, start)) = versions.iter().find(|(version, _)| *version == settings.version) else {
@@ -172,7 +186,7 @@ impl System for ConsensusLibrary {
     }
 
     fn client(&self, id: ClientId, cluster: &Cluster) -> KvClient {
-        KvClient::new(id, cluster)
+        KvClient::new(id, cluster, self.settings.features)
     }
 
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
@@ -183,11 +197,14 @@ impl System for ConsensusLibrary {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        monitors::all()
+        let mut monitors = monitors::all();
+        monitors.extend((self.settings.library != "omnipaxos").then(monitors::one_leader));
+        monitors
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
-        vec![DrawnSetting::count("inputs-per-round", 1..=32)]
+        let features = if self.settings.has_features() { Features::DRAWN } else { &[] };
+        [&[DrawnSetting::count("inputs-per-round", 1..=32)], features].concat()
     }
 
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {

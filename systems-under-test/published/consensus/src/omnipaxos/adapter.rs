@@ -8,7 +8,7 @@ use paxos::util::LogEntry;
 use stormglass::prelude::{Draws, NodeId, Time};
 
 use crate::entry::{Command, Entry};
-use crate::replica::{Packet, Payload, Replica, Setup};
+use crate::replica::{Packet, Payload, Replica, Round, Setup};
 
 /// The mean number of ticks between two snapshots.
 const SNAPSHOT_TICKS: u64 = 40;
@@ -56,7 +56,7 @@ impl<const S: bool> Replica for Adapter<S> {
         );
     }
 
-    fn finish_round(&mut self, _rng: &mut Draws) -> Vec<(NodeId, Packet)> {
+    fn finish_round(&mut self, _rng: &mut Draws) -> Round {
         interface! {
             old { let messages = self.node.outgoing_messages(); }
             new {
@@ -68,7 +68,7 @@ impl<const S: bool> Replica for Adapter<S> {
         for message in messages {
             packets.push((NodeId(message.get_receiver() as u32), Packet(Arc::new(message))));
         }
-        packets
+        Round { packets, ..Round::default() }
     }
 
     fn leads(&self) -> Option<u64> {

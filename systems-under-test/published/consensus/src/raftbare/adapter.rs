@@ -7,7 +7,7 @@ use stormglass::core::sorted::SortedMap;
 use stormglass::prelude::{Draws, NodeId, Time};
 
 use crate::entry::{Command, Entry};
-use crate::replica::{Packet, Payload, Replica, Setup};
+use crate::replica::{Packet, Payload, Replica, Round, Setup};
 use crate::store::{List, Register};
 
 /// The mean number of ticks between two changes of the voters.
@@ -82,7 +82,7 @@ impl Replica for Adapter {
         self.node.propose_command();
     }
 
-    fn finish_round(&mut self, rng: &mut Draws) -> Vec<(NodeId, Packet)> {
+    fn finish_round(&mut self, rng: &mut Draws) -> Round {
         let mut packets = Vec::new();
         while let Some(action) = self.node.actions_mut().next() {
             let mut store = self.setup.store.borrow_mut();
@@ -116,7 +116,7 @@ impl Replica for Adapter {
                 raft::Action::InstallSnapshot(_) => unreachable!("logs are never compacted"),
             }
         }
-        packets
+        Round { packets, ..Round::default() }
     }
 
     fn leads(&self) -> Option<u64> {
