@@ -183,7 +183,7 @@ impl Running {
                 self.replica.execute(Order::ReadIndex(self.reads.begin(command)));
             }
             (_, Message::Request(command)) if self.features.forwarding || self.replica.leads().is_some() => {
-                self.replica.propose(command)
+                self.replica.propose(command);
             }
             (_, Message::Request(command)) => cx.send(from, Message::NotLeader(command)),
             (Some(peer), Message::Peer(stamp, packet)) => {
