@@ -32,7 +32,7 @@ def build(init: str, folder: Path) -> None:
 
 def cpu_seconds(flavour: str, folder: Path) -> float:
     program = folder / "target/release" / ("examples/stormglass" if flavour == "program" else f"shop-{flavour}")
-    command = [str(program), "run", "shop/storm", "--seeds", str(SEEDS[flavour]), "--jobs", "1"]
+    command = [str(program), "run", "shop/storm", "--seeds", str(SEEDS[flavour]), "--jobs", "1", "--no-shrink"]
     before = sum(os.times()[2:4])
     subprocess.run(command, cwd=folder / f"shop-{flavour}", check=True, stdout=subprocess.DEVNULL)
     return sum(os.times()[2:4]) - before

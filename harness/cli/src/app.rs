@@ -4,9 +4,8 @@ use std::path::Path;
 
 use stormglass_explore::Registry;
 
-use crate::invocation::quoted;
+use crate::invocation::{TEST_ARGUMENTS, quoted};
 use crate::library::Library;
-use crate::plain_test::COMMAND;
 
 /// The `stormglass` command for a set of systems. Any crate can have its own in a few lines.
 pub struct App {
@@ -75,7 +74,7 @@ impl App {
     /// The complete command line for a subcommand with its arguments, such as `replay raft/storm --seed 3`.
     pub(crate) fn line(&self, words: &str) -> String {
         match self.is_test {
-            true => format!("{COMMAND}={} {}", quoted(words), self.called),
+            true => format!("{TEST_ARGUMENTS}={} {}", quoted(words), self.called),
             false => format!("{} {words}", self.called),
         }
     }

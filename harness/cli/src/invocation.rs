@@ -14,6 +14,10 @@ use toml::{Table, Value};
 /// The variable in which a wrapper, such as a recipe of `just`, passes its own command line: `just engines`.
 const VARIABLE: &str = "STORMGLASS_COMMAND";
 
+/// The variable with the arguments of a command that a test executes instead of its seeds.
+#[doc(hidden)]
+pub const TEST_ARGUMENTS: &str = "STORMGLASS_ARGS";
+
 /// The words before the subcommand that start this command again.
 pub(crate) fn of_process() -> String {
     if let Ok(words) = env::var(VARIABLE) {

@@ -39,6 +39,8 @@ pub struct Library {
     is_moved: bool,
     /// Whether the scenarios of the system `programs` in its folders run only when they are named. The shipped ones always do.
     skips_programs: bool,
+    /// Whether the folder may be missing.
+    is_optional: bool,
 }
 
 impl Library {
@@ -46,6 +48,14 @@ impl Library {
     #[must_use]
     pub fn in_folder(folder: impl Into<PathBuf>) -> Library {
         Library { folder: folder.into(), ..Library::default() }
+    }
+
+    /// The single scenario of a plain test.
+    pub(crate) fn of_test(scenario: Scenario, kept: PathBuf) -> Library {
+        Library {
+            is_optional: true,
+            ..Library::in_folder(kept.join("scenarios")).keeping_in(kept).with(scenario)
+        }
     }
 
     /// Adds a scenario written in Rust.
@@ -217,7 +227,8 @@ impl Library {
     pub(crate) fn own_names(&self) -> Result<Vec<String>, UsageError> {
         let built = self.built.iter().map(|scenario| (scenario.name.clone(), Path::new("the program")));
         let mut found: Vec<(String, &Path)> = built.collect();
-        for folder in self.folders().filter(|folder| self.fallback().0.is_empty() || !is_missing(folder)) {
+        let must_exist = self.fallback().0.is_empty() && !self.is_optional;
+        for folder in self.folders().filter(|folder| must_exist || !is_missing(folder)) {
             let listing = Listing::of(folder).map_err(|error| {
                 let folder = folder.display();
                 UsageError::new(format!(

@@ -11,13 +11,10 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Failure, failure_page};
 
 use crate::exit::{ExitStatus, UsageError};
-use crate::invocation::{of_test, quoted, test_binary};
+use crate::invocation::{TEST_ARGUMENTS, of_test, quoted, test_binary};
 use crate::minimizing::minimize_failure;
 use crate::output::notice;
 use crate::{App, Library, files, html_page, kept, plan_file};
-
-/// The variable with the arguments of a command that a test executes instead of its seeds.
-pub const COMMAND: &str = "STORMGLASS_ARGS";
 
 /// One scenario in the test of the current thread.
 pub struct PlainTest {
@@ -42,7 +39,7 @@ impl PlainTest {
     #[must_use]
     pub fn new(registry: &Registry, scenario: &Scenario) -> PlainTest {
         let kept = Path::new("snapshots/tests").join(files::stem(&scenario.name));
-        let library = Library::in_folder(kept.join("scenarios")).keeping_in(kept).with(scenario.clone());
+        let library = Library::of_test(scenario.clone(), kept);
         let app = App::new(registry.clone(), library).in_test(of_test(test_name().as_deref()));
         PlainTest { app, scenario: scenario.name.clone() }
     }
@@ -51,11 +48,11 @@ impl PlainTest {
     #[must_use]
     pub fn execute(self, command: &str) -> Option<Result<(), String>> {
         let Some(words) = shlex::split(command) else {
-            return Some(Err(format!("{COMMAND}: a quotation mark is not closed")));
+            return Some(Err(format!("{TEST_ARGUMENTS}: a quotation mark is not closed")));
         };
         if !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
             notice(&format!(
-                "warning: {COMMAND} names neither `{}` nor a file with one of its plans, so its seeds run as usual",
+                "warning: {TEST_ARGUMENTS} names neither `{}` nor a file with one of its plans, so its seeds run as usual",
                 self.scenario
             ));
             return None;
@@ -64,7 +61,7 @@ impl PlainTest {
         Some(match self.app.parse_and_execute(arguments, &mut io::stdout()) {
             Ok(ExitStatus::Ok | ExitStatus::OutputClosed) => Ok(()),
             Ok(_) => Err(format!("`{command}` shows a failure: see its output above")),
-            Err(error) => Err(format!("{COMMAND}: {error}")),
+            Err(error) => Err(format!("{TEST_ARGUMENTS}: {error}")),
         })
     }
 

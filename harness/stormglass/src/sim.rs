@@ -18,6 +18,7 @@ mod builder;
 mod context;
 mod envelope;
 mod events;
+mod repeating;
 mod round;
 mod system;
 

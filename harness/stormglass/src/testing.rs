@@ -25,8 +25,8 @@ use std::sync::Arc;
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
 use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_cli::args::seeds;
-use stormglass_cli::invocation::of_tested_package;
-use stormglass_cli::plain_test::{COMMAND, PlainTest};
+use stormglass_cli::invocation::{TEST_ARGUMENTS, of_tested_package};
+use stormglass_cli::plain_test::PlainTest;
 use stormglass_cli::{App, Library};
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report, Subject, Sweep, unreached_points, with_timeline};
@@ -161,7 +161,7 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
         return Err(format!("scenario `{}` is invalid: {}", scenario.name, problems.join("\n")));
     }
     if let Some(result) =
-        variable(COMMAND)?.and_then(|command| PlainTest::new(registry, &scenario).execute(&command))
+        variable(TEST_ARGUMENTS)?.and_then(|command| PlainTest::new(registry, &scenario).execute(&command))
     {
         return result;
     }
@@ -192,7 +192,7 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
 
 /// Whether the environment replaces the sweep of a test with one seed or a command.
 pub(crate) fn is_debugging() -> bool {
-    [COMMAND, "STORMGLASS_SEED"].iter().any(|name| std::env::var_os(name).is_some())
+    [TEST_ARGUMENTS, "STORMGLASS_SEED"].iter().any(|name| std::env::var_os(name).is_some())
 }
 
 /// Unlike `eprintln!`, this is visible although the test passes.

@@ -1,5 +1,6 @@
 //! Collects the nodes, clients and checks of a test, and runs them.
 
+use std::any::TypeId;
 use std::cell::Cell;
 use std::iter::repeat_n;
 
@@ -14,6 +15,7 @@ use stormglass_plan::workload::{Operations, Workload};
 use stormglass_subject::judge::Judge;
 
 use super::events::AssertingMonitor;
+use super::repeating::difference;
 use super::system::program;
 use super::{Context, Message, Round, SimSystem, Value};
 use crate::{Registry, SystemUnderTest, testing};
@@ -187,7 +189,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         let scenario = self.default_scenario();
         let Sim { system, judges, edits, must_run, .. } = self;
         std::mem::forget(must_run);
-        let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario));
+        let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
         assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
         assert!(
             judges.is_empty() || !system.clients.is_empty(),
@@ -197,10 +199,21 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             let warning = "without a client or a monitor, a node that never reaches its assertions passes";
             testing::warn_about(&scenario, &[warning.to_owned()]);
         }
+        if system.monitors.is_empty() && judges.is_empty() && TypeId::of::<O>() != TypeId::of::<Round>() {
+            let warning =
+                "the results of the workload are NOT CHECKED: add `Sim::linearizable` or `Sim::judge`";
+            testing::warn_about(&scenario, &[warning.to_owned()]);
+        }
         let tested = judges
             .into_iter()
             .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
-        testing::check(&Registry::new().with(tested.fixed(system.clone())), &scenario);
+        let registry = Registry::new().with(tested.fixed(system.clone()));
+        testing::check(&registry, &scenario);
+        if system.allowed.is_empty()
+            && let Some(difference) = difference(&registry, &scenario)
+        {
+            panic!("{difference}");
+        }
         if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
             assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
         }

@@ -20,6 +20,9 @@ use super::{Round, SimSystem, Value};
 /// How long a call waits before it sends its request again.
 const RESEND: Duration = Duration::from_millis(100);
 
+/// A client that gives up after a timeout also passes with a dead server.
+const ANSWERED: &str = "a call is answered";
+
 /// The network of one node or client. Its clocks, timers and disk are those of the [`AsyncContext`] to which it dereferences.
 #[derive(Clone)]
 pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
@@ -74,6 +77,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     pub async fn call(&self, to: impl Into<Address>, request: M) -> M {
         let (to, id) = (to.into(), self.rng(Draws::next));
         self.inbox.borrow_mut().calls.insert(id, None);
+        self.sometimes(ANSWERED, false);
         let _open = OpenCall { inbox: &self.inbox, id };
         loop {
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
@@ -81,6 +85,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
                 self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
             });
             if let Ok(reply) = self.timeout(RESEND, reply).await {
+                self.sometimes(ANSWERED, true);
                 return reply;
             }
         }
@@ -108,7 +113,13 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         while let Some((address, Envelope { purpose, message })) = self.inner.try_recv() {
             match purpose {
                 Purpose::Plain => inbox.messages.push_back((Sender { address, call: None }, message)),
-                Purpose::Call(id) => inbox.messages.push_back((Sender { address, call: Some(id) }, message)),
+                Purpose::Call(id) => {
+                    let sender = Sender { address, call: Some(id) };
+                    // Repeated requests must not pile up while the receiver is busy.
+                    if inbox.messages.iter().all(|(waiting, _)| *waiting != sender) {
+                        inbox.messages.push_back((sender, message));
+                    }
+                }
                 Purpose::Reply(id) => {
                     if let Some(reply @ None) = inbox.calls.get_mut(&id) {
                         *reply = Some(message);

@@ -109,3 +109,32 @@ fn a_listed_point_fires() {
     sim.buggify_points(&["rare"]);
     assert_contains(&failure(sim), &["it fired"]);
 }
+
+#[test]
+fn state_that_outlives_crashes_in_an_arc_fails() {
+    let (mut sim, tickets) = (Sim::new(), std::sync::Arc::new(std::sync::Mutex::new(0..)));
+    let server = sim.node(async move |cx| {
+        loop {
+            let (from, _) = cx.recv().await;
+            cx.reply(from, tickets.lock().unwrap().next().unwrap());
+        }
+    });
+    sim.client(async move |cx, _| _ = cx.call(server, 0).await);
+    sim.scenario(|it| it.seeds(1));
+    assert_contains(&failure(sim), &["two runs of seed 0 differ", "n1 → c0"]);
+}
+
+#[test]
+fn repeated_requests_do_not_overload_a_slow_server() {
+    let mut sim = Sim::new();
+    let server = sim.node(async |cx| {
+        loop {
+            let (from, number) = cx.recv().await;
+            cx.sleep(Duration::from_millis(250)).await;
+            cx.reply(from, number);
+        }
+    });
+    sim.client(async move |cx, _| _ = cx.call(server, 0).await);
+    sim.scenario(|it| it.seeds(20));
+    sim.run();
+}
