@@ -76,7 +76,7 @@ impl RemoteSimulation {
         let (sender, result) = mpsc::sync_channel(1);
         let logs = tracing::dispatcher::get_default(Clone::clone);
         let job: Job = Box::new(move |all| {
-            drop(sender.send(tracing::dispatcher::with_default(&logs, || catch_panic(|| job(all)))))
+            drop(sender.send(tracing::dispatcher::with_default(&logs, || catch_panic(|| job(all)))));
         });
         self.jobs.send(job).ok().and_then(|()| result.recv().ok()).expect("the thread catches every panic")
     }

@@ -120,6 +120,8 @@ fn state_that_outlives_crashes_in_an_arc_fails() {
         }
     });
     sim.client(async move |cx, _| _ = cx.call(server, 0).await);
+    // With limited bandwidth, the length of a message would change the digest too.
+    sim.faults(stormglass::plan::nemesis::Profile::Calm);
     sim.scenario(|it| it.seeds(1));
     assert_contains(&failure(sim), &["two runs of seed 0 differ", "n1 → c0"]);
 }

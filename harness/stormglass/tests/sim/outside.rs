@@ -140,10 +140,10 @@ fn a_connection_is_refused_before_it_is_made() {
     assert_refused(&what, Real::Network, move || drop(TcpStream::connect(address)));
     assert_refused(&what, Real::Network, move || drop(TcpStream::connect(address).unwrap()));
     assert_refused("listens on the real address 127.0.0.1:0", Real::Network, || {
-        drop(UdpSocket::bind("127.0.0.1:0"))
+        drop(UdpSocket::bind("127.0.0.1:0"));
     });
     assert_refused("looks up the real host \"localhost\"", Real::Network, || {
-        drop("localhost:1".to_socket_addrs())
+        drop("localhost:1".to_socket_addrs());
     });
     assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
 
@@ -159,12 +159,12 @@ fn real_files_can_be_read_but_not_changed() {
     let file: &'static _ = folder.path().join("saved").leak();
     fs::write(file, "old").unwrap();
     assert_refused(&format!("writes the real file {file:?}"), Real::Files, move || {
-        drop(fs::write(file, "new"))
+        drop(fs::write(file, "new"));
     });
     assert_refused("removes", Real::Files, move || drop(fs::remove_file(file)));
     assert_refused("renames", Real::Files, move || drop(fs::rename(file, file.with_extension("2"))));
     assert_refused("creates the real folder", Real::Files, move || {
-        drop(fs::create_dir_all(file.with_extension("2")))
+        drop(fs::create_dir_all(file.with_extension("2")));
     });
     let open = Arc::new(fs::File::options().append(true).open(file).unwrap());
     assert_refused("writes the real file", Real::Files, move || drop((&*open).write(b"x")));
@@ -201,7 +201,7 @@ fn waiting_in_real_time_fails_instead_of_hanging() {
     let hour = Duration::from_secs(3_600);
     assert_refused("sleeps", Real::Clocks, move || thread::sleep(hour));
     assert_refused("blocks its thread", Real::Clocks, move || {
-        _ = std::sync::mpsc::channel::<()>().1.recv_timeout(hour)
+        _ = std::sync::mpsc::channel::<()>().1.recv_timeout(hour);
     });
     assert_refused("reads the clock in a loop", Real::Clocks, move || {
         let start = Instant::now();
