@@ -85,6 +85,11 @@ impl<A: Application> SharedRun<A> {
     }
 
     async fn run_application(self: &Rc<Self>, host: usize) {
+        // Another fault may have cancelled the restart for which the engine has started this task.
+        std::future::poll_fn(
+            |cx| if self.driver.is_down(host) { self.wait(host, cx) } else { Poll::Ready(()) },
+        )
+        .await;
         let handle = Handle::new(self.clone(), host);
         let ended = match self.cluster.address_at(host) {
             Address::Node(id) => self.application.serve(Host::new(handle, id)).await,

@@ -20,7 +20,7 @@ use stormglass_plan::fault::{
 };
 use stormglass_plan::kind::Kind;
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{Link, Network, Plan};
+use stormglass_plan::plan::{Link, Network, Plan, PlannedFault};
 use stormglass_plan::scenario::{Phases, Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -154,6 +154,24 @@ fn faults_reach_programs() {
             assert!(!(during_fault && succeeded) && (!outside_fault || succeeded), "{fault:?}: {one}");
         }
     }
+}
+
+/// A pause delays the restart after one crash until a second crash keeps the host down.
+#[test]
+fn a_program_starts_when_the_last_of_overlapping_faults_ends() {
+    let ms = |n| Time::ZERO + Duration::from_millis(n);
+    let (crash, pause) = (Fault::crash(Target::All), Fault::Pause(Pause { target: Target::All }));
+    let faults = [(600, 900, crash.clone()), (700, 1_500, pause), (1_200, 1_800, crash)];
+    let faults = faults.map(|(at, until, inject)| PlannedFault {
+        id: at,
+        at: ms(at),
+        until: ms(until),
+        operations: 0,
+        inject,
+    });
+    let plan = Arc::new(Plan { faults: faults.into(), ..Plan::clone(&plan(1, None, Link::default())) });
+    let trace = EngineFor::run(&MadsimHosts, &Hosted(Echo::Correct), &plan, Tracing::On).trace.unwrap();
+    assert!(trace.records.iter().any(|record| record.at >= ms(1_800) && record.text == "\"up\""));
 }
 
 /// A program crashes at a named point, and again during its recovery.
