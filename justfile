@@ -377,6 +377,13 @@ releases-test:
     python3 -B .ci/releases/commands.py target/debug/stormglass
     python3 -B .ci/releases/crates.py
 
+# Links a program that replaces a function of the C library itself: with each kind of link-time optimisation, and with GNU ld.
+[group('release')]
+linking-test $CARGO_TARGET_DIR="target/linking":
+    for flags in -Clto=off -Clto=thin -Clto=fat -Clink-arg=-fuse-ld=bfd; do \
+        RUSTFLAGS=-Cembed-bitcode cargo rustc -q -p stormglass-threads --example own_getrandom -- $flags && \
+        "$CARGO_TARGET_DIR/debug/examples/own_getrandom" || exit; done
+
 # Installs the last commit from a git URL and from the packaged crates, and uses it in an empty folder: `just install-test git`.
 [group('release')]
 install-test *sources:
