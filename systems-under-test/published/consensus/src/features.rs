@@ -38,6 +38,10 @@ pub(crate) struct Features {
     pub(crate) unreachable_reports: bool,
     pub(crate) simple_changes: bool,
     pub(crate) joint_changes: bool,
+    /// Whether it puts nodes into groups, and turns on and off that an entry must reach two of them.
+    pub(crate) group_commit: bool,
+    /// Whether it changes `in_flight` for single followers.
+    pub(crate) resizing: bool,
 }
 
 impl Default for Features {
@@ -58,6 +62,8 @@ impl Default for Features {
             unreachable_reports: false,
             simple_changes: false,
             joint_changes: false,
+            group_commit: false,
+            resizing: false,
             message_bytes: 4096,
             in_flight: NonZeroUsize::new(256).expect("it is not zero"),
             uncommitted_bytes: 65_536,
@@ -88,6 +94,8 @@ impl Features {
         // At least an entry for each of three clients: otherwise one of them may always be refused.
         DrawnSetting::count("features.uncommitted-bytes", 144..=8192),
         DrawnSetting::count("features.apply-bytes", 1..=4096),
+        DrawnSetting::switch("features.group-commit"),
+        DrawnSetting::switch("features.resizing"),
     ];
 
     /// Whether this operation is answered without an entry in the log.

@@ -19,6 +19,9 @@ pub(crate) enum Order {
     Transfer(NodeId),
     Unreachable(NodeId),
     RequestSnapshot,
+    GroupCommit(bool),
+    Group(NodeId, u64),
+    InFlight(NodeId, usize),
     /// Several steps need a joint configuration. A change without steps leaves it.
     Change {
         steps: Vec<(NodeId, Standing)>,
@@ -84,6 +87,11 @@ impl Operator {
             Some(5) if features.joint_changes && leads => {
                 self.change(rng.between(2, self.members.len() as u64), rng.below(2) == 0, rng)
             }
+            Some(6) if features.group_commit => Some(Order::GroupCommit(rng.below(4) > 0)),
+            Some(7..=10) if features.group_commit => Some(Order::Group(node, rng.between(1, 2))),
+            Some(11) if features.resizing => Some(Order::InFlight(node, 1 << rng.below(6))),
+            // A whole group may stay down.
+            None if features.group_commit && rng.below(2) == 0 => Some(Order::GroupCommit(false)),
             Some(15..) | None if leads => self.repair(rng),
             _ => None,
         }

@@ -62,6 +62,9 @@ impl Replica for Adapter {
             Order::Transfer(to) => self.node.transfer_leader(to.0.into()),
             Order::Unreachable(peer) => self.node.report_unreachable(peer.0.into()),
             Order::RequestSnapshot => _ = self.node.request_snapshot(),
+            Order::GroupCommit(is_on) => self.node.raft.enable_group_commit(is_on),
+            Order::Group(node, group) => self.node.raft.assign_commit_groups(&[(node.0.into(), group)]),
+            Order::InFlight(peer, limit) => self.node.raft.adjust_max_inflight_msgs(peer.0.into(), limit),
             Order::Change { steps, stay_joint } => {
                 let mut change = ConfChangeV2::new();
                 change.transition = if stay_joint { Explicit } else { Auto };
