@@ -19,8 +19,11 @@ fn main() -> ExitCode {
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct MiniRedis {}
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+struct MiniRedis {
+    /// Whether requests may time out without any fault. The service must then recover, but promises no time.
+    any_network: bool,
+}
 
 impl Application for MiniRedis {
     const NAME: &'static str = "mini-redis";
@@ -39,7 +42,7 @@ impl Application for MiniRedis {
 
     /// A client can lose one timeout on a request that began during the faults, and one on a broken connection.
     fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<VirtualDuration> {
-        Some(VirtualDuration::from_secs(1))
+        (!self.any_network).then_some(VirtualDuration::from_secs(1))
     }
 }
 
