@@ -6,6 +6,7 @@ mod first_test;
 mod debugging;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
+mod warnings;
 
 use stormglass::threads::panics::catch_quietly;
 

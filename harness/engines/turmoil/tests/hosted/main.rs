@@ -107,7 +107,12 @@ fn a_panic_in_a_task_is_a_violation_with_its_message() {
 fn real_sockets_are_rejected_with_a_hint() {
     let run = run(Behaviour::Outside, []);
     let violation = run.verdicts[0].violation().unwrap();
-    assert!(violation.summary.contains("n1 "), "{}", violation.summary);
+    let expected = if stormglass_threads::outside::CONFINES {
+        "n1 tried to leave the simulation: "
+    } else {
+        "n1 panicked: "
+    };
+    assert!(violation.summary.contains(expected), "{}", violation.summary);
     assert!(format!("{violation:?}").contains("stormglass_turmoil::net"), "{violation:?}");
 }
 

@@ -1,0 +1,62 @@
+//! A test that passes without having checked its system says so, even if cargo captures its output.
+
+use std::process::Command;
+
+use stormglass::core::op::kv::{KvOp, KvRet};
+use stormglass::plan::workload::Kv;
+use stormglass::prelude::*;
+
+use crate::{Sim, add_one, assert_contains};
+
+/// The last test runs the others with their mistakes.
+fn is_careful() -> bool {
+    std::env::var_os("CARELESS").is_none()
+}
+
+#[test]
+fn example_with_a_client_that_gives_up() {
+    let mut sim = Sim::new();
+    let server =
+        if is_careful() { sim.node(add_one) } else { sim.node(async |_| std::future::pending().await) };
+    sim.client(async move |cx, round| {
+        _ = cx.timeout(Duration::from_millis(50), cx.call(server, round)).await
+    });
+    sim.run();
+}
+
+#[test]
+fn example_with_a_node_that_waits() {
+    let mut sim = Sim::new();
+    let server = sim.node(add_one);
+    if is_careful() {
+        sim.client(async move |cx, _| assert_eq!(cx.call(server, 1).await, 2));
+    }
+    sim.scenario(|it| it.seeds(10));
+    sim.run();
+}
+
+#[test]
+fn example_with_a_workload() {
+    let mut sim = stormglass::Sim::<u64, KvOp, KvRet>::with_workload(Kv::default());
+    sim.node(async |_| std::future::pending().await);
+    sim.workload_clients(1, async |_, _| Outcome::Ok(KvRet::Written));
+    if is_careful() {
+        sim.judge("anything", |_| Verdict::Ok);
+    }
+    sim.scenario(|it| it.seeds(10));
+    sim.run();
+}
+
+#[test]
+fn only_careless_tests_warn() {
+    let printed = |variable: &str| {
+        let mut tests = Command::new(std::env::current_exe().unwrap());
+        let output = tests.arg("warnings::example_").env(variable, "1").output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stderr).unwrap()
+    };
+    let warnings = ["a call is answered", "never reaches its assertions", "the workload are NOT CHECKED"];
+    assert_contains(&printed("CARELESS"), &warnings);
+    let careful = printed("CAREFUL");
+    assert!(!warnings.iter().any(|warning| careful.contains(warning)), "{careful}");
+}
