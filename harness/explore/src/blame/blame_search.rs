@@ -147,6 +147,18 @@ fn importance(record: &Record) -> u8 {
 
 impl ActiveSearch<'_> {
     fn moment(&self) -> Moment {
+        let mut moment = self.moment_after_first_events();
+        if let Moment::Decided(Decided { mode, before: before @ None, .. }) = &mut moment {
+            // The first events also make random choices, such as losing a message.
+            let passes = |from, to, max_passes| self.passes(None, *mode, None, from, to, max_passes);
+            let counted = self.search.forks.count_until_conclusive(&passes);
+            let rate = counted.map(|(fails, runs)| FailureRate { after: Time::ZERO, fails, runs });
+            *before = rate.filter(|rate| !rate.is_certain());
+        }
+        moment
+    }
+
+    fn moment_after_first_events(&self) -> Moment {
         let reseeded = self.find_moment(ForkMode::Reseeded);
         let from_the_beginning = reseeded.decided().is_some_and(|decided| decided.before.is_none());
         if !from_the_beginning || self.search.plan.faults.is_empty() {
