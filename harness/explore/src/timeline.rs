@@ -14,6 +14,7 @@ mod fault;
 mod fold;
 mod gather;
 mod item;
+mod loss;
 mod named;
 mod output;
 mod path;

@@ -14,7 +14,7 @@ use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 use super::item::Item;
 use super::named::Named;
 use super::path::{self, Path};
-use super::{TracedRun, exchange, fault, wording};
+use super::{TracedRun, exchange, fault, loss, wording};
 
 /// A message is late if it took this long and several times longer than usual.
 const LATE: Duration = Duration::from_millis(20);
@@ -48,6 +48,7 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
         (until..records.len()).filter(|&index| context.names(index)).filter_map(|index| context.item(index)),
     );
     items.extend(operations(violation, run, &context.words.operations));
+    items.extend(loss::decisive(violation, run, &context.parents, context.violated_at));
     if let Some((from, until)) = outage(violation, run) {
         items.extend(exchange::repeated(records, &context.parents, from, until));
     }

@@ -1,6 +1,7 @@
 //! What the default storm finds, and what it lets pass.
 
 use stormglass::async_nodes::{Either, Journal, race};
+use stormglass::plan::{nemesis::Profile, plan::Network};
 use stormglass::prelude::*;
 
 use crate::{Sim, add_one, assert_contains, failure};
@@ -27,7 +28,26 @@ fn a_client_that_waits_for_a_lost_message_fails_beside_one_that_is_served() {
         cx.send(server, round);
         cx.recv().await;
     });
-    assert_contains(&failure(sim), &["VIOLATED", "recovers", "c1"]);
+    assert_contains(&failure(sim), &["VIOLATED", "recovers", "c1", ", lost: "]);
+}
+
+#[test]
+fn the_story_shows_a_loss_that_no_fault_caused() {
+    let mut sim = Sim::new();
+    let server = sim.node(add_one);
+    sim.client(async move |cx, round| {
+        cx.send(server, round);
+        cx.timeout(Duration::from_secs(1), cx.recv()).await.expect("an answer");
+    });
+    sim.faults(Profile::Calm);
+    let mut network = Network::default();
+    network.link.loss = Ratio::from_percent(10);
+    sim.scenario(|it| it.network(network));
+    // Most other runs lose nothing, so the plan alone does not decide this.
+    assert_contains(
+        &failure(sim),
+        &["an answer", "0.000s    c0 → n1  0, lost on the way", "decided  0.000s"],
+    );
 }
 
 /// A server that hands out growing numbers.
@@ -77,7 +97,7 @@ fn a_monitor_remembers_across_crashes_but_not_across_runs() {
         sim
     };
     let mut without_crashes = boots();
-    without_crashes.faults(stormglass::plan::nemesis::Profile::Network);
+    without_crashes.faults(Profile::Network);
     without_crashes.run();
     assert_contains(&failure(boots()), &["boots-once", "booted again", "shrunk"]);
 }
@@ -121,7 +141,7 @@ fn state_that_outlives_crashes_in_an_arc_fails() {
     });
     sim.client(async move |cx, _| _ = cx.call(server, 0).await);
     // With limited bandwidth, the length of a message would change the digest too.
-    sim.faults(stormglass::plan::nemesis::Profile::Calm);
+    sim.faults(Profile::Calm);
     sim.scenario(|it| it.seeds(1));
     assert_contains(&failure(sim), &["two runs of seed 0 differ", "n1 → c0"]);
 }
