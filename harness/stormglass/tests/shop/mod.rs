@@ -12,7 +12,7 @@ use stormglass::{Registry, linearizable_kv};
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Shop {
-    /// Whether the server panics at its hundredth message.
+    /// Whether the server panics at its third message.
     pub fragile: bool,
     /// Whether one run in a hundred ends its process.
     pub deadly: bool,
@@ -42,7 +42,7 @@ impl Node<Shop> for Store {
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Shop>) {
         let Message::Request(request, op) = message else { return };
         self.messages += 1;
-        assert!(!self.fragile || self.messages < 100, "the shop is full");
+        assert!(!self.fragile || self.messages < 3, "the shop is full");
         let ret = op.apply(&mut self.values);
         cx.send(from, Message::Response(request, ret));
     }
