@@ -19,7 +19,7 @@ fn example_with_a_client_that_gives_up() {
     let server =
         if is_careful() { sim.node(add_one) } else { sim.node(async |_| std::future::pending().await) };
     sim.client(async move |cx, round| {
-        _ = cx.timeout(Duration::from_millis(50), cx.call(server, round)).await
+        _ = cx.timeout(Duration::from_millis(50), cx.call(server, round)).await;
     });
     sim.run();
 }
