@@ -7,7 +7,7 @@ use stormglass_core::verdict::Violation;
 use super::item::Item;
 use super::{TracedRun, wording};
 
-/// More losses than this are the state of the network, and no single one explains much.
+/// If more messages than this are lost, no single loss explains the violation.
 const FEW: usize = 3;
 
 /// The few losses of a run without faults, or else those that followed from an operation which never completed.
