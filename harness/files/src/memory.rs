@@ -2,22 +2,87 @@
 
 use std::fs::read_to_string;
 
+/// Allocators reserve address space in blocks. mimalloc takes 32 MiB at once, and as much again to align them.
+const ALLOCATOR_BLOCKS: u64 = 64 << 20;
+
 /// The bytes that this process may still allocate: within `ulimit -v`, the limit of its container, and the memory of the
 /// machine. `None` if the platform does not tell; only Linux does.
 #[must_use]
 pub fn available() -> Option<u64> {
-    let kibibytes = |file, name| number(file, name).map(|kibibytes| kibibytes.saturating_mul(1024));
-    let status = |name| kibibytes("/proc/self/status", name).unwrap_or_default();
+    limits().map(|limit| limit.left).min()
+}
+
+/// Measures the memory that an input takes while it is read.
+///
+/// It counts the pages that were written to. Reserved addresses would mislead: each thread takes about 100 MiB of them, whenever it
+/// happens to start.
+#[derive(Debug)]
+pub struct Growth {
+    resident_at_start: u64,
+}
+
+impl Growth {
+    /// Begins to measure.
+    #[must_use]
+    pub fn from_now() -> Growth {
+        Growth { resident_at_start: status("VmRSS:") }
+    }
+
+    /// A limit in bytes that leaves no room for `times` as much again as the process has grown.
+    #[must_use]
+    pub fn limit_without_room(&self, times: u64) -> Option<u64> {
+        let needed = status("VmRSS:").saturating_sub(self.resident_at_start).saturating_mul(times);
+        limits().filter(|limit| !limit.has_room(needed)).map(|limit| limit.total).min()
+    }
+}
+
+/// What a limit counts.
+#[derive(Clone, Copy)]
+enum Counted {
+    Addresses,
+    Pages,
+}
+
+struct Limit {
+    counted: Counted,
+    total: u64,
+    left: u64,
+}
+
+impl Limit {
+    fn has_room(&self, bytes: u64) -> bool {
+        self.left
+            >= match self.counted {
+                Counted::Pages => bytes,
+                // A vector reserves up to twice what it holds. A little data fits into the block that is in use.
+                Counted::Addresses => bytes.saturating_mul(2) + bytes.saturating_mul(4).min(ALLOCATOR_BLOCKS),
+            }
+    }
+}
+
+fn limits() -> impl Iterator<Item = Limit> {
     let machine = kibibytes("/proc/meminfo", "MemTotal:")
         .map(|total| total + kibibytes("/proc/meminfo", "SwapTotal:").unwrap_or_default());
     let limits = [
-        (number("/proc/self/limits", "Max address space"), "VmSize:"),
-        (number("/proc/self/limits", "Max data size"), "VmData:"),
-        (number("/sys/fs/cgroup/memory.max", ""), "VmRSS:"),
-        (number("/sys/fs/cgroup/memory/memory.limit_in_bytes", ""), "VmRSS:"),
-        (machine, "VmRSS:"),
+        (number("/proc/self/limits", "Max address space"), "VmSize:", Counted::Addresses),
+        (number("/proc/self/limits", "Max data size"), "VmData:", Counted::Addresses),
+        (number("/sys/fs/cgroup/memory.max", ""), "VmRSS:", Counted::Pages),
+        (number("/sys/fs/cgroup/memory/memory.limit_in_bytes", ""), "VmRSS:", Counted::Pages),
+        (machine, "VmRSS:", Counted::Pages),
     ];
-    limits.into_iter().filter_map(|(limit, used)| Some(limit?.saturating_sub(status(used)))).min()
+    limits.into_iter().filter_map(|(total, used, counted)| {
+        total.map(|total| Limit { counted, total, left: total.saturating_sub(status(used)) })
+    })
+}
+
+/// A size of this process in bytes; 0 if the platform does not tell.
+fn status(name: &str) -> u64 {
+    kibibytes("/proc/self/status", name).unwrap_or_default()
+}
+
+/// The bytes of a number that is given in KiB.
+fn kibibytes(file: &str, name: &str) -> Option<u64> {
+    number(file, name).map(|kibibytes| kibibytes.saturating_mul(1024))
 }
 
 /// The number that follows `name` at the beginning of a line. Words such as `unlimited` give `None`.

@@ -160,7 +160,6 @@ fn input_beyond_the_limits_is_refused_without_an_abort() {
     let list = |count: u32| {
         format!("{{ printf 'x = ['; yes 1, | head -n {count}; echo ']'; }} > $SCRATCH/long.toml")
     };
-    let writes = "yes '{:type :invoke :f :write :value 1} {:type :ok}'";
     for (line, words) in [
         ("stormglass run many-nodes.toml -j1".to_owned(), "a run with 5000 nodes needs about"),
         (
@@ -174,7 +173,6 @@ fn input_beyond_the_limits_is_refused_without_an_abort() {
         ),
         (format!("{}; stormglass run $SCRATCH/long.toml", list(7_000_000)), "a scenario has at most 16 MiB"),
         (format!("{}; stormglass run $SCRATCH/long.toml", list(4_000_000)), "the file is too large"),
-        (format!("ulimit -v 400000; {writes} | stormglass check - -m kv"), "the history is too large"),
         ("stormglass check /dev/zero -m kv".to_owned(), "more than 16 MiB"),
     ] {
         assert_result(&format!("ulimit -v 1000000; {line}"), 2, words);
@@ -182,6 +180,19 @@ fn input_beyond_the_limits_is_refused_without_an_abort() {
     let most =
         "stormglass fleet run passes.toml --seeds 10_000_000 --task-seeds 1 --out $SCRATCH --on command";
     assert_result(&format!("ulimit -v 1000000; {most} | head -n 2"), 0, "fleet work");
+}
+
+/// The threads of the command reserve half of the first limit, before or after it has begun to read.
+#[cfg(target_os = "linux")]
+#[test]
+fn an_endless_history_is_refused_whenever_the_threads_start() {
+    let writes = "yes '{:type :invoke :f :write :value 1} {:type :ok}'";
+    for kibibytes in [400_000, 400_000, 400_000, 400_000, 360_000, 440_000] {
+        let limited = format!("ulimit -v {kibibytes}; {writes}");
+        let words = format!("the history is too large for the {} MiB", kibibytes >> 10);
+        assert_result(&format!("{limited} | stormglass check - -m kv"), 2, &words);
+        assert_result(&format!("{limited} | head -n 2000 | stormglass check - -m kv"), 0, VALID);
+    }
 }
 
 #[test]

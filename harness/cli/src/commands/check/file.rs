@@ -7,7 +7,7 @@ use std::time::Instant;
 use stormglass_core::history::History;
 use stormglass_core::id::ClientId;
 use stormglass_core::verdict::Verdict;
-use stormglass_files::memory;
+use stormglass_files::memory::Growth;
 use stormglass_formats::{Doubt, Object, Recording, Vocabulary};
 
 use super::arguments::Check;
@@ -41,7 +41,7 @@ impl Check {
                 (path, Box::new(file))
             }
         };
-        let input = BufReader::new(WithinMemory { input, at_start: memory::available(), unchecked: 0 });
+        let input = BufReader::new(WithinMemory { input, growth: Growth::from_now(), unchecked: 0 });
         let recording = self.read_options().read(input, vocabulary).map_err(|error| error.to_string());
         let recording = recording.and_then(|recording| needs::check(self, &recording).map(|()| recording));
         Ok(HistoryFile {
@@ -142,10 +142,10 @@ fn with_names(text: &str, clients: &[(ClientId, String)]) -> String {
     })
 }
 
-/// An input that fails when the history has taken a third of the memory. Ordering and judging it need the rest.
+/// An input that fails when less memory is left than twice what the history has taken. Ordering and judging it need that much.
 struct WithinMemory {
     input: Box<dyn Read>,
-    at_start: Option<u64>,
+    growth: Growth,
     /// The bytes since the memory was last measured.
     unchecked: usize,
 }
@@ -154,12 +154,10 @@ impl Read for WithinMemory {
     fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
         if self.unchecked >= 1 << 15 {
             self.unchecked = 0;
-            if let (Some(at_start), Some(now)) = (self.at_start, memory::available())
-                && now < at_start / 3 * 2
-            {
+            if let Some(limit) = self.growth.limit_without_room(2) {
                 let reason = format!(
                     "the history is too large for the {} MiB of memory that this process may use",
-                    at_start >> 20
+                    limit >> 20
                 );
                 return Err(io::Error::new(io::ErrorKind::OutOfMemory, reason));
             }
