@@ -55,7 +55,7 @@ impl Limit {
             >= match self.counted {
                 Counted::Pages => bytes,
                 // A vector reserves up to twice what it holds. A little data fits into the block that is in use.
-                Counted::Addresses => bytes.saturating_mul(2) + bytes.saturating_mul(4).min(ALLOCATOR_BLOCKS),
+                Counted::Addresses => bytes.saturating_mul(2).saturating_add(bytes.min(ALLOCATOR_BLOCKS)),
             }
     }
 }
