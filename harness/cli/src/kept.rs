@@ -9,6 +9,7 @@ use stormglass_explore::{Case, Report, audited};
 use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_report::coverage::Checked;
 use stormglass_report::{Failure, failure_page};
 
 use crate::app::App;
@@ -53,6 +54,9 @@ pub fn judge(app: &App, file: &Path) -> Result<(), String> {
     if let Some(reason) = wrong {
         return Err(page(&reason, &report));
     }
+    if expect.is_ok() {
+        warn_about(&source.file, &unchecked(&report));
+    }
     match kept.correct_version.map(|case| run(&*case)).transpose()? {
         Some(report) if !expect.is_ok() && report.verdict.violation().is_some() => Err(page(
             "This plan was kept for its planted bug. Without the bug the system must pass.",
@@ -60,6 +64,16 @@ pub fn judge(app: &App, file: &Path) -> Result<(), String> {
         )),
         _ => Ok(()),
     }
+}
+
+/// A sentence for each check that let a kept plan pass only by excusing it, as after a promise was extended beyond the end of the plan.
+fn unchecked(report: &Report) -> Vec<String> {
+    let checked = Checked::in_run(&report.figures);
+    let (idle, excused) = (checked.idle(), checked.all_excused());
+    let unchecked = excused.iter().filter(|check| idle.contains(check));
+    unchecked
+        .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this kept plan"))
+        .collect()
 }
 
 /// The name of a kept plan in tests and reports: `kept/`, and its path in the folder of kept plans without `.toml`.
