@@ -44,6 +44,11 @@ pub trait View<S: System> {
         false
     }
 
+    /// Whether the network loses some messages even without a fault.
+    fn loses_messages(&self) -> bool {
+        false
+    }
+
     /// When the last fault ended; `None` while one is active.
     fn calm_since(&self) -> Option<Time>;
 }

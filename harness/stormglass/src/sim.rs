@@ -14,7 +14,9 @@
 //!
 //! [`Sim`] collects the functions, and each of them gets a [`Context`].
 
+mod answers;
 mod builder;
+mod conditions;
 mod context;
 mod envelope;
 mod events;

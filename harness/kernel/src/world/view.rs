@@ -51,6 +51,11 @@ impl<S: System> View<S> for World<S> {
         self.faults.damaged().contains(&(self.index_of(id.into()) as usize))
     }
 
+    fn loses_messages(&self) -> bool {
+        let network = &self.plan.network;
+        !network.link.loss.is_zero() || network.links.iter().any(|directed| !directed.link.loss.is_zero())
+    }
+
     fn calm_since(&self) -> Option<Time> {
         let restarted =
             self.operator().and_then(|operator| operator.restarts.last()).map(|restart| restart.at);

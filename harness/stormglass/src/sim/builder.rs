@@ -1,8 +1,8 @@
 //! Collects the nodes, clients and checks of a test, and runs them.
 
-use std::any::TypeId;
 use std::cell::Cell;
 use std::iter::repeat_n;
+use std::sync::Arc;
 
 use stormglass_check::{Model, linearizable};
 use stormglass_cli::plain_test::scenario_name;
@@ -77,6 +77,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             allowed: Vec::new(),
             buggify_points: Vec::new(),
             recovers_within: Phases::default().settle,
+            conditions: Arc::default(),
         };
         Sim {
             system,
@@ -94,7 +95,9 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
     ) -> NodeId {
         self.system.nodes.push(program(function));
-        NodeId(self.system.nodes.len() as u32)
+        let id = NodeId(self.system.nodes.len() as u32);
+        Arc::make_mut(&mut self.system.conditions).add(id.into());
+        id
     }
 
     /// Adds several nodes with the same function.
@@ -114,11 +117,15 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     ) {
         let client = program(async move |cx: Context<M, O, R>| {
             loop {
-                let op = cx.next_operation().await;
+                let op = cx.listen_until_operation().await;
                 cx.complete(function(cx.clone(), op).await);
             }
         });
-        self.system.clients.extend(repeat_n(client, count));
+        for client in repeat_n(client, count) {
+            let id = ClientId(self.system.clients.len() as u32);
+            Arc::make_mut(&mut self.system.conditions).add(id.into());
+            self.system.clients.push(client);
+        }
     }
 
     /// Calls `assert` for each [event](Context::emit) of the type `E`, with the node or client that emitted it. Each run has a fresh clone
@@ -199,7 +206,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             let warning = "without a client or a monitor, a node that never reaches its assertions passes";
             testing::warn_about(&scenario, &[warning.to_owned()]);
         }
-        if system.monitors.is_empty() && judges.is_empty() && TypeId::of::<O>() != TypeId::of::<Round>() {
+        if system.monitors.is_empty() && judges.is_empty() && !system.has_rounds() {
             let warning =
                 "the results of the workload are NOT CHECKED: add `Sim::linearizable` or `Sim::judge`";
             testing::warn_about(&scenario, &[warning.to_owned()]);

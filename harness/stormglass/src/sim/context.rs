@@ -5,14 +5,18 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
 use std::future::poll_fn;
 use std::ops::Deref;
+use std::pin::pin;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::Poll;
 
 use stormglass_async::AsyncContext;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Draws;
-use stormglass_core::time::Duration;
+use stormglass_core::time::{Duration, Time};
 
+use super::answers::{Listener, Silence};
+use super::conditions::Conditions;
 use super::envelope::{Envelope, Message, Purpose, Sender};
 use super::events::Event;
 use super::{Round, SimSystem, Value};
@@ -20,15 +24,13 @@ use super::{Round, SimSystem, Value};
 /// How long a call waits before it sends its request again.
 const RESEND: Duration = Duration::from_millis(100);
 
-/// A client that gives up after a timeout also passes with a dead server.
-const ANSWERED: &str = "a call is answered";
-
 /// The network of one node or client. Its clocks, timers and disk are those of the [`AsyncContext`] to which it dereferences.
 #[derive(Clone)]
 pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
     inner: AsyncContext<SimSystem<M, O, R>>,
     me: Address,
     nodes: Rc<[NodeId]>,
+    conditions: Arc<Conditions>,
     inbox: Rc<RefCell<Inbox<M>>>,
 }
 
@@ -36,12 +38,27 @@ struct Inbox<M> {
     messages: VecDeque<(Sender, M)>,
     /// The open calls, with their first replies.
     calls: BTreeMap<u64, Option<M>>,
+    /// Only clients with rounds have one.
+    listener: Option<Listener>,
 }
 
 impl<M: Message, O: Value, R: Value> Context<M, O, R> {
-    pub(super) fn new(inner: AsyncContext<SimSystem<M, O, R>>, me: Address, nodes: &[NodeId]) -> Self {
-        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new() };
-        Context { inner, me, nodes: nodes.into(), inbox: Rc::new(RefCell::new(inbox)) }
+    pub(super) fn new(
+        inner: AsyncContext<SimSystem<M, O, R>>,
+        me: Address,
+        nodes: &[NodeId],
+        system: &SimSystem<M, O, R>,
+    ) -> Self {
+        let is_listening = system.has_rounds() && matches!(me, Address::Client(_));
+        let listener = is_listening.then(|| Listener::new(system.recovers_within));
+        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new(), listener };
+        Context {
+            inner,
+            me,
+            nodes: nodes.into(),
+            conditions: system.conditions.clone(),
+            inbox: Rc::new(RefCell::new(inbox)),
+        }
     }
 
     /// The address of this node or client.
@@ -77,15 +94,18 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     pub async fn call(&self, to: impl Into<Address>, request: M) -> M {
         let (to, id) = (to.into(), self.rng(Draws::next));
         self.inbox.borrow_mut().calls.insert(id, None);
-        self.sometimes(ANSWERED, false);
-        let _open = OpenCall { inbox: &self.inbox, id };
+        let answers = self.conditions.of(to).answers;
+        self.sometimes(answers, false);
+        let mut open = OpenCall { inbox: &self.inbox, id, is_answered: false };
         loop {
+            self.report(Listener::sends_request);
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
             let reply = poll_fn(|_| {
                 self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
             });
             if let Ok(reply) = self.timeout(RESEND, reply).await {
-                self.sometimes(ANSWERED, true);
+                self.sometimes(answers, true);
+                open.is_answered = true;
                 return reply;
             }
         }
@@ -99,7 +119,9 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     /// Returns a message or call that has already arrived, if there is one.
     #[must_use]
     pub fn try_recv(&self) -> Option<(Sender, M)> {
-        self.take(|inbox| inbox.messages.pop_front())
+        let message = self.take(|inbox| inbox.messages.pop_front());
+        self.sometimes(self.conditions.of(self.me).receives, message.is_some());
+        message
     }
 
     /// Shows an event in the story, and passes it to the [monitors](super::Sim::monitor) of its type.
@@ -107,10 +129,38 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         self.inner.emit(Event::new(event));
     }
 
+    /// Waits for the next operation of a client, and notices the messages that arrive until then.
+    pub(super) async fn listen_until_operation(&self) -> O {
+        if self.inbox.borrow().listener.is_none() {
+            return self.next_operation().await;
+        }
+        let mut next = pin!(self.next_operation());
+        let mut operation = poll_fn(|task| {
+            self.take(|_| Some(()));
+            next.as_mut().poll(task)
+        });
+        if let Some(deadline) = self.take(|inbox| inbox.listener.as_ref()?.deadline()) {
+            if let Ok(operation) = self.timeout(deadline.since(self.elapsed()), &mut operation).await {
+                return operation;
+            }
+            self.report(Listener::report);
+        }
+        operation.await
+    }
+
+    fn report(&self, report: fn(&mut Listener, Time) -> Option<Silence>) {
+        if let Some(silence) = self.take(|inbox| report(inbox.listener.as_mut()?, self.elapsed())) {
+            self.emit(silence);
+        }
+    }
+
     /// Sorts what has arrived, and then takes something from the inbox.
     fn take<T>(&self, take: impl FnOnce(&mut Inbox<M>) -> Option<T>) -> Option<T> {
         let inbox = &mut *self.inbox.borrow_mut();
         while let Some((address, Envelope { purpose, message })) = self.inner.try_recv() {
+            if let Some(end) = inbox.listener.as_mut().and_then(|listener| listener.hears(self.elapsed())) {
+                self.emit(end);
+            }
             match purpose {
                 Purpose::Plain => inbox.messages.push_back((Sender { address, call: None }, message)),
                 Purpose::Call(id) => {
@@ -143,10 +193,15 @@ impl<M: Message, O: Value, R: Value> Deref for Context<M, O, R> {
 struct OpenCall<'c, M> {
     inbox: &'c RefCell<Inbox<M>>,
     id: u64,
+    is_answered: bool,
 }
 
 impl<M> Drop for OpenCall<'_, M> {
     fn drop(&mut self) {
-        self.inbox.borrow_mut().calls.remove(&self.id);
+        let inbox = &mut *self.inbox.borrow_mut();
+        inbox.calls.remove(&self.id);
+        if let Some(listener) = inbox.listener.as_mut().filter(|_| !self.is_answered) {
+            listener.gives_up();
+        }
     }
 }

@@ -21,6 +21,10 @@ impl Event {
     pub(super) fn new(event: impl Any + Debug + Send + Sync) -> Event {
         Event(Arc::new(event))
     }
+
+    pub(super) fn downcast<E: Any>(&self) -> Option<&E> {
+        (&*self.0 as &dyn Any).downcast_ref()
+    }
 }
 
 impl Debug for Event {

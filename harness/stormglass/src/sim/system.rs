@@ -1,5 +1,6 @@
 //! The functions of a test as a [`System`].
 
+use std::any::TypeId;
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 use std::pin::Pin;
@@ -11,6 +12,8 @@ use stormglass_async::AsyncProcess;
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 
+use super::answers::KeepsAnswering;
+use super::conditions::Conditions;
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
 use super::{Context, Message, Round};
@@ -38,6 +41,14 @@ pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
     pub(super) allowed: Vec<Real>,
     pub(super) buggify_points: Vec<&'static str>,
     pub(super) recovers_within: Duration,
+    pub(super) conditions: Arc<Conditions>,
+}
+
+impl<M: Message, O: Value, R: Value> SimSystem<M, O, R> {
+    /// Whether the clients have rounds, and not the operations of a workload, whose failures they report themselves.
+    pub(super) fn has_rounds(&self) -> bool {
+        TypeId::of::<O>() == TypeId::of::<Round>()
+    }
 }
 
 /// Each boot runs a fresh copy of the function, with everything that it has captured.
@@ -63,12 +74,14 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
 
     fn node(&self, id: NodeId, cluster: &Cluster) -> AsyncProcess<Self> {
         AsyncProcess::new((), |cx| {
-            self.nodes[id.0 as usize - 1](Context::new(cx, id.into(), cluster.nodes()))
+            self.nodes[id.0 as usize - 1](Context::new(cx, id.into(), cluster.nodes(), self))
         })
     }
 
     fn client(&self, id: ClientId, cluster: &Cluster) -> AsyncProcess<Self> {
-        AsyncProcess::new((), |cx| self.clients[id.0 as usize](Context::new(cx, id.into(), cluster.nodes())))
+        AsyncProcess::new((), |cx| {
+            self.clients[id.0 as usize](Context::new(cx, id.into(), cluster.nodes(), self))
+        })
     }
 
     /// Functions have captured the ids of nodes, so minimizing removes only clients.
@@ -82,7 +95,12 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
-        self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as Box<dyn Monitor<Self>>).collect()
+        let mut monitors: Vec<Box<dyn Monitor<Self>>> =
+            self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as _).collect();
+        if self.has_rounds() && !self.clients.is_empty() {
+            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within)));
+        }
+        monitors
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {

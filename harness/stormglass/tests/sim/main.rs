@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
 mod first_test;
+mod answers;
 mod debugging;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;

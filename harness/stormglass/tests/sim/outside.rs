@@ -18,7 +18,7 @@ use crate::{Sim, add_one, assert_contains, failure};
 /// The second node does this once, after a second.
 fn doing(action: impl Fn() + Clone + Send + Sync + 'static) -> Sim {
     let mut sim = Sim::new();
-    sim.node(add_one);
+    sim.node(async |_| {});
     sim.node(async move |cx| {
         cx.sleep(simulated::Duration::from_secs(1)).await;
         action();

@@ -36,6 +36,21 @@ fn example_with_a_node_that_waits() {
 }
 
 #[test]
+fn example_with_a_request_that_is_never_sent() {
+    let mut sim = Sim::new();
+    let servers = sim.nodes(2, add_one);
+    sim.client(async move |cx, round| {
+        cx.call(servers[0], round).await;
+        let call = cx.call(servers[1], round);
+        if is_careful() {
+            call.await;
+        }
+    });
+    sim.scenario(|it| it.seeds(10));
+    sim.run();
+}
+
+#[test]
 fn example_with_a_workload() {
     let mut sim = stormglass::Sim::<u64, KvOp, KvRet>::with_workload(Kv::default());
     sim.node(async |_| std::future::pending().await);
@@ -55,7 +70,12 @@ fn only_careless_tests_warn() {
         assert!(output.status.success(), "{output:?}");
         String::from_utf8(output.stderr).unwrap()
     };
-    let warnings = ["a call is answered", "never reaches its assertions", "the workload are NOT CHECKED"];
+    let warnings = [
+        "n1 answers a call",
+        "n2 receives a message",
+        "never reaches its assertions",
+        "the workload are NOT CHECKED",
+    ];
     assert_contains(&printed("CARELESS"), &warnings);
     let careful = printed("CAREFUL");
     assert!(!warnings.iter().any(|warning| careful.contains(warning)), "{careful}");

@@ -1,0 +1,146 @@
+//! Notices a dead server although its client gives up each call after a timeout, so that all rounds succeed.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::prelude::*;
+
+use super::events::Event;
+
+const CHECK: &str = "keeps-answering";
+/// An answer may take the time to recover, divided by this.
+const PATIENCE_DIVISOR: u64 = 4;
+/// A server may ignore single requests.
+const FEW: u32 = 3;
+
+/// What a client reports about its calls.
+#[derive(Clone, Copy)]
+pub(super) enum Silence {
+    /// It has sent at least a few requests in the last `stretch`, and received nothing for `total`.
+    Lasts {
+        stretch: Duration,
+        total: Duration,
+    },
+    Ended,
+}
+
+impl fmt::Debug for Silence {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Silence::Lasts { total, .. } => write!(f, "has received nothing for {}", total.rounded()),
+            Silence::Ended => f.write_str("receives messages again"),
+        }
+    }
+}
+
+/// The client's side of the check, by its own clock. Any message ends a silence, also a reply that comes too late for its call.
+pub(super) struct Listener {
+    within: Duration,
+    last_heard: Option<Time>,
+    /// When it sent the first request that it has not reported, and how many there are.
+    requests: Option<(Time, u32)>,
+    has_given_up: bool,
+    has_reported: bool,
+}
+
+impl Listener {
+    pub(super) const fn new(within: Duration) -> Listener {
+        Listener { within, last_heard: None, requests: None, has_given_up: false, has_reported: false }
+    }
+
+    pub(super) fn hears(&mut self, now: Time) -> Option<Silence> {
+        let report = self.has_reported.then_some(Silence::Ended);
+        *self = Listener { last_heard: Some(now), ..Listener::new(self.within) };
+        report
+    }
+
+    pub(super) const fn gives_up(&mut self) {
+        self.has_given_up = true;
+    }
+
+    /// A client that waits without giving up is left to `recovers`. One that was never answered may expect that.
+    pub(super) fn sends_request(&mut self, now: Time) -> Option<Silence> {
+        let report = self.report(now);
+        if self.has_given_up && now.since(self.last_heard?) > self.within {
+            self.requests.get_or_insert((now, 0)).1 += 1;
+        }
+        report
+    }
+
+    /// When the first request that is not reported must have been answered.
+    pub(super) fn deadline(&self) -> Option<Time> {
+        self.requests.map(|(first, _)| first + self.within / PATIENCE_DIVISOR)
+    }
+
+    pub(super) fn report(&mut self, now: Time) -> Option<Silence> {
+        self.deadline().filter(|&deadline| now >= deadline)?;
+        let (first, _) = self.requests.take().filter(|&(_, count)| count >= FEW)?;
+        self.has_reported = true;
+        Some(Silence::Lasts { stretch: now.since(first), total: now.since(self.last_heard?) })
+    }
+}
+
+/// Fails a run that ends while a client calls in vain, after the time to recover.
+#[derive(Clone)]
+pub(super) struct KeepsAnswering {
+    within: Duration,
+    /// When the last stretch of each silent client began.
+    silent: BTreeMap<ClientId, Time>,
+    coverage: Coverage,
+}
+
+impl KeepsAnswering {
+    pub(super) fn new(within: Duration) -> KeepsAnswering {
+        KeepsAnswering { within, silent: BTreeMap::new(), coverage: Coverage::new("runs", 0, 0) }
+    }
+}
+
+impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
+    fn name(&self) -> &'static str {
+        CHECK
+    }
+
+    fn about(&self) -> &'static str {
+        "a client that was answered once is answered again after the faults"
+    }
+
+    fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn View<S>) -> Verdict {
+        Verdict::Ok
+    }
+
+    fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
+        match event.downcast() {
+            Some(&Silence::Lasts { stretch, .. }) => {
+                self.silent.insert(client, Time::ZERO + at.since(Time::ZERO + stretch));
+            }
+            Some(Silence::Ended) => _ = self.silent.remove(&client),
+            None => {}
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
+        let promised = world.calm_since().map_or(Time::MAX, |calm| calm + self.within);
+        // One lost reply can silence a slow server until the end of the run.
+        if !self.coverage.count(at >= promised && !world.loses_messages()) {
+            return Verdict::Ok;
+        }
+        let Some((client, _)) = self.silent.iter().find(|&(_, &since)| since >= promised) else {
+            return Verdict::Ok;
+        };
+        let summary = format!(
+            "{client} gives up its calls, and gets no answer any more, although no fault was active for more than {}",
+            self.within
+        );
+        let evidence = vec![
+            "if answers are only slow, raise `sim.recovers_within`".to_owned(),
+            format!("if none is intended, add `sim.scenario(|it| it.checks([\"-{CHECK}\"]))`"),
+        ];
+        Violation { at: Some(at), evidence, ..Violation::new(CHECK, summary) }.into()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.coverage)
+    }
+}
