@@ -16,7 +16,7 @@ async fn dead_after_a_restart(cx: Context) {
 
 fn add_impatient_client(sim: &mut Sim, server: NodeId, millis: u64) {
     sim.client(async move |cx, round| {
-        _ = cx.timeout(Duration::from_millis(millis), cx.call(server, round)).await
+        _ = cx.timeout(Duration::from_millis(millis), cx.call(server, round)).await;
     });
 }
 
