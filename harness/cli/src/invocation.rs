@@ -76,6 +76,17 @@ pub fn quoted(word: &str) -> String {
     shlex::try_quote(word).map_or_else(|_| word.to_owned(), std::borrow::Cow::into_owned)
 }
 
+/// Adds options, which begin with a space, to a printed command line. In the line of a test, they belong into its variable.
+pub(crate) fn extended(line: &str, options: &str) -> String {
+    let in_variable = || {
+        let (words, test) =
+            line.strip_prefix(TEST_ARGUMENTS)?.strip_prefix('=')?.rsplit_once(" cargo test")?;
+        let words = shlex::split(words)?.concat() + options;
+        Some(format!("{TEST_ARGUMENTS}={} cargo test{test}", quoted(&words)))
+    };
+    in_variable().unwrap_or_else(|| format!("{line}{options}"))
+}
+
 /// The package whose binary or test cargo runs in this process.
 struct Package {
     name: String,

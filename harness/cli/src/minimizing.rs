@@ -10,6 +10,7 @@ use stormglass_explore::{Case, Minimized, Report};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 
+use crate::invocation::extended;
 use crate::stop;
 
 /// Failures of the same kind have the same system, planted bug and form of violation, even in different scenarios.
@@ -101,7 +102,7 @@ pub fn shrink_options(effort: Effort) -> String {
 /// The command that continues minimizing with more effort, if the limit was reached. `replay` is the command that replays the run.
 #[must_use]
 pub fn command_to_continue(minimized: &Minimized, replay: &str, effort: Effort) -> Option<String> {
-    (minimized.ended == EndReason::Spent).then(|| format!("{replay}{}", shrink_options(effort.more())))
+    (minimized.ended == EndReason::Spent).then(|| extended(replay, &shrink_options(effort.more())))
 }
 
 /// The effort for the option `--patience`, whose default was `usual` seconds. It tells the user, because an effort limits no time.

@@ -11,7 +11,7 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use crate::app::App;
 use crate::args::{RunId, cores};
 use crate::exit::UsageError;
-use crate::invocation::quoted;
+use crate::invocation::{extended, quoted};
 use crate::minimizing::{check_to_minimize, minimize};
 use crate::output::warn_about;
 use crate::plan_file;
@@ -61,7 +61,7 @@ impl SingleRun {
     pub(crate) fn on(self, engine: Option<&str>) -> Result<SingleRun, UsageError> {
         let Some(engine) = engine else { return Ok(self) };
         let case = self.case.on(engine).map_err(|problem| UsageError::new(problem.to_string()))?;
-        Ok(SingleRun { case, replay: format!("{} --engine {engine}", self.replay), ..self })
+        Ok(SingleRun { case, replay: extended(&self.replay, &format!(" --engine {engine}")), ..self })
     }
 
     /// Runs it.

@@ -25,7 +25,7 @@ use stormglass_report::{Failure, availability_page, failure_page};
 use crate::app::App;
 use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
-use crate::invocation::quoted;
+use crate::invocation::{extended, quoted};
 use crate::minimizing::{command_to_continue, shrink_options};
 use crate::output::{not_printed, notice, print, warn_about};
 use crate::single_run::{SingleRun, minimized_case};
@@ -194,7 +194,7 @@ impl Replay {
         let command_to_continue = command_to_continue(&minimized, &replay, effort);
         run.case = minimized_case(app, &minimized)?;
         run.seed = minimized.report.seed;
-        run.replay += &shrink_options(effort);
+        run.replay = extended(&run.replay, &shrink_options(effort));
         Ok(Some(MinimizedRun { original, minimized, command_to_continue }))
     }
 
@@ -238,7 +238,7 @@ impl Replay {
             && can_be_minimized
             && run.check_to_minimize(&report).is_some_and(|check| check != ALERTS)
         {
-            print(out, &format!(" minimize {}{}", run.replay, shrink_options(Effort::DEFAULT)))?;
+            print(out, &format!(" minimize {}", extended(&run.replay, &shrink_options(Effort::DEFAULT))))?;
         }
         let events = stats.events;
         // A run that has not begun, or that another engine has lost, has no counts.

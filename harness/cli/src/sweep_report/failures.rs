@@ -16,6 +16,7 @@ use stormglass_report::{Failure, failure_page};
 use super::result::{FirstFailure, SweepResult};
 use crate::app::App;
 use crate::exit::UsageError;
+use crate::invocation::extended;
 use crate::minimizing::{FailureKind, command_to_continue, minimize_failure, shrink_options};
 use crate::{files, html_page};
 
@@ -74,7 +75,7 @@ impl FailurePages<'_> {
             minimized_with.and_then(|(minimized, effort)| command_to_continue(minimized, &replay, effort));
         let minimized_in =
             shown_by.map(|first| format!("{first} fails in the same way and is shown minimized"));
-        let replay = replay + &options;
+        let replay = extended(&replay, &options);
         let failure = Failure {
             seeds: result.tally.runs,
             minimized: minimized.as_ref(),

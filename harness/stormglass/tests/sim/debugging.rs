@@ -47,10 +47,10 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
         &["STORMGLASS_ARGS: ", "--tracer", "FAILED"],
     );
 
-    assert_contains(
-        &run(&format!("STORMGLASS_ARGS='replay sim/debugging/tickets_grow --seed 0' {plain}")).1,
-        &[" digest "],
-    );
+    let replayed = run(&format!("STORMGLASS_ARGS='replay sim/debugging/tickets_grow --seed 0' {plain}")).1;
+    assert_contains(&replayed, &[" digest "]);
+    let minimize = replayed.lines().find_map(|line| line.strip_prefix(" minimize ")).expect(&replayed);
+    assert_contains(&run(minimize).1, &[" shrunk ", "--seed 0 --shrink' cargo test"]);
     assert!(run(line("keep")).0);
     assert_contains(&run(&plain).1, &["snapshots/tests/sim.debugging.tickets_grow/", "It must pass now"]);
     assert!(follow(&plain, folder.path()).0);
