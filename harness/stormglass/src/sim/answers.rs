@@ -1,7 +1,10 @@
 //! Notices a dead server although its client gives up each call after a timeout, so that all rounds succeed.
+//!
+//! A watcher without news and a standby that waits for a lock see the same silence. So it is only a warning, unless the test requires answers.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
@@ -60,39 +63,59 @@ impl Listener {
     }
 
     /// A client that waits without giving up is left to `recovers`. One that was never answered may expect that.
-    pub(super) fn sends_request(&mut self, now: Time) -> Option<Silence> {
-        let report = self.report(now);
-        if self.has_given_up && now.since(self.last_heard?) > self.within {
+    pub(super) fn sends_request(&mut self, now: Time) {
+        if self.has_given_up && self.last_heard.is_some_and(|heard| now.since(heard) > self.within) {
             self.requests.get_or_insert((now, 0)).1 += 1;
         }
-        report
     }
 
-    /// When the first request that is not reported must have been answered.
+    /// When the requests that are not reported must have been answered, if there are enough of them.
     pub(super) fn deadline(&self) -> Option<Time> {
-        self.requests.map(|(first, _)| first + self.within / PATIENCE_DIVISOR)
+        let (first, count) = self.requests?;
+        (count >= FEW).then(|| first + self.within / PATIENCE_DIVISOR)
     }
 
     pub(super) fn report(&mut self, now: Time) -> Option<Silence> {
         self.deadline().filter(|&deadline| now >= deadline)?;
-        let (first, _) = self.requests.take().filter(|&(_, count)| count >= FEW)?;
+        let (first, _) = self.requests.take()?;
         self.has_reported = true;
         Some(Silence::Lasts { stretch: now.since(first), total: now.since(self.last_heard?) })
     }
 }
 
-/// Fails a run that ends while a client calls in vain, after the time to recover.
+/// What a test does about clients whose runs end in silence.
+#[derive(Clone, Default)]
+pub(super) struct Answers {
+    pub(super) are_required: bool,
+    /// Shared by all runs.
+    unanswered: Arc<Mutex<BTreeSet<ClientId>>>,
+}
+
+impl Answers {
+    pub(super) fn warnings(&self) -> Vec<String> {
+        let warning = |client| {
+            format!(
+                "in some runs, {client} gave up its calls and got no answer any more after the faults: add `sim.require_answers()` to \
+                 see such a run fail, or `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
+            )
+        };
+        self.unanswered.lock().unwrap_or_else(PoisonError::into_inner).iter().map(warning).collect()
+    }
+}
+
+/// Finds a run that ends while a client calls in vain, after the time to recover.
 #[derive(Clone)]
 pub(super) struct KeepsAnswering {
     within: Duration,
+    answers: Answers,
     /// When the last stretch of each silent client began.
     silent: BTreeMap<ClientId, Time>,
     coverage: Coverage,
 }
 
 impl KeepsAnswering {
-    pub(super) fn new(within: Duration) -> KeepsAnswering {
-        KeepsAnswering { within, silent: BTreeMap::new(), coverage: Coverage::new("runs", 0, 0) }
+    pub(super) fn new(within: Duration, answers: Answers) -> KeepsAnswering {
+        KeepsAnswering { within, answers, silent: BTreeMap::new(), coverage: Coverage::new("runs", 0, 0) }
     }
 }
 
@@ -126,17 +149,18 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
         if !self.coverage.count(at >= promised && !world.loses_messages()) {
             return Verdict::Ok;
         }
-        let Some((client, _)) = self.silent.iter().find(|&(_, &since)| since >= promised) else {
+        let mut silent =
+            self.silent.iter().filter(|&(_, &since)| since >= promised).map(|(&client, _)| client);
+        if !self.answers.are_required {
+            self.answers.unanswered.lock().unwrap_or_else(PoisonError::into_inner).extend(silent);
             return Verdict::Ok;
-        };
+        }
+        let Some(client) = silent.next() else { return Verdict::Ok };
         let summary = format!(
             "{client} gives up its calls, and gets no answer any more, although no fault was active for more than {}",
             self.within
         );
-        let evidence = vec![
-            "if answers are only slow, raise `sim.recovers_within`".to_owned(),
-            format!("if none is intended, add `sim.scenario(|it| it.checks([\"-{CHECK}\"]))`"),
-        ];
+        let evidence = vec!["if answers are only slow, raise `sim.recovers_within`".to_owned()];
         Violation { at: Some(at), evidence, ..Violation::new(CHECK, summary) }.into()
     }
 

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::iter::repeat_n;
 use std::sync::Arc;
 
+use stormglass_async::race;
 use stormglass_check::{Model, linearizable};
 use stormglass_cli::plain_test::scenario_name;
 use stormglass_core::prelude::*;
@@ -14,6 +15,7 @@ use stormglass_plan::scenario::{Phases, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_subject::judge::Judge;
 
+use super::answers::Answers;
 use super::events::AssertingMonitor;
 use super::repeating::difference;
 use super::system::program;
@@ -58,6 +60,12 @@ impl<M: Message> Sim<M> {
             Outcome::Ok(rounds - 1)
         });
     }
+
+    /// Fails a run in which a client that was answered before gives up its calls, and receives nothing any more after the faults. Without
+    /// this, the test only warns, because some clients expect silence.
+    pub const fn require_answers(&mut self) {
+        self.system.answers.are_required = true;
+    }
 }
 
 impl<M: Message> Default for Sim<M> {
@@ -78,6 +86,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             buggify_points: Vec::new(),
             recovers_within: Phases::default().settle,
             conditions: Arc::default(),
+            answers: Answers::default(),
         };
         Sim {
             system,
@@ -116,10 +125,13 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         mut function: impl AsyncFnMut(Context<M, O, R>, O) -> Outcome<R> + Clone + Send + Sync + 'static,
     ) {
         let client = program(async move |cx: Context<M, O, R>| {
-            loop {
-                let op = cx.listen_until_operation().await;
-                cx.complete(function(cx.clone(), op).await);
-            }
+            let operations = async {
+                loop {
+                    let op = cx.next_operation().await;
+                    cx.complete(function(cx.clone(), op).await);
+                }
+            };
+            race(operations, cx.listen()).await;
         });
         for client in repeat_n(client, count) {
             let id = ClientId(self.system.clients.len() as u32);
@@ -216,6 +228,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
         let registry = Registry::new().with(tested.fixed(system.clone()));
         testing::check(&registry, &scenario);
+        testing::warn_about(&scenario, &system.answers.warnings());
         if system.allowed.is_empty()
             && let Some(difference) = difference(&registry, &scenario)
         {

@@ -3,19 +3,18 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
-use std::future::poll_fn;
+use std::future::{pending, poll_fn};
 use std::ops::Deref;
-use std::pin::pin;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::task::Poll;
 
-use stormglass_async::AsyncContext;
+use stormglass_async::{AsyncContext, race};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Draws;
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Duration;
 
-use super::answers::{Listener, Silence};
+use super::answers::Listener;
 use super::conditions::Conditions;
 use super::envelope::{Envelope, Message, Purpose, Sender};
 use super::events::Event;
@@ -98,7 +97,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         self.sometimes(answers, false);
         let mut open = OpenCall { inbox: &self.inbox, id, is_answered: false };
         loop {
-            self.report(Listener::sends_request);
+            self.take(|inbox| inbox.listener.as_mut().map(|listener| listener.sends_request(self.elapsed())));
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
             let reply = poll_fn(|_| {
                 self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
@@ -129,28 +128,19 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         self.inner.emit(Event::new(event));
     }
 
-    /// Waits for the next operation of a client, and notices the messages that arrive until then.
-    pub(super) async fn listen_until_operation(&self) -> O {
+    /// Runs beside the function of a client, whatever that waits for: notices the messages that arrive, and reports a silence.
+    pub(super) async fn listen(&self) {
         if self.inbox.borrow().listener.is_none() {
-            return self.next_operation().await;
+            return pending().await;
         }
-        let mut next = pin!(self.next_operation());
-        let mut operation = poll_fn(|task| {
-            self.take(|_| Some(()));
-            next.as_mut().poll(task)
-        });
-        if let Some(deadline) = self.take(|inbox| inbox.listener.as_ref()?.deadline()) {
-            if let Ok(operation) = self.timeout(deadline.since(self.elapsed()), &mut operation).await {
-                return operation;
+        let deadline = || self.take(|inbox| inbox.listener.as_ref()?.deadline());
+        loop {
+            let due = poll_fn(|_| deadline().map_or(Poll::Pending, Poll::Ready)).await;
+            let changed = poll_fn(|_| if deadline() == Some(due) { Poll::Pending } else { Poll::Ready(()) });
+            race(changed, self.sleep_until(due)).await;
+            if let Some(silence) = self.take(|inbox| inbox.listener.as_mut()?.report(self.elapsed())) {
+                self.emit(silence);
             }
-            self.report(Listener::report);
-        }
-        operation.await
-    }
-
-    fn report(&self, report: fn(&mut Listener, Time) -> Option<Silence>) {
-        if let Some(silence) = self.take(|inbox| report(inbox.listener.as_mut()?, self.elapsed())) {
-            self.emit(silence);
         }
     }
 

@@ -12,7 +12,7 @@ use stormglass_async::AsyncProcess;
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 
-use super::answers::KeepsAnswering;
+use super::answers::{Answers, KeepsAnswering};
 use super::conditions::Conditions;
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
@@ -42,6 +42,7 @@ pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
     pub(super) buggify_points: Vec<&'static str>,
     pub(super) recovers_within: Duration,
     pub(super) conditions: Arc<Conditions>,
+    pub(super) answers: Answers,
 }
 
 impl<M: Message, O: Value, R: Value> SimSystem<M, O, R> {
@@ -98,7 +99,7 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> =
             self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as _).collect();
         if self.has_rounds() && !self.clients.is_empty() {
-            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within)));
+            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within, self.answers.clone())));
         }
         monitors
     }

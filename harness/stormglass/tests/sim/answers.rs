@@ -1,5 +1,8 @@
 //! A timeout in a client hides no dead server, and blames no living one.
 
+use std::path::Path;
+use std::process::Command;
+
 use stormglass::async_nodes::Journal;
 use stormglass::plan::scenario::Scenario;
 use stormglass::prelude::*;
@@ -14,32 +17,64 @@ async fn dead_after_a_restart(cx: Context) {
     }
 }
 
+fn add_server(sim: &mut Sim) -> NodeId {
+    if std::env::var_os("DYING").is_some() { sim.node(dead_after_a_restart) } else { sim.node(add_one) }
+}
+
+/// The output of another test of this file.
+fn printed(test: &str, folder: &Path, variables: &[(&str, &str)]) -> String {
+    let mut command = Command::new(std::env::current_exe().unwrap());
+    let output =
+        command.args(["--exact", test]).envs(variables.iter().copied()).current_dir(folder).output().unwrap();
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
 fn add_impatient_client(sim: &mut Sim, server: NodeId, millis: u64) {
     sim.client(async move |cx, round| {
         _ = cx.timeout(Duration::from_millis(millis), cx.call(server, round)).await;
     });
 }
 
-fn with_a_dying_server(millis: u64) -> Sim {
+#[test]
+fn a_server_that_dies_fails_with_a_story() {
     let mut sim = Sim::new();
     let server = sim.node(dead_after_a_restart);
-    add_impatient_client(&mut sim, server, millis);
-    sim
+    add_impatient_client(&mut sim, server, 1_000);
+    sim.require_answers();
+    let parts = ["keeps-answering", "c0 gives up its calls", "has received nothing", "faults → 1,"];
+    assert_contains(&failure(sim), &parts);
 }
 
+/// The test below runs this one with a bug.
 #[test]
-fn a_server_that_dies_fails_whatever_the_timeout() {
-    for millis in [20, 1_000] {
-        let parts = ["keeps-answering", "c0 gives up its calls", "has received nothing", "faults → 1,"];
-        assert_contains(&failure(with_a_dying_server(millis)), &parts);
+fn timeouts() {
+    for (timeout, sleep, within) in [(20, 0, 5_000), (200, 800, 5_000), (50, 0, 300), (3_000, 0, 20_000)] {
+        let mut sim = Sim::new();
+        let server = add_server(&mut sim);
+        sim.client(async move |cx, round| {
+            _ = cx.timeout(Duration::from_millis(timeout), cx.call(server, round)).await;
+            cx.sleep(Duration::from_millis(sleep)).await;
+        });
+        sim.recovers_within(Duration::from_millis(within));
+        sim.scenario(|it| it.seeds(20));
+        if std::env::var_os("INTENDED").is_some() {
+            sim.scenario(|it| it.checks(["-keeps-answering"]));
+        }
+        sim.run();
     }
 }
 
 #[test]
-fn the_check_can_be_turned_off() {
-    let mut sim = with_a_dying_server(300);
-    sim.scenario(|it| it.checks(["-keeps-answering"]).seeds(20));
-    sim.run();
+fn a_server_that_dies_is_reported_whatever_the_timeout() {
+    let folder = tempfile::tempdir().unwrap();
+    let warnings = |variables: &[(&str, &str)]| {
+        let output = printed("answers::timeouts", folder.path(), variables);
+        assert_contains(&output, &["1 passed"]);
+        output.matches("c0 gave up its calls").count()
+    };
+    assert_eq!(warnings(&[("DYING", "1")]), 4);
+    assert_eq!(warnings(&[("DYING", "1"), ("INTENDED", "1")]), 0);
+    assert_eq!(warnings(&[]), 0);
 }
 
 #[test]
@@ -49,6 +84,7 @@ fn replies_that_come_too_late_for_their_calls_show_a_living_server() {
     for millis in [1, 3, 300] {
         add_impatient_client(&mut sim, server, millis);
     }
+    sim.require_answers();
     sim.run();
 }
 
@@ -67,6 +103,7 @@ fn a_server_that_is_slower_than_the_timeout_is_alive() {
         let patience = Duration::from_millis(if round == 0 { 1_200 } else { 50 });
         _ = cx.timeout(patience, cx.call(server, round)).await;
     });
+    sim.require_answers();
     // Seed 251 loses the only reply after the faults.
     sim.scenario(|it| Scenario { first_seed: 230, ..it.seeds(40) });
     sim.run();
@@ -76,8 +113,7 @@ fn a_server_that_is_slower_than_the_timeout_is_alive() {
 #[test]
 fn boots() {
     let mut sim = Sim::new();
-    let is_dying = std::env::var_os("DYING").is_some();
-    let server = if is_dying { sim.node(dead_after_a_restart) } else { sim.node(add_one) };
+    let server = add_server(&mut sim);
     sim.client(async move |cx, round| _ = cx.call(server, round).await);
     if std::env::var_os("PATIENT").is_some() {
         sim.recovers_within(Duration::from_secs(20));
@@ -89,12 +125,7 @@ fn boots() {
 #[test]
 fn a_kept_plan_that_ends_before_a_longer_promise_says_so() {
     let folder = tempfile::tempdir().unwrap();
-    let run = |variables: &[(&str, &str)]| {
-        let mut test = std::process::Command::new(std::env::current_exe().unwrap());
-        test.args(["--exact", "answers::boots"]).envs(variables.iter().copied()).current_dir(&folder);
-        let output = test.output().unwrap();
-        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
-    };
+    let run = |variables: &[(&str, &str)]| printed("answers::boots", folder.path(), variables);
     let failure = run(&[("DYING", "1")]);
     let keep = failure.lines().find(|line| line.starts_with(" keep ")).expect(&failure);
     run(&[("DYING", "1"), ("STORMGLASS_ARGS", keep.split('\'').nth(1).unwrap())]);
