@@ -13,7 +13,7 @@ use signal_hook::consts::SIGTERM;
 static REQUESTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 /// How many tasks can currently stop early.
 static STOPPABLE: AtomicUsize = AtomicUsize::new(0);
-/// Whether there are no such tasks. Signal handlers need a flag.
+/// Whether there are no such tasks, and none was asked to stop. Signal handlers need a flag.
 static IDLE: LazyLock<Arc<AtomicBool>> = LazyLock::new(|| Arc::new(AtomicBool::new(true)));
 
 /// The exit code that shells report after Ctrl-C.
@@ -62,7 +62,8 @@ impl Stoppable {
 
 impl Drop for Stoppable {
     fn drop(&mut self) {
-        if STOPPABLE.fetch_sub(1, Ordering::Relaxed) == 1 {
+        // After a request, a second SIGTERM must not cut off the results.
+        if STOPPABLE.fetch_sub(1, Ordering::Relaxed) == 1 && !self.requested() {
             IDLE.store(true, Ordering::Relaxed);
         }
     }

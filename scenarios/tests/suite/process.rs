@@ -85,9 +85,13 @@ fn terminated(arguments: &[&str], wait: Duration) -> String {
     assert_eq!(kept.as_deref(), Some("kept plans: 1 of 1 as expected"));
     std::thread::sleep(wait);
     let process = sweep.id().to_string();
-    assert!(Command::new("kill").args(["-TERM", &process, &process]).status().unwrap().success());
+    // `timeout` sends a second signal, which may arrive at any moment. The id stays taken until `wait`.
+    let mut signals =
+        Command::new("sh").args(["-c", "while kill -TERM $0; do :; done", &process]).spawn().unwrap();
     let mut results = String::new();
     output.read_to_string(&mut results).unwrap();
+    signals.kill().unwrap();
+    signals.wait().unwrap();
     assert!(results.contains("stopped after"), "{results}");
     assert_eq!(sweep.wait().unwrap().code(), Some(3), "{results}");
     results
