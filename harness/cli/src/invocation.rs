@@ -76,7 +76,7 @@ pub fn quoted(word: &str) -> String {
     shlex::try_quote(word).map_or_else(|_| word.to_owned(), std::borrow::Cow::into_owned)
 }
 
-/// Adds options, which begin with a space, to a printed command line. In the line of a test, they belong into its variable.
+/// Adds options, which begin with a space, to a printed command line. For a test, they go inside `STORMGLASS_ARGS`.
 pub(crate) fn extended(line: &str, options: &str) -> String {
     let in_variable = || {
         let (words, test) =

@@ -66,7 +66,7 @@ pub fn judge(app: &App, file: &Path) -> Result<(), String> {
     }
 }
 
-/// A sentence for each check that let a kept plan pass only by excusing it, as after a promise was extended beyond the end of the plan.
+/// A warning for each check that excused all cases of a kept plan. This happens if the recovery time now outlasts the plan.
 fn unchecked(report: &Report) -> Vec<String> {
     let checked = Checked::in_run(&report.figures);
     let (idle, excused) = (checked.idle(), checked.all_excused());

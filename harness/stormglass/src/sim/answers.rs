@@ -1,4 +1,4 @@
-//! Notices a dead server although its client gives up each call after a timeout, so that all rounds succeed.
+//! Notices a dead server when its client times out on every call, which lets every round succeed.
 //!
 //! A watcher without news and a standby that waits for a lock see the same silence. So it is only a warning, unless the test requires answers.
 
@@ -12,7 +12,7 @@ use stormglass_core::prelude::*;
 use super::events::Event;
 
 const CHECK: &str = "keeps-answering";
-/// An answer may take the time to recover, divided by this.
+/// An answer may take as long as the recovery time divided by this.
 const PATIENCE_DIVISOR: u64 = 4;
 /// A server may ignore single requests.
 const FEW: u32 = 3;
@@ -95,7 +95,7 @@ impl Answers {
     pub(super) fn warnings(&self) -> Vec<String> {
         let warning = |client| {
             format!(
-                "in some runs, {client} gave up its calls and got no answer any more after the faults: add `sim.require_answers()` to \
+                "in some runs, {client} gave up its calls and got no more answers after the faults: add `sim.require_answers()` to \
                  see such a run fail, or `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
             )
         };
@@ -103,7 +103,7 @@ impl Answers {
     }
 }
 
-/// Finds a run that ends while a client calls in vain, after the time to recover.
+/// Finds runs in which a client gets no answer from the recovery deadline to the end.
 #[derive(Clone)]
 pub(super) struct KeepsAnswering {
     within: Duration,
@@ -157,7 +157,7 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
         }
         let Some(client) = silent.next() else { return Verdict::Ok };
         let summary = format!(
-            "{client} gives up its calls, and gets no answer any more, although no fault was active for more than {}",
+            "{client} gives up its calls, and gets no more answers, although no fault was active for more than {}",
             self.within
         );
         let evidence = vec!["if answers are only slow, raise `sim.recovers_within`".to_owned()];

@@ -61,7 +61,7 @@ impl<M: Message> Sim<M> {
         });
     }
 
-    /// Fails a run in which a client that was answered before gives up its calls, and receives nothing any more after the faults. Without
+    /// Fails a run in which a client that was answered before gives up its calls, and receives nothing more after the faults. Without
     /// this, the test only warns, because some clients expect silence.
     pub const fn require_answers(&mut self) {
         self.system.answers.are_required = true;

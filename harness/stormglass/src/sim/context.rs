@@ -128,7 +128,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         self.inner.emit(Event::new(event));
     }
 
-    /// Runs beside the function of a client, whatever that waits for: notices the messages that arrive, and reports a silence.
+    /// Runs alongside a client's function. It notices incoming messages, and reports a silence.
     pub(super) async fn listen(&self) {
         if self.inbox.borrow().listener.is_none() {
             return pending().await;
