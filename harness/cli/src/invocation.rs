@@ -9,6 +9,8 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use stormglass_report::command_line;
+pub(crate) use stormglass_report::command_line::extended;
 use toml::{Table, Value};
 
 /// The variable in which a wrapper, such as a recipe of `just`, passes its own command line: `just engines`.
@@ -16,7 +18,7 @@ const VARIABLE: &str = "STORMGLASS_COMMAND";
 
 /// The variable with the arguments of a command that a test executes instead of its seeds.
 #[doc(hidden)]
-pub const TEST_ARGUMENTS: &str = "STORMGLASS_ARGS";
+pub const TEST_ARGUMENTS: &str = command_line::TEST_ARGUMENTS;
 
 /// The words before the subcommand that start this command again.
 pub(crate) fn of_process() -> String {
@@ -73,18 +75,7 @@ pub(crate) fn with_profile(command: &str, profile: &str) -> String {
 /// Quotes a word for a shell, if necessary.
 #[must_use]
 pub fn quoted(word: &str) -> String {
-    shlex::try_quote(word).map_or_else(|_| word.to_owned(), std::borrow::Cow::into_owned)
-}
-
-/// Adds options, which begin with a space, to a printed command line. For a test, they go inside `STORMGLASS_ARGS`.
-pub(crate) fn extended(line: &str, options: &str) -> String {
-    let in_variable = || {
-        let (words, test) =
-            line.strip_prefix(TEST_ARGUMENTS)?.strip_prefix('=')?.rsplit_once(" cargo test")?;
-        let words = shlex::split(words)?.concat() + options;
-        Some(format!("{TEST_ARGUMENTS}={} cargo test{test}", quoted(&words)))
-    };
-    in_variable().unwrap_or_else(|| format!("{line}{options}"))
+    command_line::quoted(word)
 }
 
 /// The package whose binary or test cargo runs in this process.

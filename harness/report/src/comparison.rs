@@ -20,6 +20,7 @@ use stormglass_core::figure::Unit;
 use stormglass_explore::Report;
 use stormglass_plan::scenario::Scenario;
 
+use crate::command_line::extended;
 use crate::figures::{Figures, Statistics, nines, with_unit};
 use crate::result::{Outcome, Tally};
 use crate::{distributions, table};
@@ -161,6 +162,6 @@ impl Variant {
         let first = violations
             .chain(&self.tally.first_unknown)
             .filter(|report| checks.insert(report.verdict.check()));
-        first.map(|report| (report, format!("{} --seed {}", self.replay, report.seed))).collect()
+        first.map(|report| (report, extended(&self.replay, &format!(" --seed {}", report.seed)))).collect()
     }
 }

@@ -5,6 +5,8 @@
 
 pub mod availability;
 pub mod blame;
+#[doc(hidden)]
+pub mod command_line;
 pub mod comparison;
 pub mod failure;
 pub mod coverage;

@@ -51,6 +51,10 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     assert_contains(&replayed, &[" digest "]);
     let minimize = replayed.lines().find_map(|line| line.strip_prefix(" minimize ")).expect(&replayed);
     assert_contains(&run(minimize).1, &[" shrunk ", "--seed 0 --shrink' cargo test"]);
+    let compare = "compare sim/debugging/tickets_grow --vary phases.idle=1s,2s --seeds 3";
+    let compared = run(&format!("STORMGLASS_ARGS='{compare}' {plain}")).1;
+    let replay = compared.lines().find_map(|line| line.strip_prefix(" replay ")).expect(&compared);
+    assert_contains(&run(replay).1, &["VIOLATED", " digest "]);
     assert!(run(line("keep")).0);
     assert_contains(&run(&plain).1, &["snapshots/tests/sim.debugging.tickets_grow/", "It must pass now"]);
     assert!(follow(&plain, folder.path()).0);
