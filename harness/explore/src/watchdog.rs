@@ -63,8 +63,8 @@ impl fmt::Display for LateRun {
         }
         write!(
             f,
-            "unless the run is only slow, a loop in a node or client waits for the clock and never ends, because virtual time stops while code runs: \
-             `replay {scenario} --seed {seed}`"
+            "unless the run is only slow, its messages multiply, or a loop in a node or client waits for the clock and never ends, because \
+             virtual time stops while code runs: `replay {scenario} --seed {seed}`"
         )
     }
 }

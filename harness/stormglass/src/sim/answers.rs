@@ -48,13 +48,14 @@ pub(super) struct Listener {
 }
 
 impl Listener {
-    pub(super) const fn new(within: Duration) -> Listener {
-        Listener { within, last_heard: None, requests: None, has_given_up: false, has_reported: false }
+    /// Without `last_heard`, a silence counts only after the first message.
+    pub(super) const fn new(within: Duration, last_heard: Option<Time>) -> Listener {
+        Listener { within, last_heard, requests: None, has_given_up: false, has_reported: false }
     }
 
     pub(super) fn hears(&mut self, now: Time) -> Option<Silence> {
         let report = self.has_reported.then_some(Silence::Ended);
-        *self = Listener { last_heard: Some(now), ..Listener::new(self.within) };
+        *self = Listener::new(self.within, Some(now));
         report
     }
 
@@ -62,7 +63,7 @@ impl Listener {
         self.has_given_up = true;
     }
 
-    /// A client that waits without giving up is left to `recovers`. One that was never answered may expect that.
+    /// A client that waits without giving up is left to `recovers`.
     pub(super) fn sends_request(&mut self, now: Time) {
         if self.has_given_up && self.last_heard.is_some_and(|heard| now.since(heard) > self.within) {
             self.requests.get_or_insert((now, 0)).1 += 1;
@@ -125,7 +126,7 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
     }
 
     fn about(&self) -> &'static str {
-        "a client that was answered once is answered again after the faults"
+        "a client that keeps asking is answered after the faults"
     }
 
     fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn View<S>) -> Verdict {
@@ -157,7 +158,7 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
         }
         let Some(client) = silent.next() else { return Verdict::Ok };
         let summary = format!(
-            "{client} gives up its calls, and gets no more answers, although no fault was active for more than {}",
+            "{client} gives up its calls, and gets no answers, although no fault was active for more than {}",
             self.within
         );
         let evidence = vec!["if answers are only slow, raise `sim.recovers_within`".to_owned()];

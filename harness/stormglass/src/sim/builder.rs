@@ -55,13 +55,14 @@ impl<M: Message> Sim<M> {
     pub fn client(&mut self, mut function: impl AsyncFnMut(Context<M>, u64) + Clone + Send + Sync + 'static) {
         let mut rounds = 0;
         self.workload_clients(1, async move |cx, Round {}| {
+            cx.begin_round(rounds);
             function(cx, rounds).await;
             rounds += 1;
             Outcome::Ok(rounds - 1)
         });
     }
 
-    /// Fails a run in which a client that was answered before gives up its calls, and receives nothing more after the faults. Without
+    /// Fails a run in which a client keeps asking, with calls or plain messages, and receives nothing after the faults. Without
     /// this, the test only warns, because some clients expect silence.
     pub const fn require_answers(&mut self) {
         self.system.answers.are_required = true;

@@ -12,10 +12,10 @@ use std::task::Poll;
 use stormglass_async::{AsyncContext, race};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Draws;
-use stormglass_core::time::Duration;
+use stormglass_core::time::{Duration, Time};
 
 use super::answers::Listener;
-use super::conditions::Conditions;
+use super::conditions::{AWAITS_ANSWER, Conditions, LATER_ROUNDS};
 use super::envelope::{Envelope, Message, Purpose, Sender};
 use super::events::Event;
 use super::{Round, SimSystem, Value};
@@ -30,6 +30,8 @@ pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
     me: Address,
     nodes: Rc<[NodeId]>,
     conditions: Arc<Conditions>,
+    /// Whether this is a client whose test requires answers. Its plain messages then count as requests too.
+    requires_answers: bool,
     inbox: Rc<RefCell<Inbox<M>>>,
 }
 
@@ -39,6 +41,7 @@ struct Inbox<M> {
     calls: BTreeMap<u64, Option<M>>,
     /// Only clients with rounds have one.
     listener: Option<Listener>,
+    round: Option<u64>,
 }
 
 impl<M: Message, O: Value, R: Value> Context<M, O, R> {
@@ -49,13 +52,16 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         system: &SimSystem<M, O, R>,
     ) -> Self {
         let is_listening = system.has_rounds() && matches!(me, Address::Client(_));
-        let listener = is_listening.then(|| Listener::new(system.recovers_within));
-        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new(), listener };
+        let requires_answers = is_listening && system.answers.are_required;
+        let listener = is_listening
+            .then(|| Listener::new(system.recovers_within, requires_answers.then_some(Time::ZERO)));
+        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new(), listener, round: None };
         Context {
             inner,
             me,
             nodes: nodes.into(),
             conditions: system.conditions.clone(),
+            requires_answers,
             inbox: Rc::new(RefCell::new(inbox)),
         }
     }
@@ -79,6 +85,12 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
 
     /// Sends a message. It can be lost, duplicated, delayed or reordered.
     pub fn send(&self, to: impl Into<Address>, message: M) {
+        let to = to.into();
+        self.sometimes(self.conditions.receives(to), false);
+        self.note_round();
+        if self.requires_answers {
+            self.note_request();
+        }
         self.inner.send(to, Envelope { purpose: Purpose::Plain, message });
     }
 
@@ -93,11 +105,12 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     pub async fn call(&self, to: impl Into<Address>, request: M) -> M {
         let (to, id) = (to.into(), self.rng(Draws::next));
         self.inbox.borrow_mut().calls.insert(id, None);
-        let answers = self.conditions.of(to).answers;
+        let answers = self.conditions.answers(to, self.me);
+        self.note_waiting();
         self.sometimes(answers, false);
         let mut open = OpenCall { inbox: &self.inbox, id, is_answered: false };
         loop {
-            self.take(|inbox| inbox.listener.as_mut().map(|listener| listener.sends_request(self.elapsed())));
+            self.note_request();
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
             let reply = poll_fn(|_| {
                 self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
@@ -119,7 +132,11 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     #[must_use]
     pub fn try_recv(&self) -> Option<(Sender, M)> {
         let message = self.take(|inbox| inbox.messages.pop_front());
-        self.sometimes(self.conditions.of(self.me).receives, message.is_some());
+        self.sometimes(self.conditions.receives(self.me), message.is_some());
+        self.note_waiting();
+        if self.requires_answers && message.is_none() {
+            self.take(|inbox| inbox.listener.as_mut().map(Listener::gives_up));
+        }
         message
     }
 
@@ -142,6 +159,27 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
                 self.emit(silence);
             }
         }
+    }
+
+    pub(super) fn begin_round(&self, round: u64) {
+        self.inbox.borrow_mut().round = Some(round);
+    }
+
+    fn note_round(&self) {
+        if let Some(round) = self.inbox.borrow().round {
+            self.sometimes(LATER_ROUNDS, round > 0);
+        }
+    }
+
+    fn note_waiting(&self) {
+        self.note_round();
+        if self.requires_answers {
+            self.sometimes(AWAITS_ANSWER, true);
+        }
+    }
+
+    fn note_request(&self) {
+        self.take(|inbox| inbox.listener.as_mut().map(|listener| listener.sends_request(self.elapsed())));
     }
 
     /// Sorts what has arrived, and then takes something from the inbox.

@@ -13,7 +13,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 
 use super::answers::{Answers, KeepsAnswering};
-use super::conditions::Conditions;
+use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
 use super::{Context, Message, Round};
@@ -102,6 +102,10 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
             monitors.push(Box::new(KeepsAnswering::new(self.recovers_within, self.answers.clone())));
         }
         monitors
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        Vec::from_iter(self.answers.are_required.then_some(AWAITS_ANSWER))
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {

@@ -45,6 +45,34 @@ fn a_server_that_dies_fails_with_a_story() {
     assert_contains(&failure(sim), &parts);
 }
 
+#[test]
+fn a_client_that_is_never_answered_fails() {
+    let mut sim = Sim::new();
+    let server = sim.node(async |_| std::future::pending().await);
+    add_impatient_client(&mut sim, server, 100);
+    sim.require_answers();
+    assert_contains(&failure(sim), &["keeps-answering"]);
+}
+
+#[test]
+fn plain_messages_need_answers_only_if_their_client_waits_for_one() {
+    let test = |dies: bool, waits: bool| {
+        let mut sim = Sim::new();
+        let server = if dies { sim.node(dead_after_a_restart) } else { sim.node(add_one) };
+        sim.client(async move |cx, round| {
+            cx.send(server, round);
+            if waits {
+                _ = cx.timeout(Duration::from_millis(100), cx.recv()).await;
+            }
+        });
+        sim.require_answers();
+        sim
+    };
+    test(false, true).run();
+    test(true, false).run();
+    assert_contains(&failure(test(true, true)), &["keeps-answering"]);
+}
+
 /// The test below runs this one with a bug.
 #[test]
 fn timeouts() {

@@ -51,6 +51,44 @@ fn example_with_a_request_that_is_never_sent() {
 }
 
 #[test]
+fn example_with_a_client_that_is_ignored() {
+    let mut sim = Sim::new();
+    let server = sim.node(async |cx| {
+        loop {
+            let (from, kind) = cx.recv().await;
+            if kind == 0 || is_careful() {
+                cx.reply(from, kind);
+            }
+        }
+    });
+    for kind in 0..2 {
+        sim.client(async move |cx, _| _ = cx.timeout(Duration::from_millis(50), cx.call(server, kind)).await);
+    }
+    sim.scenario(|it| it.seeds(10));
+    sim.run();
+}
+
+#[test]
+fn example_with_one_message_that_is_never_read() {
+    let mut sim = Sim::new();
+    let servers = sim.nodes(3, async |cx| {
+        if is_careful() {
+            add_one(cx).await
+        }
+    });
+    sim.client(async move |cx, round| {
+        if is_careful() {
+            cx.call(servers[round as usize % 3], round).await;
+        } else if round == 0 {
+            cx.send(servers[2], round);
+        }
+    });
+    sim.require_answers();
+    sim.scenario(|it| it.seeds(10));
+    sim.run();
+}
+
+#[test]
 fn example_with_a_workload() {
     let mut sim = stormglass::Sim::<u64, KvOp, KvRet>::with_workload(Kv::default());
     sim.node(async |_| std::future::pending().await);
@@ -71,7 +109,11 @@ fn only_careless_tests_warn() {
         String::from_utf8(output.stderr).unwrap()
     };
     let warnings = [
-        "n1 answers a call",
+        "n1 answers a call of c0",
+        "n1 answers a call of c1",
+        "n3 receives a message",
+        "after its first round",
+        "a client waits for an answer",
         "n2 receives a message",
         "never reaches its assertions",
         "the workload are NOT CHECKED",
