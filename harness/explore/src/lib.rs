@@ -10,6 +10,7 @@ pub mod registry;
 pub mod subject;
 pub mod case;
 mod prepared;
+mod probing;
 mod single_check;
 pub mod sweep;
 pub mod report;

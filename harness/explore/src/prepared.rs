@@ -15,6 +15,7 @@ use stormglass_logging::{Directives, Listener};
 use stormglass_plan::engine::{Effect, Engine, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::trigger::{Trigger, without_reserved};
@@ -177,11 +178,16 @@ impl PreparedCase {
 
     /// Runs a plan and judges it.
     pub(crate) fn run_and_judge(&self, plan: &Arc<Plan>, tracing: Tracing) -> JudgedRun {
+        self.run_probed(plan, tracing, Probe::default())
+    }
+
+    /// The same with a probe, which is only for other engines than the kernel.
+    pub(crate) fn run_probed(&self, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> JudgedRun {
         let watch = || watchdog::watch(&self.system, plan, self.engine_name());
         let run = match &self.engine {
             Some(engine) => {
                 let _watched = watch();
-                self.system.run_on(engine.name, plan, tracing)
+                self.system.run_probed_on(engine.name, plan, tracing, probe)
             }
             None => self.with_logs(tracing, |logs| {
                 fresh_thread::finish(&*self.system, || {
@@ -362,7 +368,9 @@ impl Case for PreparedCase {
     }
 
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
-        self.needs_kernel("analyzed for blame")?;
+        if !self.system.can_probe(self.engine_name()) {
+            self.needs_kernel("analyzed for blame")?;
+        }
         let (case, plan) = self.with_drawn_settings(seed)?;
         self.reject_unsupported(&plan)?;
         Ok(fresh_thread::run(&*case.system, || case.blamed(&plan, check, forks)))

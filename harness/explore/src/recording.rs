@@ -7,7 +7,9 @@
 //! A long run has no trace in this second pass, which finds its milestones. A third pass records excerpts around them.
 
 mod excerpts;
+mod observers;
 mod other_engines;
+mod readings;
 mod recorder;
 mod snapshots;
 mod survey;

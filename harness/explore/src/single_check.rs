@@ -8,6 +8,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_kernel::{Answer, Kernel};
 use stormglass_plan::engine::{Engine as _, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 use stormglass_subject::Simulation;
 
 use crate::judging::JudgedRun;
@@ -57,7 +58,12 @@ impl PreparedCase {
         if self.engine.is_none() {
             return self.continue_single_check(plan, check, || self.system.start(plan, Tracing::Off));
         }
-        let judged = catch_panic(|| self.run_and_judge(plan, Tracing::Off));
+        self.run_on_other_engine(plan, Probe::default())
+    }
+
+    /// Runs a plan to its end, because only the kernel can stop at a violation.
+    pub(crate) fn run_on_other_engine(&self, plan: &Arc<Plan>, probe: Probe) -> SingleCheckRun {
+        let judged = catch_panic(|| self.run_probed(plan, Tracing::Off, probe));
         // A run that panicked has no statistics.
         let (events, end) = judged
             .as_ref()

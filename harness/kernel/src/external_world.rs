@@ -21,6 +21,7 @@ use stormglass_core::time::Time;
 use stormglass_plan::engine::{Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::{Observed, Probe};
 
 use crate::encoding::{decode, encode};
 use crate::monitored_run::MonitoredRun;
@@ -34,6 +35,7 @@ use in_flight::{InFlight, MessageId};
 
 mod applications;
 mod in_flight;
+mod probing;
 
 /// A message for the engine to transmit.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,6 +69,9 @@ pub struct ExternalWorld<S: System> {
     is_restarting: Vec<bool>,
     /// For each host: the number of steps and messages of its application.
     application_steps: Vec<u64>,
+    probe: Probe,
+    /// What the observer of the probe has not seen yet.
+    observed: Observed,
 }
 
 struct Entry<S: System> {
@@ -91,6 +96,8 @@ impl<S: System> ExternalWorld<S> {
             restarting: Vec::new(),
             is_restarting: vec![false; hosts],
             application_steps: vec![0; hosts],
+            probe: Probe::default(),
+            observed: Observed::default(),
         };
         world.distribute_events(hosts);
         world
@@ -251,11 +258,15 @@ impl<S: System> ExternalWorld<S> {
                 return;
             }
         }
+        self.fork_if_due(now);
         let mut event = Some(event);
         self.run.world().hosts().confinement().shared().run(&mut || {
             self.run.world_mut().process_event(now, key, event.take().expect("this is called once"));
             self.end_step(lane);
         });
+        if !self.run.world().hosts().are_applications() {
+            self.observe();
+        }
     }
 
     /// A step has ended: monitors check it, and its consequences are distributed.
@@ -279,6 +290,7 @@ impl<S: System> ExternalWorld<S> {
             }
             self.resets.push(reset);
         }
+        self.note_milestones();
         self.run.check_step();
         self.distribute_events(lane);
     }

@@ -152,6 +152,10 @@ impl<S: System> Hosts<S> {
         self.applications = true;
     }
 
+    pub(crate) const fn are_applications(&self) -> bool {
+        self.applications
+    }
+
     /// All nodes; `None` for those that are down.
     #[inline(always)]
     pub(crate) fn nodes(&self) -> &[Option<S::Node>] {

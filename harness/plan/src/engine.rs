@@ -14,6 +14,7 @@ use stormglass_core::verdict::Verdict;
 
 use crate::kind::Kind;
 use crate::plan::Plan;
+use crate::probe::Probe;
 
 pub use crate::compat::engine::*;
 pub use crate::effect::Effect;
@@ -44,6 +45,9 @@ pub trait Engine {
     /// Whether the engine is deterministic: the same plan gives the same run.
     const REPEATS: bool = true;
 
+    /// Whether the engine implements [`Engine::run_probed`]. Otherwise its pages have no states, and its failures cannot be blamed.
+    const PROBES: bool = false;
+
     /// Why this engine cannot inject faults of this kind; `None` if it can. Plans with unsupported faults are rejected with an error that names
     /// them.
     fn lacks(&self, kind: Kind) -> Option<&'static str>;
@@ -55,6 +59,17 @@ pub trait Engine {
 
     /// Runs `plan` with the monitors of the system.
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret>;
+
+    /// As [`Engine::run`], with a probe. The probe is empty unless the engine sets [`Engine::PROBES`].
+    fn run_probed<S: System>(
+        &self,
+        system: &S,
+        plan: &Arc<Plan>,
+        tracing: Tracing,
+        _probe: Probe,
+    ) -> Run<S::Op, S::Ret> {
+        self.run(system, plan, tracing)
+    }
 }
 
 /// Runs plans of one system. Every [`Engine`] implements this for all systems. A system whose nodes are not state machines has its own engine.
@@ -64,6 +79,9 @@ pub trait EngineFor<S: System> {
 
     /// As [`Engine::REPEATS`].
     const REPEATS: bool = true;
+
+    /// As [`Engine::PROBES`].
+    const PROBES: bool = false;
 
     /// As [`Engine::lacks`].
     fn lacks(&self, kind: Kind) -> Option<&'static str>;
@@ -75,11 +93,23 @@ pub trait EngineFor<S: System> {
 
     /// As [`Engine::run`].
     fn run(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret>;
+
+    /// As [`Engine::run_probed`].
+    fn run_probed(
+        &self,
+        system: &S,
+        plan: &Arc<Plan>,
+        tracing: Tracing,
+        _probe: Probe,
+    ) -> Run<S::Op, S::Ret> {
+        self.run(system, plan, tracing)
+    }
 }
 
 impl<S: System, E: Engine> EngineFor<S> for E {
     const NAME: &'static str = E::NAME;
     const REPEATS: bool = E::REPEATS;
+    const PROBES: bool = E::PROBES;
 
     fn lacks(&self, kind: Kind) -> Option<&'static str> {
         Engine::lacks(self, kind)
@@ -91,6 +121,10 @@ impl<S: System, E: Engine> EngineFor<S> for E {
 
     fn run(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         Engine::run(self, system, plan, tracing)
+    }
+
+    fn run_probed(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> Run<S::Op, S::Ret> {
+        Engine::run_probed(self, system, plan, tracing, probe)
     }
 }
 

@@ -41,6 +41,7 @@ pub mod problem;
 pub mod parser_messages;
 pub mod validate;
 pub mod engine;
+pub mod probe;
 pub mod effect;
 
 mod environment;

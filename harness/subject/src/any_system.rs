@@ -15,6 +15,7 @@ use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 
@@ -195,4 +196,17 @@ pub trait ConfiguredSystem: Send + Sync {
     /// # Panics
     /// If the system has no engine of this name.
     fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun;
+
+    /// Whether runs on this engine can be observed and forked.
+    fn can_probe(&self, _engine: &str) -> bool {
+        false
+    }
+
+    /// As [`ConfiguredSystem::run_on`], with a probe, which has no effect without [`ConfiguredSystem::can_probe`].
+    ///
+    /// # Panics
+    /// If the system has no engine of this name.
+    fn run_probed_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, _probe: Probe) -> FinishedRun {
+        self.run_on(engine, plan, tracing)
+    }
 }

@@ -11,6 +11,7 @@ use stormglass_kernel::MonitoredRun;
 use stormglass_plan::change::Changes;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Operations;
@@ -112,6 +113,14 @@ where
     }
 
     fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun {
-        self.runners.run(engine, &self.system, &self.monitored(plan), tracing).into()
+        self.run_probed_on(engine, plan, tracing, Probe::default())
+    }
+
+    fn can_probe(&self, engine: &str) -> bool {
+        self.runners.can_probe(engine)
+    }
+
+    fn run_probed_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> FinishedRun {
+        self.runners.run(engine, &self.system, &self.monitored(plan), tracing, probe).into()
     }
 }

@@ -10,6 +10,7 @@ use stormglass_kernel::Kernel;
 use stormglass_plan::engine::{Engine, EngineFor, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 
 use crate::system_under_test::SystemUnderTest;
@@ -91,10 +92,17 @@ impl EngineSet {
     }
 }
 
-type RunPlan<S> = dyn Fn(&S, &Arc<Plan>, Tracing) -> Run<<S as System>::Op, <S as System>::Ret> + Send + Sync;
+type RunPlan<S> =
+    dyn Fn(&S, &Arc<Plan>, Tracing, Probe) -> Run<<S as System>::Op, <S as System>::Ret> + Send + Sync;
 
 /// Runs plans of one system on its engines other than the kernel, by name.
-pub(crate) struct Runners<S: System>(Vec<(&'static str, Box<RunPlan<S>>)>);
+pub(crate) struct Runners<S: System>(Vec<Runner<S>>);
+
+struct Runner<S: System> {
+    name: &'static str,
+    probes: bool,
+    run: Box<RunPlan<S>>,
+}
 
 impl<S: System> Default for Runners<S> {
     fn default() -> Self {
@@ -115,7 +123,17 @@ impl<S: System> Runners<S> {
             unavailable: engine.unavailable(),
             lacks: Arc::new(move |kind| lacking.lacks(kind)),
         });
-        self.0.push((E::NAME, Box::new(move |system, plan, tracing| engine.run(system, plan, tracing))));
+        self.0.push(Runner {
+            name: E::NAME,
+            probes: E::PROBES,
+            run: Box::new(move |system, plan, tracing, probe| {
+                engine.run_probed(system, plan, tracing, probe)
+            }),
+        });
+    }
+
+    pub(crate) fn can_probe(&self, engine: &str) -> bool {
+        self.0.iter().any(|runner| runner.name == engine && runner.probes)
     }
 
     pub(crate) fn run(
@@ -124,10 +142,11 @@ impl<S: System> Runners<S> {
         system: &S,
         plan: &Arc<Plan>,
         tracing: Tracing,
+        probe: Probe,
     ) -> Run<S::Op, S::Ret> {
-        let runner = self.0.iter().find(|(name, _)| *name == engine);
-        let (_, run) = runner.unwrap_or_else(|| panic!("{} has no engine {engine}", S::NAME));
-        run(system, plan, tracing)
+        let runner = self.0.iter().find(|runner| runner.name == engine);
+        let Runner { run, .. } = runner.unwrap_or_else(|| panic!("{} has no engine {engine}", S::NAME));
+        run(system, plan, tracing, probe)
     }
 }
 

@@ -19,6 +19,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::real::Real;
 use stormglass_core::settings::DrawnSetting;
@@ -86,6 +87,11 @@ pub trait Application: Clone + Send + Sync + 'static {
     /// All roles that servers [set](ServerHost::set_role). If this list is not empty, scenarios that target another role are rejected.
     fn roles() -> &'static [Role] {
         &[]
+    }
+
+    /// The mark of an event on the page of a run; see [`System::milestone`](stormglass_core::system::System::milestone).
+    fn milestone(_event: &Self::Event, _cluster: &Cluster) -> Option<Milestone> {
+        None
     }
 
     /// The settings that a storm draws at random for each seed, unless the scenario sets them.

@@ -2,9 +2,11 @@
 //!
 //! Servers and clients share most of this API; each has a few methods of its own. Scheduling and networking are up to the engine.
 
+use std::fmt::Debug;
 use std::future::poll_fn;
 use std::net::IpAddr;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::Poll;
 
 use send_wrapper::SendWrapper;
@@ -78,6 +80,16 @@ impl<A: Application, Id: Copy> Host<A, Id> {
         // The host has crashed, so its draws have no effect.
         let unused = || Draws::new(CausalId::root(Seed(0), Purpose::Node), Purpose::Node);
         self.handle.step(|cx| cx.rng().clone()).unwrap_or_else(unused)
+    }
+
+    /// Makes a value part of the state that pages on turmoil show, until it is dropped. It is formatted only for a page. Its `Debug`
+    /// must neither use this host nor change anything.
+    pub fn show<T: Debug + Send + Sync + 'static>(&self, name: &'static str, value: &Arc<T>) {
+        let (run, host, value) = (self.handle.shared_run(), self.handle.index(), Arc::downgrade(value));
+        match run.name(host) {
+            Address::Node(_) => run.driver.with_node(host, |inbox| inbox.shown.add(name, value)),
+            Address::Client(_) => run.driver.with_client(host, |inbox| inbox.shown.add(name, value)),
+        };
     }
 
     /// Names a condition that some runs should reach: see [`Context::sometimes`].

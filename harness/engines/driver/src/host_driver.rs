@@ -18,6 +18,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{ByteFate, ExternalWorld, OutgoingMessage, Reset};
 use stormglass_plan::engine::{Run, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 
 use crate::clock::Clock;
 use crate::encoding;
@@ -60,6 +61,18 @@ impl<S: System> HostDriver<S> {
             ExternalWorld::new(system, plan, tracing).for_applications(),
             plan.timeline.end,
         )
+    }
+
+    /// Adds a probe, before the first event.
+    #[must_use]
+    pub fn with_probe(self, probe: Probe) -> HostDriver<S> {
+        self.with(|world| world.set_probe(probe));
+        self
+    }
+
+    /// Shows the run to the observer of the probe: see [`ExternalWorld::observe`].
+    pub fn observe(&self) {
+        self.with(ExternalWorld::observe);
     }
 
     fn with_world(world: ExternalWorld<S>, end: Time) -> HostDriver<S> {

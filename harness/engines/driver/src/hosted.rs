@@ -9,6 +9,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::real::Real;
 use stormglass_core::settings::DrawnSetting;
@@ -16,6 +17,7 @@ use stormglass_core::system::{Awaited, Client, Node, Role, System};
 use stormglass_core::time::Duration;
 
 use crate::application::Application;
+use crate::shown::Shown;
 
 /// An [`Application`] as a [`System`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -44,12 +46,25 @@ impl<E: fmt::Debug> fmt::Debug for HostEvent<E> {
 }
 
 /// Events for a server program, and its reported status.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct ServerInbox {
     pub(crate) role: Role,
     pub(crate) awaits: Option<Awaited>,
     /// Results of completed syncs that the program has not read yet.
     pub(crate) synced: VecDeque<(SyncId, Result<(), DiskError>)>,
+    pub(crate) shown: Shown,
+}
+
+impl fmt::Debug for ServerInbox {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut state = f.debug_struct("Server");
+        state.field("role", &self.role.0);
+        if let Some(awaited) = &self.awaits {
+            state.field("awaits", &awaited.what);
+        }
+        self.shown.add_to(&mut state);
+        state.finish()
+    }
 }
 
 impl ServerInbox {
@@ -61,11 +76,21 @@ impl ServerInbox {
 }
 
 /// The current operation of a client program.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct ClientInbox<O> {
     pub(crate) pending: Option<O>,
     /// Whether the program has taken an operation and not completed it.
     pub(crate) taken: bool,
+    pub(crate) shown: Shown,
+}
+
+impl<O: fmt::Debug> fmt::Debug for ClientInbox<O> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut state = f.debug_struct("Client");
+        state.field("pending", &self.pending).field("busy", &self.taken);
+        self.shown.add_to(&mut state);
+        state.finish()
+    }
 }
 
 /// An empty type: applications send bytes and have their own timers.
@@ -85,11 +110,11 @@ impl<A: Application> System for Hosted<A> {
     type Ret = A::Ret;
 
     fn node(&self, _id: NodeId, _cluster: &Cluster) -> ServerInbox {
-        ServerInbox { role: Role::MEMBER, awaits: None, synced: VecDeque::new() }
+        ServerInbox { role: Role::MEMBER, awaits: None, synced: VecDeque::new(), shown: Shown::default() }
     }
 
     fn client(&self, _id: ClientId, _cluster: &Cluster) -> ClientInbox<A::Op> {
-        ClientInbox { pending: None, taken: false }
+        ClientInbox { pending: None, taken: false, shown: Shown::default() }
     }
 
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
@@ -118,6 +143,11 @@ impl<A: Application> System for Hosted<A> {
 
     fn roles() -> &'static [Role] {
         A::roles()
+    }
+
+    fn milestone(event: &Self::Event, cluster: &Cluster) -> Option<Milestone> {
+        let HostEvent::Emitted(event) = event else { return None };
+        A::milestone(event, cluster)
     }
 
     fn survives(&self, nodes: usize) -> usize {

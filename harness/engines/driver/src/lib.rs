@@ -14,6 +14,7 @@ mod background;
 mod application;
 mod hosted;
 mod host;
+mod shown;
 mod disk;
 mod shared_run;
 mod encoding;

@@ -1,6 +1,7 @@
 //! A key-value service on axum, with a planted bug. Replace the routes with those of your service.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,7 +68,9 @@ async fn serve(host: ServerHost<Shop>, bug: Option<ShopBug>) -> Result<(), BoxEr
     host.set_role(Role::LEADER);
     let (journal, writes) = Journal::open(host.clone(), "journal").await;
     host.emit(Revision(writes.len()));
-    let store = Arc::new(Mutex::new(Store { host, journal, writes, bug }));
+    let store = Arc::new(Mutex::new(Store { host: host.clone(), journal, writes, bug }));
+    // The page of a run shows this as the state of the server.
+    host.show("store", &store);
     http::serve(80, Router::new().route("/", post(handle)).with_state(store)).await
 }
 
@@ -83,6 +86,12 @@ struct Store {
     /// Keys and values, the oldest first.
     writes: Vec<(u64, u64)>,
     bug: Option<ShopBug>,
+}
+
+impl fmt::Debug for Store {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        BTreeMap::from_iter(self.writes.iter().copied()).fmt(f)
+    }
 }
 
 impl Store {

@@ -19,6 +19,7 @@ use stormglass_engine_driver::{
 use stormglass_plan::engine::{EngineFor, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 
 use crate::current::CurrentHost;
 use crate::fs::Volume;
@@ -53,13 +54,26 @@ const CANNOT_CONTINUE: &str = "a task of a host that had just crashed panicked t
 
 impl<A: Application> EngineFor<Hosted<A>> for TurmoilHosts {
     const NAME: &'static str = "turmoil";
+    const PROBES: bool = true;
 
     fn lacks(&self, kind: Kind) -> Option<&'static str> {
         lacks(kind)
     }
 
     fn run(&self, system: &Hosted<A>, plan: &Arc<Plan>, tracing: Tracing) -> Run<A::Op, A::Ret> {
-        run_with_exit("turmoil", system, plan, tracing, REAL_TIME_LIMIT, run)
+        self.run_probed(system, plan, tracing, Probe::default())
+    }
+
+    fn run_probed(
+        &self,
+        system: &Hosted<A>,
+        plan: &Arc<Plan>,
+        tracing: Tracing,
+        probe: Probe,
+    ) -> Run<A::Op, A::Ret> {
+        run_with_exit("turmoil", system, plan, tracing, REAL_TIME_LIMIT, |system, plan, tracing, exit| {
+            run(system, plan, tracing, probe, exit)
+        })
     }
 }
 
@@ -99,9 +113,10 @@ fn run<A: Application>(
     system: &Hosted<A>,
     plan: &Arc<Plan>,
     tracing: Tracing,
+    probe: Probe,
     exit: ThreadExit<A::Op, A::Ret>,
 ) -> Run<A::Op, A::Ret> {
-    let driver = HostDriver::for_applications(system, plan, tracing);
+    let driver = HostDriver::for_applications(system, plan, tracing).with_probe(probe);
     let hosted_run = Rc::new(HostedRun::new(&system.0, driver.clone(), &plan.cluster));
     let (panicking, aborting) = (hosted_run.clone(), hosted_run.clone());
     let _on_abort = stormglass_threads::on_abort(move || aborting.on_abort(&exit));
@@ -155,8 +170,8 @@ impl<A: Application> HostedRun<A> {
             .tcp_capacity(CAPACITY)
             .udp_capacity(CAPACITY)
             // Only the placeholders of names get such addresses, so they differ from those of all hosts.
-.ip_version(turmoil::IpVersion::V6)
-.build();
+            .ip_version(turmoil::IpVersion::V6)
+            .build();
         let names =
             self.hosts.iter().map(|(&address, &host)| (self.shared_run.name(host).to_string(), address));
         let placeholders = Rc::new(net::register_names(&sim, names));
@@ -194,6 +209,7 @@ impl<A: Application> HostedRun<A> {
             debug_assert!(nothing.is_empty(), "applications send through their own sockets");
             self.apply_resets();
             self.crash_and_restart(sim)?;
+            driver.observe();
             if driver.is_over() {
                 return Ok(());
             }
@@ -204,6 +220,7 @@ impl<A: Application> HostedRun<A> {
                 Err(panic) if self.is_expected(&panic) => {}
                 Err(panic) => return Err(panic),
             }
+            driver.observe();
         }
     }
 

@@ -34,10 +34,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use stormglass_core::system::System;
-use stormglass_engine_driver::{REAL_TIME_LIMIT, run_on_own_thread};
+use stormglass_engine_driver::{REAL_TIME_LIMIT, run_with_exit};
 use stormglass_plan::engine::{Engine, Run, Tracing};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 
 pub use hosted::TurmoilHosts;
 pub use journal::Journal;
@@ -58,12 +59,25 @@ impl Turmoil {
         plan: &Arc<Plan>,
         tracing: Tracing,
     ) -> Run<S::Op, S::Ret> {
-        run_on_own_thread(Self::NAME, system, plan, tracing, time_limit, run::run)
+        Turmoil::run_on_own_thread(time_limit, system, plan, tracing, Probe::default())
+    }
+
+    fn run_on_own_thread<S: System>(
+        time_limit: Duration,
+        system: &S,
+        plan: &Arc<Plan>,
+        tracing: Tracing,
+        probe: Probe,
+    ) -> Run<S::Op, S::Ret> {
+        run_with_exit(Self::NAME, system, plan, tracing, time_limit, |system, plan, tracing, _| {
+            run::run(system, plan, tracing, probe)
+        })
     }
 }
 
 impl Engine for Turmoil {
     const NAME: &'static str = "turmoil";
+    const PROBES: bool = true;
 
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
         None
@@ -71,5 +85,15 @@ impl Engine for Turmoil {
 
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         self.run_within(REAL_TIME_LIMIT, system, plan, tracing)
+    }
+
+    fn run_probed<S: System>(
+        &self,
+        system: &S,
+        plan: &Arc<Plan>,
+        tracing: Tracing,
+        probe: Probe,
+    ) -> Run<S::Op, S::Ret> {
+        Turmoil::run_on_own_thread(REAL_TIME_LIMIT, system, plan, tracing, probe)
     }
 }

@@ -8,6 +8,7 @@ use stormglass_core::system::System;
 use stormglass_engine_driver::{HostDriver, ip};
 use stormglass_plan::engine::{Run, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::Probe;
 
 use crate::host::{SharedHosts, plan_time};
 use crate::seeding::seeded_builder;
@@ -17,7 +18,12 @@ const NO_LIMIT: Duration = Duration::from_secs(u32::MAX as u64);
 /// How many datagrams can wait for a host. turmoil silently drops all others.
 const UDP_CAPACITY: usize = 1 << 16;
 
-pub(crate) fn run<S: System>(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
+pub(crate) fn run<S: System>(
+    system: &S,
+    plan: &Arc<Plan>,
+    tracing: Tracing,
+    probe: Probe,
+) -> Run<S::Op, S::Ret> {
     let mut builder = seeded_builder(plan.seed.0);
     builder
         // Otherwise the result depends on the current date and on the machine.
@@ -30,7 +36,7 @@ pub(crate) fn run<S: System>(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> 
         .max_message_latency(Duration::ZERO)
         .udp_capacity(UDP_CAPACITY);
     let mut sim = builder.build();
-    let shared = Rc::new(SharedHosts::new(HostDriver::new(system, plan, tracing)));
+    let shared = Rc::new(SharedHosts::new(HostDriver::new(system, plan, tracing).with_probe(probe)));
     let driver = shared.driver.clone();
     for host in 0..driver.hosts() {
         let shared = shared.clone();

@@ -21,6 +21,8 @@ use crate::timeline;
 const DEFAULT_WORK: u64 = 16_000_000;
 /// The same for a system whose runs are costly, in forks.
 const COSTLY_WORK: u64 = 1_000;
+/// The same on other engines, where each fork repeats the run from its beginning.
+const OTHER_ENGINE_WORK: u64 = 4 * DEFAULT_WORK;
 /// The number of points of the curve.
 const POINTS: usize = 12;
 
@@ -32,6 +34,8 @@ pub(crate) struct BlameSearch<'i> {
     forks: &'i Forks<'i>,
     /// When events happened, up to the violation.
     event_times: Vec<Time>,
+    /// The trace of a run on another engine than the kernel, which cannot be paused.
+    trace: Option<Vec<Record>>,
 }
 
 /// The search with its running threads.
@@ -51,6 +55,14 @@ impl<'i> BlameSearch<'i> {
     ) -> BlameSearch<'i> {
         let mut event_times = Vec::new();
         let until = violated.unwrap_or(plan.timeline.end);
+        if let Some(engine) = &case.engine {
+            let (mut trace, run) =
+                case.observe(engine.name, plan, Vec::new(), |all, _, new| all.extend(new.records));
+            trace.extend(run.and_then(|run| run.trace).unwrap_or_default().records);
+            event_times.extend(trace.iter().map(|record| record.at).filter(|&at| at <= until));
+            event_times.dedup();
+            return BlameSearch { case, plan, check, forks, event_times, trace: Some(trace) };
+        }
         let mut walk = || {
             let mut simulation = case.system.start(plan, Tracing::Off);
             let (mut events, mut more) = (0, true);
@@ -66,7 +78,7 @@ impl<'i> BlameSearch<'i> {
         };
         // If the run panics, the times up to the panic are kept.
         drop(catch_panic(|| fresh_thread::run(&*case.system, &mut walk)));
-        BlameSearch { case, plan, check, forks, event_times }
+        BlameSearch { case, plan, check, forks, event_times, trace: None }
     }
 
     /// Finds out when the failure became inevitable.
@@ -81,8 +93,9 @@ impl<'i> BlameSearch<'i> {
     /// Finds the decisive event, tests every fault, and computes the curve.
     pub(crate) fn blame(&self) -> Blame {
         self.with_pool(|active| {
-            // The forks of a costly system often do not suffice to find the moment, so its faults come first.
-            let moment = (!self.case.system.is_costly()).then(|| active.moment());
+            // Costly forks often do not suffice to find the moment, so the faults come first then.
+            let is_cheap = self.case.engine.is_none() && !self.case.system.is_costly();
+            let moment = is_cheap.then(|| active.moment());
             let count = self.plan.faults.len();
             let faults: Vec<FaultImpact> =
                 (0..count).map_while(|index| active.without_fault(index)).collect();
@@ -102,15 +115,20 @@ impl<'i> BlameSearch<'i> {
     fn with_pool<R>(&self, main: impl FnOnce(&ActiveSearch<'_>) -> R) -> R {
         let Forks { effort, jobs, stop, .. } = *self.forks;
         let worker = || ForkWorker::new(self.case, self.plan, self.check, jobs);
-        let usual = if self.case.system.is_costly() { COSTLY_WORK } else { DEFAULT_WORK };
+        let usual = match self.case.engine {
+            Some(_) => OTHER_ENGINE_WORK,
+            None if self.case.system.is_costly() => COSTLY_WORK,
+            None => DEFAULT_WORK,
+        };
         with_fork_pool(jobs, effort.of(usual), stop, &worker, |pool| {
             main(&ActiveSearch { search: self, pool })
         })
     }
 
-    /// Describes what happened at `at`, the most important event first. Sends and drops are left out.
+    /// Describes what happened at `at`, the most important event first. Sends and drops are left out, unless nothing else happened: the
+    /// packets of an application leave after its step.
     fn events_between(&self, before: Option<Time>, at: Time) -> Vec<String> {
-        let mut records: Vec<Record> = Vec::new();
+        let mut records: Vec<Record> = self.trace.clone().unwrap_or_default();
         let traced = || {
             let mut simulation = fresh_thread::start_again(&self.case.system, self.plan, Tracing::Off);
             if let Some(before) = before {
@@ -121,12 +139,15 @@ impl<'i> BlameSearch<'i> {
             records = simulation.take_records();
         };
         // A run that panics has no complete trace.
-        if catch_panic(traced).is_err() {
+        if self.trace.is_none() && catch_panic(traced).is_err() {
             return Vec::new();
         }
         records.retain(|record| record.at == at);
         records.sort_by_key(importance);
-        records.iter().filter(|record| importance(record) < NOT_SHOWN).map(timeline::text).collect()
+        if self.trace.is_none() || records.iter().any(|record| importance(record) < NOT_SHOWN) {
+            records.retain(|record| importance(record) < NOT_SHOWN);
+        }
+        records.iter().map(timeline::text).collect()
     }
 }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::probe::{ForkPoint, Probe};
 use stormglass_subject::Simulation;
 
 use super::ForkMode;
@@ -71,7 +72,7 @@ impl<'f> ForkWorker<'f> {
             check,
             plan,
             copies: Vec::new(),
-            can_copy: fresh_thread::can_copy(&*case.system),
+            can_copy: case.engine.is_none() && fresh_thread::can_copy(&*case.system),
             capacity,
             stride: STRIDE,
             nearby: None,
@@ -141,6 +142,13 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
     fn run(&mut self, request: &ForkRequest, salt: u64) -> Fork {
         let ForkRequest { plan, after, mode, .. } = request;
         let (case, check) = (self.case, self.check);
+        if case.engine.is_some() {
+            let mut probe = Probe::default();
+            probe.fork.insert(ForkPoint::new(*after, salt)).cancels_faults =
+                *mode == ForkMode::ReseededWithoutFaults;
+            let attempted = case.run_on_other_engine(plan, probe);
+            return Fork { passes: !attempted.violates(check), work: attempted.work };
+        }
         let run = |begin: &dyn Fn() -> Box<dyn Simulation>| {
             let fork = || {
                 let mut simulation = begin();

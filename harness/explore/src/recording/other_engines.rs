@@ -1,4 +1,5 @@
-//! Records a run on another engine than the kernel. Such a run cannot be paused, so everything is read from its trace.
+//! Records a run on another engine than the kernel. Such a run cannot be paused, so it runs once for its trace, and again for its states.
+//! Without probes, an engine has only the trace.
 
 use std::sync::Arc;
 
@@ -10,11 +11,13 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
 use super::excerpts::Moments;
+use super::observers::{Overview, States};
+use super::snapshots::Snapshots;
 use super::survey::Survey;
 use super::{Recording, RoleChange, SHORT, Span, members, recorded_faults, recorded_operations};
 use crate::incident::{Incident, Messages, Traffic};
-use crate::panics::catch_panic;
 use crate::prepared::PreparedCase;
+use crate::report::Report;
 use crate::sweep::run_catching_panics;
 use crate::timeline::Tidier;
 
@@ -25,30 +28,44 @@ impl PreparedCase {
         plan: &Arc<Plan>,
         messages: Messages,
     ) -> Result<(Recording, Incident), Problem> {
-        let mut report = run_catching_panics(self, plan.seed, Tracing::On)?;
-        let mut tidier = Tidier::new(&*self.subject);
-        let records = report.trace.take().unwrap_or_default().records;
-        let records: Vec<Record> = records.into_iter().filter_map(|record| tidier.shown(record)).collect();
+        let report = Report { trace: None, ..run_catching_panics(self, plan.seed, Tracing::On)? };
         // A report has no history. It already contains the panic, if there is one.
-        let run = catch_panic(|| self.system.run_on(engine, plan, Tracing::Off)).ok();
+        let (overview, mut run) = self.observe(engine, plan, Overview::new(plan), Overview::note);
+        let Overview { records, mut readings, marks, milestone_panic } = overview;
+        let rest = run.as_mut().and_then(|run| run.trace.take()).unwrap_or_default().records;
+        let mut tidier = Tidier::new(&*self.subject);
+        let all = records.into_iter().chain(rest).enumerate();
+        let (places, records): (Vec<usize>, Vec<Record>) =
+            all.filter_map(|(place, record)| Some((place, tidier.shown(record)?))).unzip();
+        let can_probe = self.system.can_probe(engine);
+        if !can_probe {
+            readings.role_changes = self.role_changes(&records);
+        }
+        let mut survey = Survey::of_records(&records);
+        survey.marks = marks;
         let record = |spans: &[Span]| {
-            let shown = records.iter().filter(|record| spans.iter().any(|span| span.contains(&record.at)));
+            let shown = places
+                .iter()
+                .zip(&records)
+                .filter(|(_, record)| spans.iter().any(|span| span.contains(&record.at)));
+            let (places, shown): (Vec<usize>, Vec<Record>) =
+                shown.map(|(&place, record)| (place, record.clone())).unzip();
+            let snapshots = can_probe.then(|| self.states_on(engine, plan, &report, spans, &places));
             let operations = run.iter().flat_map(|run| recorded_operations(&*run.history, &report, spans));
             let recording = Recording {
                 report: report.clone(),
-                trace: Trace { records: shown.cloned().collect() },
+                trace: Trace { records: shown },
                 members: members(plan),
                 phases: plan.timeline,
                 faults: run.iter().flat_map(|run| recorded_faults(plan, &run.injected_faults)).collect(),
                 operations: operations.collect(),
-                role_changes: self.role_changes(&records),
-                clocks: Vec::new(),
-                states: Vec::new(),
-                every: 1,
+                role_changes: readings.role_changes.clone(),
+                clocks: readings.clocks.clone(),
+                every: snapshots.as_ref().map_or(1, |snapshots| snapshots.every),
+                states: snapshots.map(|snapshots| snapshots.states).unwrap_or_default(),
             };
             (recording, spans.iter().map(|span| *span.start()..=plan.timeline.end.min(*span.end())).collect())
         };
-        let survey = Survey::of_records(&records);
         let (recording, excerpts) = match (messages, &run) {
             (Messages::Between(from, until), _) => Some(record(&[from..=until])),
             (Messages::Selected, Some(run)) if records.len() as u64 > SHORT => {
@@ -61,8 +78,34 @@ impl PreparedCase {
         let recording = recording.unwrap_or_else(|| record(&[Time::ZERO..=Time::MAX]).0);
         let traffic = run.map(|run| Traffic::of(plan, &run.request_results(plan))).unwrap_or_default();
         let mut incident = survey.into_incident(traffic, messages, excerpts);
-        incident.remarks.push(format!("A run on {engine} shows no states, clocks or milestones."));
+        if !can_probe {
+            incident.remarks.push(format!("A run on {engine} shows no states, clocks or milestones."));
+        }
+        incident.remarks.extend(
+            milestone_panic.map(|text| format!("Milestones are missing, because the code panicked: {text}.")),
+        );
         Ok((recording, incident))
+    }
+
+    /// The states in these times. `places` has the index in the whole trace of each record that the page shows.
+    fn states_on(
+        &self,
+        engine: &str,
+        plan: &Arc<Plan>,
+        report: &Report,
+        spans: &[Span],
+        places: &[usize],
+    ) -> Snapshots {
+        let snapshots = match spans == [Time::ZERO..=Time::MAX] {
+            true => Snapshots::of_run(report),
+            false => Snapshots::of_excerpts(report, plan.cluster.len(), places.len() as u64),
+        };
+        let mut snapshots =
+            self.observe(engine, plan, States::new(snapshots, spans), States::note).0.snapshots;
+        for state in &mut snapshots.states {
+            state.after = places.partition_point(|&place| place < state.after);
+        }
+        snapshots
     }
 
     /// When nodes were up and down. Applications also report each new role as an event: `is leader`.

@@ -1,9 +1,8 @@
 //! Saves events, roles, clocks and states while a run happens.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use stormglass_core::clock::EPOCH;
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
@@ -11,15 +10,15 @@ use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
 use super::excerpts::abridge;
+use super::readings::Readings;
 use super::snapshots::Snapshots;
-use super::{ClockReading, Recording, RoleChange, Span, members, recorded_faults, recorded_operations};
+use super::{Recording, Span, members, recorded_faults, recorded_operations};
 use crate::incident::Messages;
 use crate::panics::catch_panic;
+use crate::probing::Paused;
 use crate::report::Report;
 use crate::timeline::Tidier;
 
-/// How often clocks are read, evenly over the run. They are also read when a fault begins or ends.
-const CLOCK_READINGS: u64 = 256;
 /// Excerpts end when their records take this much memory.
 const MAX_RECORD_BYTES: usize = 64_000_000;
 
@@ -30,16 +29,9 @@ pub(super) struct Recorder<'s> {
     records: Vec<Record>,
     record_bytes: usize,
     has_panicked: bool,
-    role_changes: Vec<RoleChange>,
-    clocks: Vec<ClockReading>,
+    readings: Readings,
     snapshots: Snapshots,
     messages: Messages,
-    /// The current role of each node.
-    roles: BTreeMap<Address, Option<&'static str>>,
-    /// The last reading of each clock.
-    read: BTreeMap<Address, (i64, i64)>,
-    next_reading: Time,
-    between_readings: Duration,
 }
 
 impl<'s> Recorder<'s> {
@@ -50,21 +42,15 @@ impl<'s> Recorder<'s> {
         snapshots: Snapshots,
         tidier: Tidier<'s>,
     ) -> Recorder<'s> {
-        let end = plan.timeline.end.since(Time::ZERO);
         Recorder {
             plan,
             tidier,
             record_bytes: 0,
             has_panicked: false,
             records: Vec::new(),
-            role_changes: Vec::new(),
-            clocks: Vec::new(),
+            readings: Readings::new(plan),
             snapshots,
             messages,
-            roles: BTreeMap::new(),
-            read: BTreeMap::new(),
-            next_reading: Time::ZERO,
-            between_readings: end / CLOCK_READINGS,
         }
     }
 
@@ -124,8 +110,8 @@ impl<'s> Recorder<'s> {
                 .unwrap_or_default(),
             report,
             trace: Trace { records: self.records },
-            role_changes: self.role_changes,
-            clocks: self.clocks,
+            role_changes: self.readings.role_changes,
+            clocks: self.readings.clocks,
             states: self.snapshots.states,
             every: self.snapshots.every,
         }
@@ -140,13 +126,13 @@ impl<'s> Recorder<'s> {
         simulation.stop_trace();
         let mut at = simulation.now();
         while !self.has_panicked {
-            at = until.min(at + self.between_readings.max(Duration::from_millis(1)));
+            at = until.min(at + self.readings.interval.max(Duration::from_millis(1)));
             self.has_panicked = catch_panic(|| simulation.run_until(at)).is_err();
             drop(logs.map(|logs| logs.take()));
             if !self.has_panicked {
                 for &node in self.plan.cluster.nodes() {
-                    self.record_role(simulation, node.into());
-                    self.read_clocks(simulation, node.into());
+                    self.readings.read_role(&Paused(simulation), node.into());
+                    self.readings.read_clocks(&Paused(simulation), node.into());
                 }
             }
             if at == until {
@@ -163,17 +149,12 @@ impl<'s> Recorder<'s> {
             _ => None,
         };
         let touched: BTreeSet<Address> = records.iter().filter_map(stepped).collect();
-        let turned = records.iter().any(|record| matches!(record.kind, Kind::Fault | Kind::Phase));
+        let run = &Paused(simulation);
+        self.readings.read_due_clocks(run, &records);
         self.add(records);
         for address in touched {
-            self.record_role(simulation, address);
-            self.snapshots.after_step(simulation, address, self.records.len());
-        }
-        if turned || simulation.now() >= self.next_reading {
-            self.next_reading = simulation.now() + self.between_readings;
-            for &node in self.plan.cluster.nodes() {
-                self.read_clocks(simulation, node.into());
-            }
+            self.readings.read_role(run, address);
+            self.snapshots.after_step(run, address, self.records.len());
         }
     }
 
@@ -184,28 +165,6 @@ impl<'s> Recorder<'s> {
         for record in records.into_iter().filter_map(|record| self.tidier.shown(record)) {
             self.record_bytes += size_of::<Record>() + record.text.len();
             self.records.push(record);
-        }
-    }
-
-    fn record_role(&mut self, simulation: &dyn Simulation, address: Address) {
-        if let Address::Node(_) = address {
-            let role = simulation.role(address).map(|role| role.0);
-            if self.roles.insert(address, role) != Some(role) {
-                self.role_changes.push(RoleChange { at: simulation.now(), address, role });
-            }
-        }
-    }
-
-    fn read_clocks(&mut self, simulation: &dyn Simulation, address: Address) {
-        let Some(clock) = simulation.clock(address) else { return };
-        let now = simulation.now();
-        let off = |shown: Time, zero: u64| {
-            let right = i128::from(zero) + i128::from(now.as_nanos());
-            i64::try_from(i128::from(shown.as_nanos()) - right).unwrap_or(i64::MAX)
-        };
-        let (wall, monotonic) = (off(clock.wall(now), EPOCH.as_nanos()), off(clock.elapsed(now), 0));
-        if self.read.insert(address, (wall, monotonic)).unwrap_or_default() != (wall, monotonic) {
-            self.clocks.push(ClockReading { at: now, address, wall, monotonic });
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
-use stormglass_subject::Simulation;
+use stormglass_plan::probe::LiveRun;
 
 use super::StateSnapshot;
 use super::excerpts::shortened;
@@ -69,13 +69,13 @@ impl Snapshots {
     }
 
     /// A host has made a step, and the trace now has `records` records.
-    pub(super) fn after_step(&mut self, simulation: &dyn Simulation, address: Address, records: usize) {
+    pub(super) fn after_step(&mut self, run: &dyn LiveRun, address: Address, records: usize) {
         self.steps += 1;
         let rests = self.rests_until.get(&address).is_some_and(|&step| self.steps < step);
-        if rests || !self.is_wanted(simulation.now()) {
+        if rests || !self.is_wanted(run.now()) {
             return;
         }
-        let mut text = simulation.state(address);
+        let mut text = run.state(address);
         if let Some(rate) = self.bytes_per_step {
             self.rests_until
                 .insert(address, self.steps + (text.as_ref().map_or(0, String::len) / rate) as u64);

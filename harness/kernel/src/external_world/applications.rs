@@ -79,7 +79,7 @@ impl<S: System> ExternalWorld<S> {
 
     fn step(&mut self, host: usize, now: Time, step: impl FnOnce(&mut World<S>, CausalId)) {
         if !self.is_gone(host) && !self.run.is_stopped() {
-            let id = self.next_id(host, Purpose::Node);
+            let id = self.next_id(host, Purpose::Node, now);
             self.run.world_mut().step_application(host as u32, now, id, |world| step(world, id));
             self.end_step(host);
         }
@@ -113,7 +113,7 @@ impl<S: System> ExternalWorld<S> {
     /// Decides the fate of bytes that one host sends to another now. Bytes are never corrupted, because transport protocols have
     /// checksums.
     pub fn byte_fate(&mut self, from: usize, to: usize, bytes: u64, now: Time) -> ByteFate {
-        let id = self.next_id(from, Purpose::Network);
+        let id = self.next_id(from, Purpose::Network, now);
         match self.run.world_mut().send_bytes(from as u32, to as u32, id, bytes, now) {
             Fate::Arrives(delay) | Fate::Corrupted(delay, _) => ByteFate::After(delay),
             Fate::ArrivesTwice(first, second) => ByteFate::Twice(first, second),
@@ -155,11 +155,13 @@ impl<S: System> ExternalWorld<S> {
     }
 
     /// The id of the next step or message of an application.
-    fn next_id(&mut self, host: usize, purpose: Purpose) -> CausalId {
+    fn next_id(&mut self, host: usize, purpose: Purpose, now: Time) -> CausalId {
+        self.fork_if_due(now);
         self.application_steps[host] += 1;
         let world = self.run.world();
-        CausalId::root(world.plan().seed, purpose)
+        let id = CausalId::root(world.plan().seed, purpose)
             .child(key_of(world.address(host as u32)))
-            .child(self.application_steps[host])
+            .child(self.application_steps[host]);
+        world.salted(id)
     }
 }

@@ -29,6 +29,11 @@ impl<S: System> World<S> {
         self.schedule.advance_to(now);
     }
 
+    /// This id, or a different one in a forked run.
+    pub(crate) fn salted(&self, id: CausalId) -> CausalId {
+        self.schedule.salted(id)
+    }
+
     /// Removes the next event from the schedule, whenever it is due.
     pub(crate) fn take_event(&mut self) -> Option<(Key, Event<S>)> {
         self.schedule.take()
