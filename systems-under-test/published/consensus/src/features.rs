@@ -13,6 +13,8 @@ pub(crate) struct Features {
     pub(crate) check_quorum: bool,
     /// Whether nodes have different priorities in elections.
     pub(crate) priorities: bool,
+    /// Whether election timeouts have a later and narrower range than the library's default.
+    pub(crate) late_elections: bool,
     pub(crate) batch_append: bool,
     /// Whether followers learn of a commit only with the next append or heartbeat.
     pub(crate) lazy_commit: bool,
@@ -24,7 +26,7 @@ pub(crate) struct Features {
     pub(crate) apply_bytes: u64,
     /// Whether any node answers reads, without an entry in the log.
     pub(crate) read_index: bool,
-    /// The same, but the leader trusts its lease. It is never drawn, because it promises nothing under pauses and clock faults.
+    /// The same, but the leader trusts its lease.
     pub(crate) lease_reads: bool,
     /// Whether followers accept proposals.
     pub(crate) forwarding: bool,
@@ -42,6 +44,14 @@ pub(crate) struct Features {
     pub(crate) group_commit: bool,
     /// Whether it changes `in_flight` for single followers.
     pub(crate) resizing: bool,
+    /// Whether it proposes simple changes in the older message, `ConfChange`.
+    pub(crate) legacy_changes: bool,
+    /// Whether it empties the cache of entries, so that the library must wait for them.
+    pub(crate) async_fetches: bool,
+    /// Whether it starts elections and heartbeats before their timeouts.
+    pub(crate) campaigns: bool,
+    /// Whether it changes the other settings that the library can change while it runs.
+    pub(crate) retuning: bool,
 }
 
 impl Default for Features {
@@ -64,6 +74,11 @@ impl Default for Features {
             joint_changes: false,
             group_commit: false,
             resizing: false,
+            late_elections: false,
+            legacy_changes: false,
+            async_fetches: false,
+            campaigns: false,
+            retuning: false,
             message_bytes: 4096,
             in_flight: NonZeroUsize::new(256).expect("it is not zero"),
             uncommitted_bytes: 65_536,
@@ -96,6 +111,12 @@ impl Features {
         DrawnSetting::count("features.apply-bytes", 1..=4096),
         DrawnSetting::switch("features.group-commit"),
         DrawnSetting::switch("features.resizing"),
+        DrawnSetting::switch("features.lease-reads"),
+        DrawnSetting::switch("features.late-elections"),
+        DrawnSetting::switch("features.legacy-changes"),
+        DrawnSetting::switch("features.async-fetches"),
+        DrawnSetting::switch("features.campaigns"),
+        DrawnSetting::switch("features.retuning"),
     ];
 
     /// Whether this operation is answered without an entry in the log.

@@ -104,9 +104,23 @@ impl Monitor<ConsensusLibrary> for StaysDecided {
     }
 }
 
-/// When each entry was first decided.
 #[derive(Clone, Default)]
-struct CatchesUp(Vec<Time>);
+struct CatchesUp {
+    /// When each entry was first decided.
+    decided: Vec<Time>,
+    /// The members of each configuration by the index of its entry, with a bit for each node.
+    members: SortedMap<usize, u64>,
+}
+
+impl CatchesUp {
+    /// The nodes that need not have the entry `due`, because a change after `recovered` has removed them.
+    fn removed(&self, due: usize, recovered: Time) -> u64 {
+        let in_force = self.members.keys().copied().filter(|&index| index <= due).max().unwrap_or(0);
+        let late =
+            self.members.iter().filter(|&(&index, _)| index >= in_force && self.decided[index] >= recovered);
+        late.fold(0, |removed, (_, members)| removed | !members)
+    }
+}
 
 impl Monitor<ConsensusLibrary> for CatchesUp {
     fn name(&self) -> &'static str {
@@ -114,12 +128,17 @@ impl Monitor<ConsensusLibrary> for CatchesUp {
     }
 
     fn about(&self) -> &'static str {
-        "after recovery, a new entry reaches every node within a second"
+        "after recovery, a new entry reaches every member within a second"
     }
 
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, _world: World<'_>) -> Verdict {
-        if let Event::Decided { to, .. } = *event {
-            self.0.resize(self.0.len().max(to), at);
+        if let Event::Decided { to, after, entries, .. } = event {
+            self.decided.resize(self.decided.len().max(*to), at);
+            for (index, entry) in (*after..*to).zip(entries) {
+                if let Entry::Voters { voters, next, learners } = entry {
+                    self.members.insert(index, voters | next | learners);
+                }
+            }
         }
         Verdict::Ok
     }
@@ -127,14 +146,16 @@ impl Monitor<ConsensusLibrary> for CatchesUp {
     fn on_end(&mut self, end: Time, world: World<'_>) -> Verdict {
         let Some(calm) = world.calm_since() else { return Verdict::Ok };
         let is_due = |&at: &Time| at >= calm + RECOVERY && end.since(at) >= Duration::from_secs(1);
-        let Some(due) = self.0.iter().rposition(is_due) else { return Verdict::Ok };
-        for &id in world.cluster().nodes() {
-            if let Some(node) = world.node(id).filter(|node| node.applied() <= due) {
+        let Some(due) = self.decided.iter().rposition(is_due) else { return Verdict::Ok };
+        let removed = self.removed(due, calm + RECOVERY);
+        for (bit, &id) in world.cluster().nodes().iter().enumerate() {
+            if let Some(node) = world.node(id).filter(|node| node.applied() <= due && removed >> bit & 1 == 0)
+            {
                 let summary = format!(
                     "{id} has {} entries, but entry {} was decided at {}",
                     node.applied(),
                     due + 1,
-                    self.0[due]
+                    self.decided[due]
                 );
                 return Violation::new(self.name(), summary).into();
             }

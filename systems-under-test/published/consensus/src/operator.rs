@@ -22,6 +22,17 @@ pub(crate) enum Order {
     GroupCommit(bool),
     Group(NodeId, u64),
     InFlight(NodeId, usize),
+    /// Stored entries cannot be sent until the next tick has fetched them.
+    EmptyCache,
+    Campaign,
+    Ping,
+    Priority(i64),
+    LazyCommit(bool),
+    BatchAppend(bool),
+    CheckQuorum(bool),
+    ApplyBytes(u64),
+    FreeBuffers,
+    LegacyChange(NodeId, Standing),
     /// Several steps need a joint configuration. A change without steps leaves it.
     Change {
         steps: Vec<(NodeId, Standing)>,
@@ -83,17 +94,43 @@ impl Operator {
             Some(1) if features.snapshot_requests && is_chosen => Some(Order::RequestSnapshot),
             Some(2) if features.transfers && (leads || is_chosen) => Some(Order::Transfer(node)),
             Some(3) if features.unreachable_reports && !is_chosen => Some(Order::Unreachable(node)),
-            Some(4) if features.simple_changes && leads => self.change(1, false, rng),
+            Some(4) if features.simple_changes && leads => match self.change(1, false, rng)? {
+                Order::Change { steps, .. } if features.legacy_changes => {
+                    Some(Order::LegacyChange(steps[0].0, steps[0].1))
+                }
+                change => Some(change),
+            },
             Some(5) if features.joint_changes && leads => {
                 self.change(rng.between(2, self.members.len() as u64), rng.below(2) == 0, rng)
             }
             Some(6) if features.group_commit => Some(Order::GroupCommit(rng.below(4) > 0)),
             Some(7..=10) if features.group_commit => Some(Order::Group(node, rng.between(1, 2))),
             Some(11) if features.resizing => Some(Order::InFlight(node, 1 << rng.below(6))),
+            Some(12) if features.async_fetches => Some(Order::EmptyCache),
+            Some(13) if features.campaigns && leads => Some(Order::Ping),
+            Some(13)
+                if features.campaigns && is_chosen && self.members.contains(&(node, Standing::Voter)) =>
+            {
+                Some(Order::Campaign)
+            }
+            Some(14) if features.retuning => Some(self.retune(rng)),
             // A whole group may stay down.
             None if features.group_commit && rng.below(2) == 0 => Some(Order::GroupCommit(false)),
             Some(15..) | None if leads => self.repair(rng),
             _ => None,
+        }
+    }
+
+    fn retune(&self, rng: &mut Draws) -> Order {
+        let is_on = rng.below(2) == 0;
+        match rng.below(6) {
+            0 => Order::Priority(rng.below(3) as i64 - 1),
+            1 => Order::LazyCommit(is_on),
+            2 => Order::BatchAppend(is_on),
+            // Leases require it.
+            3 => Order::CheckQuorum(is_on || self.setup.settings.features.lease_reads),
+            4 => Order::ApplyBytes(1 << rng.below(12)),
+            _ => Order::FreeBuffers,
         }
     }
 

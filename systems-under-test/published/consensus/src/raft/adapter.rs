@@ -9,18 +9,23 @@ use crate::operator::Order;
 use crate::replica::{Packet, Replica, Round, Setup};
 use crate::store::{List, Register};
 
+/// The change that gives a node each `Standing`.
+const CHANGES: [ConfChangeType; 3] = [AddNode, AddLearnerNode, RemoveNode];
+
 struct Adapter {
     node: RawNode<Disk>,
     setup: Setup,
 }
 
 pub(super) fn start(setup: Setup) -> Box<dyn Replica> {
-    let (disk, features) = (Disk(setup.store.clone()), setup.settings.features);
+    let (disk, features) = (Disk(setup.store.clone(), None.into()), setup.settings.features);
     if setup.store.borrow().applied() == 0 {
         disk.save(CONF_STATE, &ConfState::from((setup.ids(), [])));
     }
     let config = Config {
         election_tick: 5,
+        min_election_tick: if features.late_elections { 6 } else { 5 },
+        max_election_tick: if features.late_elections { 9 } else { 10 },
         heartbeat_tick: 1,
         applied: setup.store.borrow().applied(),
         pre_vote: features.pre_vote,
@@ -44,6 +49,7 @@ impl Replica for Adapter {
         // The transport reports on each snapshot within a tick. It cannot know whether it has arrived.
         let status = [SnapshotStatus::Finish, SnapshotStatus::Failure][rng.below(2) as usize];
         self.setup.ids().for_each(|peer| self.node.report_snapshot(peer, status));
+        self.node.store().1.take().into_iter().flatten().for_each(|it| self.node.on_entries_fetched(it));
         self.node.tick();
     }
 
@@ -65,11 +71,25 @@ impl Replica for Adapter {
             Order::GroupCommit(is_on) => self.node.raft.enable_group_commit(is_on),
             Order::Group(node, group) => self.node.raft.assign_commit_groups(&[(node.0.into(), group)]),
             Order::InFlight(peer, limit) => self.node.raft.adjust_max_inflight_msgs(peer.0.into(), limit),
+            Order::EmptyCache => _ = self.node.store().1.borrow_mut().get_or_insert_default(),
+            Order::Campaign => _ = self.node.campaign(),
+            Order::Ping => self.node.ping(),
+            Order::Priority(priority) => self.node.set_priority(priority),
+            Order::LazyCommit(is_on) => self.node.skip_bcast_commit(is_on),
+            Order::BatchAppend(is_on) => self.node.set_batch_append(is_on),
+            Order::CheckQuorum(is_on) => self.node.raft.set_check_quorum(is_on),
+            Order::ApplyBytes(limit) => self.node.raft.set_max_committed_size_per_ready(limit),
+            Order::FreeBuffers => self.node.raft.maybe_free_inflight_buffers(),
+            Order::LegacyChange(node, standing) => {
+                let (node_id, change_type) = (node.0.into(), CHANGES[standing as usize]);
+                let change = ConfChange { node_id, change_type, ..ConfChange::new() };
+                self.node.propose_conf_change(format!("{node} {standing:?}").into(), change).ok();
+            }
             Order::Change { steps, stay_joint } => {
                 let mut change = ConfChangeV2::new();
                 change.transition = if stay_joint { Explicit } else { Auto };
                 for &(node, standing) in &steps {
-                    let kind = [AddNode, AddLearnerNode, RemoveNode][standing as usize];
+                    let kind = CHANGES[standing as usize];
                     change.changes.push(raft_proto::new_conf_change_single(node.0.into(), kind));
                 }
                 self.node.propose_conf_change(format!("{steps:?}").into(), change).ok();
@@ -117,8 +137,11 @@ impl Adapter {
         let applied = if entry.entry_type == EntryType::EntryNormal {
             Entry::unpack(&entry.data).pop()
         } else {
-            let change: ConfChangeV2 = protobuf::Message::parse_from_bytes(&entry.data).expect("it is valid");
-            let state = self.node.apply_conf_change(&change).expect("the operator keeps a voter");
+            let state = match entry.entry_type {
+                EntryType::EntryConfChange => self.node.apply_conf_change(&decode::<ConfChange>(&entry.data)),
+                _ => self.node.apply_conf_change(&decode::<ConfChangeV2>(&entry.data)),
+            };
+            let state = state.expect("the operator keeps a voter");
             self.node.store().save(CONF_STATE, &state);
             Some(self.setup.members(&state.voters_outgoing, &state.voters, &state.learners))
         };
@@ -136,6 +159,7 @@ impl Adapter {
             ("a leader hands over", sends(|m| m.msg_type == MsgTimeoutNow)),
             ("a proposal is forwarded", sends(|m| m.msg_type == MsgPropose)),
             ("a snapshot is requested", sends(|m| m.request_snapshot > 0)),
+            ("an append waits for a fetch", raft.store().1.borrow().iter().any(|all| !all.is_empty())),
             ("a snapshot is installed", raft.snap().is_some()),
             ("appends are batched", raft.max_msg_size < 8 && sends(|m| m.entries.len() > 1)),
             ("an append is cut short", sends(|m| m.entries.last().is_some_and(|last| last.index < m.commit))),

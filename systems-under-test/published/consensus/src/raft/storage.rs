@@ -3,11 +3,16 @@
 const HARD_STATE: u64 = u64::MAX;
 const CONF_STATE: u64 = u64::MAX - 1;
 
-struct Disk(crate::store::SharedStore);
+/// While the cache is empty, the second field has the fetches that wait.
+struct Disk(crate::store::SharedStore, std::cell::RefCell<Option<Vec<Fetch>>>);
+
+fn decode<M: protobuf::Message>(bytes: &[u8]) -> M {
+    M::parse_from_bytes(bytes).expect("protobuf has encoded it")
+}
 
 impl Disk {
     fn load<M: protobuf::Message>(&self, key: u64) -> M {
-        M::parse_from_bytes(self.0.borrow().blob(key)).expect("`save` wrote it")
+        decode(self.0.borrow().blob(key))
     }
 
     fn save(&self, key: u64, value: &impl protobuf::Message) {
@@ -33,8 +38,12 @@ impl Storage for Disk {
         Ok(RaftState::new(self.load(HARD_STATE), self.load(CONF_STATE)))
     }
 
-    fn entries(&self, low: u64, high: u64, max: impl Into<Option<u64>>, _: Fetch) -> Result<Vec<RaftEntry>> {
+    fn entries(&self, low: u64, high: u64, max: impl Into<Option<u64>>, by: Fetch) -> Result<Vec<RaftEntry>> {
         self.term(low - 1)?;
+        if let Some(waiting) = self.1.borrow_mut().as_mut().filter(|_| by.can_async()) {
+            waiting.push(by);
+            return Err(StorageError::LogTemporarilyUnavailable.into());
+        }
         let mut entries = (low..high).map(|index| self.load(index)).collect();
         raft::util::limit_size(&mut entries, max.into());
         Ok(entries)
