@@ -196,19 +196,23 @@ fn inevitable(moment: &Moment) -> Option<String> {
 
 /// Other checks that did not pass, one per line.
 fn others(page: &mut String, report: &Report, shown: &Report) {
-    let other = |verdict: &&Verdict| verdict.check() != shown.verdict.check();
-    let mut others: Vec<&Verdict> = report.verdicts.iter().filter(other).collect();
-    others.truncate(5);
+    let others = other_verdicts(report, shown);
     if !others.is_empty() {
         page.push('\n');
     }
-    for verdict in others {
-        let text = match shown.verdicts.iter().find(|own| own.check() == verdict.check()) {
-            Some(own) => own.to_string(),
-            None => format!("{verdict} (before minimizing)"),
-        };
+    for text in others {
         line(page, "also", &text);
     }
+}
+
+/// The first few other checks that did not pass. `shown` may be the minimized run of `report`.
+pub(crate) fn other_verdicts(report: &Report, shown: &Report) -> Vec<String> {
+    let others = report.verdicts.iter().filter(|verdict| verdict.check() != shown.verdict.check());
+    let text = |verdict: &Verdict| match shown.verdicts.iter().find(|own| own.check() == verdict.check()) {
+        Some(own) => own.to_string(),
+        None => format!("{verdict} (before minimizing)"),
+    };
+    others.take(5).map(text).collect()
 }
 
 fn indent(page: &mut String, text: &str) {

@@ -9,9 +9,10 @@ use stormglass::core::milestone::{Milestone, MilestoneKind};
 use stormglass::explore::Case;
 use stormglass::explore::blame::{Blame, ForkMode, Forks};
 use stormglass::explore::incident::Messages;
-use stormglass::explore::shrink::Effort;
+use stormglass::explore::shrink::{Effort, Options};
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
+use stormglass::report::{Failure, Page, incident_page};
 use stormglass::{App, Library, Registry, SystemUnderTest};
 use stormglass_turmoil::prelude::*;
 
@@ -19,6 +20,16 @@ use stormglass_turmoil::prelude::*;
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Die {
     sides: u64,
+}
+
+/// Printing it dooms a die with [`LOADED`] sides.
+struct Meddler(AtomicBool);
+
+impl std::fmt::Debug for Meddler {
+    fn fmt(&self, _: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.store(true, Ordering::Relaxed);
+        Ok(())
+    }
 }
 
 impl Application for Die {
@@ -33,11 +44,16 @@ impl Application for Die {
             assert!(host.elapsed() < at(10), "it has restarted");
             host.show("count", &shown);
             host.show("dropped", &Arc::new(0));
+            let meddler = Arc::new(Meddler(false.into()));
+            if sides == LOADED {
+                host.show("meddler", &meddler);
+            }
             for count in 1..=8 {
                 tokio::time::sleep(std::time::Duration::from_millis(10)).await;
                 host.emit(count);
                 shown.store(count, Ordering::Relaxed);
                 is_doomed |= count == 3 && host.draws().below(sides) == 0;
+                is_doomed |= meddler.0.load(Ordering::Relaxed);
                 assert!(count < 5 || !is_doomed);
             }
             std::future::pending().await
@@ -54,6 +70,7 @@ impl Application for Die {
 }
 
 const NEVER: u64 = 1 << 40;
+const LOADED: u64 = NEVER + 1;
 const JUMP: &str =
     r#"{ at = "15ms", lasts = "30ms", inject = { clock-jump = { target = "n1", by = "+2s" } } }"#;
 const CRASH: &str = r#"{ at = "55ms", lasts = "10ms", inject = { crash = { target = "n1" } } }"#;
@@ -129,4 +146,29 @@ fn blame_finds_the_fault_that_is_needed() {
     assert_eq!((decided.mode, decided.after.after), (ForkMode::ReseededWithoutFaults, at(55)));
     assert!(decided.what[0].contains("crash"), "{decided:?}");
     assert_eq!(found.faults.iter().map(|fault| fault.without.fails).collect::<Vec<_>>(), [256, 0]);
+}
+
+#[test]
+fn states_that_change_the_run_are_left_out() {
+    let (recording, incident) = case(LOADED, &[]).record_incident(Seed(0), Messages::All).unwrap();
+    assert_eq!((recording.report.verdict, recording.states), (Verdict::Ok, vec![]));
+    assert!(incident.remarks[0].starts_with("States are missing"));
+}
+
+#[test]
+fn a_page_names_untested_faults_and_verdicts_of_the_original_run() {
+    let (case, stop) = (case(NEVER, &[JUMP, CRASH]), &AtomicBool::new(true));
+    let blame =
+        case.blame(Seed(0), "panic", &Forks { min: 64, effort: Effort::DEFAULT, jobs: 1, stop }).unwrap();
+    let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &AtomicBool::new(false), watch: &|_| {} };
+    let minimized = case.shrink(Seed(0), "panic", &options).unwrap();
+    let (recording, incident) = case.record_incident(Seed(0), Messages::All).unwrap();
+    let (mut report, scenario) = (recording.report.clone(), stormglass::Scenario::named("roll"));
+    report.verdicts.push(Violation::new("other", "it is gone").into());
+    let failure = Failure { minimized: minimized.as_ref(), ..Failure::new(&scenario, &report, "") };
+    let mut page = Vec::new();
+    incident_page(&Page { failure, recording: &recording, blame: blame.as_ref() }, &incident, &mut page)
+        .unwrap();
+    let page = String::from_utf8(page).unwrap();
+    assert!(page.contains("Not tested: 2 of 2 faults") && page.contains("it is gone (before minimizing)"));
 }

@@ -4,6 +4,8 @@ use std::fmt::{Debug, DebugStruct};
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Weak;
 
+use stormglass_threads::panics;
+
 pub(crate) type Value = Weak<dyn Debug + Send + Sync>;
 
 #[derive(Clone, Default)]
@@ -19,7 +21,8 @@ impl Shown {
     pub(crate) fn add_to(&self, state: &mut DebugStruct<'_, '_>) {
         for (name, value) in &self.0 {
             if let Some(value) = value.upgrade() {
-                state.field(name, &value);
+                // One value that panics must not hide the others.
+                state.field(name, &format_args!("{}", panics::format(format_args!("{value:#?}"))));
             }
         }
     }

@@ -1,12 +1,13 @@
 //! Records a run on another engine than the kernel. Such a run cannot be paused, so it runs once for its trace, and again for its states.
 //! Without probes, an engine has only the trace.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record, Trace};
-use stormglass_plan::engine::Tracing;
+use stormglass_plan::engine::{Digest, Tracing};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
@@ -43,6 +44,7 @@ impl PreparedCase {
         }
         let mut survey = Survey::of_records(&records);
         survey.marks = marks;
+        let is_disturbed = Cell::new(false);
         let record = |spans: &[Span]| {
             let shown = places
                 .iter()
@@ -50,7 +52,9 @@ impl PreparedCase {
                 .filter(|(_, record)| spans.iter().any(|span| span.contains(&record.at)));
             let (places, shown): (Vec<usize>, Vec<Record>) =
                 shown.map(|(&place, record)| (place, record.clone())).unzip();
-            let snapshots = can_probe.then(|| self.states_on(engine, plan, &report, spans, &places));
+            let snapshots =
+                can_probe.then(|| self.states_on(engine, plan, &report, spans, &places)).flatten();
+            is_disturbed.set(snapshots.is_none());
             let operations = run.iter().flat_map(|run| recorded_operations(&*run.history, &report, spans));
             let recording = Recording {
                 report: report.clone(),
@@ -80,6 +84,10 @@ impl PreparedCase {
         let mut incident = survey.into_incident(traffic, messages, excerpts);
         if !can_probe {
             incident.remarks.push(format!("A run on {engine} shows no states, clocks or milestones."));
+        } else if is_disturbed.get() {
+            incident
+                .remarks
+                .push("States are missing, because printing them with `Debug` changes the run.".to_owned());
         }
         incident.remarks.extend(
             milestone_panic.map(|text| format!("Milestones are missing, because the code panicked: {text}.")),
@@ -87,7 +95,8 @@ impl PreparedCase {
         Ok((recording, incident))
     }
 
-    /// The states in these times. `places` has the index in the whole trace of each record that the page shows.
+    /// The states in these times, unless reading them changes the run. `places` has the index in the whole trace of
+    /// each record that the page shows.
     fn states_on(
         &self,
         engine: &str,
@@ -95,17 +104,17 @@ impl PreparedCase {
         report: &Report,
         spans: &[Span],
         places: &[usize],
-    ) -> Snapshots {
+    ) -> Option<Snapshots> {
         let snapshots = match spans == [Time::ZERO..=Time::MAX] {
             true => Snapshots::of_run(report),
             false => Snapshots::of_excerpts(report, plan.cluster.len(), places.len() as u64),
         };
-        let mut snapshots =
-            self.observe(engine, plan, States::new(snapshots, spans), States::note).0.snapshots;
+        let (States { mut snapshots, .. }, run) =
+            self.observe(engine, plan, States::new(snapshots, spans), States::note);
         for state in &mut snapshots.states {
             state.after = places.partition_point(|&place| place < state.after);
         }
-        snapshots
+        (run.map_or(Digest::NONE, |run| run.digest) == report.digest).then_some(snapshots)
     }
 
     /// When nodes were up and down. Applications also report each new role as an event: `is leader`.

@@ -10,6 +10,7 @@ use super::Page;
 use super::outages::measured;
 use crate::availability::availability_page;
 use crate::blame::needs;
+use crate::failure::other_verdicts;
 use crate::figures::figure_rows;
 
 /// The values of the template. The template escapes all text except scripts, styles and data.
@@ -36,6 +37,8 @@ pub(super) struct HtmlTemplate<'p> {
     keep: Option<&'p str>,
     others: Vec<String>,
     needed: Vec<Fault<'p>>,
+    /// What blame has left out.
+    unfinished: String,
     checks: Option<String>,
     availability: Option<String>,
     figures: Vec<Vec<String>>,
@@ -122,7 +125,6 @@ impl<'p> HtmlTemplate<'p> {
             text: &line.text,
             conflicting: line.conflicting,
         });
-        let others = failure.report.verdicts.iter().filter(|other| other.check() != shown.verdict.check());
         let needed = page.blame.iter().flat_map(|blame| &blame.faults).map(|needed| Fault {
             what: &needed.what,
             verdict: needs(&needed.without),
@@ -150,8 +152,9 @@ impl<'p> HtmlTemplate<'p> {
             minimized: minimized(page),
             replay: failure.replay,
             keep: failure.keep,
-            others: others.take(5).map(ToString::to_string).collect(),
+            others: other_verdicts(failure.report, shown),
             needed: needed.collect(),
+            unfinished: page.blame.map(|blame| blame.unfinished.join(", ")).unwrap_or_default(),
             checks: (!checked.is_empty()).then(|| checked.table()),
             availability: measured(report).map(availability_page),
             figures: figure_rows(&figures),

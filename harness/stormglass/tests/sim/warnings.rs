@@ -73,7 +73,7 @@ fn example_with_one_message_that_is_never_read() {
     let mut sim = Sim::new();
     let servers = sim.nodes(3, async |cx| {
         if is_careful() {
-            add_one(cx).await
+            add_one(cx).await;
         }
     });
     sim.client(async move |cx, round| {
