@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_core::milestone::{Milestone, MilestoneKind};
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
@@ -251,6 +252,6 @@ fn with_faults(incidents: &[Incident], changes: Vec<Line>) -> Vec<Line> {
         }
     }
     lines.extend(changes);
-    lines.sort_by_key(|line| line.at);
+    sort_by_key(&mut lines, |line| line.at);
     lines
 }

@@ -1,9 +1,8 @@
 //! The metrics of requests as users see them. They count the same requests as the measures of a run, and no fault makes them stale.
 
-use std::collections::BTreeMap;
-
 use stormglass_availability::{Label, RequestResult};
 use stormglass_core::metric::Metric;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 pub(crate) const REQUESTS: &str = "stormglass_requests_total";
@@ -30,11 +29,11 @@ struct Group {
 }
 
 /// Answers scrapes from the results of a run. Every series exists from the first scrape, so `rate` sees its first increase.
-pub(crate) struct ClientMetrics(BTreeMap<(String, String), Group>);
+pub(crate) struct ClientMetrics(SortedMap<(String, String), Group>);
 
 impl ClientMetrics {
     pub(crate) fn new(results: Vec<RequestResult>) -> ClientMetrics {
-        let mut groups: BTreeMap<(String, String), Group> = BTreeMap::new();
+        let mut groups: SortedMap<(String, String), Group> = SortedMap::new();
         for RequestResult { label: Label { region, kind }, due, ended, latency, .. } in results {
             let group = groups.entry((region, kind)).or_default();
             group.due.push(due);

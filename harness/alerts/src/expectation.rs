@@ -6,6 +6,7 @@
 //!                 the alert fires
 //! ```
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::alerts::{Alerts, Exceptions, ExpectedAlert, Resolution};
 use stormglass_plan::problem::Problem;
@@ -114,7 +115,7 @@ pub(crate) fn of_run(
     all.extend(
         exceptions.quiet.iter().map(|alert| Expectation::one_quiet(alert, &always, "even during a fault")),
     );
-    all.sort_by_key(|expectation| expectation.at);
+    sort_by_key(&mut all, |expectation| expectation.at);
     Ok(all)
 }
 

@@ -1,6 +1,7 @@
 //! Reads the groups of a file of rules: a file for Prometheus, or resources `PrometheusRule` for its operator on Kubernetes.
 
 use serde_json::{Map, Value};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::time::Duration;
 use yaml_rust2::{Yaml, YamlLoader};
 
@@ -169,7 +170,7 @@ fn items<'v>(parent: &'v Value, key: &str) -> Result<&'v [Value], String> {
 
 /// Each group after the groups whose series it reads. Names decide the rest, so the order in the file has no effect.
 fn in_order(mut groups: Vec<Group>) -> Vec<Group> {
-    groups.sort_by(|one, other| one.name.cmp(&other.name));
+    sort_by(&mut groups, |one, other| one.name.cmp(&other.name));
     let sources = |group: &Group| (0..groups.len()).filter(|&other| group.reads(&groups[other])).collect();
     let sources: Vec<Vec<usize>> = groups.iter().map(sources).collect();
     let (mut visited, mut order) = (vec![false; groups.len()], Vec::new());

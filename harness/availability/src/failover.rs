@@ -13,6 +13,7 @@
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::NodeId;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 
 use super::cluster_events::{Cause, ClusterEvents, LeadershipChange};
@@ -74,7 +75,7 @@ pub(super) fn failovers(
             lost_writes: Vec::new(),
         })
         .collect();
-    failovers.sort_by_key(|failover| failover.lost);
+    sort_by_key(&mut failovers, |failover| failover.lost);
     let mut unexplained = Vec::new();
     for sample in samples {
         let Some(id) = sample.id.filter(|id| events.lost.contains(id)) else { continue };
@@ -127,7 +128,7 @@ fn changes(events: &ClusterEvents) -> Vec<LeaderChange> {
         LeadershipChange::SuspectedLoss(_) => None,
     };
     let mut terms: Vec<(Time, NodeId)> = events.leadership.iter().filter_map(begun).collect();
-    terms.sort_by_key(|&(at, _)| at);
+    sort_by_key(&mut terms, |&(at, _)| at);
     let change = |(index, &(since, from)): (usize, &(Time, NodeId))| {
         let to = terms.get(index + 1).copied();
         let cause = cause_of_loss(events, from, since, to);

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::ClientId;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 
 use super::cluster_events::{Cause, ClusterEvents};
@@ -115,7 +116,7 @@ pub(super) fn interruptions(
             all.extend(reachable_parts(&whole, &away, limits));
         }
     }
-    all.sort_by_key(|interruption| (interruption.span.start, interruption.client));
+    sort_by_key(&mut all, |interruption| (interruption.span.start, interruption.client));
     all
 }
 
@@ -230,7 +231,7 @@ pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
         }
     }
     let mut all: Vec<&Interruption> = longest.into_values().collect();
-    all.sort_by_key(|one| (one.span.start, one.client));
+    sort_by_key(&mut all, |one| (one.span.start, one.client));
     all
 }
 

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use stormglass_core::id::ClientId;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 
@@ -189,7 +190,7 @@ fn causes(events: &ClusterEvents, gap: &Gap, slack: Duration) -> Vec<Cause> {
         begin <= gap.until.max(start + slack) && end + slack >= start
     };
     let mut causes: Vec<Cause> = events.causes().filter(overlaps).collect();
-    causes.sort_by_key(|&cause| {
+    sort_by_key(&mut causes, |&cause| {
         let (begin, _) = events.span(cause);
         begin.since(start).max(start.since(begin))
     });

@@ -9,6 +9,7 @@ mod shipped;
 
 use std::path::{Path, PathBuf};
 
+use stormglass_core::numbered::sort_by;
 use stormglass_explore::Registry;
 use stormglass_files::Source;
 use stormglass_files::composed::Composed;
@@ -134,7 +135,7 @@ impl Library {
                 folder.display()
             ))
         })?;
-        files.sort();
+        sort_by(&mut files, Ord::cmp);
         Ok(files)
     }
 
@@ -237,7 +238,7 @@ impl Library {
             })?;
             found.extend(listing.names.into_iter().map(|name| (name, folder)));
         }
-        found.sort();
+        sort_by(&mut found, Ord::cmp);
         if let Some(twice) = found.windows(2).find(|pair| pair[0].0 == pair[1].0) {
             let [(name, one), (_, other)] = [&twice[0], &twice[1]];
             return Err(UsageError::new(format!(

@@ -9,11 +9,11 @@ mod recorded;
 mod result;
 mod summary;
 
-use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use stormglass_core::sorted::SortedMap;
 use stormglass_explore::shrink::Effort;
 use stormglass_logging::Directives;
 use stormglass_report::sweeps::{self, ScenarioResult};
@@ -138,8 +138,8 @@ impl SweepReport<'_> {
             effort: (!no_shrink && self.stopped.is_none()).then_some(effort.unwrap_or_default()),
             log: self.log,
             html: html.as_deref(),
-            minimized: BTreeMap::new(),
-            written: BTreeMap::new(),
+            minimized: SortedMap::new(),
+            written: SortedMap::new(),
         };
         let writer = self.options.writer()?;
         match writer {

@@ -132,6 +132,11 @@ pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     arrange(items, &mut order);
 }
 
+/// As [`sort_by`], in the order of a key.
+pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
+    sort_by(items, |a, b| key(a).cmp(&key(b)));
+}
+
 fn sorted_indexes(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(u64, usize)> {
     let mut order: Vec<(u64, usize)> = (0..count).map(|index| (0, index)).collect();
     order.sort_by(|a, b| compare(a.1, b.1));
@@ -188,7 +193,7 @@ mod tests {
             let mut sorted = items.clone();
             sorted.sort_by_key(|&(key, _)| key);
             let mut compared = items.clone();
-            sort_by(&mut compared, |a, b| a.0.cmp(&b.0));
+            sort_by_key(&mut compared, |&(key, _)| key);
             assert_eq!(compared, sorted);
             sort_by_number(&mut items, |&(key, _)| key);
             assert_eq!(items, sorted);

@@ -5,6 +5,7 @@
 //! The number of groups is limited. Those with the alphabetically first signatures are kept, not those that came first: then the
 //! counts of the kept groups are complete, and parts of a sweep can be merged into the groups of the whole.
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 
 use crate::report::Report;
@@ -64,7 +65,7 @@ impl FailureGroups {
 impl FromIterator<FailureGroup> for FailureGroups {
     fn from_iter<I: IntoIterator<Item = FailureGroup>>(groups: I) -> FailureGroups {
         let mut groups: Vec<FailureGroup> = groups.into_iter().collect();
-        groups.sort_by_key(|group| group.first.seed);
+        sort_by_key(&mut groups, |group| group.first.seed);
         FailureGroups { groups }
     }
 }

@@ -8,7 +8,6 @@
 
 mod fatal_run;
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
@@ -18,6 +17,7 @@ use std::time::{Duration, Instant};
 use stormglass_async::Progress;
 use stormglass_core::id::Address;
 use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_kernel::Kernel;
 use stormglass_plan::engine::Engine;
@@ -78,7 +78,7 @@ struct Watchdog {
     on_fatal: Mutex<Option<fn(&FatalRun)>>,
     /// The number of the first run that has aborted, and its last panics.
     aborted: OnceLock<(u64, Vec<String>)>,
-    running: Mutex<BTreeMap<u64, Running>>,
+    running: Mutex<SortedMap<u64, Running>>,
 }
 
 #[derive(Clone)]
@@ -189,7 +189,7 @@ impl Drop for WatchGuard {
 }
 
 impl Watchdog {
-    fn running(&self) -> MutexGuard<'_, BTreeMap<u64, Running>> {
+    fn running(&self) -> MutexGuard<'_, SortedMap<u64, Running>> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

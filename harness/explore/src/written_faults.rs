@@ -1,9 +1,8 @@
 //! A fault that a scenario writes must happen, or the report must say that it did not.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
+use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -14,7 +13,7 @@ use crate::report::TARGETS;
 /// Counts for each written fault the members that it hit, and as excused those that the budget spared.
 pub(crate) fn count_targets(plan: &Plan, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
     let none = Coverage::new(TARGETS, 0, 0);
-    let mut targets: BTreeMap<u64, Coverage> =
+    let mut targets: SortedMap<u64, Coverage> =
         plan.faults.iter().filter_map(|fault| Some((fault.timed()?, none))).collect();
     for injected in injected {
         let Some(counts) = plan.faults[injected.fault].timed().and_then(|index| targets.get_mut(&index))

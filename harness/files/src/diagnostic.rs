@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::Range;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
+use stormglass_core::numbered::sort_by;
 
 /// One error in a file. It prints in the style of the Rust compiler, without a newline at the end.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,7 +68,7 @@ pub struct Diagnostics(pub(crate) Vec<Diagnostic>);
 impl Diagnostics {
     pub(crate) fn new(mut diagnostics: Vec<Diagnostic>) -> Diagnostics {
         assert!(!diagnostics.is_empty(), "an error without a diagnostic");
-        diagnostics.sort_by(|a, b| (&a.file, a.span.start).cmp(&(&b.file, b.span.start)));
+        sort_by(&mut diagnostics, |a, b| (&a.file, a.span.start).cmp(&(&b.file, b.span.start)));
         Diagnostics(diagnostics)
     }
 }

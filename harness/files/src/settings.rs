@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use serde_json::Value;
+use stormglass_core::numbered::sort_by;
 use stormglass_plan::configure::SettingsSchema;
 
 use crate::parameters::{reference, resolved, text_of, unit};
@@ -73,7 +74,7 @@ impl<'s> Walk<'s> {
         keys.extend(
             defaults.into_iter().flat_map(toml::Table::keys).filter(|key| properties.get(key).is_none()),
         );
-        keys.sort();
+        sort_by(&mut keys, Ord::cmp);
         let setting = |key: &String| {
             let of_type = || toml::Value::try_from(properties[key].get("default")?).ok();
             let default = defaults.and_then(|table| table.get(key).cloned()).or_else(of_type);

@@ -1,9 +1,10 @@
 //! Prints a plan for people: cluster, settings, phases, faults, and the first operations.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt::{self, Display};
 
 use stormglass_core::cluster::Cluster;
+use stormglass_core::sorted::SortedMap;
 
 use crate::plan::{Plan, PlannedFault, Timeline};
 use crate::topology::Topology;
@@ -84,7 +85,7 @@ impl Page<'_> {
 
     fn operations(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let operations = &self.0.operations;
-        let mut kinds: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut kinds: SortedMap<&str, usize> = SortedMap::new();
         for planned in operations {
             *kinds.entry(planned.op.kind()).or_default() += 1;
         }

@@ -12,11 +12,13 @@ mod curve;
 #[cfg(feature = "html")]
 mod html;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use stormglass_availability::{Distribution, Measures};
 use stormglass_core::figure::Unit;
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedMap;
 use stormglass_explore::Report;
 use stormglass_plan::scenario::Scenario;
 
@@ -74,7 +76,7 @@ impl Comparison {
                 }
             }
         }
-        all.sort_by_key(|figure| figure.name.to_lowercase());
+        sort_by_key(&mut all, |figure| figure.name.to_lowercase());
         all
     }
 
@@ -99,8 +101,8 @@ impl Comparison {
     }
 
     /// Each distribution in all variants that have it.
-    fn distributions(&self) -> BTreeMap<&str, Vec<(&Variant, &Distribution)>> {
-        let mut all = BTreeMap::<_, Vec<_>>::new();
+    fn distributions(&self) -> SortedMap<&str, Vec<(&Variant, &Distribution)>> {
+        let mut all = SortedMap::<_, Vec<_>>::new();
         for variant in &self.variants {
             for (name, distribution) in distributions::of(&variant.tally) {
                 all.entry(name).or_default().push((variant, distribution));

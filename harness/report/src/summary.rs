@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
 use stormglass_explore::Report;
@@ -89,7 +90,7 @@ impl Summary {
             first: std::iter::once(group.first.seed).chain(group.more.iter().copied()).collect(),
         });
         let mut kinds: Vec<FailureKind> = kinds.collect();
-        kinds.sort_by(|one, other| one.signature.cmp(&other.signature));
+        sort_by(&mut kinds, |one, other| one.signature.cmp(&other.signature));
         let found = |report: &Report| Found { seed: report.seed, check: report.verdict.check().to_owned() };
         Summary {
             seeds: tally.runs,
@@ -184,7 +185,7 @@ impl FailureKind {
     fn merge(&mut self, other: &FailureKind) {
         self.seeds += other.seeds;
         self.first.extend(&other.first);
-        self.first.sort_unstable();
+        sort_by(&mut self.first, Ord::cmp);
         self.first.truncate(1 + MORE_SEEDS);
     }
 

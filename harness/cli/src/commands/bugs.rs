@@ -10,6 +10,7 @@ use std::time::Duration;
 use clap::Args;
 use cpu_time::ProcessTime;
 use stormglass_core::bug::Bug;
+use stormglass_core::numbered::sort_by;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Report, Subject, Sweep};
 use stormglass_plan::problem::Problem;
@@ -260,7 +261,7 @@ fn caught_by(bug: &Bug) -> Vec<String> {
 fn seeds(searches: &[Search]) -> String {
     let mut runs: Vec<(bool, u64)> =
         searches.iter().map(|search| (search.found.is_none(), search.runs)).collect();
-    runs.sort_unstable();
+    sort_by(&mut runs, Ord::cmp);
     let shown =
         |(is_missed, runs): (bool, u64)| if is_missed { format!("> {runs}") } else { runs.to_string() };
     match (runs.get(runs.len() / 2), runs.last()) {
@@ -274,7 +275,7 @@ fn seeds(searches: &[Search]) -> String {
 /// The median CPU time.
 fn cpu_seconds(searches: &[Search]) -> String {
     let mut times: Vec<Duration> = searches.iter().map(|search| search.cpu).collect();
-    times.sort_unstable();
+    sort_by(&mut times, Ord::cmp);
     times.get(times.len() / 2).map_or_else(String::new, |median| format!("{:.2}", median.as_secs_f64()))
 }
 
@@ -288,7 +289,7 @@ fn found_by(searches: &[Search]) -> String {
             None => counts.push((1, check)),
         }
     }
-    counts.sort_by(|one, other| other.cmp(one));
+    sort_by(&mut counts, |one, other| other.cmp(one));
     match &counts[..] {
         [] => "nothing".to_owned(),
         [(_, only)] => (*only).to_owned(),

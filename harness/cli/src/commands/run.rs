@@ -1,11 +1,12 @@
 //! `run`: many seeds of many scenarios.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
+use stormglass_core::sorted::SortedSet;
 use stormglass_files::Override;
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::{Expect, Scenario};
@@ -230,7 +231,7 @@ fn unchecked_alerts(sweeps: &[PreparedSweep]) -> Vec<String> {
 
 /// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one. Returns their number.
 fn remove_repeated_lessons(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
-    let mut shown = BTreeSet::new();
+    let mut shown = SortedSet::new();
     let is_repeated = |sweep: &mut PreparedSweep| {
         let Scenario { name, system, bug: Some(_), expect: Expect::ViolatedBy(checks), .. } =
             &sweep.loaded.scenario

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
+use stormglass_core::numbered::sort_by;
 use stormglass_files::Source;
 
 use super::{is_plan, is_toml};
@@ -47,7 +48,7 @@ impl Listing {
     pub(super) fn of(folder: &Path) -> io::Result<Listing> {
         let mut listing = Listing::default();
         listing.add(folder, "")?;
-        listing.others.sort();
+        sort_by(&mut listing.others, Ord::cmp);
         Ok(listing)
     }
 

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use stormglass_alerts::Promtool;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, milestones};
 use stormglass_plan::engine::Tracing;
@@ -37,7 +38,7 @@ fn page(drill: &Drill, loaded: &Loaded, case: &dyn Case, seed: Seed) -> Result<S
     let mut lines = milestones(&report.trace.unwrap_or_default(), &plan, &faults, &drill.milestones);
     if let Some((check, promtool)) = loaded.alerts()?.zip(Promtool::find()) {
         lines.extend(check.changes(&promtool, &check.test(case, seed)?)?);
-        lines.sort_by_key(|line| line.at);
+        sort_by_key(&mut lines, |line| line.at);
     }
     report.figures.retain(|figure| figure.at_least.or(figure.at_most).is_some());
     Ok(format!("{}\n{}", timeline_text(&lines), figures_table(&report.figures)))

@@ -1,9 +1,9 @@
 //! The pages of failures. The first failure of each kind is minimized.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedMap;
 use stormglass_explore::incident::Messages;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::sweep::ABORT;
@@ -34,9 +34,9 @@ pub(super) struct FailurePages<'a> {
     /// The folder for HTML pages, if they are requested.
     pub(super) html: Option<&'a Path>,
     /// The scenario and seed that show each minimized kind of failure.
-    pub(super) minimized: BTreeMap<FailureKind, String>,
+    pub(super) minimized: SortedMap<FailureKind, String>,
     /// The HTML pages that have been written, by scenario, engine and seed.
-    pub(super) written: BTreeMap<(String, Option<String>, Seed), PathBuf>,
+    pub(super) written: SortedMap<(String, Option<String>, Seed), PathBuf>,
 }
 
 impl FailurePages<'_> {

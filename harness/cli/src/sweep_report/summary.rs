@@ -1,10 +1,10 @@
 //! The results of a sweep as text.
 
-use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
+use stormglass_core::sorted::SortedMap;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 use stormglass_report::table::{fault_table, long_time};
@@ -23,7 +23,7 @@ const EXAMPLE_PAGES: &str = "target/pages";
 
 /// Prints a row for each system, and one for each scenario whose result is not as expected.
 pub(super) fn print_systems(results: &[SweepResult], out: &mut dyn Write) -> Result<(), UsageError> {
-    let mut systems: BTreeMap<&str, Vec<&SweepResult>> = BTreeMap::new();
+    let mut systems: SortedMap<&str, Vec<&SweepResult>> = SortedMap::new();
     for result in results {
         systems.entry(&result.scenario.system).or_default().push(result);
     }
@@ -120,7 +120,7 @@ pub(super) fn print_failures(
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
     let (mut shown, mut hidden) = (0, 0);
-    let mut same: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut same: SortedMap<String, Vec<String>> = SortedMap::new();
     for result in results {
         for failure in result.failures() {
             let shown_by = pages.shown_by(result, failure).filter(|_| pages.html.is_none());

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::Tracing;
@@ -143,7 +144,7 @@ impl<'i> BlameSearch<'i> {
             return Vec::new();
         }
         records.retain(|record| record.at == at);
-        records.sort_by_key(importance);
+        sort_by_key(&mut records, importance);
         if self.trace.is_none() || records.iter().any(|record| importance(record) < NOT_SHOWN) {
             records.retain(|record| importance(record) < NOT_SHOWN);
         }
@@ -245,7 +246,7 @@ impl ActiveSearch<'_> {
                 None => missing += 1,
             }
         }
-        curve.sort_by_key(|rate| rate.after);
+        sort_by_key(&mut curve, |rate| rate.after);
         (curve, missing)
     }
 

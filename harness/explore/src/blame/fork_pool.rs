@@ -7,6 +7,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
+use stormglass_core::numbered::sort_by_key;
+
 use crate::sweep::WORKER;
 
 /// Runs the forks of one thread.
@@ -132,7 +134,7 @@ impl<Request> ForkPool<Request> {
         }
         // Salts are assigned in order, so none is missing. Forks are counted in this order, as if one thread had run
         // them. Forks that ran in parallel beyond the result are ignored.
-        forks.sort_unstable_by_key(|(salt, _)| *salt);
+        sort_by_key(&mut forks, |(salt, _)| *salt);
         let mut forks = forks.into_iter().map(|(_, fork)| fork);
         let mut passed = 0;
         for _ in from..last {

@@ -1,7 +1,6 @@
 //! A simulation that lives on a thread of its own. The caller waits for each of its answers.
 
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
 use std::sync::{Arc, mpsc};
 
 use stormglass_core::clock::LocalClock;
@@ -9,6 +8,7 @@ use stormglass_core::disk::Disk;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record};
@@ -43,7 +43,7 @@ struct Fetched {
     faults: OnceCell<Vec<InjectedFault>>,
     points: OnceCell<Vec<&'static str>>,
     answers: OnceCell<Vec<Answer>>,
-    disks: OnceCell<BTreeMap<NodeId, Disk>>,
+    disks: OnceCell<SortedMap<NodeId, Disk>>,
 }
 
 impl RemoteSimulation {

@@ -1,9 +1,9 @@
 //! Collects the milestones of a run, without repetitions.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::Address;
 use stormglass_core::milestone::{Milestone, MilestoneKind, StateOf};
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 /// Further marks of a kind are only counted.
@@ -24,10 +24,10 @@ pub struct Mark {
 /// The marks of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Marks {
-    by_kind: BTreeMap<MilestoneKind, Vec<Mark>>,
-    left_out: BTreeMap<MilestoneKind, u64>,
+    by_kind: SortedMap<MilestoneKind, Vec<Mark>>,
+    left_out: SortedMap<MilestoneKind, u64>,
     /// The latest state of each kind: of a host, or of the system.
-    states: BTreeMap<(MilestoneKind, Option<Address>), String>,
+    states: SortedMap<(MilestoneKind, Option<Address>), String>,
 }
 
 impl Marks {
@@ -40,7 +40,7 @@ impl Marks {
     #[must_use]
     pub fn in_order(&self) -> Vec<&Mark> {
         let mut marks: Vec<&Mark> = self.by_kind.values().flatten().collect();
-        marks.sort_by_key(|mark| mark.at);
+        sort_by_key(&mut marks, |mark| mark.at);
         marks
     }
 

@@ -1,7 +1,9 @@
 //! Chooses the times of a long run whose messages its page shows.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use stormglass_core::numbered::{sort_by, sort_by_key};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::InjectedFault;
@@ -52,7 +54,7 @@ impl Moments {
             violation.extend(found.at.into_iter().chain(times).take(OF_VIOLATION));
         }
         let edges = faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
-        let mut kinds = BTreeMap::from([(None, edges.collect::<Vec<Time>>())]);
+        let mut kinds = SortedMap::from([(None, edges.collect::<Vec<Time>>())]);
         for mark in marks.in_order() {
             kinds.entry(Some(mark.milestone.kind())).or_default().push(mark.at);
         }
@@ -60,10 +62,10 @@ impl Moments {
         let focus = violation.first().copied().unwrap_or(first_fault);
         let mut ranked = Vec::new();
         for mut times in kinds.into_values() {
-            times.sort_by_key(|&at| (at < first_fault, at.as_nanos().abs_diff(focus.as_nanos())));
+            sort_by_key(&mut times, |&at| (at < first_fault, at.as_nanos().abs_diff(focus.as_nanos())));
             ranked.extend(times.into_iter().enumerate());
         }
-        ranked.sort_unstable();
+        sort_by(&mut ranked, Ord::cmp);
         let others = ranked.into_iter().map(|(_, at)| at).chain([Time::ZERO]).take(OTHERS).collect();
         Moments { violation, others }
     }
@@ -95,7 +97,7 @@ impl Moments {
             let before = each * tenths_before / 10;
             spans.extend(moments.iter().map(|&at| survey.around(at, before, each - before)));
         }
-        spans.sort_by_key(|span| *span.start());
+        sort_by_key(&mut spans, |span| *span.start());
         spans.dedup_by(|next, kept| {
             let overlaps = next.start() <= kept.end();
             if overlaps {

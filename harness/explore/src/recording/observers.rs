@@ -1,8 +1,7 @@
 //! Collects what a page shows while another engine than the kernel runs a plan.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::id::Address;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::trace::Record;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::{LiveRun, Observed};
@@ -62,6 +61,6 @@ impl States {
     }
 }
 
-fn hosts(records: &[Record]) -> BTreeSet<Address> {
+fn hosts(records: &[Record]) -> SortedSet<Address> {
     records.iter().filter_map(|record| record.address).collect()
 }

@@ -1,9 +1,8 @@
 //! Saves the roles and clocks of nodes when they change.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::clock::EPOCH;
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::plan::Plan;
@@ -20,9 +19,9 @@ pub(super) struct Readings {
     pub(super) interval: Duration,
     nodes: Vec<NodeId>,
     /// The current role of each node.
-    roles: BTreeMap<Address, Option<&'static str>>,
+    roles: SortedMap<Address, Option<&'static str>>,
     /// The last reading of each clock.
-    read: BTreeMap<Address, (i64, i64)>,
+    read: SortedMap<Address, (i64, i64)>,
     next_reading: Time,
 }
 
@@ -33,8 +32,8 @@ impl Readings {
             clocks: Vec::new(),
             interval: plan.timeline.end.since(Time::ZERO) / CLOCK_READINGS,
             nodes: plan.cluster.nodes().to_vec(),
-            roles: BTreeMap::new(),
-            read: BTreeMap::new(),
+            roles: SortedMap::new(),
+            read: SortedMap::new(),
             next_reading: Time::ZERO,
         }
     }

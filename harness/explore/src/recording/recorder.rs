@@ -1,9 +1,9 @@
 //! Saves events, roles, clocks and states while a run happens.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
 use stormglass_plan::plan::Plan;
@@ -148,7 +148,7 @@ impl<'s> Recorder<'s> {
             }
             _ => None,
         };
-        let touched: BTreeSet<Address> = records.iter().filter_map(stepped).collect();
+        let touched: SortedSet<Address> = records.iter().filter_map(stepped).collect();
         let run = &Paused(simulation);
         self.readings.read_due_clocks(run, &records);
         self.add(records);

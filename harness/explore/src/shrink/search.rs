@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_plan::plan::Plan;
 
@@ -235,7 +236,7 @@ fn race(trial: &dyn Trial, batch: &[(usize, Arc<Plan>)]) -> Vec<Attempt> {
             workers.into_iter().map(|worker| worker.join().unwrap_or_else(|panic| resume_unwind(panic)));
         let mut done: Vec<(usize, Attempt)> = done.flatten().collect();
         // Indices are assigned in order, so none before the last is missing.
-        done.sort_unstable_by_key(|(index, _)| *index);
+        sort_by_key(&mut done, |(index, _)| *index);
         done.into_iter().map(|(_, attempt)| attempt).collect()
     })
 }

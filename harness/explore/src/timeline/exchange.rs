@@ -1,9 +1,11 @@
 //! Finds requests and responses that are repeated without progress during an outage.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 
@@ -18,7 +20,7 @@ const SHOWN: usize = 4;
 
 /// Messages of one kind from one sender that all had the same result.
 struct Exchange {
-    receivers: BTreeSet<Address>,
+    receivers: SortedSet<Address>,
     item: Item,
 }
 
@@ -41,7 +43,7 @@ pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time
         }
         let text = format!("{}{fate}", wording::brief(&record.text));
         let exchange = exchanges.entry((sender, shape_of(&text))).or_insert_with(|| Exchange {
-            receivers: BTreeSet::new(),
+            receivers: SortedSet::new(),
             item: Item { needed: true, count: 0, ..Item::new(record.at, "", text.clone()) },
         });
         exchange.receivers.insert(receiver);
@@ -60,7 +62,7 @@ pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time
             Item { subject: format!("{sender} → {}", receivers.join(" ")), ..item }
         })
         .collect();
-    repeated.sort_by_key(|item| std::cmp::Reverse(item.count));
+    sort_by_key(&mut repeated, |item| std::cmp::Reverse(item.count));
     repeated.truncate(SHOWN);
     repeated
 }

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Duration;
 
 use super::item::Item;
@@ -21,7 +22,7 @@ pub(super) fn fit(items: Vec<Item>, lines: usize) -> Vec<Item> {
     // Fold the most frequent events first, and those about the subject of the violation last.
     let counts = counted(&items, |item| (item.about, item.shape.clone()));
     let mut shapes: Vec<((bool, String), usize)> = counts.into_iter().collect();
-    shapes.sort_by_key(|((about, _), count)| (*about, Reverse(*count)));
+    sort_by_key(&mut shapes, |((about, _), count)| (*about, Reverse(*count)));
     for ((about, shape), _) in shapes.iter().filter(|(_, count)| *count > 1) {
         if items.len() <= lines {
             return items;

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use stormglass_core::history::OperationId;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::reach::FIRED;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
@@ -52,7 +53,7 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
     if let Some((from, until)) = outage(violation, run) {
         items.extend(exchange::repeated(records, &context.parents, from, until));
     }
-    items.sort_by_key(|item| item.at);
+    sort_by_key(&mut items, |item| item.at);
     items
 }
 

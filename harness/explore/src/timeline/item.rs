@@ -1,5 +1,6 @@
 //! An item of a timeline: one line while the timeline is being built.
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 
 use super::fold;
@@ -80,7 +81,7 @@ impl Item {
     pub(super) fn join(&mut self, other: &Item) {
         let id = |word: &&str| word.strip_prefix('n').and_then(|id| id.parse::<u32>().ok());
         let mut nodes: Vec<&str> = self.subject.split(' ').chain(other.subject.split(' ')).collect();
-        nodes.sort_by_key(id);
+        sort_by_key(&mut nodes, id);
         nodes.dedup();
         self.subject = nodes.join(" ");
     }

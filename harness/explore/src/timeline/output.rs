@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
+use stormglass_core::numbered::{sort_by, sort_by_key};
 use stormglass_core::time::Time;
 
 use super::fold::shape_of;
@@ -41,7 +42,7 @@ pub(super) fn add_to(timeline: &mut Vec<Line>, output: &[Output<'_>], first_faul
     }
     let mut ranked: Vec<_> =
         last_lines.into_iter().map(|((shape, _), last)| (counts[shape], Reverse(last))).collect();
-    ranked.sort_unstable();
+    sort_by(&mut ranked, Ord::cmp);
     let mut chosen: Vec<usize> = ranked.into_iter().take(LINES).map(|(_, Reverse(last))| last).collect();
     chosen.sort_unstable();
     let lines = chosen.into_iter().map(|index| {
@@ -50,7 +51,7 @@ pub(super) fn add_to(timeline: &mut Vec<Line>, output: &[Output<'_>], first_faul
     });
     // A line comes before what follows from it at the same moment.
     timeline.splice(..0, lines);
-    timeline.sort_by_key(|line| line.at);
+    sort_by_key(timeline, |line| line.at);
 }
 
 fn shortened(text: &str) -> String {

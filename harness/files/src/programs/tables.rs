@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::count::Count;
 use stormglass_plan::problem::{Part, Problem};
@@ -169,7 +170,7 @@ pub(super) fn check_groups(groups: &BTreeMap<String, Program>) -> Result<(), Pro
         return Err(Problem::new("system", "the scenario has no program")
             .help("add a table such as [program.server] with a `command`"));
     }
-    let (mut rest, mut named) = (None, BTreeMap::new());
+    let (mut rest, mut named) = (None, SortedMap::new());
     for (name, group) in groups {
         let is_allowed = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '-' | '_');
         if !name.starts_with(|first: char| first.is_ascii_lowercase()) || !name.chars().all(is_allowed) {

@@ -1,5 +1,7 @@
 //! The tables that the text and the page share.
 
+use stormglass_core::numbered::sort_by;
+
 use super::{Compared, Comparison, Variant};
 use crate::distributions;
 use crate::figures::{Statistics, bounds, with_unit};
@@ -26,7 +28,7 @@ pub(super) fn means(comparison: &Comparison) -> Vec<Table> {
         return Vec::new();
     }
     figures.retain(|figure| !comparison.is_flat(figure));
-    figures.sort_by(|one, other| {
+    sort_by(&mut figures, |one, other| {
         let (one, other) = (one.systems(), other.systems());
         other.len().cmp(&one.len()).then(one.cmp(&other))
     });

@@ -3,6 +3,7 @@
 use std::io::Write;
 use std::time::Duration;
 
+use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_explore::Minimized;
 use stormglass_explore::shrink::{EndReason, Size};
@@ -36,7 +37,7 @@ pub(super) fn print_table(rows: &[Row], out: &mut dyn Write) -> Result<ExitStatu
     // A run without a plan, such as a calculation, cannot be minimized.
     let rows: Vec<&Row> = rows.iter().filter(|row| row.minimized.is_some() || row.seed.is_none()).collect();
     let mut times: Vec<Duration> = rows.iter().map(|row| row.cpu).collect();
-    times.sort_unstable();
+    sort_by(&mut times, Ord::cmp);
     let median = times.get(times.len() / 2).copied().unwrap_or_default().as_secs_f64();
     let summary = format!(
         "{small} of {} failures have at most {FAULTS} faults and {OPERATIONS} operations; median {median:.1} CPU seconds",

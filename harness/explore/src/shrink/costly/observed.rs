@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use stormglass_availability::LeadershipChange;
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_kernel::Answer;
@@ -26,7 +27,7 @@ pub(crate) struct Observed {
     /// Conflicting operations, each with an operation that wrote what it returned.
     pub(super) sources: Vec<(u64, u64)>,
     /// The faults that began.
-    pub(super) faults: BTreeMap<u64, ObservedFault>,
+    pub(super) faults: SortedMap<u64, ObservedFault>,
 }
 
 #[derive(Clone, Debug)]

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::Answer;
 use stormglass_plan::fault::{Crash, CrashAtPoint, Fault, Target};
@@ -188,8 +189,8 @@ impl Sketch {
         for (index, answer) in anchors {
             anchor(&mut plan, index, answer, style);
         }
-        plan.operations.sort_by_key(|operation| operation.at);
-        plan.faults.sort_by_key(|fault| fault.at);
+        sort_by_key(&mut plan.operations, |operation| operation.at);
+        sort_by_key(&mut plan.faults, |fault| fault.at);
         let starts = plan
             .operations
             .iter()

@@ -5,6 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::numbered::sort_by;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::{PlannedFault, PlannedOperation};
 
@@ -60,7 +62,7 @@ impl Suspects {
             sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));
         let keys: Vec<Option<u64>> = in_witness.map(|operation| operation.op.key()).collect();
         let sources: Vec<u64> = sketch.sources().chain(sketch.revealing()).collect();
-        let mut groups: BTreeMap<Group, Vec<(Duration, Element)>> = BTreeMap::new();
+        let mut groups: SortedMap<Group, Vec<(Duration, Element)>> = SortedMap::new();
         for PlannedFault { id, at, until, .. } in sketch.faults() {
             let group = if sketch.is_idle(*id) { Group::IdleFault } else { Group::Fault };
             groups.entry(group).or_default().push((distance(&moments, *at, *until), Element::Fault(*id)));
@@ -77,7 +79,7 @@ impl Suspects {
         }
         let mut suspects = Suspects { needed: BTreeMap::new(), witness: Selection::new() };
         for (group, mut elements) in groups {
-            elements.sort_unstable();
+            sort_by(&mut elements, Ord::cmp);
             for (rank, (_, element)) in (0..).zip(elements) {
                 suspects.needed.insert(element, group.estimate(rank));
                 suspects.witness.extend(matches!(group, Group::Witness | Group::Source).then_some(element));
@@ -139,7 +141,7 @@ impl Suspects {
     fn ascending(&self) -> Vec<(Element, f64)> {
         let mut elements: Vec<(Element, f64)> =
             self.needed.iter().map(|(&element, &needed)| (element, needed)).collect();
-        elements.sort_by(|one, other| one.1.total_cmp(&other.1));
+        sort_by(&mut elements, |one, other| one.1.total_cmp(&other.1));
         elements
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::{Plan, Timeline};
 
@@ -18,7 +19,7 @@ pub(super) fn shorten(search: &mut Search<'_>) {
     if search.finding.signature.check == "availability" {
         return;
     }
-    let mut tried = BTreeSet::new();
+    let mut tried = SortedSet::new();
     while !search.is_over() {
         let Some((from, to)) = longest_gap(&search.best, &tried) else { return };
         let gap = to.since(from);
@@ -38,7 +39,7 @@ pub(super) fn shorten(search: &mut Search<'_>) {
 }
 
 /// The longest gap between two planned events that has not been tried without success.
-fn longest_gap(plan: &Plan, tried: &BTreeSet<Duration>) -> Option<(Time, Time)> {
+fn longest_gap(plan: &Plan, tried: &SortedSet<Duration>) -> Option<(Time, Time)> {
     let Timeline { warm_up, chaos, heal, settle, end } = plan.timeline;
     let mut times: BTreeSet<Time> = BTreeSet::from([Time::ZERO, warm_up, chaos, heal, settle, end]);
     times.extend(plan.operations.iter().map(|operation| operation.at));

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_plan::plan::Plan;
 
@@ -20,6 +21,6 @@ pub(in crate::shrink) fn correct(search: &mut Search<'_>) {
         operation.at = at.unwrap_or(operation.at);
         at.is_some()
     });
-    plan.operations.sort_by_key(|operation| (operation.at, operation.id));
+    sort_by_key(&mut plan.operations, |operation| (operation.at, operation.id));
     search.first([plan]);
 }

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 use stormglass_check::availability::probability::Confidence;
 use stormglass_check::availability::yearly::{YEAR, Years};
 use stormglass_core::figure::Unit;
+use stormglass_core::numbered::sort_by;
 use stormglass_report::columns;
 use stormglass_report::figures::{nines, with_unit};
 
@@ -34,7 +35,7 @@ impl Estimate {
                 time(busy * YEAR)
             )));
         }
-        drills.sort_by(|one, other| other.incidents.yearly().total_cmp(&one.incidents.yearly()));
+        sort_by(&mut drills, |one, other| other.incidents.yearly().total_cmp(&one.incidents.yearly()));
         let kinds = drills.iter().map(|drill| &drill.incidents);
         let mean = drills.iter().map(|drill| drill.incidents.yearly()).sum();
         Ok(Estimate { years: Years::draw(kinds), drills, view, objective, mean, busy })
