@@ -225,12 +225,13 @@ published *arguments:
     @./fetch
     @STORMGLASS_COMMAND="just published" cargo run -q --target-dir "${CARGO_TARGET_DIR:-../../target}" -- {{arguments}}
 
-# Lints their wrappers, and runs their scenarios and kept plans.
+# Lints their wrappers, and runs their tests, scenarios and kept plans.
 [group('published crates')]
 [working-directory: 'systems-under-test/published']
 published-test: (published "run" "--all")
     rustfmt --check --edition 2024 src/main.rs */src/lib.rs */src/*/*.rs
-    cargo clippy --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace -- -D warnings
+    cargo clippy --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace --all-targets -- -D warnings
+    cargo test --target-dir "${CARGO_TARGET_DIR:-../../target}" --workspace
 
 # Finds each of their bugs, minimizes it, tests the fixed version, and prints the table: `just published-table foca`.
 [group('published crates')]

@@ -2,6 +2,7 @@
 
 use raft::prelude::{ConfChangeTransition::*, ConfChangeType::*, Entry as RaftEntry, MessageType::*, *};
 use raft::{GetEntriesContext as Fetch, ReadOnlyOption::*, Result, StateRole, StorageError};
+use raft_proto::{ConfChangeI, new_conf_change_single as single};
 use stormglass::prelude::{Draws, Time};
 
 use crate::entry::{Command, Entry};
@@ -86,12 +87,9 @@ impl Replica for Adapter {
                 self.node.propose_conf_change(format!("{node} {standing:?}").into(), change).ok();
             }
             Order::Change { steps, stay_joint } => {
-                let mut change = ConfChangeV2::new();
-                change.transition = if stay_joint { Explicit } else { Auto };
-                for &(node, standing) in &steps {
-                    let kind = CHANGES[standing as usize];
-                    change.changes.push(raft_proto::new_conf_change_single(node.0.into(), kind));
-                }
+                let changes = steps.iter().map(|&(node, to)| single(node.0.into(), CHANGES[to as usize]));
+                let transition = if stay_joint { Explicit } else { Auto };
+                let change = ConfChangeV2 { changes: changes.collect(), transition, ..ConfChangeV2::new() };
                 self.node.propose_conf_change(format!("{steps:?}").into(), change).ok();
             }
         }
@@ -134,16 +132,15 @@ impl Replica for Adapter {
 
 impl Adapter {
     fn apply(&mut self, entry: &RaftEntry) {
-        let applied = if entry.entry_type == EntryType::EntryNormal {
-            Entry::unpack(&entry.data).pop()
-        } else {
-            let state = match entry.entry_type {
-                EntryType::EntryConfChange => self.node.apply_conf_change(&decode::<ConfChange>(&entry.data)),
-                _ => self.node.apply_conf_change(&decode::<ConfChangeV2>(&entry.data)),
-            };
-            let state = state.expect("the operator keeps a voter");
+        let mut change = |change: ConfChangeV2| {
+            let state = self.node.apply_conf_change(&change).expect("the operator keeps a voter");
             self.node.store().save(CONF_STATE, &state);
             Some(self.setup.members(&state.voters_outgoing, &state.voters, &state.learners))
+        };
+        let applied = match entry.entry_type {
+            EntryType::EntryNormal => Entry::unpack(&entry.data).pop(),
+            EntryType::EntryConfChange => change(decode::<ConfChange>(&entry.data).into_v2()),
+            EntryType::EntryConfChangeV2 => change(decode(&entry.data)),
         };
         self.setup.store.borrow_mut().push(List::Snapshot, applied.unwrap_or(Entry::Term(entry.term)));
     }

@@ -71,8 +71,7 @@ impl Storage for Disk {
         let meta = snapshot.mut_metadata();
         (meta.index, meta.term) = (store.applied(), self.term(store.applied())?);
         meta.set_conf_state(self.load(CONF_STATE));
-        (meta.index >= at_least)
-            .then_some(snapshot)
-            .ok_or(StorageError::SnapshotTemporarilyUnavailable.into())
+        let is_recent = meta.index >= at_least;
+        is_recent.then_some(snapshot).ok_or(StorageError::SnapshotTemporarilyUnavailable.into())
     }
 }
