@@ -4,6 +4,7 @@
 mod bugs;
 mod families;
 mod kinds;
+mod pages;
 mod panics_and_hangs;
 mod raft;
 mod soak;
