@@ -12,6 +12,7 @@ use crate::app::App;
 use crate::commands::CommandLine;
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
+use crate::plain_test::with_replay;
 use crate::reserved_stdout::ReservedStdout;
 use crate::{invocation, stop, suggestions};
 
@@ -108,9 +109,9 @@ fn report(error: &UsageError) -> ExitCode {
 /// Reports every run that takes too much real time on standard error. `cargo test` does not capture these lines, because a test that
 /// hangs would never print them. If a run aborts, or one of its steps never ends, this names the seed and ends the process.
 pub fn start_watchdog() {
-    watchdog::start(watchdog::LATE_AFTER, |late| notice(&late.to_string()));
+    watchdog::start(watchdog::LATE_AFTER, |late| notice(&with_replay(late, &late.scenario, late.seed)));
     watchdog::on_fatal(Some(|run| {
-        notice(&run.to_string());
+        notice(&with_replay(run, &run.scenario, run.seed));
         let status = if run.is_violation() { ExitStatus::Violated } else { ExitStatus::Undecided };
         // `std::process::exit` would wait for locks that the thread of the run still holds.
         signal_hook::low_level::exit(status.code().into());

@@ -1,9 +1,13 @@
 //! Gives an ordinary `#[test]` what the command has: saved failures, kept plans, and every subcommand.
 
 use std::ffi::OsString;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 use std::{env, io, thread};
 
+use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedSet;
 use stormglass_explore::incident::Messages;
 use stormglass_explore::shrink::{Effort, EndReason};
 use stormglass_explore::{Case, Registry, Report};
@@ -15,6 +19,20 @@ use crate::invocation::{TEST_ARGUMENTS, of_test, quoted, test_binary};
 use crate::minimizing::minimize_failure;
 use crate::output::notice;
 use crate::{App, Library, files, html_page, kept, plan_file};
+
+/// The scenario and the command of each test that has begun. The watchdog has another thread than the test.
+static TESTS: Mutex<SortedSet<(String, String)>> = Mutex::new(SortedSet::new());
+
+/// A message about a run, with the line that repeats it if it belongs to a test.
+pub(crate) fn with_replay(message: &dyn Display, scenario: &str, seed: Seed) -> String {
+    let tests = TESTS.lock().unwrap_or_else(PoisonError::into_inner);
+    let lines = tests.iter().filter(|(name, _)| name == scenario).map(|(_, test)| replay_line(test, seed));
+    lines.fold(message.to_string(), |text, line| format!("{text}\n replay   {line}"))
+}
+
+fn replay_line(test: &str, seed: Seed) -> String {
+    format!("STORMGLASS_SEED={seed} {test}")
+}
 
 /// One scenario in the test of the current thread.
 pub struct PlainTest {
@@ -41,6 +59,8 @@ impl PlainTest {
         let kept = Path::new("snapshots/tests").join(files::stem(&scenario.name));
         let library = Library::of_test(scenario.clone(), kept);
         let app = App::new(registry.clone(), library).in_test(of_test(test_name().as_deref()));
+        let test = (scenario.name.clone(), app.called().to_owned());
+        TESTS.lock().unwrap_or_else(PoisonError::into_inner).insert(test);
         PlainTest { app, scenario: scenario.name.clone() }
     }
 
@@ -88,7 +108,7 @@ impl PlainTest {
     #[must_use]
     pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
         let minimized = minimize_failure(case, report, &scenario.expect, effort, 1);
-        let replay = format!("STORMGLASS_SEED={} {}", report.seed, self.app.called());
+        let replay = replay_line(self.app.called(), report.seed);
         let is_spent = minimized.as_ref().is_some_and(|minimized| minimized.ended == EndReason::Spent);
         let more = is_spent.then(|| format!("STORMGLASS_EFFORT={} {replay}", effort.more()));
         let failure = Failure {

@@ -160,9 +160,8 @@ fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
     if !problems.is_empty() {
         return Err(format!("scenario `{}` is invalid: {}", scenario.name, problems.join("\n")));
     }
-    if let Some(result) =
-        variable(TEST_ARGUMENTS)?.and_then(|command| PlainTest::new(registry, &scenario).execute(&command))
-    {
+    let as_written = PlainTest::new(registry, &scenario);
+    if let Some(result) = variable(TEST_ARGUMENTS)?.and_then(|command| as_written.execute(&command)) {
         return result;
     }
     let subject = registry.get(&scenario.system);

@@ -10,8 +10,10 @@ use crate::sweep::{ABORT, HANG};
 /// A run on the kernel whose thread will never return. Rust cannot stop a thread, so only the process can end.
 #[derive(Clone, Debug)]
 pub struct FatalRun {
-    pub(super) scenario: String,
-    pub(super) seed: Seed,
+    /// The scenario.
+    pub scenario: String,
+    /// The seed.
+    pub seed: Seed,
     pub(super) cause: FatalCause,
 }
 

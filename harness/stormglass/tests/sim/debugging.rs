@@ -8,10 +8,14 @@ use crate::first_test::tickets;
 
 const TEST: &str = "debugging::tickets_grow";
 
-/// The test below runs this one with a bug.
+/// The tests below run this one with bugs.
 #[test]
 fn tickets_grow() {
-    tickets(std::env::var_os("FORGET").is_none()).run();
+    let mut sim = tickets(std::env::var_os("FORGET").is_none());
+    if std::env::var_os("ABORT").is_some() {
+        sim.node(async |_| std::process::abort());
+    }
+    sim.run();
 }
 
 /// Runs a printed line with this program in place of cargo.
@@ -58,4 +62,15 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     assert!(run(line("keep")).0);
     assert_contains(&run(&plain).1, &["snapshots/tests/sim.debugging.tickets_grow/", "It must pass now"]);
     assert!(follow(&plain, folder.path()).0);
+}
+
+#[test]
+#[cfg(unix)]
+fn a_run_that_ends_the_process_can_be_repeated() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |line: &str| follow(&format!("ABORT=1 {line}"), folder.path());
+    let (passed, output) = run(&format!("cargo test -p stormglass --test sim -- --exact {TEST}"));
+    assert!(!passed);
+    let replay = output.lines().find_map(|line| line.strip_prefix(" replay ")).expect(&output);
+    assert_contains(&run(replay).1, &["VIOLATED", "called `abort`", replay]);
 }
