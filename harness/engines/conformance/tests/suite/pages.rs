@@ -16,6 +16,7 @@ const TICK: Duration = Duration::from_millis(10);
 
 /// Counts ticks. It rolls a die with four sides at 3, and panics at 5 if that has shown 0.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 struct Die {
     count: u64,
     is_doomed: bool,
