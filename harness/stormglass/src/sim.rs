@@ -20,6 +20,7 @@ mod conditions;
 mod context;
 mod envelope;
 mod events;
+mod exposure;
 mod repeating;
 mod round;
 mod system;

@@ -19,7 +19,7 @@ use super::answers::Answers;
 use super::events::AssertingMonitor;
 use super::repeating::difference;
 use super::system::program;
-use super::{Context, Message, Round, SimSystem, Value};
+use super::{Context, Message, Round, SimSystem, Value, exposure};
 use crate::{Registry, SystemUnderTest, testing};
 
 type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
@@ -55,7 +55,6 @@ impl<M: Message> Sim<M> {
     pub fn client(&mut self, mut function: impl AsyncFnMut(Context<M>, u64) + Clone + Send + Sync + 'static) {
         let mut rounds = 0;
         self.workload_clients(1, async move |cx, Round {}| {
-            cx.begin_round(rounds);
             function(cx, rounds).await;
             rounds += 1;
             Outcome::Ok(rounds - 1)
@@ -86,6 +85,8 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             allowed: Vec::new(),
             buggify_points: Vec::new(),
             recovers_within: Phases::default().settle,
+            warm_up: Time::ZERO,
+            exposures: Vec::new(),
             conditions: Arc::default(),
             answers: Answers::default(),
         };
@@ -138,6 +139,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             let id = ClientId(self.system.clients.len() as u32);
             Arc::make_mut(&mut self.system.conditions).add(id.into());
             self.system.clients.push(client);
+            self.system.exposures.push(Arc::default());
         }
     }
 
@@ -207,9 +209,10 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     #[track_caller]
     pub fn run(self) {
         let scenario = self.default_scenario();
-        let Sim { system, judges, edits, must_run, .. } = self;
+        let Sim { mut system, judges, edits, must_run, .. } = self;
         std::mem::forget(must_run);
         let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
+        system.warm_up = Time::ZERO + scenario.phases.warm_up;
         assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
         assert!(
             judges.is_empty() || !system.clients.is_empty(),
@@ -230,6 +233,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         let registry = Registry::new().with(tested.fixed(system.clone()));
         testing::check(&registry, &scenario);
         testing::warn_about(&scenario, &system.answers.warnings());
+        testing::warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
         if system.allowed.is_empty()
             && let Some(difference) = difference(&registry, &scenario)
         {
@@ -246,13 +250,15 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             earlier => format!("{}/{}", scenario_name(), earlier + 1),
         };
         let (within, usual) = (self.system.recovers_within, Phases::default());
+        // An operation is stuck after a quarter of `within`, and the last ones of a workload have a quarter of this phase.
+        let finish = if self.system.has_rounds() { within * 2 / 5 } else { within };
         let mut nemesis = self.nemesis.clone();
         nemesis.except.retain(|&kind| self.nemesis.profile.kinds().any(|drawn| drawn == kind));
         let scenario = Scenario::named(name)
             .system(SimSystem::<M, O, R>::NAME)
             .nodes(self.system.nodes.len() as u32)
             .clients(self.system.clients.len() as u32)
-            .phases(Phases { settle: within, finish: usual.finish.max(within * 2 / 5), ..usual })
+            .phases(Phases { settle: within, finish: usual.finish.max(finish), ..usual })
             .nemesis(nemesis);
         match self.system.clients.is_empty() {
             true => scenario.checks(["-vacuity", "-recovers"]),

@@ -4,8 +4,6 @@ use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
 
-/// Counts once a client uses the network. A first round that is short ends before the first fault.
-pub(super) const LATER_ROUNDS: &str = "a client uses the network after its first round";
 /// Counts if the test requires answers.
 pub(super) const AWAITS_ANSWER: &str = "a client waits for an answer";
 

@@ -15,9 +15,10 @@ use stormglass_core::random::Draws;
 use stormglass_core::time::{Duration, Time};
 
 use super::answers::Listener;
-use super::conditions::{AWAITS_ANSWER, Conditions, LATER_ROUNDS};
+use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::{Envelope, Message, Purpose, Sender};
 use super::events::Event;
+use super::exposure::Counter;
 use super::{Round, SimSystem, Value};
 
 /// How long a call waits before it sends its request again.
@@ -32,6 +33,8 @@ pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
     conditions: Arc<Conditions>,
     /// Whether this is a client whose test requires answers. Its plain messages then count as requests too.
     requires_answers: bool,
+    /// Only clients with rounds have one.
+    exposure: Option<Rc<Counter>>,
     inbox: Rc<RefCell<Inbox<M>>>,
 }
 
@@ -41,7 +44,6 @@ struct Inbox<M> {
     calls: BTreeMap<u64, Option<M>>,
     /// Only clients with rounds have one.
     listener: Option<Listener>,
-    round: Option<u64>,
 }
 
 impl<M: Message, O: Value, R: Value> Context<M, O, R> {
@@ -55,13 +57,15 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         let requires_answers = is_listening && system.answers.are_required;
         let listener = is_listening
             .then(|| Listener::new(system.recovers_within, requires_answers.then_some(Time::ZERO)));
-        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new(), listener, round: None };
+        let all_runs = me.client().filter(|_| is_listening).map(|id| system.exposures[id.0 as usize].clone());
+        let inbox = Inbox { messages: VecDeque::new(), calls: BTreeMap::new(), listener };
         Context {
             inner,
             me,
             nodes: nodes.into(),
             conditions: system.conditions.clone(),
             requires_answers,
+            exposure: all_runs.map(|all_runs| Rc::new(Counter::new(all_runs, system.warm_up))),
             inbox: Rc::new(RefCell::new(inbox)),
         }
     }
@@ -87,7 +91,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     pub fn send(&self, to: impl Into<Address>, message: M) {
         let to = to.into();
         self.sometimes(self.conditions.receives(to), false);
-        self.note_round();
+        self.note_network_use();
         if self.requires_answers {
             self.note_request();
         }
@@ -161,18 +165,14 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         }
     }
 
-    pub(super) fn begin_round(&self, round: u64) {
-        self.inbox.borrow_mut().round = Some(round);
-    }
-
-    fn note_round(&self) {
-        if let Some(round) = self.inbox.borrow().round {
-            self.sometimes(LATER_ROUNDS, round > 0);
+    fn note_network_use(&self) {
+        if let Some(exposure) = &self.exposure {
+            exposure.uses_network(self.elapsed());
         }
     }
 
     fn note_waiting(&self) {
-        self.note_round();
+        self.note_network_use();
         if self.requires_answers {
             self.sometimes(AWAITS_ANSWER, true);
         }

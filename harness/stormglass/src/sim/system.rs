@@ -16,6 +16,7 @@ use super::answers::{Answers, KeepsAnswering};
 use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
+use super::exposure::Exposure;
 use super::{Context, Message, Round};
 
 /// An operation of a workload, or its result. Plans store them, and stories show them with `Display`.
@@ -41,6 +42,10 @@ pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
     pub(super) allowed: Vec<Real>,
     pub(super) buggify_points: Vec<&'static str>,
     pub(super) recovers_within: Duration,
+    /// When the faults can begin.
+    pub(super) warm_up: Time,
+    /// One for each client.
+    pub(super) exposures: Vec<Arc<Exposure>>,
     pub(super) conditions: Arc<Conditions>,
     pub(super) answers: Answers,
 }

@@ -5,6 +5,7 @@
 mod first_test;
 mod answers;
 mod debugging;
+mod final_reads;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
 mod warnings;

@@ -79,12 +79,11 @@ fn example_with_one_message_that_is_never_read() {
     sim.client(async move |cx, round| {
         if is_careful() {
             cx.call(servers[round as usize % 3], round).await;
-        } else if round == 0 {
+        } else if round < 6 {
             cx.send(servers[2], round);
         }
     });
     sim.require_answers();
-    sim.scenario(|it| it.seeds(10));
     sim.run();
 }
 
@@ -112,7 +111,7 @@ fn only_careless_tests_warn() {
         "n1 answers a call of c0",
         "n1 answers a call of c1",
         "n3 receives a message",
-        "after its first round",
+        "done before the faults begin",
         "a client waits for an answer",
         "n2 receives a message",
         "never reaches its assertions",
