@@ -1,11 +1,10 @@
 //! Finds requests and responses that are repeated without progress during an outage.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::id::Address;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
-use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 
@@ -20,7 +19,7 @@ const SHOWN: usize = 4;
 
 /// Messages of one kind from one sender that all had the same result.
 struct Exchange {
-    receivers: SortedSet<Address>,
+    receivers: BTreeSet<Address>,
     item: Item,
 }
 
@@ -43,7 +42,7 @@ pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time
         }
         let text = format!("{}{fate}", wording::brief(&record.text));
         let exchange = exchanges.entry((sender, shape_of(&text))).or_insert_with(|| Exchange {
-            receivers: SortedSet::new(),
+            receivers: BTreeSet::new(),
             item: Item { needed: true, count: 0, ..Item::new(record.at, "", text.clone()) },
         });
         exchange.receivers.insert(receiver);
