@@ -20,7 +20,7 @@ use crate::minimizing::minimize_failure;
 use crate::output::notice;
 use crate::{App, Library, files, html_page, kept, plan_file};
 
-/// The scenario and the command of each test that has begun. The watchdog has another thread than the test.
+/// The scenario and the command of each test that has begun. The watchdog reads them from its own thread.
 static TESTS: Mutex<SortedSet<(String, String)>> = Mutex::new(SortedSet::new());
 
 /// A message about a run, with the line that repeats it if it belongs to a test.

@@ -11,7 +11,7 @@ pub(super) const AWAITS_ANSWER: &str = "a client waits for an answer";
 #[derive(Clone, Default)]
 pub(super) struct Conditions {
     receives: BTreeMap<Address, &'static str>,
-    /// By the member that is called, and the caller if that counts alone.
+    /// By the member that is called, and the caller if it has its own condition.
     answers: BTreeMap<(Address, Option<Address>), &'static str>,
 }
 
@@ -39,7 +39,7 @@ impl Conditions {
     }
 }
 
-/// Only clients that call nodes do. A name for each pair of clients would take too much memory.
+/// Whether this caller has its own condition. A name for each pair of clients would take too much memory.
 fn counts_alone(called: Address, caller: Address) -> bool {
     called.node().is_some() && caller.node().is_none()
 }

@@ -170,7 +170,7 @@ mod tests {
 
     #[test]
     fn only_a_node_that_is_removed_after_recovery_may_lack_an_entry() {
-        // Entry `i` is decided at time `i`. The third node is no member from entry 2 to entry 5.
+        // Entry `i` is decided at time `i`. The third node is not a member from entry 2 to entry 5.
         let decided = (0..9).map(Time::from_nanos).collect();
         let monitor = CatchesUp { decided, members: [(2, 0b011), (5, 0b111)].into() };
         for (due, recovered, excused) in [(1, 0, 0b100), (4, 2, 0b100), (4, 3, 0), (5, 0, 0), (8, 0, 0)] {
