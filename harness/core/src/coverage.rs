@@ -32,6 +32,13 @@ impl Coverage {
     /// The cases of a monitor that does not count its own: all events of the system.
     pub const EVENTS: &str = "events";
 
+    /// What the kernel counts under the name [`Coverage::NEMESIS`]: how often a node took a new role after the first fault.
+    #[doc(hidden)]
+    pub const ROLE_CHANGES: &str = "role changes";
+    /// The name of counts that are about the faults, and belong to no check.
+    #[doc(hidden)]
+    pub const NEMESIS: &str = "nemesis";
+
     /// These numbers of cases. `of` says what a case is, in the plural.
     #[must_use]
     pub const fn new(of: &'static str, judged: u64, excused: u64) -> Coverage {

@@ -14,7 +14,7 @@ pub struct Figure {
     pub unit: Unit,
     /// The measured value.
     pub value: f64,
-    /// The smallest value that the system promises. Reports show bounds, and checks enforce them.
+    /// The smallest value that the system promises. A drill with a figure beyond one of its bounds does not pass.
     pub at_least: Option<f64>,
     /// The largest value that the system promises.
     pub at_most: Option<f64>,
@@ -79,6 +79,13 @@ impl Figure {
     /// Sets the largest value that the system promises.
     pub fn at_most(self, bound: impl Amount) -> Figure {
         Figure { at_most: Some(bound.amount()), ..self }
+    }
+
+    /// Whether the value breaks one of the bounds.
+    #[must_use]
+    pub fn is_beyond_bounds(&self) -> bool {
+        self.at_least.is_some_and(|bound| self.value < bound)
+            || self.at_most.is_some_and(|bound| self.value > bound)
     }
 
     /// Sets the mean value that a formula predicts.

@@ -144,6 +144,7 @@ pub mod coverage;
 pub mod reach;
 pub mod real;
 pub mod tolerance;
+pub mod excuse;
 pub mod figure;
 pub mod metric;
 pub mod milestone;

@@ -7,6 +7,7 @@ use crate::clock::LocalClock;
 use crate::cluster::Cluster;
 use crate::coverage::Coverage;
 use crate::disk::Disk;
+use crate::excuse::Disturbance;
 use crate::figure::Figure;
 use crate::history::Retractions;
 use crate::id::{ClientId, NodeId};
@@ -37,6 +38,12 @@ pub trait View<S: System> {
     /// What each of [these faults](View::faults) does, in the same order.
     fn impacts(&self) -> Vec<Impact> {
         vec![Impact::Other; self.faults().len()]
+    }
+
+    /// [These faults](View::faults) with all that they do. A check that excuses something asks them what they can explain.
+    fn disturbances(&self) -> Vec<Disturbance> {
+        let faults = self.faults().into_iter().zip(self.impacts());
+        faults.map(|(fault, impact)| Disturbance::new(fault, impact, &[])).collect()
     }
 
     /// Whether a fault has destroyed data on the disk of this node, or has let it confirm a sync that it did not do.

@@ -102,6 +102,11 @@ pub trait System: Clone + Send + Sync + 'static {
         Err(format!("{} has no commands; a system declares them in `System::check_order`", Self::NAME))
     }
 
+    /// Whether a command is complete for a node that is down, which then executes it as it starts. Otherwise the operator waits for the node.
+    fn defers_order(&self, _order: Order<'_>) -> bool {
+        false
+    }
+
     /// Checks that nodes can restart with the settings of `version`, while the others keep those of `self`.
     ///
     /// # Errors

@@ -87,6 +87,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
     if !points.is_empty() {
         line(&mut text, "buggify", &points)?;
     }
+    if plan.has_quiet_end() {
+        line(&mut text, "quiet-end", &true)?;
+    }
     let changes = stormglass_plan::change::Changes::of(&plan.params);
     if !changes.steps.is_empty() {
         line(&mut text, "change", &changes.steps)?;

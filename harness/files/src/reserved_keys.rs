@@ -1,5 +1,5 @@
-//! The keys that [`Plan`] and `Scenario` have no fields for. In a saved plan they are the trigger in the line of a fault, and `buggify`. In a
-//! scenario they are `modes`, and some settings of the nemesis and of alerts. Both have `change` and `versions`. A program that does not know them
+//! The keys that [`Plan`] and `Scenario` have no fields for. In a saved plan they are the trigger in the line of a fault, `buggify` and
+//! `quiet-end`. In a scenario they are `modes`, and some settings of the nemesis and of alerts. Both have `change` and `versions`. A program that does not know them
 //! rejects the file.
 
 use std::collections::BTreeMap;
@@ -48,6 +48,7 @@ impl Source {
         let mut document = DeTable::parse(&self.text).map_err(diagnose)?;
         let triggers = take_triggers(document.get_mut());
         let points = document.get_mut().remove("buggify");
+        let quiet_end = document.get_mut().remove("quiet-end");
         let mut changes = toml::Table::new();
         for key in CHANGE_KEYS {
             if let Some(value) = document.get_mut().remove(key) {
@@ -65,6 +66,9 @@ impl Source {
         for (index, trigger) in triggers {
             let trigger = Trigger::deserialize(ValueDeserializer::from(trigger)).map_err(diagnose)?;
             plan.set_trigger(plan.faults[index].id, Some(&trigger));
+        }
+        if let Some(is_quiet) = quiet_end {
+            plan.set_quiet_end(bool::deserialize(ValueDeserializer::from(is_quiet)).map_err(diagnose)?);
         }
         if let Some(points) = points {
             let points =

@@ -1,13 +1,14 @@
 //! The faults of the plan that have begun: which are active, and what each has done.
 
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::id::NodeId;
-use stormglass_core::monitor::KnownFault;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
-use stormglass_core::tolerance::Impact;
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
 use stormglass_plan::plan::Plan;
+
+use crate::network::Network;
 
 #[derive(Clone, Debug)]
 pub(crate) struct InjectedFaults {
@@ -41,26 +42,15 @@ impl InjectedFaults {
         &self.injected
     }
 
-    /// The faults that had a target, as monitors see them.
-    pub(crate) fn known(&self, plan: &Plan) -> Vec<KnownFault> {
-        let known =
-            self.injected.iter().filter(|injected| !injected.on.is_empty()).map(|injected| KnownFault {
-                kind: plan.faults[injected.fault].inject.name(),
-                at: injected.at,
-                until: injected.until,
-                nodes: injected
-                    .on
-                    .iter()
-                    .filter_map(|&host| plan.cluster.nodes().get(host).copied())
-                    .collect(),
-            });
+    /// The faults that had a target, as monitors see them. The network has not reported the effects of active faults yet.
+    pub(crate) fn known(&self, plan: &Plan, network: &Network) -> Vec<Disturbance> {
+        let known = self.injected.iter().filter(|injected| !injected.on.is_empty()).map(|injected| {
+            if injected.until.is_some() {
+                return plan.disturbance(injected);
+            }
+            plan.disturbance(&InjectedFault { effect: network.effect_of(injected.fault), ..injected.clone() })
+        });
         known.collect()
-    }
-
-    /// What each of these faults does.
-    pub(crate) fn impacts(&self, plan: &Plan) -> Vec<Impact> {
-        let known = self.injected.iter().filter(|injected| !injected.on.is_empty());
-        known.map(|injected| plan.impact_of(&plan.faults[injected.fault].inject)).collect()
     }
 
     pub(crate) const fn is_beyond_budget(&self) -> bool {

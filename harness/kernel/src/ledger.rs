@@ -10,6 +10,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{Digest, Run, Stats};
 
 use crate::digest::RollingDigest;
+use crate::role_changes::RoleChanges;
 
 #[derive(Clone)]
 pub(crate) struct Ledger<S: System> {
@@ -24,6 +25,7 @@ pub(crate) struct Ledger<S: System> {
     leadership: Vec<Leadership>,
     /// The role of each node when it last emitted an event.
     roles: Vec<Role>,
+    pub(crate) role_changes: RoleChanges,
 }
 
 impl<S: System> Ledger<S> {
@@ -37,6 +39,7 @@ impl<S: System> Ledger<S> {
             downs: Vec::new(),
             leadership: Vec::new(),
             roles: vec![Role::MEMBER; cluster.nodes().len()],
+            role_changes: RoleChanges::default(),
         }
     }
 
@@ -116,6 +119,7 @@ impl<S: System> Ledger<S> {
         if std::ptr::eq(before.0, role.0) || before == role {
             return false;
         }
+        self.role_changes.add(host, role, now);
         let what = match role {
             Role::LEADER => LeadershipChange::BecameLeader(node),
             Role::CANDIDATE => LeadershipChange::SuspectedLoss(node),

@@ -98,6 +98,7 @@ mod timers;
 mod network;
 mod encoding;
 mod injected_faults;
+mod role_changes;
 mod operator;
 mod triggers;
 mod node_events;

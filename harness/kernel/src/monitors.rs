@@ -34,7 +34,7 @@ struct Findings {
     muted: Vec<&'static str>,
     /// How many events and crashes the monitors have seen.
     events: u64,
-    /// How many cases each check had judged when faults exceeded the budget. Later violations are expected.
+    /// How many cases each check had judged when faults exceeded the budget. If it is violated later, its further cases are excused.
     within_budget: Option<Vec<(&'static str, u64)>>,
 }
 
@@ -140,7 +140,7 @@ impl<S: System> Monitors<S> {
         true
     }
 
-    /// Faults have exceeded the budget, so all later cases are excused.
+    /// Faults have exceeded the budget.
     #[cold]
     pub(crate) fn exceed_budget(&mut self) {
         if self.findings.within_budget.is_none() {
@@ -195,6 +195,7 @@ impl Findings {
     fn add_figures(&self, checks: Vec<(&'static str, Coverage)>, plan: &Plan, figures: &mut Vec<Figure>) {
         for (name, coverage) in checks.into_iter().filter(|(name, _)| plan.counts(name)) {
             let limit = self.within_budget.iter().flatten().find(|(known, _)| *known == name);
+            let limit = limit.filter(|_| self.verdicts.iter().any(|verdict| verdict.check() == name));
             coverage.judged_at_most(limit.map_or(u64::MAX, |&(_, judged)| judged)).add_to(name, figures);
         }
     }

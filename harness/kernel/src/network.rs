@@ -7,6 +7,7 @@ use fixedbitset::FixedBitSet;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::{Duration, Time};
+use stormglass_plan::effect::Effect;
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Link, Network as Settings};
 use stormglass_plan::topology::{Place, Topology};
@@ -111,6 +112,8 @@ pub(crate) struct ActiveLinkFault {
     dropped: u64,
     /// The number of messages that it has delayed, duplicated, held or corrupted.
     changed: u64,
+    /// The longest time for which a limit of the bandwidth has queued a message.
+    queued: Duration,
 }
 
 impl ActiveLinkFault {
@@ -121,7 +124,7 @@ impl ActiveLinkFault {
         to: FixedBitSet,
         kind: LinkFaultKind,
     ) -> ActiveLinkFault {
-        ActiveLinkFault { fault, id, from, to, kind, dropped: 0, changed: 0 }
+        ActiveLinkFault { fault, id, from, to, kind, dropped: 0, changed: 0, queued: Duration::ZERO }
     }
 
     fn affects(&self, from: u32, to: u32) -> bool {
@@ -289,6 +292,7 @@ impl Network {
                 LinkFaultKind::Bandwidth(meter) => match meter.transmit(link, size, now) {
                     Some(delay) => {
                         message.delay += delay;
+                        fault.queued = fault.queued.max(delay);
                         true
                     }
                     None => {
@@ -335,16 +339,29 @@ impl Network {
         self.uniform = None;
     }
 
-    /// Ends the fault with this index in the plan. Returns how many messages it has lost, and how many it has changed.
-    pub(crate) fn end_fault(&mut self, fault: usize) -> (u64, u64) {
-        let (mut dropped, mut changed) = (0, 0);
+    /// What the active fault with this index in the plan has done to messages so far.
+    pub(crate) fn effect_of(&self, fault: usize) -> Effect {
+        let mut effect = Effect::default();
+        for active in self.faults.iter().filter(|active| active.fault == fault) {
+            effect.dropped += active.dropped;
+            effect.disturbed += active.changed;
+            effect.delay = effect.delay.max(active.queued);
+        }
+        effect
+    }
+
+    /// Ends the fault with this index in the plan.
+    pub(crate) fn end_fault(&mut self, fault: usize) {
         for ended in self.faults.extract_if(.., |active| active.fault == fault) {
-            dropped += ended.dropped;
-            changed += ended.changed;
             self.meters -= u32::from(matches!(ended.kind, LinkFaultKind::Bandwidth(_)));
         }
         self.uniform = self.uniform_delay();
-        (dropped, changed)
+    }
+
+    /// From now on, only faults lose messages.
+    pub(crate) fn end_steady_loss(&mut self) {
+        self.link.loss = Ratio::ZERO;
+        self.links.iter_mut().for_each(|(_, link)| link.loss = Ratio::ZERO);
     }
 
     fn uniform_delay(&self) -> Option<(u64, u64)> {

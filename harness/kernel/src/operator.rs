@@ -3,18 +3,20 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::metric::Metric;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::{Addressees, CHECK, Change, Changes, DEFAULT_VERSION, Nodes, Rollback};
 
 /// The time after which a command that has not finished is repeated.
 pub(crate) const REPEAT: Duration = Duration::from_millis(100);
 /// The kind of fault as which monitors see a restart.
-pub(crate) const RESTART: &str = "restart";
+const RESTART: &str = "restart";
 
 #[derive(Clone, Debug)]
 pub(crate) struct Operator {
@@ -22,6 +24,8 @@ pub(crate) struct Operator {
     versions: BTreeMap<NodeId, String>,
     /// Monitors see each restart as a short fault.
     pub(crate) restarts: Vec<KnownFault>,
+    /// The changes whose commands nodes execute when they start again, in order.
+    pub(crate) deferred: Vec<(NodeId, usize)>,
 }
 
 /// One change.
@@ -58,7 +62,7 @@ impl Operator {
             Job { change, stages, began: None, done: Vec::new(), changed: Vec::new(), state }
         };
         let jobs = changes.steps.into_iter().enumerate().map(job).collect();
-        Operator { jobs, versions: BTreeMap::new(), restarts: Vec::new() }
+        Operator { jobs, versions: BTreeMap::new(), restarts: Vec::new(), deferred: Vec::new() }
     }
 
     /// Whether a command waits for an earlier one with the same `on`. A command whose nodes take turns holds no other one back.
@@ -83,6 +87,13 @@ impl Operator {
             Some(last) => last.nodes.push(node),
             None => self.restarts.push(KnownFault { kind: RESTART, at, until: Some(at), nodes: vec![node] }),
         }
+    }
+
+    /// Adds the restarts to faults that are in order of time.
+    pub(crate) fn add_restarts(&self, faults: &mut Vec<Disturbance>) {
+        faults
+            .extend(self.restarts.iter().map(|restart| Disturbance::new(restart.clone(), Impact::Down, &[])));
+        stormglass_core::numbered::sort_by_key(faults, |it| it.fault.at);
     }
 
     /// A run in which a change has not finished has not tested what its scenario describes.
@@ -134,35 +145,53 @@ pub(crate) fn exceeded(limits: &Rollback, mut requests: Vec<(Duration, bool)>) -
     limits.p99.filter(|&limit| p99 > limit).map(|_| format!("p99 was {}", p99.rounded()))
 }
 
-/// The limit that a metric of a `changed` node exceeds. `all` has the metrics of the nodes of the change.
+/// Why the metrics of a `changed` node call for a rollback: one exceeds its limit, or cannot be read. `all` has the metrics of the nodes of the
+/// change that are `up`.
 ///
 /// # Errors
-/// If no node has one of the series, because its limit would then never apply.
+/// If a limit cannot apply: no node has its series, or the changed nodes have counted nothing in it while others have.
 pub(crate) fn exceeded_metric(
     limits: &Rollback,
     changed: &[(NodeId, String)],
+    up: &[NodeId],
     all: &[(NodeId, Metric)],
 ) -> Result<Option<String>, String> {
+    let is_changed = |node: &NodeId| changed.iter().any(|(own, _)| own == node);
+    let down = changed.iter().find(|(node, _)| !up.contains(node));
+    if let Some((node, _)) = down.filter(|_| !limits.metrics.is_empty()) {
+        return Ok(Some(format!("{node} is down, so its metrics cannot be read")));
+    }
+    let mut unused = None;
     for (series, &limit) in &limits.metrics {
         let (name, labels) = series.split_once('{').unwrap_or((series, ""));
         let labels = labels.trim_end_matches('}').split(',').map(str::trim).filter(|label| !label.is_empty());
         let has = |metric: &Metric, wanted: &str| {
             metric.labels.iter().any(|(label, value)| format!("{label}={value:?}") == wanted)
         };
-        let mut found = all
-            .iter()
-            .filter(|(_, metric)| metric.name == name && labels.clone().all(|label| has(metric, label)))
-            .peekable();
-        found.peek().ok_or_else(|| {
+        let named = || all.iter().filter(|(_, metric)| metric.name == name);
+        let found = || named().filter(|(_, metric)| labels.clone().all(|label| has(metric, label)));
+        found().next().ok_or_else(|| {
             format!("no node of this change has the series `{series}`; `list metrics` shows their names")
         })?;
-        if let Some((node, metric)) =
-            found.find(|(node, metric)| metric.value > limit && changed.iter().any(|(own, _)| own == node))
+        if let Some((node, metric)) = found().find(|(node, metric)| metric.value > limit && is_changed(node))
         {
             return Ok(Some(format!("{series} was {} on {node}", metric.value)));
         }
+        if !found().any(|(node, _)| is_changed(node)) && !named().any(|(node, _)| is_changed(node)) {
+            return Ok(Some(format!("no changed node has the series {series}")));
+        }
+        // The other series of a counter show whether a node had anything to count.
+        let has_counted = |of_changed: bool| {
+            let others = named().filter(|(_, metric)| !labels.clone().all(|label| has(metric, label)));
+            others.filter(|(node, _)| is_changed(node) == of_changed).any(|(_, metric)| metric.value > 0.0)
+        };
+        if name.ends_with("_total") && !has_counted(true) && has_counted(false) {
+            unused = Some(format!(
+                "the changed nodes have counted nothing in `{name}`, so `{series}` says nothing about them; begin with a node that gets requests"
+            ));
+        }
     }
-    Ok(None)
+    unused.map_or(Ok(None), Err)
 }
 
 #[cfg(test)]

@@ -287,10 +287,12 @@ impl<S: System> World<S> {
     ) -> Run<S::Op, S::Ret> {
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|trace| trace.0.into_trace());
+        let mut role_changes = Vec::new();
+        self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut role_changes);
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end(self.schedule.now());
         Run {
-            figures: self.hosts.reach().figures(),
+            figures: [self.hosts.reach().figures(), role_changes].concat(),
             verdicts,
             injected_faults,
             beyond_budget,

@@ -157,6 +157,7 @@ fn draw(
     if let Some(changes) = reserved::table(&scenario.params, CHANGES) {
         reserved::change(&mut plan.params, CHANGES, |own| own.clone_from(changes));
     }
+    plan.set_quiet_end(scenario.network.is_none() && !plan.network.link.loss.is_zero());
     for (fault, trigger) in triggers {
         plan.set_trigger(fault, Some(&trigger));
     }

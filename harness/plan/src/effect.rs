@@ -37,7 +37,7 @@ pub struct Effect {
     /// Inputs of nodes and clients that were delayed.
     #[serde(skip_serializing_if = "is_zero")]
     pub inputs: u64,
-    /// The total delay of these inputs.
+    /// The total delay of these inputs. For a limit of the bandwidth, it is the longest delay of a message.
     #[serde(skip_serializing_if = "is_zero")]
     pub delay: Duration,
     /// Clocks changed.

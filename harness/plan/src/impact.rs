@@ -1,11 +1,14 @@
 //! What each kind of fault does to a system, in the terms in which systems state their fault model.
 
 use stormglass_core::cost;
+use stormglass_core::excuse::{Disturbance, Harm};
+use stormglass_core::monitor::KnownFault;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
 use stormglass_core::tolerance::Impact;
 
-use crate::fault::{Clock, Fault};
+use crate::engine::InjectedFault;
+use crate::fault::{Clock, Direction, Fault};
 use crate::plan::Plan;
 
 /// A slow node queues its inputs. An input is assumed to wait for this many others.
@@ -68,11 +71,70 @@ impl Plan {
         }
     }
 
+    /// A fault of this plan that has begun, with what it has done so far. A cut that has lost no message is harmless, and a limit of the
+    /// bandwidth that has lost none is a delay.
+    #[must_use]
+    pub fn disturbance(&self, injected: &InjectedFault) -> Disturbance {
+        let (inject, effect) = (&self.faults[injected.fault].inject, injected.effect);
+        let impact = match inject {
+            Fault::Partition(_) | Fault::Sever(_) | Fault::Ring(_) if effect.dropped == 0 => Impact::Harmless,
+            Fault::Bandwidth(_) if effect.dropped == 0 => Impact::Degraded(Ratio::ZERO, effect.delay),
+            _ => self.impact_of(inject),
+        };
+        let nodes = injected.on.iter().filter_map(|&host| self.cluster.nodes().get(host).copied()).collect();
+        let fault = KnownFault { kind: inject.name(), at: injected.at, until: injected.until, nodes };
+        Disturbance::new(fault, impact, harms_of(inject))
+    }
+
     /// The longest time that a message takes without faults.
     fn longest_latency(&self) -> Duration {
         let Some(topology) = &self.topology else { return self.network.link.latency.longest() };
         let count = topology.regions.len();
         let between = (0..count * count).filter_map(|pair| topology.between(pair / count, pair % count));
         between.fold(topology.between_zones, Duration::max)
+    }
+}
+
+const fn harms_of(fault: &Fault) -> &'static [Harm] {
+    use Harm::*;
+    match fault {
+        Fault::Wipe(_) => &[Damages, Wipes, StaysDown],
+        Fault::BitRot(_) | Fault::MisdirectedWrite(_) => &[Damages],
+        Fault::LyingSync(_) => &[Damages, Unnoticed],
+        Fault::Crash(_) => &[StaysDown],
+        Fault::ZoneOutage(_) => &[StaysDown, TakesZone],
+        Fault::RegionOutage(_) => &[StaysDown, TakesRegion],
+        Fault::WanCut(_) => &[TakesRegion],
+        Fault::Pause(_) => &[Silences, HoldsUp],
+        // A node that others still hear, or that still hears them, can disturb them. That is worse than its absence.
+        Fault::Isolate(isolate) if matches!(isolate.direction, Direction::Both) => &[Silences],
+        Fault::Slow(_) | Fault::SlowDisk(_) | Fault::StallDisk(_) => &[HoldsUp],
+        Fault::ClockFreeze(_) => &[StopsClock, HoldsUp, CostsTime],
+        Fault::ClockDrift(_) => &[HoldsUp, CostsTime, Unnoticed],
+        Fault::Reset(_) | Fault::Surge(_) => &[CostsTime],
+        Fault::ClientDeath(_) => &[StopsClient, KillsClient, CostsTime],
+        Fault::StaleClient(_) => &[StopsClient, CostsTime],
+        Fault::Duplicate(_) | Fault::HotKey(_) | Fault::ReorderSyncs(_) => &[Unnoticed],
+        Fault::ClockJump(_)
+        | Fault::ClockOffset(_)
+        | Fault::CrashAtPoint(_)
+        | Fault::CrashInRecovery(_)
+        | Fault::RollingRestart(_)
+        | Fault::Isolate(_)
+        | Fault::Flap(_)
+        | Fault::FailSync(_)
+        | Fault::FailSyncOnce(_)
+        | Fault::FullDisk(_)
+        | Fault::ReadError(_)
+        | Fault::Loss(_)
+        | Fault::Hold(_)
+        | Fault::Corrupt(_)
+        | Fault::Delay(_)
+        | Fault::SlowLink(_)
+        | Fault::WanBrownOut(_)
+        | Fault::Partition(_)
+        | Fault::Sever(_)
+        | Fault::Ring(_)
+        | Fault::Bandwidth(_) => &[],
     }
 }

@@ -32,6 +32,7 @@ pub mod plan;
 pub mod operation;
 pub mod trigger;
 mod buggify;
+mod quiet_end;
 mod reserved;
 pub mod draw;
 pub mod page;

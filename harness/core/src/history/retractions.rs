@@ -55,6 +55,7 @@ impl Answer {
 pub struct Retractions {
     losses: Vec<Vec<Answer>>,
     stale: Vec<Answer>,
+    branches: Vec<(Time, Vec<Answer>)>,
 }
 
 impl Retractions {
@@ -68,11 +69,18 @@ impl Retractions {
         self.stale.push(answer);
     }
 
+    /// Adds answers that were taken back, and that all came from one line of states. They must agree with each other, and with all that was
+    /// answered before the time `forked` and still stands.
+    pub fn add_branch(&mut self, forked: Time, answers: Vec<Answer>) {
+        self.branches.push((forked, answers));
+    }
+
     /// The answers of both.
     #[must_use]
     pub fn and(mut self, mut other: Retractions) -> Retractions {
         self.losses.append(&mut other.losses);
         self.stale.append(&mut other.stale);
+        self.branches.append(&mut other.branches);
         self
     }
 }
@@ -83,6 +91,9 @@ pub(super) struct Retracted {
     losses: Vec<Vec<(Time, OperationId)>>,
     /// In ascending order.
     all: Vec<OperationId>,
+    /// Each is in ascending order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    branches: Vec<(Time, Vec<OperationId>)>,
 }
 
 impl<O, R> History<O, R> {
@@ -102,6 +113,12 @@ impl<O, R> History<O, R> {
         Some(&self.retracted.as_ref()?.losses)
     }
 
+    /// The [branches](Retractions::add_branch) that monitors have reported, each with its operations in ascending order.
+    #[must_use]
+    pub fn retracted_branches(&self) -> &[(Time, Vec<OperationId>)] {
+        self.retracted.as_ref().map_or(&[], |retracted| &retracted.branches)
+    }
+
     /// Whether a monitor has seen the answer to this operation taken back.
     #[must_use]
     pub fn is_retracted(&self, id: OperationId) -> bool {
@@ -119,6 +136,12 @@ impl Retracted {
             writes.sort_unstable();
             self.all.extend(writes.iter().map(|&(_, id)| id));
             self.losses.extend((!writes.is_empty()).then_some(writes));
+        }
+        for (forked, answers) in &retractions.branches {
+            let mut operations: Vec<OperationId> = answers.iter().filter_map(find).collect();
+            operations.sort_unstable();
+            self.all.extend(&operations);
+            self.branches.extend((!operations.is_empty()).then_some((*forked, operations)));
         }
         self.all.extend(retractions.stale.iter().filter_map(find));
         self.all.sort_unstable();

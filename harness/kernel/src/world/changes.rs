@@ -18,6 +18,8 @@ use crate::schedule::ControlEvent;
 
 /// Stands for the index of a fault in a host that the operator has stopped.
 pub(super) const BY_OPERATOR: usize = usize::MAX;
+/// Stands for the index of a change in the event that gives nodes the commands which they have missed.
+const DEFERRED: u32 = u32::MAX;
 
 impl<S: System> World<S> {
     /// Provides the versions in which the changes of the plan restart nodes: see [`Changes::configure`]. Without them, such a change fails.
@@ -52,11 +54,13 @@ impl<S: System> World<S> {
     #[cold]
     pub(super) fn change_due(&mut self, change: u32, id: CausalId) {
         let index = change as usize;
-        let job = self.job(index);
-        let next = match job.change.restart.clone() {
-            _ if matches!(job.state, State::Failed(_)) => None,
-            Some(version) => self.roll_out(index, &version, id),
-            None => self.give_order(index, id),
+        let next = match (change != DEFERRED).then(|| self.job(index)) {
+            None => self.give_deferred(id),
+            Some(Job { state: State::Failed(_), .. }) => None,
+            Some(job) => match job.change.restart.clone() {
+                Some(version) => self.roll_out(index, &version, id),
+                None => self.give_order(index, id),
+            },
         };
         if let Some(at) = next {
             self.schedule.push_control(at, id.child(FOLLOW_UP), ControlEvent::Change { change });
@@ -107,8 +111,9 @@ impl<S: System> World<S> {
         limits: &Rollback,
         every: Duration,
     ) -> Result<Option<String>, String> {
-        let mut metrics = Vec::new();
+        let (mut metrics, mut up) = (Vec::new(), Vec::new());
         for (&id, node) in self.plan.cluster.nodes().iter().zip(self.hosts.nodes()) {
+            up.extend(node.as_ref().map(|_| id));
             metrics.extend(node.iter().flat_map(S::Node::metrics).map(|metric| (id, metric)));
         }
         let Job { changed, stages, .. } = self.job(index);
@@ -116,8 +121,11 @@ impl<S: System> World<S> {
             changed.iter().any(|(own, _)| own == node)
                 || stages.iter().any(|stage| stage.among.contains(node))
         });
-        let of_nodes = exceeded_metric(limits, changed, &metrics)?;
-        Ok(of_nodes.or_else(|| exceeded(limits, self.requests_of_last(every))))
+        let of_nodes = exceeded_metric(limits, changed, &up, &metrics);
+        match (of_nodes, exceeded(limits, self.requests_of_last(every))) {
+            (Ok(None) | Err(_), Some(why)) => Ok(Some(why)),
+            (of_nodes, _) => of_nodes,
+        }
     }
 
     /// The requests that have ended in the last `span`, or were open for all of it: how long each took, and whether it succeeded.
@@ -198,6 +206,10 @@ impl<S: System> World<S> {
 
     fn execute_order(&mut self, node: NodeId, order: Order<'_>, id: CausalId) -> Progress {
         let host = self.index_of(node.into());
+        if self.hosts.is_down(host) && self.system.defers_order(order) {
+            self.operator_mut().deferred.push((node, order.id()));
+            return Progress::Done;
+        }
         let mut progress = Progress::Waiting("the end of a crash, a pause or other work");
         if self.hosts.is_free(host, self.now()) {
             let id = self.child_for(id, host as usize);
@@ -208,6 +220,39 @@ impl<S: System> World<S> {
         }
         // The step may have ended in a crash before its effects.
         if self.hosts.is_down(host) { Progress::Waiting("its restart") } else { progress }
+    }
+
+    /// A node has started. It gets the commands that it has missed.
+    pub(in crate::world) fn resume_deferred(&mut self, node: NodeId, id: CausalId) {
+        if self.operator().is_some_and(|operator| operator.deferred.iter().any(|&(own, _)| own == node)) {
+            let event = ControlEvent::Change { change: DEFERRED };
+            self.schedule.push_control(self.now(), id.child(u64::from(DEFERRED)), event);
+        }
+    }
+
+    /// Gives the nodes that are back their deferred commands, in order. Returns when the operator acts again.
+    fn give_deferred(&mut self, id: CausalId) -> Option<Time> {
+        let mut busy = Vec::new();
+        for (node, index) in std::mem::take(&mut self.operator_mut().deferred) {
+            let change = self.job(index).change.clone();
+            let progress = match busy.contains(&node) {
+                true => Progress::Waiting("an earlier command"),
+                false => self.execute_order(
+                    node,
+                    Order::new(index, change.at, &change.words()),
+                    id.child(index as u64),
+                ),
+            };
+            match progress {
+                Progress::Waiting(_) => {
+                    busy.push(node);
+                    self.operator_mut().deferred.push((node, index));
+                }
+                Progress::Failed(why) => self.job(index).state = State::Failed(format!("on {node}, {why}")),
+                _ => {}
+            }
+        }
+        (!busy.is_empty()).then(|| self.now() + REPEAT)
     }
 
     fn version(&self, name: &str) -> Option<&S> {

@@ -164,6 +164,9 @@ impl<S: System> World<S> {
     #[cold]
     pub(super) fn heal(&mut self, id: CausalId) {
         self.record(|world| world.general_record(Kind::Phase, id, "heal".to_owned()));
+        if self.plan.has_quiet_end() {
+            self.network.end_steady_loss();
+        }
         self.faults.take_waiting();
         if let Some(triggers) = &mut self.triggers {
             triggers.end_waiting();

@@ -3,6 +3,7 @@
 use stormglass_core::clock::LocalClock;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::Disk;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, View};
 use stormglass_core::system::System;
@@ -10,8 +11,8 @@ use stormglass_core::time::Time;
 use stormglass_core::tolerance::Impact;
 
 use super::World;
-use crate::operator::RESTART;
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> View<S> for World<S> {
     fn cluster(&self) -> &Cluster {
         &self.plan.cluster
@@ -30,21 +31,19 @@ impl<S: System> View<S> for World<S> {
     }
 
     fn faults(&self) -> Vec<KnownFault> {
-        let mut faults = self.faults.known(&self.plan);
-        if let Some(operator) = self.operator() {
-            faults.extend_from_slice(&operator.restarts);
-            faults.sort_by_key(|fault| fault.at);
-        }
-        faults
+        self.disturbances().into_iter().map(|it| it.fault).collect()
     }
 
     fn impacts(&self) -> Vec<Impact> {
-        let mut impacts = self.faults.impacts(&self.plan);
-        if self.operator.is_some() {
-            let restarts = self.faults().into_iter().enumerate().filter(|(_, fault)| fault.kind == RESTART);
-            restarts.for_each(|(index, _)| impacts.insert(index, Impact::Down));
+        self.disturbances().into_iter().map(|it| it.impact).collect()
+    }
+
+    fn disturbances(&self) -> Vec<Disturbance> {
+        let mut faults = self.faults.known(&self.plan, &self.network);
+        if let Some(operator) = self.operator() {
+            operator.add_restarts(&mut faults);
         }
-        impacts
+        faults
     }
 
     fn is_damaged(&self, id: NodeId) -> bool {

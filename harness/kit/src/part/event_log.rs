@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 
@@ -71,6 +72,7 @@ fn members<S: System, P>(part_of: impl Fn(&S::Node) -> Option<&P>, world: &dyn V
     Members { group: &Group::ALL, world, part_of, folder: "" }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System, P: Part, T: PartMonitor<P>, F> Monitor<S> for LogReader<T, F>
 where
     F: Fn(&S::Node) -> Option<(&P, &EventLog<P::Event>)> + Copy + 'static,
@@ -111,6 +113,16 @@ where
         Verdict::Ok
     }
 
+    /// Any event of a node can follow new entries of its log.
+    fn reads(&self, _: &S::Event) -> bool {
+        true
+    }
+
+    /// A part runs only in nodes.
+    fn on_client_event(&mut self, _: Time, _: ClientId, _: &S::Event, _: &dyn View<S>) -> Verdict {
+        Verdict::Ok
+    }
+
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
         self.read.remove(&node);
         self.monitor.on_crash(at, node, &members(|node| Some((self.find)(node)?.0), world))
@@ -122,6 +134,10 @@ where
 
     fn figures(&self) -> Vec<Figure> {
         self.monitor.figures()
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.monitor.retractions()
     }
 
     fn coverage(&self) -> Option<Coverage> {

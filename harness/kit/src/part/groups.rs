@@ -4,9 +4,11 @@ use std::rc::Rc;
 
 use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
 use crate::{Embeds, Part};
 
@@ -90,6 +92,7 @@ impl<S: System, F> EachGroup<S, F> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System, F: Fn(&S::Event) -> bool + Clone + 'static> Monitor<S> for EachGroup<S, F> {
     fn name(&self) -> &'static str {
         self.original.name()
@@ -108,6 +111,23 @@ impl<S: System, F: Fn(&S::Event) -> bool + Clone + 'static> Monitor<S> for EachG
 
     fn reads(&self, event: &S::Event) -> bool {
         (self.reads)(event) && self.original.reads(event)
+    }
+
+    /// A client belongs to no group, so every copy gets its events.
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &S::Event,
+        world: &dyn View<S>,
+    ) -> Verdict {
+        if self.group_of.is_empty() {
+            self.begin(world.cluster());
+        }
+        let copies = self.copies.iter_mut();
+        let verdicts = copies
+            .map(|(group, monitor)| monitor.on_client_event(at, client, event, &OneGroup { group, world }));
+        verdicts.fold(Verdict::Ok, Verdict::and)
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
@@ -140,6 +160,7 @@ struct OneGroup<'a, S: System> {
     world: &'a dyn View<S>,
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> View<S> for OneGroup<'_, S> {
     fn cluster(&self) -> &Cluster {
         self.group
@@ -159,6 +180,22 @@ impl<S: System> View<S> for OneGroup<'_, S> {
 
     fn faults(&self) -> Vec<KnownFault> {
         self.world.faults()
+    }
+
+    fn impacts(&self) -> Vec<Impact> {
+        self.world.impacts()
+    }
+
+    fn disturbances(&self) -> Vec<Disturbance> {
+        self.world.disturbances()
+    }
+
+    fn is_damaged(&self, id: NodeId) -> bool {
+        self.world.is_damaged(id)
+    }
+
+    fn loses_messages(&self) -> bool {
+        self.world.loses_messages()
     }
 
     fn calm_since(&self) -> Option<Time> {

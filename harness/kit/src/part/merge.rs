@@ -38,6 +38,7 @@ impl<S: System> Merged<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> Monitor<S> for Merged<S> {
     fn name(&self) -> &'static str {
         self.0[0].name()
@@ -53,6 +54,16 @@ impl<S: System> Monitor<S> for Merged<S> {
 
     fn reads(&self, event: &S::Event) -> bool {
         self.0.iter().any(|monitor| monitor.reads(event))
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &S::Event,
+        world: &dyn View<S>,
+    ) -> Verdict {
+        self.check(|monitor| monitor.on_client_event(at, client, event, world))
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {

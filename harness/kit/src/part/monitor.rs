@@ -4,9 +4,11 @@ use std::marker::PhantomData;
 
 use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
 use crate::{Embeds, Part};
 
@@ -119,6 +121,11 @@ pub trait GroupView<P> {
     /// As [`View::faults`].
     fn faults(&self) -> Vec<KnownFault>;
 
+    /// As [`View::disturbances`].
+    fn disturbances(&self) -> Vec<Disturbance> {
+        self.faults().into_iter().map(|fault| Disturbance::new(fault, Impact::Other, &[])).collect()
+    }
+
     /// Whether a node is up, also if it does not run the part.
     fn is_up(&self, id: NodeId) -> bool {
         self.part(id).is_some()
@@ -190,6 +197,7 @@ struct Lifted<P, T> {
     part: PhantomData<fn() -> P>,
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
     fn name(&self) -> &'static str {
         self.monitor.name()
@@ -211,6 +219,11 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
 
     fn reads(&self, event: &S::Event) -> bool {
         S::event_of(event).is_some_and(|event| self.monitor.reads(event))
+    }
+
+    /// A part runs only in nodes.
+    fn on_client_event(&mut self, _: Time, _: ClientId, _: &S::Event, _: &dyn View<S>) -> Verdict {
+        Verdict::Ok
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
@@ -249,6 +262,7 @@ fn members<'a, P: Part, S: Embeds<P>>(group: &'a Group, world: &'a dyn View<S>) 
     Members { group, world, part_of: S::part_of, folder: S::FOLDER }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System, P, F: Fn(&S::Node) -> Option<&P>> GroupView<P> for Members<'_, S, F> {
     fn nodes(&self) -> &[NodeId] {
         self.group.nodes(self.world.cluster())
@@ -272,6 +286,10 @@ impl<S: System, P, F: Fn(&S::Node) -> Option<&P>> GroupView<P> for Members<'_, S
 
     fn faults(&self) -> Vec<KnownFault> {
         self.world.faults()
+    }
+
+    fn disturbances(&self) -> Vec<Disturbance> {
+        self.world.disturbances()
     }
 
     fn is_up(&self, id: NodeId) -> bool {

@@ -39,10 +39,8 @@ impl<S: System> World<S> {
 
     /// Ends the effect of a fault on links, and records what it has done.
     pub(super) fn restore_links(&mut self, index: usize) {
-        let (dropped, changed) = self.network.end_fault(index);
-        let effect = self.faults.effect(index);
-        effect.dropped += dropped;
-        effect.disturbed += changed;
+        *self.faults.effect(index) += self.network.effect_of(index);
+        self.network.end_fault(index);
     }
 
     /// Cuts the nodes of a flapping fault off in even turns, and reconnects them in odd turns.

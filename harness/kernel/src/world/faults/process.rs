@@ -236,5 +236,6 @@ impl<S: System> World<S> {
         }
         self.notice(NodeEvent::Restart, host as usize);
         self.accept(host, id, Input::Start);
+        self.resume_deferred(node, id);
     }
 }
