@@ -33,6 +33,7 @@
 //! ```
 
 mod bounds;
+mod client_downtime;
 mod demand;
 mod distribution;
 mod failover;

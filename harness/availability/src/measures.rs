@@ -3,6 +3,7 @@
 use stormglass_core::figure::Figure;
 use stormglass_core::time::{Duration, Time};
 
+use super::client_downtime::ClientDowntime;
 use super::cluster_events::Cause;
 use super::distribution::Distribution;
 use super::failover::times_without_leader;
@@ -11,7 +12,7 @@ use super::losses::Loss;
 use super::measure::Measured;
 use super::recovery::{Interruption, recoveries};
 use super::sample::Sample;
-use super::service::{Scope, Service};
+use super::service::Service;
 
 /// The details of the figures of latency.
 const LATENCY: &str = "of successful requests, from when they were due";
@@ -21,6 +22,7 @@ const LATENCY: &str = "of successful requests, from when they were due";
 pub struct Measures {
     measured: Measured,
     interruptions: Vec<Interruption>,
+    client_downtime: ClientDowntime,
     losses: Vec<Loss>,
     percentiles: Option<Percentiles>,
     /// Those of the requests that succeeded in time.
@@ -39,10 +41,18 @@ impl Measures {
     pub const ERRORS: &str = "errors";
     /// The figure for the recovery time of one client.
     pub const RTO: &str = "RTO";
+    /// The beginning of the name of a figure for the recovery time of a part of the data. `rto` bounds it, unless it has a bound of its own.
+    pub const RTO_OF: &str = "RTO of ";
     /// The figure for the longest period of lost writes.
     pub const RPO: &str = "RPO";
     /// The figure for the most writes that were lost at once.
     pub const LOST_WRITES: &str = "lost writes";
+    /// The figure for the longest time for which acknowledged writes had no copy in another place. A system reports it, and `rpo` bounds it.
+    pub const COPY_AGE: &str = "copy age";
+    /// The figure for the downtime of the average client.
+    pub const CLIENT_DOWNTIME: &str = "client downtime";
+    /// The figure for the outages that lasted until the requests ended. A run without any does not have it.
+    pub const UNFINISHED: &str = "unfinished outages";
     /// The figure for the requests that their clients never sent.
     pub const UNSENT: &str = "unsent requests";
     /// The figure and the distribution for the time from the loss of a leader to the next election.
@@ -56,7 +66,7 @@ impl Measures {
         measured: Measured,
         samples: &[Sample],
         unsent: u64,
-        interruptions: Vec<Interruption>,
+        (interruptions, client_downtime): (Vec<Interruption>, ClientDowntime),
         losses: Vec<Loss>,
         end: Time,
     ) -> Measures {
@@ -70,6 +80,7 @@ impl Measures {
         Measures {
             measured,
             interruptions,
+            client_downtime,
             losses,
             percentiles,
             latencies,
@@ -108,7 +119,7 @@ impl Measures {
         &self.interruptions
     }
 
-    /// The recovery times: the longest interruption of each client by each fault.
+    /// The recovery times: the longest interruption of each client in each outage.
     #[must_use]
     pub fn recoveries(&self) -> Vec<&Interruption> {
         recoveries(&self.interruptions)
@@ -136,14 +147,9 @@ impl Measures {
     #[must_use]
     pub fn service_figures(&self) -> Vec<Figure> {
         let whole = self.measured.whole();
-        let clients =
-            self.measured.services.iter().filter(|service| matches!(service.scope, Scope::Client(_)));
-        let (down, all) = clients.fold((0.0, 0.0), |(down, all), client| {
-            (down + client.down().as_secs_f64(), all + client.measured.as_secs_f64())
-        });
         let mut figures = vec![
             availability_figure(whole).about("the share of time in which some client was served"),
-            Figure::share("client availability", 1.0 - down / all)
+            Figure::share("client availability", self.client_downtime.availability())
                 .about("the same for each client, on average"),
             errors_figure(whole),
         ];
@@ -156,6 +162,16 @@ impl Measures {
                 .about("their clients were busy until the phase ended"),
         );
         figures.retain(|figure| figure.value.is_finite());
+        figures
+    }
+
+    /// The figures `client downtime` and `unfinished outages`.
+    #[must_use]
+    pub fn downtime_figures(&self) -> Vec<Figure> {
+        let (mean, unfinished) = (self.client_downtime.mean(), self.client_downtime.unfinished);
+        let downtime = Figure { value: mean, ..Figure::time(Measures::CLIENT_DOWNTIME, Duration::ZERO) };
+        let mut figures = vec![downtime.about("of the average client")];
+        figures.extend((unfinished > 0).then(|| Figure::count(Measures::UNFINISHED, unfinished as f64)));
         figures
     }
 

@@ -14,6 +14,10 @@ use super::failover::{Failover, Rto};
 use super::limits::Limits;
 use super::measure::Measured;
 use super::sample::Sample;
+use super::service::{Scope, Unavailable};
+
+/// An outage is over for a client when this many of its requests in a row have succeeded, over at least the time of its longest interruption.
+const STEADY: usize = 30;
 
 /// A time in which one client was not served, although no fault kept it from the service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +36,10 @@ pub struct Interruption {
     pub(super) served: Option<Time>,
     /// The first operation that the client sent in vain.
     pub operation: Option<OperationId>,
-    /// When the client began to wait.
+    /// When the client began to wait, or the outage of its region in which it did.
     asked: Time,
+    /// When the client first waited in the same outage. A service that fails only some requests interrupts a client again and again.
+    outage: Time,
     /// Whether it is the rest of a wait in which the client was cut off.
     is_rest: bool,
     /// The times in which the client was cut off, if its wait continued after them.
@@ -88,28 +94,50 @@ pub(super) fn interruptions(
             gap.length() > limits.prompt()
                 && elected.into_iter().any(|at| (gap.from..=gap.until).contains(&at))
         };
+        let region =
+            sent.first().and_then(|sample| measured.service(&Scope::Region(sample.label.region.clone())));
+        // The latest outage of the client: its beginning and end, and its longest interruption.
+        let mut latest: Option<(Range<Time>, Duration)> = None;
         for gap in demand.gaps.iter().filter(|gap| gap.is_outage || waits_for_leader(gap)) {
             let (before, during) =
                 sent.split_at(sent.partition_point(|it| it.completed.is_some_and(|at| at <= gap.from)));
             let last_served = before.iter().rev().find(|sample| sample.ok).and_then(|sample| sample.sent);
             let onset = last_served.unwrap_or(Time::ZERO).max(limits.resumed_before(gap.from))
                 ..(gap.from + limits.prompt()).min(gap.until);
+            // A client that sends rarely sees only a part of an outage. The other clients of its region show the rest.
+            let outages = region.map_or(&[][..], |region| &region.unavailable);
+            let failed = last_failure(gap, during);
+            let (began, ended) = (outage_at(outages, gap.from), outage_at(outages, failed));
+            let certain = ended.map_or(gap.certain, |outage| gap.certain.max(outage.until));
             let (cause, span) = match trigger(measured, &onset, gap) {
-                Some(cause) => (Some(cause), measured.events.span(cause).0..gap.certain.max(onset.end)),
-                None => (latest_before(measured, gap.until), gap.from..gap.until),
+                Some(cause) => (Some(cause), measured.events.span(cause).0..certain.max(onset.end)),
+                None => (latest_before(measured, gap.until), gap.from..certain),
             };
-            let (recovered, operation) =
-                (gap.ended != GapEnd::Never, during.first().and_then(|sample| sample.id));
-            let next = demand.served.get(demand.served.partition_point(|&at| at < gap.until)).copied();
-            let served = if gap.ended == GapEnd::Served { Some(span.end) } else { next };
+            let is_back =
+                gap.ended == GapEnd::Served || ended.is_some_and(|outage| outage.ended == GapEnd::Served);
+            let operation = during.first().and_then(|sample| sample.id);
+            let successes_before = |at: Time| demand.served.partition_point(|&served| served < at);
+            let served = if is_back {
+                Some(span.end)
+            } else {
+                demand.served.get(successes_before(gap.until)).copied()
+            };
+            let relapse = latest.take().filter(|(earlier, longest)| {
+                successes_before(gap.from).saturating_sub(successes_before(earlier.end)) < STEADY
+                    || gap.from.since(earlier.end) < *longest
+            });
+            let (outage, longest) =
+                relapse.map_or((gap.from, Duration::ZERO), |(it, longest)| (it.start, longest));
+            latest = Some((outage..gap.until, longest.max(span.end.since(span.start))));
             let whole = Interruption {
                 client,
                 cause,
                 span,
                 served,
-                recovered,
+                recovered: is_back || gap.ended != GapEnd::Never,
                 operation,
-                asked: gap.from,
+                asked: began.map_or(gap.from, |outage| outage.from),
+                outage,
                 is_rest: false,
                 cuts: Vec::new(),
             };
@@ -118,6 +146,15 @@ pub(super) fn interruptions(
     }
     sort_by_key(&mut all, |interruption| (interruption.span.start, interruption.client));
     all
+}
+
+/// When the last request of a gap was due that did not end it at once. `during` are the requests from its beginning on.
+fn last_failure(gap: &Gap, during: &[&Sample]) -> Time {
+    during.iter().take_while(|sample| sample.due < gap.certain).last().map_or(gap.from, |sample| sample.due)
+}
+
+fn outage_at(outages: &[Unavailable], at: Time) -> Option<&Unavailable> {
+    outages[..outages.partition_point(|outage| outage.from <= at)].last().filter(|outage| at < outage.until)
 }
 
 /// The cause that began between the last success of a client and its first failure. The loss of a leader comes first, then the largest crash.
@@ -212,18 +249,16 @@ pub(super) fn update_failovers(
     }
 }
 
-/// The longest interruption of each client by each cause. Without a cause, each one counts. A client that was cut off did not wait
+/// The longest interruption of each client by each cause, or in each outage without a cause. A client that was cut off did not wait
 /// for a recovery, so the rest of its wait counts only if it is the longest of all.
 pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
-    let mut longest: BTreeMap<(ClientId, u8, usize), &Interruption> = BTreeMap::new();
+    let mut longest: BTreeMap<(ClientId, u8, u64), &Interruption> = BTreeMap::new();
     let most = interruptions.iter().map(Interruption::length).max();
-    for (index, one) in
-        interruptions.iter().enumerate().filter(|(_, one)| !one.is_rest || Some(one.length()) == most)
-    {
+    for one in interruptions.iter().filter(|one| !one.is_rest || Some(one.length()) == most) {
         let key = match one.cause {
-            Some(Cause::Fault(fault)) => (one.client, 0, fault),
-            Some(Cause::Down(down)) => (one.client, 1, down),
-            None => (one.client, 2, index),
+            Some(Cause::Fault(fault)) => (one.client, 0, fault as u64),
+            Some(Cause::Down(down)) => (one.client, 1, down as u64),
+            None => (one.client, 2, one.outage.as_nanos()),
         };
         let known = longest.entry(key).or_insert(one);
         if one.length() > known.length() {
@@ -251,6 +286,7 @@ mod tests {
             recovered: true,
             served: None,
             asked: at(5),
+            outage: at(5),
             operation: None,
             is_rest: false,
             cuts,

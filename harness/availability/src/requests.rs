@@ -13,6 +13,7 @@ use stormglass_core::id::ClientId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Undecided;
 
+use super::client_downtime::ClientDowntime;
 use super::cluster_events::ClusterEvents;
 use super::limits::Limits;
 use super::losses::losses;
@@ -141,7 +142,8 @@ impl Requests {
         let interruptions = interruptions(&samples, &demands, &measured, &self.cut_off, &limits);
         update_failovers(&mut measured.failovers, &interruptions, &samples);
         let losses = losses(&mut measured, &samples, &self.reported_losses);
-        Ok(Measures::new(measured, &samples, unsent, interruptions, losses, self.end))
+        let downtime = ClientDowntime::of(&samples, &demands, &measured, &limits);
+        Ok(Measures::new(measured, &samples, unsent, (interruptions, downtime), losses, self.end))
     }
 
     fn all(&mut self) -> impl Iterator<Item = &mut Sample> {

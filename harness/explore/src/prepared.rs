@@ -57,6 +57,8 @@ pub(crate) struct PreparedCase {
     /// The names of the enabled checks; all checks if `None`.
     pub(crate) checks: Option<Vec<String>>,
     pub(crate) source: PlanSource,
+    /// Whether all faults are written, and none is drawn.
+    pub(crate) is_drill: bool,
     /// The engine, if it is not the kernel.
     pub(crate) engine: Option<EngineInfo>,
     /// What migrations changed in the scenario or plan.
@@ -231,9 +233,6 @@ impl Case for PreparedCase {
         };
         for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
             timeline::output_as_log(&*self.subject, record);
-        }
-        if let Some(Ok(measures)) = &measures {
-            figures::add_measured(&plan, measures, &mut run.figures);
         }
         run.figures.extend(stormglass_plan::outages::Outages::figure(&plan));
         written_faults::count_targets(&plan, &run.injected_faults, &mut run.figures);

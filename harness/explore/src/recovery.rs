@@ -45,7 +45,7 @@ pub(crate) fn judge(
         return Judgement::new(Verdict::Ok, coverage.judged_at_most(0));
     }
     let within = system.recovers_within(nodes, stopped).unwrap_or(Duration::MAX);
-    let verdict = after_the_promised_time(plan, &*run.history, outline, recovery)
+    let verdict = after_the_promised_time(plan, &*run.history, outline, &silences, recovery)
         .and(silences.blocked_client(recovery.by, recovery.within / OPEN_DIVISOR))
         .and(silences.longer_than(within, within / OPEN_DIVISOR))
         .and(silences.never_back(recovery.by));
@@ -57,6 +57,7 @@ fn after_the_promised_time(
     plan: &Plan,
     history: &dyn ClientHistory,
     outline: &Outline,
+    silences: &Silences<'_>,
     recovery: &Recovery,
 ) -> Verdict {
     let late: Vec<OperationId> = (0..outline.len())
@@ -67,10 +68,14 @@ fn after_the_promised_time(
                 && has_failed(operation, plan.timeline.end, recovery.within / OPEN_DIVISOR)
         })
         .collect();
-    // If the network loses or reorders messages even without faults, one operation may fail by chance.
-    let network = &plan.network;
-    let mut links = std::iter::once(&network.link).chain(network.links.iter().map(|link| &link.link));
-    if late.len() == 1 && links.any(|link| !link.loss.is_zero() || !link.reorder.is_zero()) {
+    // If the network still loses or reorders messages, one operation may fail by chance, or as many as did before without a fault.
+    let links =
+        || std::iter::once(&plan.network.link).chain(plan.network.links.iter().map(|link| &link.link));
+    let loss = links().map(|link| link.loss).max().filter(|loss| !loss.is_zero() && !plan.has_quiet_end());
+    let tried = outline.operations().iter().filter(|operation| operation.invoked.at >= recovery.by).count();
+    if late.len() == 1 && (loss.is_some() || links().any(|link| !link.reorder.is_zero()))
+        || loss.is_some() && silences.is_usual(late.len(), tried, recovery.by)
+    {
         return Verdict::Ok;
     }
     let Some(&first) = late.first() else { return Verdict::Ok };
@@ -80,6 +85,8 @@ fn after_the_promised_time(
     if late.len() > SHOWN {
         evidence.push(format!("and {} more operations", late.len() - SHOWN));
     }
+    evidence
+        .extend(loss.map(|loss| format!("the network loses {loss} of its messages even without a fault")));
     match &recovery.awaited[..] {
         [] => evidence.push(format!("at {} no node was waiting for anything", recovery.by)),
         some => {

@@ -14,6 +14,10 @@ use stormglass_plan::kind::Kind;
 /// The check of alerting rules, which `stormglass-alerts` adds to a case.
 pub const ALERTS: &str = "alerts";
 
+/// The check of the bounds of all figures. Its excused cases are the runs that exceeded a bound, and passed.
+#[doc(hidden)]
+pub const WITHIN_BOUNDS: &str = stormglass_subject::judge::WITHIN_BOUNDS.name;
+
 /// The cases of a written fault in the [counts](stormglass_core::coverage) of a run: the members that it hit, and those that the budget spared.
 pub const TARGETS: &str = "targets";
 

@@ -102,10 +102,11 @@ impl<'r> Silences<'r> {
         }
     }
 
-    /// A violation if no request succeeded for longer than the promised time, although no fault was active.
+    /// A violation if no request succeeded for longer than the promised time, although no fault was active. The first start is no recovery.
     pub(crate) fn longer_than(&self, within: Duration, longest_wait: Duration) -> Verdict {
         let ends = self.successes.iter().copied().chain([self.end]);
         let silences = [Time::ZERO].into_iter().chain(self.successes.iter().copied()).zip(ends);
+        let silences = silences.skip(usize::from(!self.successes.is_empty()));
         for (from, until) in silences.filter(|&(from, until)| until.since(from) > within) {
             for calm in &self.calm {
                 // No requests are planned between these two phases.
@@ -183,6 +184,21 @@ impl<'r> Silences<'r> {
 
     /// Whether this many failures in a row cannot be explained by the share of operations that failed before without a fault.
     fn is_no_bad_luck(&self, failures: usize, before: Time) -> bool {
+        let share = self.usual_failures(before);
+        failures >= FEW && (0..failures).fold(1.0, |chance, _| chance * share) < CHANCE
+    }
+
+    /// Whether this many failures among the operations that were `tried` fit the share that failed before without a fault: they are within
+    /// four standard deviations of it.
+    pub(crate) fn is_usual(&self, failures: usize, tried: usize, before: Time) -> bool {
+        let first_calm = self.calm.first().map_or(before, |calm| calm.end.min(before));
+        let expected = self.usual_failures(first_calm) * tried as f64;
+        let excess = failures as f64 - expected;
+        failures < tried && (excess <= 0.0 || excess * excess <= 16.0 * expected)
+    }
+
+    /// The share of operations that failed without a fault, from the first success until this time.
+    fn usual_failures(&self, before: Time) -> f64 {
         let started = self.successes.first().copied().unwrap_or(Time::ZERO);
         let (mut failed, mut all) = (0_u32, 0_u32);
         for operation in
@@ -195,8 +211,7 @@ impl<'r> Silences<'r> {
                 (failed, all) = (failed + u32::from(operation.outcome.ok().is_none()), all + 1);
             }
         }
-        let share = f64::from(failed) / f64::from(all.max(1));
-        failures >= FEW && (0..failures).fold(1.0, |chance, _| chance * share) < CHANCE
+        f64::from(failed) / f64::from(all.max(1))
     }
 
     fn violation(&self, failed: &[Request<'_>], until: Time, ending: &str) -> Violation {

@@ -16,6 +16,7 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_plan::workload::Operations;
+use stormglass_subject::judge::WITHIN_BOUNDS;
 use stormglass_subject::{AnySystem, CheckInfo, ConfiguredSystem, Migrations};
 
 use crate::case::Case;
@@ -118,6 +119,7 @@ impl From<Arc<dyn AnySystem>> for Box<dyn Subject> {
 /// A system under test as a [`Subject`].
 struct SystemSubject(Arc<dyn AnySystem>);
 
+#[deny(clippy::missing_trait_methods)]
 impl Subject for SystemSubject {
     fn name(&self) -> &'static str {
         self.0.name()
@@ -226,6 +228,7 @@ impl SystemSubject {
             measures: false,
             logs: None,
             checks: scenario.checks.clone(),
+            is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
             source: PlanSource::Scenario(Arc::new(drawn_from)),
             engine: self.0.engines().choose(scenario.engine.as_deref())?,
             warnings,
@@ -290,6 +293,7 @@ impl SystemSubject {
             measures: false,
             logs: None,
             checks: plan.checks.clone(),
+            is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
             source: PlanSource::Plan(plan.clone()),
             engine: engine.map_err(|problem| source.diagnose(&problem))?,
             warnings,
@@ -300,9 +304,22 @@ impl SystemSubject {
 
 /// Replaces a list such as `["-recovers"]` with all other checks.
 fn expand_exceptions(checks: &[CheckInfo], counted: &mut Option<Vec<String>>) -> Result<(), Problem> {
-    let Some(names) = counted.as_mut().filter(|names| names.iter().any(|name| name.starts_with('-'))) else {
+    let Some(names) = counted else { return Ok(()) };
+    // A list of the checks that count does not turn off the bounds of figures, unless it says so.
+    let accepts = |name: &String| name.strip_prefix('-') == Some(WITHIN_BOUNDS.name);
+    if names.iter().any(|name| !name.starts_with('-'))
+        && names.iter().all(|name| !name.starts_with('-') || accepts(name))
+    {
+        if names.iter().any(accepts) {
+            names.retain(|name| !accepts(name));
+        } else if checks.contains(&WITHIN_BOUNDS) && !names.iter().any(|name| name == WITHIN_BOUNDS.name) {
+            names.push(WITHIN_BOUNDS.name.to_owned());
+        }
         return Ok(());
-    };
+    }
+    if names.is_empty() {
+        return Ok(());
+    }
     let all: Vec<&str> = checks.iter().map(|check| check.name).collect();
     for (index, name) in names.iter().enumerate() {
         let path = format!("checks[{index}]");

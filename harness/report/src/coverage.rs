@@ -7,7 +7,7 @@ use stormglass_availability::Distribution;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::Figure;
 use stormglass_core::reach::Reach;
-use stormglass_explore::report::TARGETS;
+use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
 use crate::figures::Figures;
@@ -24,6 +24,9 @@ pub struct Checked {
     /// For each written fault, the members that it hit, and as excused those that the budget spared.
     #[serde(skip)]
     faults: BTreeMap<String, Counts>,
+    /// How often a node took a new role after the first fault; `None` if the roles of the system are fixed.
+    #[serde(skip)]
+    role_changes: Option<Counts>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -60,6 +63,9 @@ impl Checked {
         {
             let counts = match of {
                 TARGETS => checked.faults.entry(check.to_owned()).or_default(),
+                Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {
+                    checked.role_changes.get_or_insert_default()
+                }
                 _ => checked.checks.entry(check.to_owned()).or_default().entry(of.to_owned()).or_default(),
             };
             match counted {
@@ -93,7 +99,7 @@ impl Checked {
             .collect()
     }
 
-    /// What the scenario asks for by name, and did not get: a check that judged nothing, or a fault that the budget always spared.
+    /// What the scenario asks for by name, and did not get: a check that judged nothing, or a fault that never happened.
     #[must_use]
     pub fn missing(&self, scenario: &Scenario) -> Option<String> {
         if let Some((fault, _)) =
@@ -101,12 +107,18 @@ impl Checked {
         {
             return Some(format!("{fault} never happened, because the `budget` spared all its nodes"));
         }
+        if let Some(fault) = self.not_injected().first().filter(|_| scenario.nemesis.is_none()) {
+            return Some(format!("{fault} never happened, because it never had a target"));
+        }
         // A scenario lists checks to turn the others off, so one idle check among others is no mistake. A monitor that saw no event may still
         // judge the end of the run.
         let named = scenario.checks.as_ref()?;
         let idle = self
             .idle_where(&|check, (of, _)| of != Coverage::EVENTS && named.iter().any(|name| name == check));
-        let has_others = self.checks.keys().any(|check| check != "vacuity" && !idle.contains(&&check[..]));
+        let has_others = self
+            .checks
+            .keys()
+            .any(|check| !["vacuity", WITHIN_BOUNDS].contains(&&check[..]) && !idle.contains(&&check[..]));
         (!idle.is_empty() && !has_others).then(|| format!("{} judged nothing", idle.join(", ")))
     }
 
@@ -122,6 +134,16 @@ impl Checked {
             )),
         };
         self.faults.iter().filter_map(warning).collect()
+    }
+
+    /// The number of runs that passed although a figure was beyond its bound.
+    pub(crate) fn beyond_bounds(&self) -> u64 {
+        self.checks.get(WITHIN_BOUNDS).into_iter().flat_map(BTreeMap::values).map(|runs| runs.excused).sum()
+    }
+
+    /// Whether nodes could have changed their roles under the faults, and none did.
+    pub(crate) fn kept_all_roles(&self) -> bool {
+        self.role_changes.is_some_and(|changes| changes.judged == 0)
     }
 
     /// The written faults that never hit anything.

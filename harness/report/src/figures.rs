@@ -90,9 +90,7 @@ impl Statistics {
     fn of(figure: &Figure) -> Statistics {
         let &Figure { unit, value, at_least, at_most, predicted, .. } = figure;
         let (sum, squares, predictions) = (Sum::of(value), Sum::of(value * value), predicted.map(Sum::of));
-        let beyond = u64::from(
-            at_least.is_some_and(|bound| value < bound) || at_most.is_some_and(|bound| value > bound),
-        );
+        let beyond = u64::from(figure.is_beyond_bounds());
         Statistics {
             unit,
             samples: 1,
@@ -218,6 +216,8 @@ impl Figures {
     pub fn table(&self) -> String {
         let rows = self.0.iter().filter(|(name, _)| is_measurement(name)).map(|(name, one)| {
             let text = |value| with_unit(value, one.unit);
+            let exceeded =
+                if one.beyond > 0 { format!(", EXCEEDED by {}", one.beyond) } else { String::new() };
             let outside = if one.agrees() == Some(false) { ", outside the interval" } else { "" };
             vec![
                 name.clone(),
@@ -225,7 +225,7 @@ impl Figures {
                 one.mean_and_margin(),
                 text(one.min),
                 text(one.max),
-                bounds(one.at_least, one.at_most, one.unit),
+                bounds(one.at_least, one.at_most, one.unit) + &exceeded,
                 one.predicted().map(text).unwrap_or_default(),
                 one.predicted().map(|predicted| text(one.mean() - predicted) + outside).unwrap_or_default(),
             ]
@@ -255,7 +255,8 @@ pub(crate) fn figure_rows(figures: &[Figure]) -> Vec<Vec<String>> {
         vec![
             figure.name.clone(),
             with_unit(figure.value, figure.unit),
-            bounds(figure.at_least, figure.at_most, figure.unit),
+            bounds(figure.at_least, figure.at_most, figure.unit)
+                + if figure.is_beyond_bounds() { ", EXCEEDED" } else { "" },
             figure.predicted.map(|predicted| with_unit(predicted, figure.unit)).unwrap_or_default(),
             figure.about.clone(),
         ]

@@ -162,6 +162,11 @@ impl Tally {
             let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
             warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));
         }
+        if scenario.nemesis.is_some() && self.checked().kept_all_roles() {
+            warnings.push(
+                "no node took a new role after a fault, so no failover was tested; faults must outlast the timeouts of the system".to_owned(),
+            );
+        }
         warnings.extend(Reached::of(scenario, self).warnings());
         warnings.extend(self.without_outages(scenario));
         warnings
@@ -186,7 +191,7 @@ impl Tally {
         Checked::in_sweep(&self.figures)
     }
 
-    /// As [`Checked::missing`], and also a nemesis that the budget kept from all nodes.
+    /// As [`Checked::missing`], and also a nemesis that the budget kept from all nodes, or a drill whose faults did nothing.
     #[must_use]
     pub fn missing(&self, scenario: &Scenario) -> Option<String> {
         let is_spared = |kind: &Kind| self.always_spared().any(|(spared, _)| spared == *kind);
@@ -196,7 +201,14 @@ impl Tally {
             .and_then(|it| it.faults.as_ref())
             .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
         let reason = || "no fault happened, because the `budget` spared every node".to_owned();
-        self.checked().missing(scenario).or_else(|| (is_idle && self.faults == 0).then(reason))
+        let did_nothing = scenario.nemesis.is_none()
+            && !scenario.faults.is_empty()
+            && self.runs > 0
+            && self.effects.values().all(|(_, effect)| effect.is_none());
+        self.checked()
+            .missing(scenario)
+            .or_else(|| (is_idle && self.faults == 0).then(reason))
+            .or_else(|| did_nothing.then(|| "no fault of this drill had an effect".to_owned()))
     }
 
     /// The outcome of the sweep, compared with what the scenario expects.
@@ -217,8 +229,10 @@ impl Tally {
 fn names_expected(report: &Report, expect: &Expect) -> bool {
     match expect {
         Expect::Ok => false,
-        // Code that leaves the simulation has not been tested.
-        Expect::Violated => !stormglass_explore::is_refusal(&report.verdict),
+        // Code that leaves the simulation, or does not repeat, has not been tested.
+        Expect::Violated => {
+            !stormglass_explore::is_refusal(&report.verdict) && report.verdict.check() != "determinism"
+        }
         Expect::ViolatedBy(checks) => {
             let named = |verdict: &Verdict| checks.iter().any(|check| check == verdict.check());
             report.verdicts.iter().filter(|verdict| verdict.violation().is_some()).any(named)

@@ -44,6 +44,13 @@ pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
     };
     let (checked, mut result) = (tally.checked(), outcome(scenario, tally));
     if tally.outcome(scenario) == Outcome::Ok {
+        if checked.beyond_bounds() > 0 {
+            result += &format!(
+                "; a bound exceeded under an excuse in {} of {}",
+                checked.beyond_bounds(),
+                tally.runs
+            );
+        }
         for (words, names) in
             [("NOT CHECKED", checked.all_excused()), ("NOT INJECTED", checked.not_injected())]
         {

@@ -1,6 +1,7 @@
 //! Trait objects for a system, and for a system with its settings.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use stormglass_core::bug::Bug;
@@ -91,6 +92,11 @@ pub trait AnySystem: Send + Sync {
     /// The acknowledged writes that were lost, according to reads after `settled`.
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId>;
 
+    /// The acknowledged writes that reads during this time show to be missing, whatever later reads return.
+    fn writes_missing_in(&self, _history: &dyn ClientHistory, _span: Range<Time>) -> BTreeSet<OperationId> {
+        BTreeSet::new()
+    }
+
     /// What a run costs beyond the usual, in events, when a failure is minimized.
     #[doc(hidden)]
     fn extra_cost(&self) -> u64 {
@@ -145,6 +151,11 @@ pub trait ConfiguredSystem: Send + Sync {
 
     /// Adds the figures of the system to a run, and the verdicts of those judges of whole runs whose names are `wanted`.
     fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool);
+
+    /// Whether the system promises that a check holds after the loss of data in a run that has exceeded its budget.
+    fn holds_after_loss(&self, _plan: &Plan, _run: &FinishedRun, _check: &str) -> bool {
+        false
+    }
 
     /// Whether its simulations can be copied. Simulations of async functions cannot.
     fn copies(&self) -> bool;

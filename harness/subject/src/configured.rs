@@ -41,6 +41,7 @@ impl<S: System> Configured<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> ConfiguredSystem for Configured<S>
 where
     S::Op: Operations,
@@ -63,6 +64,10 @@ where
 
     fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
         self.evaluation.add_to(&self.system, plan, run, wanted);
+    }
+
+    fn holds_after_loss(&self, plan: &Plan, run: &FinishedRun, check: &str) -> bool {
+        self.evaluation.holds_after_loss(&self.system, plan, run, check)
     }
 
     fn copies(&self) -> bool {

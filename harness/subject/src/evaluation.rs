@@ -1,6 +1,7 @@
 //! The checks and figures of a system that need the whole run.
 
 use stormglass_availability::Measures;
+use stormglass_core::cluster::Cluster;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::History;
@@ -10,7 +11,7 @@ use stormglass_plan::plan::Plan;
 
 use crate::judge::{CheckInfo, Losses};
 use crate::judgement::Judgement;
-use crate::recovery_objective::RecoveryObjective;
+use crate::recovery_objective::{Recoveries, RecoveryObjective};
 use crate::serving::{self, Absence};
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
@@ -18,6 +19,7 @@ use crate::whole_run::WholeRun;
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
+type HoldsAfterLoss<S> = fn(&WholeRun<'_, S>, &str) -> bool;
 type IsOwed<S> = dyn Fn(&WholeRun<'_, S>, &Absence<'_>, &<S as System>::Op) -> bool + Send + Sync;
 
 /// A check of a whole run.
@@ -34,11 +36,18 @@ pub(crate) struct Evaluation<S: System> {
     pub(crate) figures: Option<OwnFigures<S>>,
     pub(crate) measured_figures: Option<MeasuredFigures<S>>,
     pub(crate) losses: Option<Box<Losses<S::Op, S::Ret>>>,
+    pub(crate) holds_after_loss: Option<HoldsAfterLoss<S>>,
 }
 
 impl<S: System> Evaluation<S> {
     pub(crate) const fn new() -> Evaluation<S> {
-        Evaluation { checks: Vec::new(), figures: None, measured_figures: None, losses: None }
+        Evaluation {
+            checks: Vec::new(),
+            figures: None,
+            measured_figures: None,
+            losses: None,
+            holds_after_loss: None,
+        }
     }
 
     /// Whether a check may read the figures of monitors.
@@ -49,6 +58,12 @@ impl<S: System> Evaluation<S> {
     /// Whether a check measures how long clients wait.
     pub(crate) fn judges_waits(&self) -> bool {
         self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Recovery(_)))
+    }
+
+    /// Whether the system promises that a check holds after the loss of data in this run.
+    pub(crate) fn holds_after_loss(&self, system: &S, plan: &Plan, run: &FinishedRun, check: &str) -> bool {
+        self.holds_after_loss
+            .is_some_and(|holds| holds(&whole_run(system, plan, &plan.placed_cluster(), run), check))
     }
 
     /// Adds the figures to a run, and the verdicts and the coverage of the checks that are `wanted`.
@@ -71,16 +86,8 @@ impl<S: System> Evaluation<S> {
         if let Some(measures) = &measures {
             correct_losses(&mut figures, measures);
         }
-        let whole = WholeRun {
-            system,
-            plan,
-            cluster: &plan.placed_cluster(),
-            history: typed::<S>(run),
-            injected_faults: &run.injected_faults,
-            downs: &run.downs,
-            figures: &[],
-            ended: run.stats.ended,
-        };
+        let cluster = plan.placed_cluster();
+        let whole = whole_run(system, plan, &cluster, run);
         if let Some(measure) = self.figures {
             let mut more = measure(&WholeRun { figures: &figures, ..whole });
             figures.append(&mut more);
@@ -94,8 +101,13 @@ impl<S: System> Evaluation<S> {
             let whole = WholeRun { figures: &figures, ..whole };
             let judgement = match check {
                 RunCheck::Recovery(objective) => {
-                    let (judgement, mut more) =
+                    let Recoveries { judgement, figures: mut more, excuse } =
                         objective(&whole).judge(info.name, plan, run, measures.as_ref());
+                    if wanted(info.name) {
+                        verdicts.extend(excuse);
+                    } else {
+                        more.iter_mut().for_each(|figure| figure.at_most = None);
+                    }
                     later.append(&mut more);
                     judgement
                 }
@@ -110,8 +122,7 @@ impl<S: System> Evaluation<S> {
                 }
             };
             if wanted(info.name) {
-                let most = if run.beyond_budget.is_some() { 0 } else { u64::MAX };
-                judgement.coverage.judged_at_most(most).add_to(info.name, &mut later);
+                judgement.coverage.add_to(info.name, &mut later);
                 verdicts.push(judgement.verdict);
             }
         }
@@ -119,6 +130,25 @@ impl<S: System> Evaluation<S> {
         figures.retain(|figure| Coverage::in_figure(&figure.name).is_none_or(|(check, ..)| wanted(check)));
         run.figures = figures;
         run.verdicts.append(&mut verdicts);
+    }
+}
+
+/// A run without its figures.
+fn whole_run<'r, S: System>(
+    system: &'r S,
+    plan: &'r Plan,
+    cluster: &'r Cluster,
+    run: &'r FinishedRun,
+) -> WholeRun<'r, S> {
+    WholeRun {
+        system,
+        plan,
+        cluster,
+        history: typed::<S>(run),
+        injected_faults: &run.injected_faults,
+        downs: &run.downs,
+        figures: &[],
+        ended: run.stats.ended,
     }
 }
 

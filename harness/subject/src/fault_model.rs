@@ -5,6 +5,7 @@
 use std::ops::Range;
 
 use stormglass_availability::Down;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::id::NodeId;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -12,7 +13,6 @@ use stormglass_core::tolerance::{Impact, Tolerance};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::Plan;
 
-use crate::measuring::span_of;
 use crate::whole_run::WholeRun;
 
 /// Given the nodes that work, the regions that are lost; `None` if the rest is not enough to serve.
@@ -75,6 +75,7 @@ impl<'a> FaultModel<'a> {
         downs: &[Down],
         ended: Time,
     ) -> Vec<Window> {
+        let known: Vec<Disturbance> = faults.iter().map(|fault| plan.disturbance(fault)).collect();
         let mut times = vec![Time::ZERO, ended];
         times.extend(faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten());
         times.extend(downs.iter().flat_map(|down| [Some(down.from), down.until]).flatten());
@@ -82,11 +83,12 @@ impl<'a> FaultModel<'a> {
         times.dedup();
         let (mut windows, mut before, mut resumes) = (Vec::<Window>::new(), None::<Vec<usize>>, false);
         for pair in times.windows(2) {
-            let active = faults.iter().filter(|fault| span_of(fault, ended).contains(&pair[0]));
+            let active =
+                known.iter().filter(|it| (it.fault.at..it.fault.until.unwrap_or(ended)).contains(&pair[0]));
             let down =
                 downs.iter().filter(|down| (down.from..down.until.unwrap_or(ended)).contains(&pair[0]));
             let (lost, is_mild) =
-                self.lost_under(plan, &active.collect::<Vec<_>>(), down.map(|down| down.node).collect());
+                self.lost_under(&active.collect::<Vec<_>>(), down.map(|down| down.node).collect());
             resumes &= lost
                 .as_ref()
                 .zip(before.as_ref())
@@ -105,22 +107,14 @@ impl<'a> FaultModel<'a> {
 
     /// The lost regions while these faults are active and these nodes are down; `None` if too few nodes work. And whether the other
     /// faults are tolerated.
-    fn lost_under(
-        &self,
-        plan: &Plan,
-        active: &[&InjectedFault],
-        mut away: Vec<NodeId>,
-    ) -> (Option<Vec<usize>>, bool) {
-        let nodes = |fault: &InjectedFault| -> Vec<NodeId> {
-            fault.on.iter().filter_map(|&index| plan.cluster.nodes().get(index).copied()).collect()
-        };
+    fn lost_under(&self, active: &[&Disturbance], mut away: Vec<NodeId>) -> (Option<Vec<usize>>, bool) {
         let mut others = Vec::new();
-        for &fault in active {
-            match plan.impact_of(&plan.faults[fault.fault].inject) {
+        for &Disturbance { fault, impact, .. } in active {
+            match *impact {
                 Impact::Harmless | Impact::Down => {}
-                Impact::Unreachable => away.extend(nodes(fault)),
-                Impact::DiskFails if self.failing_disks => away.extend(nodes(fault)),
-                impact => others.push((impact, nodes(fault))),
+                Impact::Unreachable => away.extend(&fault.nodes),
+                Impact::DiskFails if self.failing_disks => away.extend(&fault.nodes),
+                impact => others.push((impact, &fault.nodes)),
             }
         }
         let lost = (self.lost_regions)(&|node| !away.contains(&node));

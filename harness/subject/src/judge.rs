@@ -40,3 +40,9 @@ pub struct CheckInfo {
     /// The property that must hold, in one sentence.
     pub about: &'static str,
 }
+
+/// The check that no figure of a drill is beyond its bound, whatever the other checks excuse.
+pub const WITHIN_BOUNDS: CheckInfo = CheckInfo {
+    name: "within-bounds",
+    about: "in a scenario without random faults, no figure is beyond its bound; with them, the runs that exceed a bound under an excuse are counted",
+};

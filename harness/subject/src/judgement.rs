@@ -3,6 +3,7 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
 use crate::system_under_test::is_linearizable;
@@ -41,7 +42,8 @@ impl Judgement {
     }
 
     /// Whether a history is linearizable, apart from the answers that were [taken back](History::is_retracted). Such a read is left out, and
-    /// such a write may take effect at any later time, or never.
+    /// such a write may take effect at any later time, or never. The answers of each [branch](History::retracted_branches) are judged by
+    /// themselves.
     #[must_use]
     pub fn linearizable_unless_retracted(history: &History<KvOp, KvRet>) -> Judgement {
         let retracted = (0..history.len()).filter(|&index| history.is_retracted(OperationId(index)));
@@ -57,6 +59,37 @@ impl Judgement {
         let rest = history.map(|one| one.op, outcome);
         let mut judgement = Judgement::of_history(is_linearizable(&rest), &rest);
         judgement.coverage.excused = ranks.len() as u64;
+        for (forked, branch) in history.retracted_branches() {
+            judgement.verdict =
+                judgement.verdict.and(is_linearizable(&before_the_loss(history, *forked, branch)));
+            let judged = judgement.coverage.excused.min(branch.len() as u64);
+            judgement.coverage.excused -= judged;
+            judgement.coverage.judged += judged;
+        }
         judgement
     }
+}
+
+/// The history as the clients of a branch knew it. Other operations may have taken effect, unless they began after the branch had ended.
+fn before_the_loss(
+    history: &History<KvOp, KvRet>,
+    forked: Time,
+    branch: &[OperationId],
+) -> History<KvOp, KvRet> {
+    let ranks: Vec<u64> = branch.iter().map(|&id| history.operation(id).invoked.rank).collect();
+    let ended = branch.iter().filter_map(|&id| history.operation(id).completed).map(|moment| moment.at).max();
+    let outcome = |one: &Operation<KvOp, KvRet>| {
+        let id =
+            || OperationId(history.operations().partition_point(|it| it.invoked.rank < one.invoked.rank));
+        let stands =
+            || one.completed.is_some_and(|completed| completed.at < forked) && !history.is_retracted(id());
+        match one.op {
+            _ if Some(one.invoked.at) > ended => Outcome::Fail("it began later".into()),
+            _ if ranks.binary_search(&one.invoked.rank).is_ok() || stands() => one.outcome.clone(),
+            _ if matches!(one.outcome, Outcome::Fail(_)) => one.outcome.clone(),
+            KvOp::Read { .. } => Outcome::Fail("another primary answered it".into()),
+            _ => Outcome::Info("another primary answered it".into()),
+        }
+    };
+    history.map(|one| one.op, outcome)
 }

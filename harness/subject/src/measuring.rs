@@ -5,9 +5,11 @@ use std::ops::Range;
 
 use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, RequestResult, Requests};
 use stormglass_core::cluster::Cluster;
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::{Address, ClientId};
 use stormglass_core::time::Time;
+use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Undecided;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Fault;
@@ -129,11 +131,11 @@ impl FinishedRun {
         requests.paused(timeline.chaos..timeline.settle);
         let cluster = plan.placed_cluster();
         for injected in &self.injected_faults {
-            let (fault, span) = (&plan.faults[injected.fault].inject, span_of(injected, end));
-            for client in cut_off(fault, injected, &cluster) {
-                match fault {
-                    Fault::ClientDeath(_) => requests.client_was_dead(client, span.clone()),
-                    _ => requests.client_was_cut_off(client, span.clone()),
+            let (it, span) = (plan.disturbance(injected), span_of(injected, end));
+            for client in cut_off(&plan.faults[injected.fault].inject, &it, injected, &cluster) {
+                match it.does(Harm::KillsClient) {
+                    true => requests.client_was_dead(client, span.clone()),
+                    false => requests.client_was_cut_off(client, span.clone()),
                 }
             }
         }
@@ -166,22 +168,17 @@ pub(crate) fn span_of(injected: &InjectedFault, ended: Time) -> Range<Time> {
 }
 
 /// The clients that a fault keeps from every service: it stops them, or cuts them off.
-fn cut_off(fault: &Fault, injected: &InjectedFault, cluster: &Cluster) -> Vec<ClientId> {
+fn cut_off(fault: &Fault, it: &Disturbance, injected: &InjectedFault, cluster: &Cluster) -> Vec<ClientId> {
     let hit = injected.on.iter().map(|&index| cluster.address_at(index));
     let region_of = |address: Address| cluster.place_of(address).region;
     let is_hit = |client: ClientId| hit.clone().any(|address| address == client.into());
     let is_cut_off = |&client: &ClientId| match fault {
-        Fault::ClientDeath(_)
-        | Fault::StaleClient(_)
-        | Fault::Pause(_)
-        | Fault::Isolate(_)
-        | Fault::Flap(_) => is_hit(client),
         Fault::WanCut(cut) => {
             let region = region_of(client.into());
             cut.region.as_deref() == Some(cluster.region_name(region))
                 || hit.clone().any(|address| region_of(address) == region)
         }
-        _ => false,
+        _ => (it.does(Harm::StopsClient) || it.impact == Impact::Unreachable) && is_hit(client),
     };
     cluster.clients().filter(is_cut_off).collect()
 }

@@ -7,13 +7,14 @@ use std::ops::Range;
 
 use stormglass_availability::{Interruption, Measures};
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::figure::Figure;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::fault::Fault;
 use stormglass_plan::plan::Plan;
 
 use crate::fault_model::{FaultModel, Window};
+use crate::judge::WITHIN_BOUNDS;
 use crate::judgement::Judgement;
 use crate::measuring::span_of;
 use crate::simulation::FinishedRun;
@@ -29,6 +30,14 @@ pub struct RecoveryObjective<'a> {
     rto: Duration,
     model: FaultModel<'a>,
     prediction: Box<Prediction<'a>>,
+}
+
+/// What the objective says about a run.
+pub(crate) struct Recoveries {
+    pub(crate) judgement: Judgement,
+    pub(crate) figures: Vec<Figure>,
+    /// Why a recovery that took longer than the objective is no violation.
+    pub(crate) excuse: Option<Verdict>,
 }
 
 impl<'a> RecoveryObjective<'a> {
@@ -54,14 +63,16 @@ impl<'a> RecoveryObjective<'a> {
         plan: &Plan,
         run: &FinishedRun,
         measures: Option<&Measures>,
-    ) -> (Judgement, Vec<Figure>) {
+    ) -> Recoveries {
         let windows = self.model.windows_of(plan, &run.injected_faults, &run.downs, run.end(plan));
         let [coverage, from_start] = self.coverage(plan, run, &windows, measures);
         let mut figures = Vec::new();
         if from_start.judged + from_start.excused > 0 {
             from_start.add_to(check, &mut figures);
         }
-        let Some(measures) = measures else { return (Judgement::new(Verdict::Ok, coverage), figures) };
+        let Some(measures) = measures else {
+            return Recoveries { judgement: Judgement::new(Verdict::Ok, coverage), figures, excuse: None };
+        };
         let waits: Vec<(&Interruption, Range<Time>)> = measures
             .interruptions()
             .iter()
@@ -71,8 +82,10 @@ impl<'a> RecoveryObjective<'a> {
             Some((interruption, wait)) => self.violation(check, plan, run, interruption, wait).into(),
             None => Verdict::Ok,
         };
-        figures.append(&mut self.figures(plan, measures, &waits));
-        (Judgement::new(verdict, coverage), figures)
+        figures.append(&mut self.figures(measures, &waits));
+        let missed = measures.interruptions().iter().find(|it| verdict.is_ok() && it.length() > self.rto);
+        let excuse = missed.map(|it| Verdict::unknown(WITHIN_BOUNDS.name, excuse(check, plan, run, it)));
+        Recoveries { judgement: Judgement::new(verdict, coverage), figures, excuse }
     }
 
     /// The region losses whose recovery was judged, and of those that the system claims to survive, the ones that were judged from their start. The clocks of the
@@ -90,7 +103,7 @@ impl<'a> RecoveryObjective<'a> {
         let [mut all, mut from_start] =
             ["region losses", "region losses from their start"].map(|of| Coverage::new(of, 0, 0));
         for injected in run.injected_faults.iter().filter(|injected| !injected.on.is_empty()) {
-            if let Fault::RegionOutage(_) | Fault::WanCut(_) = plan.faults[injected.fault].inject {
+            if plan.disturbance(injected).does(Harm::TakesRegion) {
                 let loss = span_of(injected, run.stats.ended);
                 let during = || {
                     windows
@@ -122,24 +135,17 @@ impl<'a> RecoveryObjective<'a> {
         missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end)
     }
 
-    /// A sample of `RTO` for each recovery. It has the objective as its bound in a drill in which nothing is excused. Otherwise the bound is shown
-    /// with the longest wait that was judged.
-    fn figures(
-        &self,
-        plan: &Plan,
-        measures: &Measures,
-        waits: &[(&Interruption, Range<Time>)],
-    ) -> Vec<Figure> {
-        let is_drill = plan.faults.iter().all(|fault| fault.timed().is_some());
+    /// A sample of `RTO` for each recovery, with the objective as its bound. If time was excused, the longest wait that was judged follows.
+    fn figures(&self, measures: &Measures, waits: &[(&Interruption, Range<Time>)]) -> Vec<Figure> {
         let judged_whole = waits.iter().filter(|(it, wait)| it.span == *wait).count();
-        let is_bounded = is_drill && judged_whole == measures.interruptions().len();
+        let is_whole = judged_whole == measures.interruptions().len();
         let figure = |recovery: &Interruption| Figure {
-            at_most: is_bounded.then(|| self.rto.as_secs_f64()),
+            at_most: Some(self.rto.as_secs_f64()),
             predicted: (self.prediction)(recovery).map(Duration::as_secs_f64),
             ..measures.recovery_figure(recovery)
         };
         let mut figures: Vec<Figure> = measures.recoveries().into_iter().map(figure).collect();
-        if let Some((it, wait)) = waits.iter().max_by_key(|(_, wait)| length(wait)).filter(|_| !is_bounded) {
+        if let Some((it, wait)) = waits.iter().max_by_key(|(_, wait)| length(wait)).filter(|_| !is_whole) {
             let about = format!("{} from {} to {}", it.client, wait.start, wait.end);
             figures.push(Figure::time(JUDGED_WAIT, length(wait)).at_most(self.rto).about(about));
         }
@@ -154,14 +160,7 @@ impl<'a> RecoveryObjective<'a> {
         it: &Interruption,
         wait: &Range<Time>,
     ) -> Violation {
-        let active = run.injected_faults.iter().filter(|injected| {
-            !injected.on.is_empty()
-                && injected.at < wait.end
-                && span_of(injected, run.stats.ended).end >= wait.start
-        });
-        let faults: Vec<String> = active
-            .map(|injected| format!("the {} at {}", plan.faults[injected.fault].inject.name(), injected.at))
-            .collect();
+        let faults = faults_during(wait, plan, run);
         let when = match &faults[..] {
             [] => "without a fault".to_owned(),
             [only] => format!("during {only}"),
@@ -179,6 +178,22 @@ impl<'a> RecoveryObjective<'a> {
                 .collect(),
             ..Violation::new(check, summary)
         }
+    }
+}
+
+/// The faults that were active during a wait, and could delay its end.
+fn faults_during(wait: &Range<Time>, plan: &Plan, run: &FinishedRun) -> Vec<String> {
+    let hit = run.injected_faults.iter().filter(|injected| !injected.on.is_empty());
+    let active = hit.filter(|it| it.at < wait.end && span_of(it, run.stats.ended).end >= wait.start);
+    let known = active.map(|injected| plan.disturbance(injected)).filter(Disturbance::hinders);
+    known.map(|it| format!("the {} at {}", it.fault.kind, it.fault.at)).collect()
+}
+
+/// Why a check excuses an interruption that was longer than the objective.
+fn excuse(check: &str, plan: &Plan, run: &FinishedRun, it: &Interruption) -> String {
+    match &faults_during(&it.span, plan, run)[..] {
+        [] => format!("`{check}` does not count the time before {} sent its request", it.client),
+        faults => format!("`{check}` promises nothing under {}", faults.join(" and ")),
     }
 }
 

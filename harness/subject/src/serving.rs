@@ -5,13 +5,12 @@ use std::ops::Range;
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::fault::{Direction, Fault};
 use stormglass_plan::plan::Plan;
 
 use crate::judge::CheckInfo;
@@ -174,11 +173,16 @@ fn absences<'r>(plan: &Plan, cluster: &'r Cluster, run: &FinishedRun, within: Du
     // Each time in which a node was away, or with `None`, in which another fault was active.
     let mut spans: Vec<(Range<Time>, Option<NodeId>)> =
         run.downs.iter().map(|down| (down.from..down.until.unwrap_or(end), Some(down.node))).collect();
-    for injected in run.injected_faults.iter().filter(|it| hinders(plan, it)) {
-        let span = span_of(injected, end);
-        match takes_away(&plan.faults[injected.fault].inject) {
-            true => spans.extend(injected.on.iter().map(|&index| (span.clone(), nodes.get(index).copied()))),
-            false => spans.push((span, None)),
+    for injected in run
+        .injected_faults
+        .iter()
+        .filter(|it| !it.on.is_empty() || it.effect.dropped > 0 || it.effect.operations > 0)
+    {
+        let (it, span) = (plan.disturbance(injected), span_of(injected, end));
+        if it.does(Harm::Silences) {
+            spans.extend(injected.on.iter().map(|&index| (span.clone(), nodes.get(index).copied())));
+        } else if it.hinders() && it.impact != Impact::Down {
+            spans.push((span, None));
         }
     }
     let mut times: Vec<Time> = spans.iter().flat_map(|(span, _)| [span.start, span.end]).collect();
@@ -194,23 +198,4 @@ fn absences<'r>(plan: &Plan, cluster: &'r Cluster, run: &FinishedRun, within: Du
         Some(Absence { cluster, away, span: pair[0]..pair[1], was_whole })
     };
     times.windows(2).filter(|pair| pair[1].since(pair[0]) > within).filter_map(absence).collect()
-}
-
-/// Whether a fault can delay a correct system by more than the downtimes that it causes.
-fn hinders(plan: &Plan, injected: &InjectedFault) -> bool {
-    match &plan.faults[injected.fault].inject {
-        Fault::ClockJump(_) | Fault::ClockOffset(_) | Fault::Duplicate(_) | Fault::HotKey(_) => false,
-        Fault::Surge(_) => true,
-        fault => {
-            plan.impact_of(fault) != Impact::Down && (!injected.on.is_empty() || injected.effect.dropped > 0)
-        }
-    }
-}
-
-/// A node that others still hear, or that still hears them, can disturb them. That is worse than its absence.
-fn takes_away(fault: &Fault) -> bool {
-    match fault {
-        Fault::Isolate(isolate) => isolate.direction == Direction::Both,
-        other => matches!(other, Fault::Pause(_)),
-    }
 }

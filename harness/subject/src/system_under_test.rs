@@ -1,6 +1,7 @@
 //! A system with its judges of histories and its engines.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -8,7 +9,7 @@ use serde::de::DeserializeOwned;
 use stormglass_availability::Measures;
 use stormglass_core::bug::Bug;
 use stormglass_core::figure::Figure;
-use stormglass_core::history::{History, OperationId};
+use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
@@ -30,7 +31,7 @@ use crate::configured::Configured;
 use crate::engines::{EngineSet, Runners};
 use crate::evaluation::{Evaluation, Objective, RunCheck};
 use crate::history::ClientHistory;
-use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS};
+use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS, WITHIN_BOUNDS};
 use crate::judgement::Judgement;
 use crate::migrations::Migrations;
 use crate::serving::{Absence, SERVES};
@@ -119,6 +120,14 @@ impl<S: System> SystemUnderTest<S> {
         objective: Objective<S>,
     ) -> SystemUnderTest<S> {
         self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Recovery(objective)));
+        self
+    }
+
+    /// Declares which checks still hold after faults have destroyed more data than the budget allows, such as a whole region. `holds` gets the
+    /// name of a check. A violation of any other check is an expected loss if it does not also happen without the loss of data.
+    #[must_use]
+    pub fn promising_after_loss(mut self, holds: fn(&WholeRun<'_, S>, &str) -> bool) -> SystemUnderTest<S> {
+        self.evaluation().holds_after_loss = Some(holds);
         self
     }
 
@@ -318,6 +327,10 @@ where
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
         self.losses(history, settled)
     }
+
+    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+        self.missing(history, span)
+    }
 }
 
 impl<S: System> SystemUnderTest<S> {
@@ -332,7 +345,7 @@ impl<S: System> SystemUnderTest<S> {
         for monitor in &system.monitors() {
             checks.push(CheckInfo { name: monitor.name(), about: monitor.about() });
         }
-        checks.extend([RECOVERS, AVAILABILITY]);
+        checks.extend([RECOVERS, AVAILABILITY, WITHIN_BOUNDS]);
         checks
     }
 
@@ -340,6 +353,15 @@ impl<S: System> SystemUnderTest<S> {
         let history = typed::<S>(history);
         let judges = self.judges.iter().filter(|judge| wanted(judge.name));
         judges.map(|judge| (judge.judge)(history)).filter(|verdict| !verdict.is_ok()).collect()
+    }
+
+    fn missing(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+        let Some(losses) = &self.evaluation.losses else { return BTreeSet::new() };
+        let outcome = |one: &Operation<S::Op, S::Ret>| match one.completed {
+            Some(completed) if completed.at < span.end => one.outcome.clone(),
+            _ => Outcome::Info("it had not completed yet".into()),
+        };
+        losses(&typed::<S>(history).map(|one| one.op.clone(), outcome), span.start)
     }
 
     fn losses(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {

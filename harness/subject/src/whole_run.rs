@@ -2,6 +2,7 @@
 
 use stormglass_availability::Down;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::History;
 use stormglass_core::system::System;
@@ -27,4 +28,13 @@ pub struct WholeRun<'r, S: System> {
     pub figures: &'r [Figure],
     /// The time of the last event.
     pub ended: Time,
+}
+
+impl<S: System> WholeRun<'_, S> {
+    /// The faults that had a target, in order, with what they did.
+    #[must_use]
+    pub fn disturbances(&self) -> Vec<Disturbance> {
+        let hit = self.injected_faults.iter().filter(|injected| !injected.on.is_empty());
+        hit.map(|injected| self.plan.disturbance(injected)).collect()
+    }
 }

@@ -1,11 +1,17 @@
 //! A system that is one given value, instead of being read from the settings of a scenario.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
+use crate::any_system::Detail;
+use crate::migrations::Migrations;
 use stormglass_core::history::OperationId;
 use stormglass_core::prelude::*;
+use stormglass_core::trace::Record;
+use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::operation::Op;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::trigger::without_reserved;
 use stormglass_plan::workload::Operations;
@@ -28,6 +34,7 @@ impl<S: System<Op: Operations>> SystemUnderTest<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
     fn name(&self) -> &'static str {
         S::NAME
@@ -92,6 +99,30 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
     /// Plain tests are built without optimisation, and their smallest runs have a handful of events.
     fn extra_cost(&self) -> u64 {
         2_000
+    }
+
+    fn settings_schema(&self) -> Option<SettingsSchema> {
+        None
+    }
+
+    fn migrations(&self) -> Migrations {
+        self.tested.migrations.clone()
+    }
+
+    fn detail<'r>(&self, _record: &'r Record) -> Detail<'r> {
+        Detail::Usual
+    }
+
+    fn record_inputs(&self, _plan: &mut Plan) -> Result<(), Problem> {
+        Ok(())
+    }
+
+    fn changed_inputs(&self, _plan: &Plan) -> Option<String> {
+        None
+    }
+
+    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+        self.tested.missing(history, span)
     }
 
     fn finds_losses(&self) -> bool {

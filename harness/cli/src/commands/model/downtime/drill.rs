@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 use stormglass_check::availability::yearly::Incidents;
-use stormglass_check::availability::{GapEnd, Scope, Service, Unavailable};
+use stormglass_check::availability::{GapEnd, Measures, Scope, Unavailable};
 use stormglass_core::random::Seed;
 use stormglass_explore::Report;
 
@@ -55,16 +55,24 @@ impl Runs {
                 return;
             }
         };
-        let counts = |it: &&Service| {
-            matches!((view, &it.scope), (View::Clients, Scope::Client(_)) | (View::Whole, Scope::Whole))
+        let figure =
+            |name| report.common_figures.iter().find(|figure| figure.name == name).map(|it| it.value);
+        let whole = measured.whole();
+        let (down, is_cut_short) = match view {
+            View::Clients => {
+                (figure(Measures::CLIENT_DOWNTIME).unwrap_or(0.0), figure(Measures::UNFINISHED).is_some())
+            }
+            View::Whole => {
+                (whole.down().as_secs_f64(), whole.unavailable.iter().any(|it| it.ended != GapEnd::Served))
+            }
         };
-        let services = measured.services.iter().filter(counts);
-        let outages: Vec<&Unavailable> = services.clone().flat_map(|service| &service.unavailable).collect();
-        let down = outages.iter().fold(0.0, |sum, outage| sum + outage.length().as_secs_f64());
-        self.downtimes.push(down / services.count() as f64);
-        if outages.iter().any(|outage| outage.ended != GapEnd::Served) {
+        self.downtimes.push(down);
+        if is_cut_short {
             self.cut_short.get_or_insert(report.seed);
         }
+        // The outage of a client that sends rarely lasts until its next request, so regions show better when an incident ends.
+        let regions = measured.services.iter().filter(|service| matches!(service.scope, Scope::Region(_)));
+        let outages: Vec<&Unavailable> = regions.flat_map(|service| &service.unavailable).collect();
         let faults = measured.events.faults.iter().flat_map(|fault| [fault.begin, fault.end]);
         let times = faults.chain(outages.iter().flat_map(|outage| [outage.from, outage.until]));
         self.lengths +=
