@@ -132,6 +132,7 @@ impl CheckedCase {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Case for CheckedCase {
     fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
         let mut report = self.case.run(seed, tracing)?;

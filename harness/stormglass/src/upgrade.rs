@@ -1,17 +1,21 @@
 //! Two versions of a system with different types, in one cluster.
 
+mod monitors;
+
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Debug};
+use stormglass_core::bug::Bug;
 use stormglass_core::change::{Order, Progress};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
+use stormglass_core::system::{Checksum, HostEvent};
 
 /// The system `upgrade`: each node runs either `Old` or `New`, and keeps its disk when a `[[change]]` restarts it in the other one.
 ///
 /// Messages travel as JSON, and the receiver decodes them with its own types. It panics if it cannot, so the run fails. The monitors of the
-/// versions do not run, because they cannot read the nodes of the other one: judge the history instead. Roles, groups, commands and promises
+/// first version run until a node has the other one, because they cannot read that node: judge the history too. Roles, groups, commands, planted bugs and promises
 /// are those of `New`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
@@ -95,6 +99,7 @@ impl<O, N> Versioned<O, N> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<Old, New> {
     const NAME: &'static str = "upgrade";
     const COPIES: bool = Old::COPIES && New::COPIES;
@@ -139,6 +144,47 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
             );
         }
         self.old.check_version(&version.old).and(self.new.check_version(&version.new))
+    }
+
+    fn defers_order(&self, order: Order<'_>) -> bool {
+        self.new.defers_order(order)
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        monitors::of_both(self.old.monitors(), self.new.monitors())
+    }
+
+    /// Two versions must agree on some settings, so a seed draws none.
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        let mut conditions = self.old.conditions();
+        let added: Vec<_> = self.new.conditions().into_iter().filter(|it| !conditions.contains(it)).collect();
+        conditions.extend(added);
+        conditions
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        self.old.checksum().and(self.new.checksum())
+    }
+
+    /// Every event can show a monitor that a node has changed its version.
+    fn frequent_kind(_event: &Self::Event) -> Option<u8> {
+        None
+    }
+
+    fn has_payload(_message: &Json) -> bool {
+        true
+    }
+
+    fn bugs() -> &'static [Bug] {
+        New::bugs()
+    }
+
+    fn plant(&mut self, bug: &str) -> bool {
+        self.new.plant(bug)
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {
@@ -186,6 +232,7 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
 
 type Cx<'a, Old, New> = Context<'a, Upgrade<Old, New>>;
 
+#[deny(clippy::missing_trait_methods)]
 impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Node<Upgrade<Old, New>>
     for Versioned<Old::Node, New::Node>
 {
@@ -209,6 +256,14 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Node<Upgrade<Old, N
         either!(self, |node, cx| node.on_order(order, cx))
     }
 
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, Old, New>) {
+        either!(self, |node, cx| node.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        either!(self, |node| node.digest())
+    }
+
     fn awaits(&self) -> Option<Awaited> {
         either!(self, |node| node.awaits())
     }
@@ -222,11 +277,20 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Node<Upgrade<Old, N
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Client<Upgrade<Old, New>>
     for Versioned<Old::Client, New::Client>
 {
     fn on_start(&mut self, cx: &mut Cx<'_, Old, New>) {
         either!(self, |client, cx| client.on_start(cx));
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, Old, New>) {
+        either!(self, |client, cx| client.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        either!(self, |client| client.digest())
     }
 
     fn on_invoke(&mut self, op: Old::Op, cx: &mut Cx<'_, Old, New>) {

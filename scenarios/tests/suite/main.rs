@@ -20,6 +20,7 @@ mod false_alarms;
 mod fleet;
 mod former_names;
 mod formulas;
+mod generated_drills;
 mod incident;
 mod inputs;
 mod installed;

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
 
 use crate::Regions;
@@ -19,6 +20,7 @@ impl<S: System> EachRegion<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> Monitor<S> for EachRegion<S> {
     fn name(&self) -> &'static str {
         self.0.name()
@@ -30,6 +32,32 @@ impl<S: System> Monitor<S> for EachRegion<S> {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &S::Event, world: &dyn View<S>) -> Verdict {
         self.0.on_event(at, node, event, world)
+    }
+
+    fn reads(&self, event: &S::Event) -> bool {
+        self.0.reads(event)
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &S::Event,
+        world: &dyn View<S>,
+    ) -> Verdict {
+        self.0.on_client_event(at, client, event, world)
+    }
+
+    fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<S>) -> Verdict {
+        self.0.on_crash(at, node, world)
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.0.figures()
+    }
+
+    fn retractions(&self) -> Option<Retractions> {
+        self.0.retractions()
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {

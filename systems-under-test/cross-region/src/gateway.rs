@@ -7,6 +7,7 @@ mod contact;
 mod link;
 mod shipping;
 mod takeover;
+mod rejoining;
 mod serving;
 
 use stormglass_core::id::Address;
@@ -18,6 +19,7 @@ use crate::{
 };
 use contact::Contact;
 use link::Link;
+use rejoining::Rejoining;
 use serving::Service;
 use takeover::Progress;
 
@@ -68,6 +70,7 @@ pub(crate) struct Gateway {
     takeover: Progress,
     service: Service,
     contact: Contact,
+    rejoining: Rejoining,
 }
 
 impl Gateway {
@@ -82,7 +85,11 @@ impl Gateway {
             Input::Message(from, message) => self.on_message(from, message, step),
         }
         if step.state.is_active() {
-            self.service.advance(&self.links, step);
+            let is_complete = match step.setup.settings.mode {
+                Mode::ActiveActive => self.rejoining.advance(&self.links, step),
+                _ => !has_forgotten(&self.links, step),
+            };
+            self.service.advance(&self.links, is_complete, step);
         } else if step.state.is_appointed() {
             self.takeover.advance(&self.links, step);
         }
@@ -147,6 +154,7 @@ impl Gateway {
         self.seen = vec![None; step.state.streams.len()];
         self.takeover = Progress::new(step.now());
         self.contact = Contact::new(step.elapsed);
+        self.rejoining = Rejoining::new(step.elapsed);
         std::mem::take(&mut self.service).refuse_all(step);
         if step.setup.settings.mode != Mode::ActiveActive {
             step.events.push(StoreEvent::Entered(step.state.region, step.state.appointment));
@@ -172,7 +180,13 @@ impl Gateway {
         if current {
             self.contact.hear(&message, step);
         }
+        let is_active_active = step.setup.settings.mode == Mode::ActiveActive;
         match message {
+            StoreMessage::Fetch(..) if is_active_active => rejoining::send_state(link, step),
+            StoreMessage::Ship(shipment) if is_active_active => {
+                self.rejoining.on_shipment(link, &shipment, step);
+                shipping::on_shipment(link, &shipment, step);
+            }
             StoreMessage::Ship(shipment)
                 if current && step.state.is_appointed() && !step.state.is_active() =>
             {
@@ -204,4 +218,10 @@ impl Gateway {
             step.commands.push(RegionCommand::Appoint { epoch, primary: primary as u64, takeover });
         }
     }
+}
+
+/// Whether another region has records of this primary that it has lost with its disks. New records would get their numbers again.
+fn has_forgotten(links: &[Link], step: &Step<'_>) -> bool {
+    let last = step.state.own_stream().lineage.last();
+    links.iter().flat_map(|link| &link.report).any(|(lineage, _)| lineage.last() > last)
 }

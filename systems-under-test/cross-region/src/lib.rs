@@ -13,11 +13,12 @@
 //! |---|---|---|
 //! | synchronous | in the primary region; linearizable | nothing is lost |
 //! | asynchronous | in the primary region; linearizable until a failover | at most `rpo-writes` writes are lost, acknowledged within `rpo` |
-//! | active–active | in every region; a [`ConflictRule`] decides | its latest writes are missing until it returns |
+//! | active–active | in every region; a [`ConflictRule`] decides | its latest writes are missing until it returns, and lost if its disks are |
 //!
 //! Each epoch has one primary region. A switchover loses nothing. All regions converge when faults have ended.
 //!
-//! **Assumptions.** A controller makes at most one [`Appointment`] for each epoch. Disks keep what they have synced. `rpo` is measured by
+//! **Assumptions.** A controller makes at most one [`Appointment`] for each epoch. Disks keep what they have synced, unless
+//! one whole region loses them. `rpo` is measured by
 //! the monotonic clock of the primary's leader; `rpo-writes` needs no clock. A [`Takeover::Forced`] gives up both bounds.
 //!
 //! Sources: Junqueira et al., *Zab* (DSN 2011), for the takeover; Kafka's KIP-101 for truncation by epochs; Amazon Aurora's managed RPO
@@ -52,6 +53,8 @@ pub use conditions::conditions;
 pub use event::{Acknowledgement, StoreEvent};
 pub use image::{Image, Imager};
 pub use message::{Refusal, Shipment, Status, StoreMessage, StoreTimer};
+#[doc(hidden)]
+pub use monitors::CopyAge;
 pub use monitors::{monitors, monitors_with_detection};
 pub use regions::{Appointment, Epoch, Region, Regions, Takeover};
 pub use settings::{ConflictRule, Mode, StoreSettings, StoreSetup};

@@ -9,6 +9,7 @@ mod superseded;
 mod undone;
 mod packed;
 mod convergence;
+mod copy_age;
 
 use stormglass_core::prelude::*;
 use stormglass_kit::monitors::violation;
@@ -16,13 +17,15 @@ use stormglass_kit::{Embeds, Group, GroupView, Groups, PartMonitor, Protocol};
 
 use crate::{RegionRaft, RegionState, Regions, Store, StoreSettings};
 
+pub use copy_age::CopyAge;
+
 /// The figure that counts changes of the epoch.
 const TAKEOVERS: &str = "takeovers";
 /// A fault can cause a failover for this long after it has ended, unless the system says otherwise.
 const AFTERMATH: Duration = Duration::from_secs(3);
 
 /// New monitors for one run: those of Raft for each region, and those of the replication between regions. They report the figures `lag`,
-/// `longest lag`, `RPO`, `lost writes` and `takeovers`.
+/// `longest lag`, `copy age`, `RPO`, `lost writes` and `takeovers`.
 pub fn monitors<S: Embeds<Store> + Embeds<RegionRaft>>(
     settings: &StoreSettings,
     regions: impl Fn(&Cluster) -> Regions + 'static,

@@ -220,9 +220,31 @@ impl RegionState {
     }
 
     /// Replaces the stream, unless it has the records of the base.
-    fn load(&mut self, Base { stream, data }: Base) {
-        if self.intake.is_some() && !self.streams[0].lineage.contains(stream.lineage.last()) {
+    fn load(&mut self, Base { mut streams, data }: Base) {
+        if self.mode == Mode::ActiveActive {
+            return self.merge(streams, &data);
+        }
+        if let Some(stream) = streams.pop()
+            && self.intake.is_some()
+            && !self.streams[0].lineage.contains(stream.lineage.last())
+        {
             (self.streams[0], self.base, self.data) = (stream, data.clone(), data);
+        }
+    }
+
+    /// Takes the longer one of each stream, and what the trimmed records have done. The greatest stamp wins in any order.
+    fn merge(&mut self, streams: Vec<Stream>, trimmed: &Data) {
+        for (&key, &(stamp, value)) in trimmed.values.iter() {
+            self.set(key, stamp, value);
+            std::mem::swap(&mut self.data, &mut self.base);
+            self.set(key, stamp, value);
+            std::mem::swap(&mut self.data, &mut self.base);
+        }
+        for (index, stream) in streams.into_iter().enumerate().take(self.streams.len()) {
+            if stream.len() > self.streams[index].len() {
+                stream.numbered().for_each(|(position, record)| self.execute(index, position, record));
+                self.streams[index] = stream;
+            }
         }
     }
 
@@ -274,14 +296,18 @@ impl RegionState {
         let Record::Operation(request, version) = record else { return };
         let (key, stamp) = (request.op.key(), (version, stream));
         let (ret, written) = request.op.step(self.get(key));
-        if let Some(value) = written
-            && self.data.values.get(&key).is_none_or(|&(held, _)| self.wins(stamp, held))
-        {
-            let before = self.data.values.insert(key, (stamp, value));
-            self.data.digest ^= before.map_or(0, |(_, value)| mix(!key, value)) ^ mix(!key, value);
+        if let Some(value) = written {
+            self.set(key, stamp, value);
         }
         if self.mode != Mode::ActiveActive && !self.has(CrossRegionBug::SessionsNotShipped) {
             self.remember(request, ret, position);
+        }
+    }
+
+    fn set(&mut self, key: u64, stamp: Stamp, value: u64) {
+        if self.data.values.get(&key).is_none_or(|&(held, _)| self.wins(stamp, held)) {
+            let before = self.data.values.insert(key, (stamp, value));
+            self.data.digest ^= before.map_or(0, |(_, value)| mix(!key, value)) ^ mix(!key, value);
         }
     }
 

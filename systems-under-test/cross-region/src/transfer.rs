@@ -14,10 +14,10 @@ use crate::{Epoch, RegionCommand, RegionState};
 /// The client under whose name the pieces are logged.
 pub(crate) const LOADER: ClientId = ClientId(u32::MAX - 2);
 
-/// The state of a region just after its last trimmed record.
+/// The state of a region just after its last trimmed record. For an active region, it also has the records that follow.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Base {
-    pub(crate) stream: Stream,
+    pub(crate) streams: Vec<Stream>,
     pub(crate) data: Data,
 }
 
@@ -25,7 +25,17 @@ impl Base {
     pub(crate) fn of(state: &RegionState) -> Base {
         let mut stream = state.own_stream().clone();
         stream.truncate(stream.trimmed);
-        Base { stream, data: state.base.clone() }
+        Base { streams: vec![stream], data: state.base.clone() }
+    }
+
+    /// All streams of an active region.
+    pub(crate) fn whole(state: &RegionState) -> Base {
+        Base { streams: state.streams.clone(), data: state.base.clone() }
+    }
+
+    /// Whether it has records that a region lacks.
+    pub(crate) fn is_ahead_of(&self, state: &RegionState) -> bool {
+        self.streams.iter().zip(&state.streams).any(|(stream, own)| stream.len() > own.len())
     }
 
     /// Adds the commands that load this base, which a region has sent in this epoch.

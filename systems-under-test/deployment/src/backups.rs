@@ -1,5 +1,6 @@
 //! Backups: the leader of each region's store copies its values, and each change of them, to an object store in the next region. The node
-//! with the object store restores them in regular drills. The Raft term of the leader fences earlier writers.
+//! with the object store restores them in regular drills. The Raft term of the leader fences earlier writers. A region that has lost its disks
+//! counts its terms anew, so a fenced writer whose node still leads takes an epoch beyond that of the backups.
 
 use std::cell::Cell;
 
@@ -7,7 +8,9 @@ use stormglass_backup::{
     BackupBug, BackupSettings, Message, ObjectStore, Restored, Restorer, State, StoreSettings, Timer, Writer,
 };
 use stormglass_core::id::{Address, NodeId};
-use stormglass_cross_region::{Image, Imager, RegionState, Store};
+use stormglass_core::metric::Metric;
+use stormglass_core::time::Time;
+use stormglass_cross_region::{Image, Imager, RegionState, Status, Store};
 use stormglass_kit::{Index, InvalidSnapshot, Setup};
 
 use crate::event::Event;
@@ -34,9 +37,24 @@ struct Source {
     imager: Imager,
     /// Numbers the changes.
     index: Index,
+    /// When the node became leader, and its latest step.
+    since: Time,
+    now: Time,
+    /// When the writer was found fenced, and the position of the region after enough time for the node to notice another leader.
+    fenced: Option<(Time, u64)>,
 }
 
 impl Source {
+    /// The epoch for a new writer, if this one is fenced although the node has gone on committing records.
+    fn next_epoch(&mut self, state: &RegionState, layout: &Layout) -> Option<u64> {
+        let fenced_by = self.writer.fenced_by()?;
+        let (at, position) = self.fenced.get_or_insert((self.now, 0));
+        if self.now.since(*at) <= layout.settings().store().raft.election_timeout_max * 2 {
+            *position = state.position();
+        }
+        (state.position() > *position).then_some(fenced_by + 1)
+    }
+
     /// Without changes that continue the last ones, the index has a gap, so the writer makes a full backup.
     fn record(&mut self, state: &RegionState, cx: &mut Cx<'_>) {
         let changes = self.imager.changes(state);
@@ -62,6 +80,17 @@ impl Backups {
         self.source.as_ref().map(|source| &source.writer).filter(|writer| !writer.is_fenced())
     }
 
+    /// The metrics of the leader of a store with this status. Without other regions, only backups are copies.
+    pub(crate) fn metrics(&self, status: Status, layout: &Layout) -> Vec<Metric> {
+        let Some(source) = &self.source else { return Vec::new() };
+        let backup = source.now.since(source.writer.saved().map_or(source.since, |saved| saved.cut));
+        let copy = if layout.stacks.len() > 1 { backup.min(status.lag) } else { backup };
+        vec![
+            Metric::new("backup_age_seconds", backup.as_secs_f64()),
+            Metric::new("copy_age_seconds", copy.as_secs_f64()),
+        ]
+    }
+
     /// Starts and stops the writer with the leadership of the store, and records what has changed.
     pub(crate) fn follow(&mut self, store: &Store, me: NodeId, layout: &Layout, cx: &mut Cx<'_>) {
         // Only a leader with a status has applied all that its region has committed.
@@ -70,12 +99,24 @@ impl Backups {
             return;
         };
         self.source.take_if(|source| source.term != term.0);
-        let source = self.source.get_or_insert_with(|| Source {
+        // A region that has lost its disks must not replace its backups with an empty one.
+        if self.source.is_none() && state.position() <= 1 && !store.is_serving() {
+            return;
+        }
+        let start = |epoch, since, cx: &mut Cx<'_>| Source {
             term: term.0,
-            writer: Writer::start(setup(layout), me, layout.stacks[layout.region_of(me)].archive, term.0, cx),
+            writer: Writer::start(setup(layout), me, layout.stacks[layout.region_of(me)].archive, epoch, cx),
             imager: Imager::new(layout.settings().standby == Standby::Backup),
             index: Index::default(),
-        });
+            since,
+            now: cx.elapsed(),
+            fenced: None,
+        };
+        let source = self.source.get_or_insert_with(|| start(term.0, cx.elapsed(), cx));
+        source.now = cx.elapsed();
+        if let Some(epoch) = source.next_epoch(state, layout) {
+            *source = start(epoch, source.since, cx);
+        }
         if !source.imager.is_current(state) {
             source.record(state, cx);
         }

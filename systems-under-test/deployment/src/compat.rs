@@ -4,8 +4,12 @@ mod parts;
 mod types;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::change::{Order, Progress};
+use stormglass_core::milestone::Milestone;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
+use stormglass_core::system::{Checksum, HostEvent};
 
 use crate::system::{Cx, Deployment as Open};
 use parts::ClosedMonitor;
@@ -64,6 +68,7 @@ impl From<Deployment> for Settings {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl System for Deployment {
     const NAME: &'static str = Open::NAME;
     type Node = DeploymentNode;
@@ -84,6 +89,57 @@ impl System for Deployment {
 
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
         self.open.check_cluster(cluster)
+    }
+
+    fn node_groups(&self, cluster: &Cluster) -> Vec<(&'static str, Vec<NodeId>)> {
+        self.open.node_groups(cluster)
+    }
+
+    /// The other commands cause events that [`Event`] does not have.
+    fn check_order(&self, order: Order<'_>, cluster: &Cluster) -> Result<(), String> {
+        match order.words() {
+            ["drain" | "undrain", ..] => self.open.check_order(order, cluster),
+            _ => Err(
+                "this type has only the commands `drain` and `undrain`; the system of `systems()` has all"
+                    .to_owned(),
+            ),
+        }
+    }
+
+    fn defers_order(&self, order: Order<'_>) -> bool {
+        self.open.defers_order(order)
+    }
+
+    fn allows(&self, real: Real) -> bool {
+        self.open.allows(real)
+    }
+
+    fn survives(&self, nodes: usize) -> usize {
+        self.open.survives(nodes)
+    }
+
+    fn survives_loss_of(&self, node: NodeId, cluster: &Cluster) -> bool {
+        self.open.survives_loss_of(node, cluster)
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        self.open.checksum()
+    }
+
+    fn milestone(event: &Event, cluster: &Cluster) -> Option<Milestone> {
+        Open::milestone(&event.clone().open(), cluster)
+    }
+
+    fn metric_help(name: &str) -> Option<&'static str> {
+        Open::metric_help(name)
+    }
+
+    fn configured_roles(&self) -> Vec<Role> {
+        self.open.configured_roles()
+    }
+
+    fn has_payload(_message: &Message) -> bool {
+        true
     }
 
     fn check_version(&self, version: &Deployment) -> Result<(), String> {
@@ -131,6 +187,7 @@ fn step(cx: &mut Context<'_, Deployment>, step: impl FnOnce(&mut Cx<'_>)) {
     cx.adapted::<Open, _>(Message::closed, Timer::closed, Event::closed, step);
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Node<Deployment> for DeploymentNode {
     fn on_start(&mut self, cx: &mut Context<'_, Deployment>) {
         step(cx, |cx| self.0.on_start(cx));
@@ -148,6 +205,20 @@ impl Node<Deployment> for DeploymentNode {
         step(cx, |cx| self.0.on_synced(sync, result, cx));
     }
 
+    fn on_order(&mut self, order: Order<'_>, cx: &mut Context<'_, Deployment>) -> Progress {
+        let mut progress = Progress::Done;
+        step(cx, |cx| progress = self.0.on_order(order, cx));
+        progress
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, Deployment>) {
+        step(cx, |cx| self.0.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        self.0.digest()
+    }
+
     fn awaits(&self) -> Option<Awaited> {
         self.0.awaits()
     }
@@ -161,9 +232,18 @@ impl Node<Deployment> for DeploymentNode {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Client<Deployment> for DeploymentClient {
     fn on_start(&mut self, cx: &mut Context<'_, Deployment>) {
         step(cx, |cx| self.0.on_start(cx));
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, Deployment>) {
+        step(cx, |cx| self.0.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        self.0.digest()
     }
 
     fn on_invoke(&mut self, op: KvOp, cx: &mut Context<'_, Deployment>) {

@@ -13,7 +13,7 @@
 //! the writes of `rpo`, and nothing in a failback. Each region has a recent backup in another one. Each outage causes one page.
 //!
 //! **Assumptions.** An active–passive deployment needs a majority of its controllers and, without `serve-alone`, of its regions. An
-//! active–active one needs a single region. Nodes keep their disks. Wall clocks may be wrong. The RTO holds with up to 5 % of
+//! active–active one needs a single region. Nodes keep their disks, unless one whole region loses them. Wall clocks may be wrong. The RTO holds with up to 5 % of
 //! lost messages and one `heartbeat` of added delay.
 //!
 //! Sources: Weiss and Furr, *Static stability using Availability Zones* (Amazon Builders' Library); Beyer et al., *Site Reliability

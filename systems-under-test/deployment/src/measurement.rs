@@ -4,6 +4,7 @@ pub(crate) mod formulas;
 mod figures;
 
 use stormglass_core::change::Order;
+use stormglass_core::excuse::Harm;
 use stormglass_cross_region::Mode;
 use stormglass_plan::change::{Change, Changes};
 use stormglass_subject::{
@@ -20,6 +21,7 @@ pub(crate) fn subject() -> SystemUnderTest<Deployment> {
     SystemUnderTest::unjudged().described_by::<crate::settings::Settings>()
         .lost_writes_found_by(lost_kv_writes)
         .reporting(figures::all)
+        .promising_after_loss(holds_after_loss)
         .partly_judged_by(
             "linearizable",
             "with one primary at a time, clients see a single copy, except for the answers that an asynchronous failover or an operator takes back",
@@ -37,6 +39,16 @@ fn intended_layout(run: &Run<'_>) -> Layout {
     let mut system = *run.system;
     system.bug = None;
     Layout::new(&system, run.cluster)
+}
+
+/// The deployment is meant for the loss of one region with its disks, and of the controller there.
+fn holds_after_loss(run: &Run<'_>, check: &str) -> bool {
+    let (layout, faults) = (intended_layout(run), run.disturbances());
+    let damaged = faults.iter().filter(|it| it.does(Harm::Damages)).flat_map(|it| &it.fault.nodes);
+    let mut regions = damaged.map(|&node| layout.region_of(node));
+    let first = regions.next();
+    regions.all(|region| Some(region) == first)
+        && run.system.settings.store().holds_after_loss::<Deployment>(&layout.store_regions(), &faults, check)
 }
 
 fn linearizable(run: &Run<'_>) -> Judgement {

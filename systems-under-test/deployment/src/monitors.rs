@@ -7,12 +7,14 @@ mod fails_back;
 mod pages;
 mod backups;
 mod restores;
+mod recent_copy;
+mod late_data;
 mod parts;
 mod story;
 
 use stormglass_consensus::raft::Raft;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::monitor::KnownFault;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::prelude::*;
 use stormglass_core::tolerance::Impact;
 
@@ -34,6 +36,8 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
         with_layout::<pages::OnePagePerIncident>(system),
         with_layout::<backups::BackedUpElsewhere>(system),
         Box::new(restores::Restores::new(system)),
+        Box::new(recent_copy::RecentCopy::new(system)),
+        Box::new(late_data::LateData::new(system)),
     ];
     monitors.extend(parts::monitors(system));
     monitors.push(Box::new(fails_back::FailsBack::new(system)));
@@ -69,22 +73,15 @@ impl Step<'_> {
     }
 
     /// The faults that were active during the last `span`, without the harmless ones and the degradation that the deployment tolerates.
-    fn faults_within(&self, span: Duration) -> Vec<(KnownFault, Impact)> {
-        let mut faults: Vec<(KnownFault, Impact)> =
-            self.world.faults().into_iter().zip(self.world.impacts()).collect();
-        faults.retain(|(fault, impact)| {
-            *impact != Impact::Harmless && fault.until.is_none_or(|until| self.at.since(until) <= span)
-        });
+    fn faults_within(&self, span: Duration) -> Vec<Disturbance> {
+        let mut faults = self.world.disturbances();
+        faults.retain(|it| it.impact != Impact::Harmless && it.is_recent(self.at, span));
         let is_tolerated = |node: &NodeId| {
-            let own: Vec<Impact> = faults
-                .iter()
-                .filter(|(fault, _)| fault.nodes.contains(node))
-                .map(|&(_, impact)| impact)
-                .collect();
-            self.layout.settings().tolerance().covers(&own)
+            let own = faults.iter().filter(|it| it.fault.nodes.contains(node));
+            self.layout.settings().tolerance().covers(&own.map(|it| it.impact).collect::<Vec<_>>())
         };
-        let is_mild = |(fault, impact): &&(KnownFault, Impact)| {
-            matches!(impact, Impact::Degraded(..)) && fault.nodes.iter().all(is_tolerated)
+        let is_mild = |it: &&Disturbance| {
+            matches!(it.impact, Impact::Degraded(..)) && it.fault.nodes.iter().all(is_tolerated)
         };
         faults.iter().filter(|fault| !is_mild(fault)).cloned().collect()
     }

@@ -2,7 +2,7 @@
 
 use stormglass_core::change::{Order, Progress};
 use stormglass_core::prelude::*;
-use stormglass_cross_region::{Store, StoreMessage};
+use stormglass_cross_region::{Region, Store, StoreMessage};
 use stormglass_kit::Protocol;
 
 use crate::backups::Backups;
@@ -57,6 +57,15 @@ impl DeploymentNode {
 
     pub(crate) fn is_on(&self) -> bool {
         self.power == Power::On
+    }
+
+    pub(crate) fn region(&self) -> Region {
+        self.layout.region_of(self.id)
+    }
+
+    /// Whether its replica is loading its first data from a backup.
+    pub(crate) const fn is_seeding(&self) -> bool {
+        self.seed.is_some()
     }
 
     fn start_parts(&mut self, cx: &mut Cx<'_>) {
@@ -254,6 +263,7 @@ impl Node<Deployment> for DeploymentNode {
             metrics.extend(
                 status.map(|status| Metric::new("replication_lag_seconds", status.lag.as_secs_f64())),
             );
+            metrics.extend(status.into_iter().flat_map(|status| self.backups.metrics(status, &self.layout)));
         }
         metrics
     }

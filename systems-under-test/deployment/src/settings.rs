@@ -37,12 +37,15 @@ pub(crate) struct Settings {
     pub(crate) serve_alone: bool,
     /// How balancers choose a server.
     pub(crate) policy: Policy,
-    /// The recovery point objective of asynchronous replication. A primary stops serving when it is further ahead.
+    /// The recovery point objective. An asynchronous primary stops serving when it is further ahead. Active regions do not.
     pub(crate) rpo: Duration,
     /// The most writes that an asynchronous primary acknowledges before a majority of regions has them.
     pub(crate) rpo_writes: u32,
     /// The recovery time objective. Only checks read it.
     pub(crate) rto: Duration,
+    /// The longest time for which acknowledged writes may have no replica or backup in another region, also after a failover. Only checks read it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) copy_age: Option<Duration>,
     /// The heartbeat interval of the store. Its timeouts and those of the directory are multiples of it.
     pub(crate) heartbeat: Duration,
     /// How many entries a replica of the store applies between two snapshots, which replace its log. With 0, its memory grows without end.
@@ -84,7 +87,7 @@ pub(crate) struct Settings {
     /// Whether controllers replace a failed primary by themselves. Otherwise they wait for the command `fail-over`.
     pub(crate) automatic_failover: bool,
     /// The data that the keys stand for, in at most eight classes. Each has a `priority` (lowest first) and a `size` such as `500GB`, and
-    /// all but one have `keys` such as `0..4`. Without it, a restore takes no time.
+    /// all but one have `keys` such as `0..4`. A class can have its own `rto`. Without `data`, a restore takes no time.
     #[serde(skip_serializing_if = "Data::is_empty")]
     #[schemars(with = "Vec<data::Class>")]
     pub(crate) data: Data,
@@ -122,6 +125,7 @@ impl Default for Settings {
             rpo: Duration::from_secs(1),
             rpo_writes: 1_000,
             rto: Duration::from_secs(6),
+            copy_age: None,
             heartbeat: Duration::from_millis(75),
             snapshot_after: 2_048,
             has_closed_events: false,
@@ -236,6 +240,7 @@ impl Settings {
             ("serve-alone", self.serve_alone == version.serve_alone, shared),
             ("standby", self.standby == version.standby, shared),
             ("rto", self.rto == version.rto, of_clients),
+            ("copy-age", self.copy_age == version.copy_age, of_clients),
             ("client-deadline", self.client_deadline == version.client_deadline, of_clients),
             ("connection-age", self.connection_age == version.connection_age, of_clients),
         ];

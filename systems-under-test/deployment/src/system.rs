@@ -86,6 +86,11 @@ impl System for Deployment {
         Command::parse(order, &Layout::new(self, cluster)).map(drop)
     }
 
+    /// A node that is down gets no requests, so it only has to be drained when it returns.
+    fn defers_order(&self, order: Order<'_>) -> bool {
+        matches!(order.words(), ["drain" | "undrain"])
+    }
+
     fn check_version(&self, version: &Deployment) -> Result<(), String> {
         self.settings.check_version(&version.settings)
     }

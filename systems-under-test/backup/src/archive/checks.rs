@@ -1,10 +1,9 @@
 //! The monitors of backups. They inspect the stores, because a job that reports success proves nothing.
 //!
-//! A location is not judged after a fault has destroyed data on its disk. After a wipe, `restorable` and `single-writer` judge it again
-//! as soon as backups have resumed.
+//! A location is not judged after a fault has damaged data on its disk. A wipe excuses only the loss of what the location had before.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::monitor::KnownFault;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor};
@@ -18,22 +17,12 @@ use crate::store::ObjectStore;
 #[must_use]
 pub fn monitors<S: Embeds<ObjectStore>>(settings: &BackupSettings) -> Vec<Box<dyn Monitor<S>>> {
     vec![
-        Restorable {
-            bases_kept: settings.bases_kept as usize,
-            whole: SortedMap::new(),
-            cases: Coverage::new("store changes", 0, 0),
-        }
-        .lift(&Group::ALL),
-        SingleWriter { whole: SortedMap::new(), cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
+        Restorable { bases_kept: settings.bases_kept as usize, cases: Coverage::new("store changes", 0, 0) }
+            .lift(&Group::ALL),
+        SingleWriter { cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
         RestoresComplete { cases: Coverage::new("restores", 0, 0), ..RestoresComplete::default() }
             .lift(&Group::ALL),
     ]
-}
-
-/// Whether a fault destroys data on the disk of a node.
-pub(crate) fn damages(node: NodeId, fault: &KnownFault) -> bool {
-    ["wipe", "bit-rot", "lying-sync", "misdirected-write"].contains(&fault.kind)
-        && fault.nodes.contains(&node)
 }
 
 /// A violation if there is a problem.
@@ -41,20 +30,16 @@ pub(crate) fn verdict(check: &str, at: Time, problem: Option<String>) -> Verdict
     problem.map_or(Verdict::Ok, |summary| Violation { at: Some(at), ..Violation::new(check, summary) }.into())
 }
 
-/// A violation if there is a problem in a store that has all its data. Counts the case. A wipe is no excuse if the store was `whole` after it.
+/// A violation if there is a problem with data that a store had at the time `had`, and no fault explains it. Counts the case.
 fn store_verdict(
     check: &str,
     at: Time,
-    store: NodeId,
-    whole: Option<Time>,
+    (store, had): (NodeId, Time),
     problem: Option<String>,
     cases: &mut Coverage,
     group: &dyn GroupView<ObjectStore>,
 ) -> Verdict {
-    let is_repaired =
-        |fault: &KnownFault| fault.kind == "wipe" && fault.until.is_some_and(|until| Some(until) < whole);
-    let excuses = |fault: &KnownFault| damages(store, fault) && !is_repaired(fault);
-    let is_judged = cases.count(!group.faults().iter().any(excuses));
+    let is_judged = cases.count(!group.disturbances().iter().any(|it| it.explains_loss(store, had)));
     let problem = problem.filter(|_| is_judged);
     verdict(check, at, problem.map(|problem| format!("in the store {store}, {problem}")))
 }
@@ -67,8 +52,6 @@ fn manifest<T: serde::de::DeserializeOwned>(store: &ObjectStore, ago: usize) -> 
 #[derive(Clone)]
 struct Restorable {
     bases_kept: usize,
-    /// When each store last had a complete backup.
-    whole: SortedMap<NodeId, Time>,
     cases: Coverage,
 }
 
@@ -121,15 +104,7 @@ impl PartMonitor<ObjectStore> for Restorable {
                 return Verdict::Ok;
             }
             (Event::Stored(_) | Event::Deleted(_), Some(store)) if !store.versions(MANIFEST).is_empty() => {
-                let problem = self.problem(store);
-                // Pieces are deleted only after a complete backup.
-                if problem.is_none()
-                    && matches!(event, Event::Deleted(_))
-                    && manifest::<Manifest>(store, 0).is_some_and(|latest| !latest.pieces.is_empty())
-                {
-                    self.whole.insert(node, at);
-                }
-                problem
+                self.problem(store)
             }
             (Event::Stored(_) | Event::Deleted(_), None) => {
                 self.cases.excused += 1;
@@ -137,7 +112,7 @@ impl PartMonitor<ObjectStore> for Restorable {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, node, self.whole.get(&node).copied(), problem, &mut self.cases, group)
+        store_verdict(self.name(), at, (node, at), problem, &mut self.cases, group)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -147,8 +122,6 @@ impl PartMonitor<ObjectStore> for Restorable {
 
 #[derive(Clone)]
 struct SingleWriter {
-    /// When the manifest of each store last changed as it should.
-    whole: SortedMap<NodeId, Time>,
     cases: Coverage,
 }
 
@@ -182,9 +155,6 @@ impl PartMonitor<ObjectStore> for SingleWriter {
                         new.node, new.epoch, old.node, old.epoch
                     )
                 });
-                if problem.is_none() {
-                    self.whole.insert(node, at);
-                }
                 (node, problem)
             }
             Event::Fenced { store, .. } if group.part(store).is_none() => {
@@ -197,15 +167,7 @@ impl PartMonitor<ObjectStore> for SingleWriter {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(
-            self.name(),
-            at,
-            store,
-            self.whole.get(&store).copied(),
-            problem,
-            &mut self.cases,
-            group,
-        )
+        store_verdict(self.name(), at, (store, at), problem, &mut self.cases, group)
     }
 
     fn coverage(&self) -> Option<Coverage> {
@@ -217,11 +179,29 @@ impl PartMonitor<ObjectStore> for SingleWriter {
 struct RestoresComplete {
     /// The latest backup in each store.
     saved: SortedMap<NodeId, Point>,
-    /// What was saved when a restore began, by restorer, store and job.
-    expected: SortedMap<(NodeId, NodeId, Job), Option<Point>>,
+    /// When a restore began and what was saved then, by restorer, store and job.
+    expected: SortedMap<(NodeId, NodeId, Job), (Time, Option<Point>)>,
+    /// When the latest wipe of each store began.
+    wiped: SortedMap<NodeId, Time>,
     /// For each drill, the age of the backup and the time to restore it.
     drills: Vec<(Duration, Duration)>,
     cases: Coverage,
+}
+
+impl RestoresComplete {
+    /// Forgets the backups that a new wipe has destroyed.
+    fn forget_wiped(&mut self, store: NodeId, group: &dyn GroupView<ObjectStore>) {
+        let wipe = group.disturbances().into_iter().rfind(|it| it.does_to(Harm::Wipes, store));
+        if wipe.is_some_and(|wipe| self.wiped.insert(store, wipe.fault.at) != Some(wipe.fault.at)) {
+            self.saved.remove(&store);
+        }
+    }
+}
+
+/// Whether a store is up, and lists a backup that ends at this point.
+fn has(store: Option<&ObjectStore>, point: Point) -> bool {
+    let latest = store.and_then(|store| manifest::<Manifest>(store, 0));
+    latest.is_some_and(|latest| latest.pieces.iter().any(|piece| piece.end == point))
 }
 
 impl PartMonitor<ObjectStore> for RestoresComplete {
@@ -240,15 +220,21 @@ impl PartMonitor<ObjectStore> for RestoresComplete {
         event: &Event,
         group: &dyn GroupView<ObjectStore>,
     ) -> Verdict {
-        let expected = |store, job| self.expected.get(&(node, store, job)).copied().flatten();
+        let expected = |store, job| self.expected.get(&(node, store, job)).and_then(|&(_, saved)| saved);
         let (store, problem) = match *event {
             Event::Saved { store, point } => {
+                self.forget_wiped(store, group);
+                // The confirmation of a backup can arrive after a wipe has destroyed it.
+                if self.wiped.contains_key(&store) && !has(group.part(store), point) {
+                    return Verdict::Ok;
+                }
                 let latest = self.saved.entry(store).or_default();
                 *latest = point.max(*latest);
                 return Verdict::Ok;
             }
             Event::Restoring { store, job } => {
-                self.expected.insert((node, store, job), self.saved.get(&store).copied());
+                self.forget_wiped(store, group);
+                self.expected.insert((node, store, job), (at, self.saved.get(&store).copied()));
                 return Verdict::Ok;
             }
             Event::Restored { store, job, target, point, took, age, .. } => {
@@ -273,7 +259,11 @@ impl PartMonitor<ObjectStore> for RestoresComplete {
             }
             _ => return Verdict::Ok,
         };
-        store_verdict(self.name(), at, store, None, problem, &mut self.cases, group)
+        let (Event::Restored { job, .. } | Event::RestoreFailed { job, .. }) = *event else {
+            return Verdict::Ok;
+        };
+        let began = self.expected.get(&(node, store, job)).map_or(Time::ZERO, |&(began, _)| began);
+        store_verdict(self.name(), at, (store, began), problem, &mut self.cases, group)
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -28,7 +28,7 @@ mod restorer;
 mod checks;
 
 pub use checks::monitors;
-pub(crate) use checks::{damages, verdict};
+pub(crate) use checks::verdict;
 pub use manifest::Point;
 pub(crate) use manifest::{MANIFEST, Manifest};
 pub use restorer::{RestoreError, Restored, Restorer, Target};

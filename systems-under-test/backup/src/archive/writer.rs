@@ -45,6 +45,8 @@ pub struct Writer {
     recorded: Recorded,
     saved: Option<Saved>,
     claimed: bool,
+    /// The epoch of the writer that has taken its place.
+    successor: Option<u64>,
     /// Whether a backup became due during the current one.
     overdue: bool,
 }
@@ -104,6 +106,7 @@ impl Writer {
             recorded: Recorded::default(),
             saved: None,
             claimed: false,
+            successor: None,
             overdue: false,
         }
     }
@@ -124,6 +127,12 @@ impl Writer {
     #[must_use]
     pub fn is_fenced(&self) -> bool {
         self.step == Step::Fenced
+    }
+
+    /// The epoch of the writer that has taken the place of this one.
+    #[must_use]
+    pub const fn fenced_by(&self) -> Option<u64> {
+        self.successor
     }
 
     /// Records an applied command for the next increment. If the host omits a command, the next backup is a base.
@@ -298,6 +307,7 @@ impl Writer {
                 if self.claimed {
                     cx.sometimes(conditions::FENCED_AFTER_CLAIM, true);
                 }
+                self.successor = Some(found.owner.epoch);
                 return self.stop(cx);
             }
         }

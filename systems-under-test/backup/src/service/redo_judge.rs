@@ -1,6 +1,7 @@
 //! With `redo`, a client repeats its lost writes before it sends anything else. So it never reads what they have overwritten.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::history::OperationId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -56,7 +57,7 @@ pub(super) fn judge(run: &WholeRun<'_, Backup>) -> Judgement {
 fn has_died(run: &WholeRun<'_, Backup>, client: ClientId, from: Time, until: Time) -> bool {
     let mut faults = run.injected_faults.iter().filter(|it| (from..=until).contains(&it.at));
     faults.any(|it| {
-        run.plan.faults[it.fault].inject.name() == "client-death"
+        run.plan.disturbance(it).does(Harm::KillsClient)
             && it.on.iter().any(|&index| run.cluster.address_at(index) == client.into())
     })
 }

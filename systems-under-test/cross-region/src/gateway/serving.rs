@@ -55,8 +55,8 @@ impl Service {
         }
     }
 
-    /// Runs after each input of an active region.
-    pub(super) fn advance(&mut self, links: &[Link], step: &mut Step<'_>) {
+    /// Runs after each input of an active region. It serves only if its stream `is_complete`.
+    pub(super) fn advance(&mut self, links: &[Link], is_complete: bool, step: &mut Step<'_>) {
         let (state, settings) = (step.state, &step.setup.settings);
         let stream = state.own_stream();
         let (inherited, _) = *self.start.get_or_insert((stream.len(), step.now()));
@@ -66,7 +66,7 @@ impl Service {
 
         let alone = settings.mode == Mode::ActiveActive || settings.is_forced(state.appointment);
         let close = links.iter().filter(|link| self.keeps_up(link, inherited, step)).count();
-        let serving = (alone || 1 + close >= step.regions.majority()) && !has_forgotten(links, step);
+        let serving = (alone || 1 + close >= step.regions.majority()) && is_complete;
         if serving != self.serving && settings.mode != Mode::ActiveActive {
             step.events.push(match serving {
                 true => StoreEvent::Serving(state.appointment, stream.lineage.clone()),
@@ -137,13 +137,6 @@ fn confirmed(links: &[Link], step: &Step<'_>) -> u64 {
         links.iter().filter(|link| cursor(link) >= position).count() >= step.regions.majority()
     };
     links.iter().map(cursor).filter(has_majority).max().unwrap_or(0)
-}
-
-/// Whether another region has records of this primary that it has lost with its disks. New records would get their numbers again.
-fn has_forgotten(links: &[Link], step: &Step<'_>) -> bool {
-    let last = step.state.own_stream().lineage.last();
-    step.setup.settings.mode != Mode::ActiveActive
-        && links.iter().flat_map(|link| &link.report).any(|(lineage, _)| lineage.last() > last)
 }
 
 fn refusal(step: &Step<'_>) -> Refusal {

@@ -11,6 +11,9 @@ use crate::{
     CrossRegionBug, Lineage, Mode, RecordId, Region, RegionCommand, Shipment, StoreMessage, conditions,
 };
 
+/// No client is served while a new primary fetches records, so it gets at least this many at once.
+const FETCHED: u32 = 1_024;
+
 pub(super) fn ship_to_all(links: &mut [Link], step: &mut Step<'_>) {
     for region in step.regions.others(step.state.region) {
         ship(&mut links[region], step);
@@ -92,7 +95,8 @@ pub(super) fn on_cursor(link: &mut Link, lineage: Lineage, step: &mut Step<'_>) 
 }
 
 pub(super) fn on_fetch(link: &Link, lineage: &Lineage, step: &mut Step<'_>) {
-    send_records(link, step.state.own_stream().lineage.common(lineage), step.setup.settings.batch, step);
+    let limit = step.setup.settings.batch.max(FETCHED);
+    send_records(link, step.state.own_stream().lineage.common(lineage), limit, step);
 }
 
 /// Proposes the new records of a shipment. The cursor is sent when they are committed, or at once if there are none.

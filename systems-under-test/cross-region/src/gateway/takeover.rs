@@ -56,7 +56,14 @@ impl Progress {
                 (latest, source) = (lineage.last(), Some(link.region));
             }
         }
-        if self.promoted || !self.are_enough(&fenced, step) {
+        // A region without records may have lost them with its disks, so the others get some time to answer too.
+        let is_empty = |last: RecordId| last.position <= 1;
+        let reported = links.iter().flat_map(|link| &link.report).map(|(lineage, _)| lineage.last());
+        let is_doubtful = !is_empty(latest)
+            && reported.chain([own.last()]).any(is_empty)
+            && fenced.len() < step.regions.count()
+            && step.now().since(self.since) < step.setup.settings.link_timeout;
+        if self.promoted || is_doubtful || !self.are_enough(&fenced, step) {
             return;
         }
         self.source = source.filter(|_| !step.has(CrossRegionBug::PromotedWhileBehind));

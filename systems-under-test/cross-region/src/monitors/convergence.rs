@@ -5,7 +5,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
-use super::{Nodes, regions_of, state_of, violation};
+use super::{CopyAge, Nodes, regions_of, state_of, violation};
 use crate::{Epoch, RecordId, Region, Store, StoreEvent, StoreSettings};
 
 #[derive(Clone)]
@@ -19,6 +19,7 @@ pub(super) struct Convergence {
     copies: u64,
     total: Duration,
     longest: Duration,
+    copy_age: CopyAge,
     coverage: Coverage,
 }
 
@@ -31,6 +32,7 @@ impl Convergence {
             copies: 0,
             total: Duration::ZERO,
             longest: Duration::ZERO,
+            copy_age: CopyAge::new(settings),
             coverage: Coverage::new("runs", 0, 0),
         }
     }
@@ -59,6 +61,7 @@ impl PartMonitor<Store> for Convergence {
     }
 
     fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, _nodes: Nodes<'_>) -> Verdict {
+        self.copy_age.observe(at, event);
         let StoreEvent::Stored { region, epoch, origin, last } = *event else { return Verdict::Ok };
         let source = (last.epoch, origin);
         if region == origin && last.position > 0 && [epoch, Epoch(0)].contains(&last.epoch) {
@@ -80,8 +83,10 @@ impl PartMonitor<Store> for Convergence {
     }
 
     fn on_end(&mut self, at: Time, nodes: Nodes<'_>) -> Verdict {
-        let calm =
-            nodes.faults().iter().all(|fault| fault.until.is_some_and(|until| until + self.bound <= at));
+        let calm = nodes
+            .disturbances()
+            .iter()
+            .all(|it| !it.hinders() || it.fault.until.is_some_and(|until| until + self.bound <= at));
         let Some(regions) = regions_of(nodes).filter(|_| self.coverage.count(calm)) else {
             return Verdict::Ok;
         };
@@ -107,11 +112,13 @@ impl PartMonitor<Store> for Convergence {
     }
 
     fn figures(&self) -> Vec<Figure> {
-        match self.copies {
-            0 => Vec::new(),
-            copies => {
-                vec![Figure::time("lag", self.total / copies), Figure::time("longest lag", self.longest)]
-            }
+        let mut figures = self.copy_age.figures();
+        if self.copies > 0 {
+            figures.extend([
+                Figure::time("lag", self.total / self.copies),
+                Figure::time("longest lag", self.longest),
+            ]);
         }
+        figures
     }
 }

@@ -1,7 +1,7 @@
 //! Acknowledged writes that were lost together.
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::monitor::KnownFault;
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::prelude::*;
 
 use super::Nodes;
@@ -41,24 +41,24 @@ pub(super) struct Loss {
     pub(super) last: Write,
     /// One for each request.
     pub(super) writes: Vec<Write>,
-    pub(super) cause: Option<KnownFault>,
+    pub(super) cause: Option<Disturbance>,
     /// Whether a forced failover has given up the bounds.
     pub(super) forced: bool,
 }
 
 impl Loss {
-    pub(super) fn new(write: Write, cause: Option<KnownFault>, nodes: Nodes<'_>) -> Loss {
+    pub(super) fn new(write: Write, cause: Option<Disturbance>, nodes: Nodes<'_>) -> Loss {
         let region =
             nodes.region_name(write.node).map_or_else(|| write.ack.region.to_string(), str::to_owned);
         Loss { region, first: write, last: write, writes: Vec::new(), cause, forced: false }
     }
 
     pub(super) fn is_wipe(&self) -> bool {
-        self.cause.as_ref().is_some_and(|fault| fault.kind == "wipe")
+        self.cause.as_ref().is_some_and(|cause| cause.does(Harm::Wipes))
     }
 
     pub(super) fn add(&mut self, write: Write) {
-        if self.writes.iter().all(|known| known.ack.request != write.ack.request) {
+        if self.writes.iter().rev().all(|known| known.ack.request != write.ack.request) {
             self.writes.push(write);
             self.first = std::cmp::min_by_key(self.first, write, |write| write.at);
             self.last = std::cmp::max_by_key(self.last, write, |write| write.at);
@@ -78,7 +78,7 @@ impl Loss {
             1 => format!("{:?}, acknowledged at {}", first.ack.request, first.at),
             count => format!("{count} writes, acknowledged from {} to {}", first.at, last.at),
         };
-        let cause = self.cause.as_ref().map(|fault| format!(" ({} at {})", fault.kind, fault.at));
+        let cause = self.cause.as_ref().map(|it| format!(" ({} at {})", it.fault.kind, it.fault.at));
         format!("region {} lost {writes}{}", self.region, cause.unwrap_or_default())
     }
 }

@@ -1,15 +1,17 @@
 //! Lost writes: how many, over what time, and because of which fault.
 //!
 //! An acknowledged write is lost if the primary of a later epoch serves without its record. This also finds lost writes that no client
-//! notices, because the key is written again.
+//! notices, because the key is written again. In active–active mode, it is lost if a client moves to a region that lacks it, even if it
+//! arrives there later.
 
+mod moves;
 mod wipes;
 
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::history::Retractions;
-use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
@@ -22,7 +24,7 @@ use super::{Nodes, TAKEOVERS, regions_of, state_of, violation};
 use crate::{
     Acknowledgement, Appointment, Epoch, Lineage, Mode, Region, Store, StoreEvent, StoreSettings, Takeover,
 };
-use wipes::ActiveWipes;
+use moves::Moves;
 
 #[derive(Clone)]
 pub(super) struct Losses {
@@ -41,7 +43,7 @@ pub(super) struct Losses {
     lost: SortedMap<(Time, Epoch), Loss>,
     superseded: Superseded,
     records: AllRecords,
-    wipes: ActiveWipes,
+    moves: Moves,
     /// Known at the end of the run.
     undone: Undone,
 }
@@ -62,7 +64,7 @@ impl Losses {
             aftermath,
             superseded: Superseded::default(),
             records: AllRecords::default(),
-            wipes: ActiveWipes::default(),
+            moves: Moves::default(),
             undone: Undone::default(),
             promotions: Vec::new(),
             latest: (Appointment::FIRST.epoch, Lineage::default()),
@@ -149,17 +151,12 @@ fn cause(
     now: Time,
     aftermath: Duration,
     nodes: Nodes<'_>,
-) -> Option<KnownFault> {
-    let end = |fault: &KnownFault| fault.until.unwrap_or(now);
-    let recent = nodes.faults().into_iter().filter(|fault| end(fault) + aftermath >= write.at.min(promoted));
-    recent.max_by_key(|fault| {
-        let overlap = end(fault).min(promoted).since(fault.at.max(write.at));
-        (
-            fault.at <= promoted,
-            fault.nodes.contains(&write.node),
-            matches!(fault.kind, "region-outage" | "wan-cut"),
-            overlap,
-        )
+) -> Option<Disturbance> {
+    let end = |it: &Disturbance| it.fault.until.unwrap_or(now);
+    let is_recent = |it: &Disturbance| it.hinders() && end(it) + aftermath >= write.at.min(promoted);
+    nodes.disturbances().into_iter().filter(is_recent).max_by_key(|it| {
+        let overlap = end(it).min(promoted).since(it.fault.at.max(write.at));
+        (it.fault.at <= promoted, it.fault.nodes.contains(&write.node), it.does(Harm::TakesRegion), overlap)
     })
 }
 
@@ -195,27 +192,28 @@ impl PartMonitor<Store> for Losses {
                 Verdict::Ok
             }
             &StoreEvent::Stored { region, origin, last, .. } if self.settings.mode == Mode::ActiveActive => {
-                self.on_active_stored(at, node, (origin, region), last.position, nodes)
+                self.moves.on_stored(origin, region, last.position);
+                Verdict::Ok
             }
             StoreEvent::Serving(appointment, lineage) if appointment.epoch > self.latest.0 => {
                 self.latest = (appointment.epoch, lineage.clone());
                 self.takeovers.push((at, appointment.epoch));
-                self.superseded.take_back(|ack| !lineage.contains(ack.record));
+                self.superseded.take_back(at, |ack| !lineage.contains(ack.record));
                 let writes = std::mem::take(&mut self.kept);
                 // The last violation has the whole loss.
                 writes.iter().fold(Verdict::Ok, |verdict, write| self.judge(at, write, nodes).and(verdict))
             }
             StoreEvent::Serving(appointment, lineage) => {
-                self.serves_after_wipe(at, node, None, (appointment.epoch, lineage.clone()), nodes)
+                self.serves_after_wipe(at, node, (appointment.epoch, lineage.clone()), nodes)
             }
             StoreEvent::Acknowledged(ack) => {
-                self.superseded.answered(at, **ack, self.latest.0);
                 let write = Write { at, node, ack: **ack };
-                if ack.is_write() && !self.loses_to_wipe(write, nodes) {
-                    self.judge(at, write, nodes)
-                } else {
-                    Verdict::Ok
-                }
+                let verdict = match self.settings.mode {
+                    Mode::ActiveActive => self.on_active_answer(write, nodes),
+                    _ => Verdict::Ok,
+                };
+                self.superseded.answered(at, **ack, self.latest.0);
+                if ack.is_write() { self.judge(at, write, nodes).and(verdict) } else { verdict }
             }
             _ => Verdict::Ok,
         }
@@ -242,7 +240,10 @@ impl PartMonitor<Store> for Losses {
     }
 
     fn retractions(&self) -> Option<Retractions> {
-        let mut retractions = self.superseded.retractions();
+        let is_undone = |ack: &Acknowledgement| {
+            self.undone.precedes_edits(ack) && (self.undone.is_lost(ack) || self.undone.is_stale(ack))
+        };
+        let mut retractions = self.superseded.retractions((!self.undone.is_empty()).then_some(&is_undone));
         let (mut undone, mut times) = (Vec::new(), Time::MAX..=Time::ZERO);
         for (at, ack) in self.superseded.standing().take_while(|_| !self.undone.is_empty()) {
             if self.undone.is_lost(&ack) {
@@ -279,12 +280,12 @@ impl PartMonitor<Store> for Losses {
         let details: Vec<String> = losses.iter().map(Loss::describe).collect();
         let mut rpo = Figure::time("RPO", longest);
         let mut writes = Figure::count("lost writes", largest as f64).about(details.join("; "));
-        if !self.settings.force_failover && self.undone.is_empty() && !losses.iter().any(Loss::is_wipe) {
+        if !self.settings.force_failover && self.undone.is_empty() {
             (rpo, writes) = (rpo.at_most(self.bounds().0), writes.at_most(f64::from(self.bounds().1)));
         }
         match self.settings.mode {
-            // Without failovers, `longest lag` says what the permanent loss of a region would cost.
-            Mode::ActiveActive if self.undone.is_empty() && self.lost.is_empty() => Vec::new(),
+            // The store does not enforce a bound in this mode: see `Mode::loss_figures`.
+            Mode::ActiveActive if self.undone.is_empty() => Vec::new(),
             _ => vec![rpo, writes, Figure::count(TAKEOVERS, self.takeovers.len() as f64)],
         }
     }

@@ -13,6 +13,12 @@ use crate::{Acknowledgement, Epoch, Request};
 pub(super) struct Superseded {
     standing: Packed<Answered>,
     stale: Vec<(Time, Acknowledgement)>,
+    /// For each of these, when the state that it came from stopped being the latest one.
+    superseded_at: Vec<Time>,
+    /// When each epoch was replaced.
+    replaced: BTreeMap<Epoch, Time>,
+    /// The latest epoch that has answered.
+    epoch: Epoch,
 }
 
 /// Times are encoded as long texts, so this has a number instead, and leaves the clock of the leader out.
@@ -37,14 +43,19 @@ impl Superseded {
     pub(super) fn answered(&mut self, at: Time, ack: Acknowledgement, latest: Epoch) {
         if ack.appointment.epoch < latest {
             self.stale.push((at, ack));
+            let replaced = self.replaced.range(ack.appointment.epoch..).next();
+            self.superseded_at.push(replaced.map_or(Time::ZERO, |(_, &at)| at));
         } else {
+            self.epoch = self.epoch.max(ack.appointment.epoch);
             self.standing.push(Answered::new(at, ack));
         }
     }
 
     /// The state from which the selected answers came is gone.
-    pub(super) fn take_back(&mut self, selects: impl Fn(&Acknowledgement) -> bool) {
+    pub(super) fn take_back(&mut self, at: Time, selects: impl Fn(&Acknowledgement) -> bool) {
         self.stale.extend(self.standing.extract(|it| selects(&it.ack)).into_iter().map(Answered::parts));
+        self.superseded_at.resize(self.stale.len(), at);
+        self.replaced.entry(self.epoch).or_insert(at);
     }
 
     /// The lost answers whose requests the primary that serves now has not executed again.
@@ -65,9 +76,43 @@ impl Superseded {
         self.standing.iter().map(Answered::parts)
     }
 
-    pub(super) fn retractions(&self) -> Retractions {
+    /// The stale answers. Those of one epoch that were taken back together form a branch, and so do the standing ones that an operator has
+    /// `undone`. A request that two epochs have answered is in no branch, because its client may have accepted either answer.
+    pub(super) fn retractions(&self, undone: Option<&dyn Fn(&Acknowledgement) -> bool>) -> Retractions {
         let mut retractions = Retractions::default();
-        self.stale.iter().for_each(|(at, ack)| retractions.add_stale(answer(*at, ack)));
+        if self.stale.is_empty() && undone.is_none() {
+            return retractions;
+        }
+        let id = |ack: &Acknowledgement| (ack.request.client, ack.request.sequence);
+        // The line that has answered each request; `None` if several have.
+        let mut lines: BTreeMap<_, Option<(Epoch, Time)>> = BTreeMap::new();
+        for ((_, ack), &superseded) in self.stale.iter().zip(&self.superseded_at) {
+            let line = Some((ack.appointment.epoch, superseded));
+            lines
+                .entry(id(ack))
+                .and_modify(|known| *known = known.filter(|_| *known == line))
+                .or_insert(line);
+        }
+        let mut branches: BTreeMap<(Epoch, Time), Vec<(Time, Acknowledgement)>> = BTreeMap::new();
+        for (at, ack) in self.standing() {
+            match lines.get_mut(&id(&ack)) {
+                Some(line) => *line = None,
+                None if undone.is_some_and(|undone| undone(&ack)) => {
+                    branches.entry((ack.appointment.epoch, Time::MAX)).or_default().push((at, ack));
+                }
+                None => {}
+            }
+        }
+        for &(at, ack) in &self.stale {
+            match lines[&id(&ack)] {
+                Some(line) => branches.entry(line).or_default().push((at, ack)),
+                None => retractions.add_stale(answer(at, &ack)),
+            }
+        }
+        for ((_, superseded), answers) in branches {
+            let forked = answers.iter().map(|&(at, _)| at).fold(superseded, Time::min);
+            retractions.add_branch(forked, answers.iter().map(|(at, ack)| answer(*at, ack)).collect());
+        }
         retractions
     }
 }

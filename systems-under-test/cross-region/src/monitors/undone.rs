@@ -63,6 +63,8 @@ struct Key {
     lost: BTreeSet<u64>,
     /// The versions that stand, in order.
     path: Vec<usize>,
+    /// The position at which an operator first wrote it.
+    edited: u64,
 }
 
 #[derive(Clone, Copy)]
@@ -98,6 +100,11 @@ impl Undone {
         written(ack).is_some_and(|(key, value)| self.0.get(&key).is_some_and(|key| key.lost.contains(&value)))
     }
 
+    /// Whether the answer came before an operator first wrote its key.
+    pub(super) fn precedes_edits(&self, ack: &Acknowledgement) -> bool {
+        self.0.get(&ack.request.op.key()).is_none_or(|key| ack.record.position < key.edited)
+    }
+
     /// Whether a restore has brought this write back, after the stream had lost it.
     pub(super) fn is_regained(&self, ack: &Acknowledgement) -> bool {
         written(ack).is_some_and(|(key, value)| {
@@ -119,7 +126,7 @@ impl Undone {
 impl Key {
     fn new() -> Key {
         let versions = vec![Version { position: 0, value: None, parent: None }];
-        Key { versions, current: vec![(0, 0)], lost: BTreeSet::new(), path: Vec::new() }
+        Key { versions, current: vec![(0, 0)], lost: BTreeSet::new(), path: Vec::new(), edited: u64::MAX }
     }
 
     fn head(&self) -> usize {
@@ -129,6 +136,9 @@ impl Key {
     fn execute(&mut self, position: u64, request: Request) {
         let (_, Some(value)) = request.op.step(self.versions[self.head()].value) else { return };
         let (value, by_client) = ((value != DELETED).then_some(value), request.client != OPERATOR);
+        if !by_client {
+            self.edited = self.edited.min(position);
+        }
         let restored =
             (!by_client && value.is_some()).then(|| self.versions.iter().rposition(|old| old.value == value));
         let version = restored.flatten().unwrap_or_else(|| {

@@ -21,6 +21,10 @@ pub(crate) fn subject() -> SystemUnderTest<CrossRegion> {
             linearizable,
         )
         .recovering_by("within-rto", "while enough regions work, clients that are not cut off wait no longer than the RTO", objective)
+        .promising_after_loss(|run, check| {
+            run.system.settings.store.holds_after_loss::<CrossRegion>(&regions(run.cluster), &run.disturbances(), check)
+        })
+        .reporting(|run, measures| run.system.settings.store.active_loss_figures(run, measures))
         .measured_by(|run| latency::figure(run).into_iter().collect())
 }
 

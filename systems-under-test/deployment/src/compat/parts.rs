@@ -4,6 +4,7 @@ use stormglass_backup::ObjectStore;
 use stormglass_balancing::balancer;
 use stormglass_consensus::raft::Raft;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
@@ -67,6 +68,7 @@ impl From<balancer::Event> for Event {
 #[derive(Clone)]
 pub(super) struct ClosedMonitor(pub(super) Box<dyn Monitor<Open>>);
 
+#[deny(clippy::missing_trait_methods)]
 impl Monitor<Deployment> for ClosedMonitor {
     fn name(&self) -> &'static str {
         self.0.name()
@@ -82,6 +84,16 @@ impl Monitor<Deployment> for ClosedMonitor {
 
     fn reads(&self, event: &Event) -> bool {
         self.0.reads(&event.clone().open())
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &Event,
+        world: &dyn View<Deployment>,
+    ) -> Verdict {
+        self.0.on_client_event(at, client, &event.clone().open(), &OpenView(world))
     }
 
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<Deployment>) -> Verdict {
@@ -107,6 +119,7 @@ impl Monitor<Deployment> for ClosedMonitor {
 
 struct OpenView<'a>(&'a dyn View<Deployment>);
 
+#[deny(clippy::missing_trait_methods)]
 impl View<Open> for OpenView<'_> {
     fn cluster(&self) -> &Cluster {
         self.0.cluster()
@@ -132,8 +145,16 @@ impl View<Open> for OpenView<'_> {
         self.0.impacts()
     }
 
+    fn disturbances(&self) -> Vec<Disturbance> {
+        self.0.disturbances()
+    }
+
     fn is_damaged(&self, id: NodeId) -> bool {
         self.0.is_damaged(id)
+    }
+
+    fn loses_messages(&self) -> bool {
+        self.0.loses_messages()
     }
 
     fn calm_since(&self) -> Option<Time> {

@@ -29,6 +29,7 @@ pub(super) fn all(run: &Run<'_>, measures: &Measures) -> Vec<Figure> {
         };
         figures.push(Figure { predicted: expected_availability(run, &layout, measures, together), ..figure });
     }
+    figures.extend(run.system.settings.store().active_loss_figures(run, measures));
     figures.extend([enough_regions(run, &layout), latency(run, &layout)].into_iter().flatten());
     figures
 }

@@ -1,6 +1,6 @@
 //! Checks of a state that the loop must reach in time.
 
-use stormglass_core::monitor::KnownFault;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::prelude::*;
 use stormglass_core::tolerance::Impact;
 
@@ -48,10 +48,7 @@ impl Audit {
             + settings.directory().election_timeout_max * 2;
         let is_excused = step.at.since(since) > bound
             && (!majority(controllers, &|node| step.is_up(node))
-                || step
-                    .faults_within(bound)
-                    .iter()
-                    .any(|(fault, impact)| self.delays(fault, *impact, bound, step)));
+                || step.faults_within(bound).iter().any(|fault| self.delays(fault, bound, step)));
         match step.cases.count(!is_excused) && step.at.since(since) > bound {
             true => Err(format!("{summary}, for more than {bound}")),
             false => Ok(()),
@@ -59,11 +56,9 @@ impl Audit {
     }
 
     /// Whether a recent fault may have kept the loop from its work.
-    fn delays(&self, fault: &KnownFault, impact: Impact, bound: Duration, step: &Step<'_>) -> bool {
+    fn delays(&self, it: &Disturbance, bound: Duration, step: &Step<'_>) -> bool {
         let is_needed = |node| step.layout.controllers.contains(node) || self.needed.contains(node);
-        // Other kinds take their nodes down again and again.
-        let stays_down = ["region-outage", "zone-outage", "crash"].contains(&fault.kind);
-        let is_steady = stays_down && fault.until.is_none() && step.at.since(fault.at) > bound;
-        impact != Impact::Down || !is_steady && fault.nodes.iter().any(is_needed)
+        it.impact != Impact::Down
+            || step.at.since(it.last_change(step.at)) <= bound && it.fault.nodes.iter().any(is_needed)
     }
 }

@@ -1,5 +1,6 @@
 //! The decisions of controllers, checked against the answers that observers have really received, in true time.
 
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -59,7 +60,7 @@ fn nearly(span: Duration) -> Duration {
 fn a_clock_stopped(within: Duration, step: &Step<'_>) -> bool {
     let is_controller = |node| step.layout.controllers.contains(node);
     let faults = step.faults_within(within);
-    faults.iter().any(|(fault, _)| fault.kind == "clock-freeze" && fault.nodes.iter().any(is_controller))
+    faults.iter().any(|it| it.does(Harm::StopsClock) && it.fault.nodes.iter().any(is_controller))
 }
 
 #[derive(Clone, Default)]
@@ -166,29 +167,38 @@ impl ZoneLossAbsorbed {
         let (layout, settings) = (step.layout, step.layout.settings());
         let zone = |&node: &NodeId| layout.cluster.place_of(node.into()).zone;
         let nodes = layout.cluster.nodes_in(region);
+        let faults = step.faults_within(settings.rto);
+        let is_down_in = |it: &Disturbance, lost| {
+            it.impact == Impact::Down
+                && it.fault.nodes.iter().all(|node| nodes.contains(node) && zone(node) == lost)
+        };
+        let (loss, lost) = faults.iter().find_map(|it| {
+            let lost = zone(it.fault.nodes.first()?);
+            is_down_in(it, lost).then_some((it, lost))
+        })?;
+        // A planted bug of the layout must not take the promise away, so equal zones promise it whatever the layout is.
         let zones = nodes.iter().map(|node| zone(node) as usize + 1).max().unwrap_or(1);
-        // The layout wraps around, so it spreads every part only over zones of equal size.
-        if zones < 3 || !nodes.len().is_multiple_of(zones) || settings.replicas != 3 || settings.balancers < 2
-        {
+        let is_spread =
+            nodes.len().is_multiple_of(zones) || layout.region_works(region, &|node| zone(&node) != lost);
+        if zones < 3 || !is_spread || settings.replicas != 3 || settings.balancers < 2 {
             return None;
         }
-        let faults = step.faults_within(settings.rto);
-        let in_zone = |fault: &KnownFault, first: &NodeId| {
-            fault.nodes.iter().all(|node| nodes.contains(node) && zone(node) == zone(first))
-        };
-        let (loss, _) = faults.iter().find(|(fault, impact)| {
-            *impact == Impact::Down && fault.nodes.first().is_some_and(|first| in_zone(fault, first))
-        })?;
-        // A server of another region that restarts changes nothing here.
+        // A fault of the servers of another region changes nothing here.
         let is_needed = |node: &NodeId| {
             nodes.contains(node)
                 || layout.controllers.contains(node)
                 || layout.stacks.iter().any(|stack| stack.replicas.contains(node))
         };
-        let is_alone = faults.iter().all(|(other, impact)| {
-            other == loss || *impact == Impact::Down && !other.nodes.iter().any(is_needed)
-        });
-        Some((loss.clone(), is_alone))
+        let is_alone = faults.iter().all(|other| other == loss || !other.fault.nodes.iter().any(is_needed));
+        Some((loss.fault.clone(), is_alone))
+    }
+
+    /// Whether the region has absorbed the loss, and only the steady loss of the network has kept the answers from the observers.
+    fn probes_were_lost(region: Region, step: &Step<'_>) -> bool {
+        let serves = |node| step.world.node(node).is_some_and(|node| node.role() == Role::LEADER);
+        step.world.loses_messages()
+            && step.layout.region_works(region, &|node| step.is_up(node))
+            && step.layout.stacks[region].replicas.iter().any(|&node| serves(node))
     }
 }
 
@@ -208,6 +218,10 @@ impl Invariant for ZoneLossAbsorbed {
         }
         let Event::FailingOver(from) = event else { return Ok(()) };
         let Some((fault, true)) = Self::loss_in(from.index, step) else { return Ok(()) };
+        if Self::probes_were_lost(from.index, step) {
+            step.cases.count(false);
+            return Ok(());
+        }
         Err(format!(
             "{} fails over from {from}, although the {} at {} hit only one of its zones",
             step.node, fault.kind, fault.at

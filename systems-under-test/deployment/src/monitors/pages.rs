@@ -1,5 +1,6 @@
 //! Operators hear of every outage, and only once.
 
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -70,16 +71,20 @@ impl Invariant for OnePagePerIncident {
         let Event::Paged(page, alert, text) = event else { return Ok(()) };
         let (layout, rto) = (step.layout, step.layout.settings().rto);
         let is_about = |fault: &KnownFault| alert.nodes(layout).any(|node| fault.nodes.contains(&node));
-        let mut outages = step.faults_within(rto).into_iter().map(|(fault, _)| fault);
-        let Some(fault) = outages.rfind(|fault| fault.kind.ends_with("-outage") && is_about(fault)) else {
+        let is_outage = |it: &Disturbance| {
+            it.impact == Impact::Down && (it.does(Harm::TakesZone) || it.does(Harm::TakesRegion))
+        };
+        let outage = step.faults_within(rto).into_iter().rfind(|it| is_outage(it) && is_about(&it.fault));
+        let Some(Disturbance { fault, .. }) = outage else {
             return Ok(());
         };
         let in_region =
             |node: &NodeId| fault.nodes.iter().any(|&own| layout.region_of(own) == layout.region_of(*node));
-        let interferes = |(other, impact): &(KnownFault, Impact)| {
-            *other != fault
-                && (*impact != Impact::Down
-                    || other.nodes.iter().any(|node| layout.controllers.contains(node) || in_region(node)))
+        // A node whose disk fails still tells the controllers that it is up.
+        let interferes = |Disturbance { fault: other, impact, .. }: &Disturbance| {
+            let matters =
+                |node| layout.controllers.contains(node) || in_region(node) && *impact != Impact::DiskFails;
+            *other != fault && other.nodes.iter().any(matters)
         };
         // The pages of an earlier fault may still be open, or on their way.
         let is_alone = !step.faults_within(step.at.since(fault.at) + rto).iter().any(interferes);

@@ -7,6 +7,7 @@ use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
 use stormglass_detection::Watcher;
 use stormglass_kit::{Group, Groups, Protocol, merge_monitors};
+use stormglass_subject::Measures;
 
 use super::story::Story;
 use crate::control::Directory;
@@ -78,6 +79,7 @@ struct Explained {
     story: Story,
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Monitor<Deployment> for Explained {
     fn name(&self) -> &'static str {
         self.store.name()
@@ -100,6 +102,20 @@ impl Monitor<Deployment> for Explained {
             violation.evidence.extend(self.story.lines());
         }
         verdict
+    }
+
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &Event,
+        world: &dyn View<Deployment>,
+    ) -> Verdict {
+        self.store.on_client_event(at, client, event, world)
+    }
+
+    fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<Deployment>) -> Verdict {
+        self.store.on_crash(at, node, world)
     }
 
     fn reads(&self, event: &Event) -> bool {
@@ -128,6 +144,9 @@ impl Monitor<Deployment> for Explained {
             Some(predicted) if figure.name == "RPO" && !self.is_edited => figure.predicted(predicted),
             _ => figure,
         };
-        self.store.figures().into_iter().map(predict).collect()
+        // The check `recent-copy` measures the age of copies, because it also knows the backups.
+        let own =
+            self.store.figures().into_iter().filter(|figure| !figure.name.starts_with(Measures::COPY_AGE));
+        own.map(predict).collect()
     }
 }

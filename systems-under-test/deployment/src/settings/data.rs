@@ -27,6 +27,9 @@ pub(crate) struct Class {
     /// Its size: `500GB`.
     #[schemars(with = "String")]
     size: Size,
+    /// The longest time for which it may be away. Default: the `rto` of `[availability]`, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rto: Option<Duration>,
 }
 
 impl Data {
@@ -47,6 +50,11 @@ impl Data {
 
     pub(crate) fn priority(&self, class: usize) -> u32 {
         self.0[class].map_or(1, |class| class.priority)
+    }
+
+    /// The priority of each declared class, with its `rto`.
+    pub(crate) fn objectives(&self) -> impl Iterator<Item = (u32, Option<Duration>)> {
+        self.iter().map(|class| (class.priority, class.rto))
     }
 
     /// Whether the class with this index has some of these keys.
@@ -218,6 +226,7 @@ mod tests {
             priority,
             keys: keys.parse().ok(),
             size: size.parse().unwrap(),
+            rto: None,
         };
         let data =
             Data::try_from(vec![class(5, "", "1TB"), class(9, "4..6", "1KiB"), class(1, "2..4", "1.5 GB")])

@@ -4,10 +4,12 @@ use std::cell::OnceCell;
 
 use stormglass_core::clock::LocalClock;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 
 use super::monitors::{durable_drives, files_on};
 use super::{Event, OnVolume, Settings, VolumeEvent};
@@ -43,6 +45,7 @@ impl<S: System> InnerMonitor<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
     fn name(&self) -> &'static str {
         self.monitor.name()
@@ -76,6 +79,17 @@ impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
         Verdict::Ok
     }
 
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &Event<S::Event>,
+        world: &dyn View<OnVolume<S>>,
+    ) -> Verdict {
+        let Event::System(event) = event else { return Verdict::Ok };
+        self.call(world, |monitor, view| monitor.on_client_event(at, client, event, view))
+    }
+
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<OnVolume<S>>) -> Verdict {
         self.call(world, |monitor, view| monitor.on_crash(at, node, view))
     }
@@ -97,6 +111,7 @@ impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> View<S> for InnerView<'_, S> {
     fn cluster(&self) -> &Cluster {
         self.world.cluster()
@@ -124,6 +139,22 @@ impl<S: System> View<S> for InnerView<'_, S> {
 
     fn faults(&self) -> Vec<KnownFault> {
         self.world.faults()
+    }
+
+    fn impacts(&self) -> Vec<Impact> {
+        self.world.impacts()
+    }
+
+    fn disturbances(&self) -> Vec<Disturbance> {
+        self.world.disturbances()
+    }
+
+    fn is_damaged(&self, id: NodeId) -> bool {
+        self.world.is_damaged(id)
+    }
+
+    fn loses_messages(&self) -> bool {
+        self.world.loses_messages()
     }
 
     fn calm_since(&self) -> Option<Time> {

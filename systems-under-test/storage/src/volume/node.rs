@@ -2,9 +2,11 @@
 
 use std::fmt;
 
+use stormglass_core::change::{Order, Progress};
 use stormglass_core::disk::SyncFate;
 use stormglass_core::metric::Metric;
 use stormglass_core::prelude::*;
+use stormglass_core::system::HostEvent;
 use stormglass_kit::DISK_RETRY;
 
 use super::array::Write;
@@ -76,6 +78,7 @@ impl<S: System> VolumeNode<S> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
     fn on_start(&mut self, cx: &mut Cx<'_, S>) {
         self.booted = cx.elapsed();
@@ -119,6 +122,20 @@ impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
             Status::Lost => None,
             _ => Some(Awaited { what: "its drives, to mount the volume".to_owned(), since: self.booted }),
         }
+    }
+
+    fn on_order(&mut self, order: Order<'_>, cx: &mut Cx<'_, S>) -> Progress {
+        let mut progress = Progress::Waiting("its volume");
+        self.step(cx, |node, cx| progress = node.on_order(order, cx));
+        progress
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, S>) {
+        self.step(cx, |node, cx| node.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        self.inner.digest()
     }
 
     fn metrics(&self) -> Vec<Metric> {
@@ -200,9 +217,18 @@ impl<C> VolumeClient<C> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> Client<OnVolume<S>> for VolumeClient<S::Client> {
     fn on_start(&mut self, cx: &mut Cx<'_, S>) {
         self.step(cx, S::Client::on_start);
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, S>) {
+        self.step(cx, |client, cx| client.on_host_event(event, cx));
+    }
+
+    fn digest(&self) -> u64 {
+        self.inner.digest()
     }
 
     fn on_invoke(&mut self, op: S::Op, cx: &mut Cx<'_, S>) {

@@ -4,6 +4,7 @@ use std::fmt;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use stormglass_core::change::Order;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
@@ -65,6 +66,7 @@ impl<S: System> OnVolume<S> {
     const JOINED: &'static JoinedNames = &JoinedNames::new(S::NAME, "on-volume");
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<S: System> System for OnVolume<S> {
     const NAME: &'static str = Self::JOINED.as_str();
     const COPIES: bool = S::COPIES;
@@ -86,6 +88,38 @@ impl<S: System> System for OnVolume<S> {
 
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
         self.inner.check_cluster(cluster)
+    }
+
+    fn node_groups(&self, cluster: &Cluster) -> Vec<(&'static str, Vec<NodeId>)> {
+        self.inner.node_groups(cluster)
+    }
+
+    fn check_order(&self, order: Order<'_>, cluster: &Cluster) -> Result<(), String> {
+        self.inner.check_order(order, cluster)
+    }
+
+    fn defers_order(&self, order: Order<'_>) -> bool {
+        self.inner.defers_order(order)
+    }
+
+    fn check_version(&self, version: &Self) -> Result<(), String> {
+        if format!("{:?}", self.volume) != format!("{:?}", version.volume) {
+            return Err("`volume` cannot change during a run, because the drives keep its layout".to_owned());
+        }
+        self.inner.check_version(&version.inner)
+    }
+
+    /// A fault destroys one drive, so even a node whose data the inner system needs keeps it.
+    fn survives_loss_of(&self, _node: NodeId, _cluster: &Cluster) -> bool {
+        true
+    }
+
+    fn configured_roles(&self) -> Vec<Role> {
+        self.inner.configured_roles()
+    }
+
+    fn has_payload(message: &S::Message) -> bool {
+        S::has_payload(message)
     }
 
     fn milestone(event: &Self::Event, cluster: &Cluster) -> Option<Milestone> {

@@ -156,6 +156,7 @@ impl AnyClient {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Client<Programs> for AnyClient {
     fn on_start(&mut self, cx: &mut Cx<'_>) {
         self.ask(cx);

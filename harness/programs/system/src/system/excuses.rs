@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::end_of_reaction;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::View;
 use stormglass_core::time::{Duration, Time};
@@ -12,8 +13,6 @@ use super::programs::Programs;
 
 /// A program may react to an error of its disk for this long.
 const REACTION: Duration = Duration::from_secs(5);
-/// These faults can hold up that reaction, so its time begins again when they end.
-const DELAYING: [&str; 6] = ["pause", "slow", "slow-disk", "stall-disk", "clock-freeze", "clock-drift"];
 
 /// The errors of disks so far, and the events that one check has judged and excused.
 #[derive(Clone)]
@@ -47,12 +46,7 @@ impl Excuses {
     }
 
     fn end_of_reaction(&self, node: NodeId, world: &dyn View<Programs>) -> Time {
-        let mut end = self.last_errors.get(&node).map_or(Time::ZERO, |&error| error + REACTION);
-        for fault in world.faults() {
-            if fault.at <= end && fault.nodes.contains(&node) && DELAYING.contains(&fault.kind) {
-                end = end.max(fault.until.map_or(Time::MAX, |until| until + REACTION));
-            }
-        }
-        end
+        let end = |&error| end_of_reaction(&world.disturbances(), node, error, REACTION);
+        self.last_errors.get(&node).map_or(Time::ZERO, end)
     }
 }

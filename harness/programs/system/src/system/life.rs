@@ -9,6 +9,21 @@ use super::group::Group;
 use super::programs::Cx;
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
+/// What runtimes print for a mistake in the program itself, which no error of a disk explains.
+const PROGRAMMING_ERRORS: [&str; 12] = [
+    "runtime error: ",
+    "index out of bounds",
+    "called `Option::unwrap()` on a `None` value",
+    "with overflow",
+    "NullPointerException",
+    "IndexOutOfBoundsException",
+    "'NoneType' object",
+    "UnboundLocalError",
+    "NameError: ",
+    "Cannot read properties of ",
+    "double free",
+    "Segmentation fault",
+];
 
 /// What has happened since the last start.
 #[derive(Debug)]
@@ -20,6 +35,8 @@ pub(super) struct Life {
     pub(super) ports: Vec<u16>,
     /// When it last reported an error of its disk.
     pub(super) disk_failed: Option<Time>,
+    /// Whether it has printed a programming error.
+    is_buggy: bool,
     pub(super) has_announced_exit: bool,
     /// Whether the first process has ended successfully, and has left others in the background.
     pub(super) is_detached: bool,
@@ -34,6 +51,7 @@ impl Life {
             is_ready: false,
             ports: Vec::new(),
             disk_failed: None,
+            is_buggy: false,
             has_announced_exit: false,
             is_detached: false,
         }
@@ -45,6 +63,12 @@ impl Life {
             self.disk_failed = Some(cx.elapsed());
             cx.emit(Event::DiskFailed);
         }
+    }
+
+    /// Notes whether a line of the log shows a programming error after an error of the disk.
+    pub(super) fn note_line(&mut self, line: &str) {
+        self.is_buggy |=
+            self.disk_failed.is_some() && PROGRAMMING_ERRORS.iter().any(|error| line.contains(error));
     }
 
     /// A process that has no parent has ended, and others remain. Tells what has happened if it was the server, and they are its helpers.
@@ -60,17 +84,20 @@ impl Life {
         group.never.iter().find(|pattern| pattern.matches(line)).map(|pattern| Event::Forbidden {
             pattern: pattern.to_string(),
             line: line.to_owned(),
-            explanation: self.disk_failed.map_or(Explanation::None, |_| Explanation::DiskError),
+            explanation: self
+                .disk_failed
+                .filter(|_| !self.is_buggy)
+                .map_or(Explanation::None, |_| Explanation::DiskError),
         })
     }
 
-    /// What can explain an exit. No error of the disk explains a wrong instruction or address.
+    /// What can explain an exit. No error of the disk explains a wrong instruction or address, or a programming error.
     pub(super) fn explanation(&self, exit: Option<Exit>, group: &Group) -> Explanation {
         match self.disk_failed {
             _ if self.has_announced_exit || exit.is_some_and(|exit| group.launch().allows(exit)) => {
                 Explanation::Setting
             }
-            Some(_) if !exit.is_some_and(Exit::is_fault) => Explanation::DiskError,
+            Some(_) if !self.is_buggy && !exit.is_some_and(Exit::is_fault) => Explanation::DiskError,
             _ => Explanation::None,
         }
     }

@@ -207,6 +207,7 @@ impl ProgramNode {
     fn read(&mut self, line: String, cx: &mut Cx<'_>) {
         let (group, life) = (&self.member.programs.groups[self.group], &mut self.service.life);
         life.has_announced_exit |= group.launch().announces_exit(&line);
+        life.note_line(&line);
         let forbidden = life.forbidden(&line, group);
         let is_running = matches!(self.service.stage, Stage::Running(_));
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));

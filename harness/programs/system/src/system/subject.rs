@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -23,7 +24,9 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::trigger::without_reserved;
 use stormglass_plan::workload::Workload;
-use stormglass_subject::{AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet};
+use stormglass_subject::{
+    AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations,
+};
 
 use super::monitors::LIMITS;
 use super::programs::Programs;
@@ -76,6 +79,7 @@ impl AnyWorkload {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl Subject for AnyWorkload {
     fn name(&self) -> &'static str {
         SYSTEM
@@ -87,6 +91,18 @@ impl Subject for AnyWorkload {
 
     fn workload(&self) -> Option<&'static str> {
         Some("kv")
+    }
+
+    fn roles(&self) -> Vec<&'static str> {
+        AnyWorkload::with(&Promises::default()).roles()
+    }
+
+    fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        AnyWorkload::with(&Promises::default()).drawn_settings()
+    }
+
+    fn migrations(&self) -> Migrations {
+        AnyWorkload::with(&Promises::default()).migrations()
     }
 
     fn settings_schema(&self) -> Option<SettingsSchema> {
@@ -138,6 +154,7 @@ impl Subject for AnyWorkload {
 /// Adds to the system of one workload what follows from its use of real files and its logs.
 struct WithRealFiles(Arc<dyn AnySystem>, WorkloadKind);
 
+#[deny(clippy::missing_trait_methods)]
 impl AnySystem for WithRealFiles {
     /// An error of `serde` has lost its place, so invalid settings are read again directly.
     fn configure(
@@ -212,6 +229,22 @@ impl AnySystem for WithRealFiles {
 
     fn judges(&self) -> Vec<&'static str> {
         self.0.judges()
+    }
+
+    fn settings_schema(&self) -> Option<SettingsSchema> {
+        self.0.settings_schema()
+    }
+
+    fn migrations(&self) -> Migrations {
+        self.0.migrations()
+    }
+
+    fn extra_cost(&self) -> u64 {
+        self.0.extra_cost()
+    }
+
+    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+        self.0.writes_missing_in(history, span)
     }
 
     fn finds_losses(&self) -> bool {

@@ -5,6 +5,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violation;
 
+use crate::archive::RestoreError;
 use crate::service::system::Layout;
 use crate::service::{Backup, ServiceEvent, Settings};
 use crate::{Event, Job};
@@ -33,6 +34,12 @@ impl BackupsResume {
         }
     }
 
+    /// Whether a drill must fail: nothing has been saved in its location yet, or a fault has destroyed the latest backup.
+    fn has_no_backup(&self, store: NodeId, world: &dyn View<Backup>) -> bool {
+        let saved = self.saved.get(&store);
+        saved.is_none_or(|&saved| world.disturbances().iter().any(|it| it.explains_loss(store, saved)))
+    }
+
     /// What a location has been waiting for in vain, if faults ended at `calm`.
     fn overdue(&self, store: NodeId, calm: Time, at: Time) -> Option<String> {
         let is_late = |since: Time, period| at.since(since.max(calm)) > self.settings.recovery() + period;
@@ -53,7 +60,7 @@ impl Monitor<Backup> for BackupsResume {
     }
 
     fn about(&self) -> &'static str {
-        "after faults have ended, both locations get new backups and restore drills again"
+        "after faults have ended, both locations get new backups and successful restore drills again"
     }
 
     fn on_event(
@@ -61,12 +68,14 @@ impl Monitor<Backup> for BackupsResume {
         at: Time,
         node: NodeId,
         event: &ServiceEvent,
-        _world: &dyn View<Backup>,
+        world: &dyn View<Backup>,
     ) -> Verdict {
         match *event {
             ServiceEvent::Serving(_) => (self.primary, self.changes) = (Some(node), vec![at]),
             ServiceEvent::Applied { .. } if self.primary == Some(node) => self.changes.push(at),
             ServiceEvent::Part(Event::Saved { store, .. }) => _ = self.saved.insert(store, at),
+            ServiceEvent::Part(Event::RestoreFailed { store, job: Job::Drill, ref error })
+                if *error != RestoreError::Expired && !self.has_no_backup(store, world) => {}
             ServiceEvent::Part(
                 Event::Restored { store, job: Job::Drill, .. }
                 | Event::RestoreFailed { store, job: Job::Drill, .. },

@@ -1,11 +1,12 @@
 //! Compares every restored state with the states that primaries really had.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::Index;
 
-use crate::archive::{damages, verdict};
+use crate::archive::verdict;
 use crate::service::{Backup, ServiceEvent};
 use crate::{Event, Job, Point, Target};
 
@@ -99,7 +100,8 @@ impl Monitor<Backup> for ConsistentRestores {
                 if let (Target::Time(target), Some(&began)) = (target, self.began.get(&(node, store, job))) {
                     let early = self.too_early(node, store, began, point, target);
                     was_early = early.is_some();
-                    let early = early.filter(|_| !world.faults().iter().any(|fault| damages(store, fault)));
+                    let early = early
+                        .filter(|_| !world.disturbances().iter().any(|it| it.does_to(Harm::Damages, store)));
                     problem = problem.or(self.too_late(node, point, target)).or(early);
                 }
                 let is_excused = was_early && problem.is_none();

@@ -1,23 +1,20 @@
 //! Attributes each loss of acknowledged writes to a fault.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::prelude::*;
 
 use super::epochs::{Epochs, Takeover, describe};
-use crate::archive::{damages, verdict};
+use crate::archive::verdict;
 use crate::service::{Backup, ServiceEvent, Settings};
-
-/// Faults that cannot keep a primary from the vault.
-const HARMLESS: [&str; 7] =
-    ["duplicate", "clock-jump", "clock-offset", "surge", "hot-key", "client-death", "stale-client"];
 
 #[derive(Clone)]
 pub(super) struct LossesExplained {
     settings: Settings,
     epochs: Epochs,
-    faults: Vec<KnownFault>,
+    faults: Vec<Disturbance>,
 }
 
 impl LossesExplained {
@@ -29,20 +26,15 @@ impl LossesExplained {
     /// the standby watched and its restore. Of several, the one is named that hit the primary nearest to its end.
     fn cause(&self, takeover: &Takeover<'_>) -> Option<&KnownFault> {
         let Takeover { old, restorer, lost, .. } = takeover;
-        let earlier = &self.faults[..self.faults.partition_point(|fault| fault.at <= restorer.recovered)];
+        let earlier = &self.faults[..self.faults.partition_point(|it| it.fault.at <= restorer.recovered)];
         if restorer.node == old.node {
-            // A wipe before an epoch began has destroyed none of its writes.
-            let is_over = |fault: &KnownFault| {
-                fault.kind == "wipe" && fault.until.is_some_and(|until| until < old.recovered)
-            };
-            return earlier.iter().rfind(|fault| damages(old.node, fault) && !is_over(fault));
+            return earlier.iter().rfind(|it| it.explains_loss(old.node, old.recovered)).map(|it| &it.fault);
         }
         // With a lease, the first lost write can be hours before the end of the primary.
         let end = if self.settings.has_lease() { old.last_seen } else { lost.first()?.at };
-        let possible = earlier.iter().filter(|fault| {
-            let recent = fault.until.is_none_or(|until| until + self.settings.detection >= end);
-            recent && !fault.nodes.is_empty() && !HARMLESS.contains(&fault.kind)
-        });
+        let can_explain = |it: &&Disturbance| it.hinders() && it.is_recent(end, self.settings.detection);
+        let possible =
+            earlier.iter().filter(can_explain).map(|it| &it.fault).filter(|it| !it.nodes.is_empty());
         possible.min_by_key(|fault| {
             (!fault.nodes.contains(&old.node), fault.at.since(end).max(end.since(fault.at)))
         })
@@ -70,7 +62,7 @@ impl Monitor<Backup> for LossesExplained {
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<Backup>) -> Verdict {
-        self.faults = world.faults();
+        self.faults = world.disturbances();
         let takeovers = self.epochs.takeovers();
         let unexplained =
             takeovers.iter().find(|takeover| !takeover.lost.is_empty() && self.cause(takeover).is_none());

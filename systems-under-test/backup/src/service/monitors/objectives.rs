@@ -2,6 +2,7 @@
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
+use stormglass_subject::Measures;
 
 use super::epochs::{Acknowledged, Epochs, Takeover, describe};
 use crate::archive::verdict;
@@ -17,11 +18,13 @@ pub(super) struct RecoveryPoint {
     settings: Settings,
     epochs: Epochs,
     replies: u64,
+    /// The longest span of acknowledged writes that the vault has lacked.
+    copy_age: Duration,
 }
 
 impl RecoveryPoint {
     pub(super) fn new(settings: &Settings) -> RecoveryPoint {
-        RecoveryPoint { settings: *settings, epochs: Epochs::default(), replies: 0 }
+        RecoveryPoint { settings: *settings, epochs: Epochs::default(), replies: 0, copy_age: Duration::ZERO }
     }
 
     fn exceeded(&self, what: &str, writes: &[Acknowledged], node: NodeId) -> Option<String> {
@@ -60,6 +63,7 @@ impl Monitor<Backup> for RecoveryPoint {
             ServiceEvent::Serving(_) => self.on_end(at, world),
             ServiceEvent::Replied { point, .. } => {
                 let unsaved = self.epochs.0.get(&point.epoch).map(|epoch| epoch.writes_after(epoch.saved));
+                self.copy_age = self.copy_age.max(span(unsaved.unwrap_or_default()));
                 self.replies += u64::from(unsaved.is_some());
                 verdict(
                     self.name(),
@@ -84,7 +88,8 @@ impl Monitor<Backup> for RecoveryPoint {
                 .at_most(self.settings.rpo)
                 .about("from the first lost write to the last")
         };
-        longest.map(figure).into_iter().collect()
+        let age = Figure::time(Measures::COPY_AGE, self.copy_age).at_most(self.settings.rpo);
+        longest.map(figure).into_iter().chain([age.about("of the newest backup in the vault")]).collect()
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -1,87 +1,94 @@
-//! The writes that a region loses with its disks. It may have forgotten its epoch, so no takeover shows what it lacks.
+//! The writes that a region loses with its disks. It may serve again in the same epoch, so no takeover shows what it lacks.
 
-use stormglass_core::monitor::KnownFault;
+use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::prelude::*;
-use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
 
-use super::{Loss, Losses, Nodes, Write, regions_of, violation};
-use crate::{Acknowledgement, Epoch, Lineage, Region};
-
-/// A wiped active region never gets its own records back. It numbers its new records like the old ones, so the others ignore them.
-#[derive(Clone, Default)]
-pub(super) struct ActiveWipes {
-    /// By the origin of a stream and a region: how many of its records this region has.
-    copied: SortedMap<(Region, Region), u64>,
-    /// For each wiped region, its wipe and the last position that another region ignores.
-    ignored: SortedMap<Region, (KnownFault, u64)>,
-}
+use super::{Loss, Losses, Nodes, Write, regions_of, state_of, violation};
+use crate::{Acknowledgement, Epoch, Lineage, Mode, Record, Region};
 
 impl Losses {
-    /// A node serves with this stream, perhaps after a wipe. In active–active mode, it is the stream of `region`.
+    /// A primary serves with this stream, perhaps after a wipe.
     pub(super) fn serves_after_wipe(
         &mut self,
         at: Time,
         node: NodeId,
-        region: Option<Region>,
         (epoch, lineage): (Epoch, Lineage),
         nodes: Nodes<'_>,
     ) -> Verdict {
-        let Some(wipe) = latest_wipe(node, nodes) else { return Verdict::Ok };
-        let is_gone =
-            |ack: &Acknowledgement| region.is_none_or(|it| it == ack.region) && !lineage.contains(ack.record);
-        let lost: Vec<Write> = self.kept.extract(|write| write.at <= wipe.at && is_gone(&write.ack));
-        let Some(&first) = lost.first() else { return Verdict::Ok };
-        self.superseded.take_back(is_gone);
-        self.records.keep(region.unwrap_or(0), &lineage);
+        let Some((first, verdict)) = self.lose_to_wipe(at, node, &|ack| !lineage.contains(ack.record), nodes)
+        else {
+            return Verdict::Ok;
+        };
+        self.records.keep(0, &lineage);
+        self.stored.retain(|&(stored, _), _| stored != first.ack.appointment.epoch);
         self.latest = (epoch, lineage);
-        let loss = self.loss_of(wipe, first, nodes);
-        lost.into_iter().for_each(|write| loss.add(write));
-        let summary = format!("{}, but only a failover may lose writes", loss.describe());
-        violation(self.name(), at, format!("region {}", first.ack.region), summary)
+        verdict
     }
 
-    /// An active region has the stream of an origin up to a position.
-    pub(super) fn on_active_stored(
+    /// An active region answers for the first time since its stream became shorter.
+    pub(super) fn answers_after_wipe(&mut self, answer: Write, nodes: Nodes<'_>) -> Verdict {
+        let Some(state) = state_of(answer.node, nodes) else { return Verdict::Ok };
+        let mut stream = state.own_stream().clone();
+        let is_there = |ack: &Acknowledgement| {
+            let position = ack.record.position;
+            let record = (position <= stream.len()).then(|| stream.after(position.saturating_sub(1)).next());
+            let is_own = |record| matches!(record, Record::Operation(it, _) if (it.client, it.sequence) == (ack.request.client, ack.request.sequence));
+            position <= stream.trimmed
+                || record.flatten().is_some_and(is_own)
+                || !ack.is_write() && position < stream.len()
+        };
+        let is_gone = |ack: &Acknowledgement| ack.region == state.region && !is_there(ack);
+        let Some((first, verdict)) = self.lose_to_wipe(answer.at, answer.node, &is_gone, nodes) else {
+            return Verdict::Ok;
+        };
+        stream.truncate(stream.len().min(first.ack.record.position - 1));
+        self.records.keep(state.region, &stream.lineage);
+        verdict
+    }
+
+    /// Files the writes that are gone since a wipe of this node. If there are any, returns the first one and the verdict on all.
+    fn lose_to_wipe(
         &mut self,
         at: Time,
         node: NodeId,
-        (origin, region): (Region, Region),
-        position: u64,
+        is_gone: &dyn Fn(&Acknowledgement) -> bool,
         nodes: Nodes<'_>,
-    ) -> Verdict {
-        self.wipes.copied.insert((origin, region), position);
-        if origin != region || position > 0 {
-            return Verdict::Ok;
-        }
-        let Some((wipe, regions)) = latest_wipe(node, nodes).zip(regions_of(nodes)) else {
-            return Verdict::Ok;
+    ) -> Option<(Write, Verdict)> {
+        let wipe = nodes.disturbances().into_iter().rfind(|it| it.does_to(Harm::Wipes, node))?;
+        let lost: Vec<Write> = self.kept.extract(|write| write.at <= wipe.fault.at && is_gone(&write.ack));
+        let &first = lost.iter().min_by_key(|write| write.ack.record)?;
+        self.superseded.take_back(at, is_gone);
+        let survivor = self.survivor_with(&first.ack, &wipe, nodes);
+        let ((rpo, most), check) = (self.bounds(), self.name());
+        let is_bounded =
+            self.settings.mode != Mode::ActiveActive && !self.settings.is_forced(first.ack.appointment);
+        let loss = self.lost.entry((wipe.fault.at, first.ack.appointment.epoch));
+        let loss = loss.or_insert_with(|| Loss::new(first, Some(wipe), nodes));
+        lost.into_iter().for_each(|write| loss.add(write));
+        let why = match survivor {
+            Some(region) => format!("region {region} has {:?}", first.ack.record),
+            None if regions_of(nodes).is_some_and(|regions| regions.count() == 1) => {
+                "no failover has happened".to_owned()
+            }
+            None if is_bounded && loss.writes.len() > most as usize => format!("it may lose at most {most}"),
+            None if is_bounded && loss.span() > rpo => format!("the RPO is {rpo}"),
+            None => return Some((first, Verdict::Ok)),
         };
-        let spared = regions
-            .others(region)
-            .filter(|&other| regions.nodes(other).iter().any(|node| !wipe.nodes.contains(node)));
-        let last = spared.filter_map(|other| self.wipes.copied.get(&(origin, other))).copied().max();
-        self.wipes.ignored.insert(region, (wipe, last.unwrap_or(0)));
-        self.serves_after_wipe(at, node, Some(region), (self.latest.0, Lineage::default()), nodes)
+        let summary = format!("{}, but {why}", loss.describe());
+        Some((first, violation(check, at, format!("region {}", first.ack.region), summary)))
     }
 
-    /// Files a write as lost if another active region ignores it.
-    pub(super) fn loses_to_wipe(&mut self, write: Write, nodes: Nodes<'_>) -> bool {
-        let ignored = self.wipes.ignored.get(&write.ack.region);
-        let Some((wipe, _)) = ignored.filter(|(_, last)| write.ack.record.position <= *last) else {
-            return false;
-        };
-        self.loss_of(wipe.clone(), write, nodes).add(write);
-        true
+    /// A region that the wipe has spared, and that has the record of an answer.
+    fn survivor_with(&self, ack: &Acknowledgement, wipe: &Disturbance, nodes: Nodes<'_>) -> Option<Region> {
+        let regions = regions_of(nodes)?;
+        regions.others(ack.region).find(|&other| {
+            let stored = match self.settings.mode {
+                Mode::ActiveActive => self.moves.copied.get(&(ack.region, other)),
+                _ => self.stored.get(&(ack.record.epoch, other)),
+            };
+            stored >= Some(&ack.record.position)
+                && !regions.nodes(other).iter().all(|node| wipe.fault.nodes.contains(node))
+        })
     }
-
-    fn loss_of(&mut self, wipe: KnownFault, first: Write, nodes: Nodes<'_>) -> &mut Loss {
-        self.lost
-            .entry((wipe.at, first.ack.appointment.epoch))
-            .or_insert_with(|| Loss::new(first, Some(wipe), nodes))
-    }
-}
-
-fn latest_wipe(node: NodeId, nodes: Nodes<'_>) -> Option<KnownFault> {
-    nodes.faults().into_iter().rfind(|fault| fault.kind == "wipe" && fault.nodes.contains(&node))
 }

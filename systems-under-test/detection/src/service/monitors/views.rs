@@ -3,6 +3,7 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
+use stormglass_core::tolerance::Impact;
 use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{Observer, opinion, peers_of, violation};
@@ -30,15 +31,18 @@ impl<O: Observer> PartMonitor<O> for ViewsConverge {
     }
 
     fn about(&self) -> &'static str {
-        "without faults, every member soon trusts every other one, and knows its weight"
+        "without faults, or while the same members stay down, every member soon trusts every other one, and knows its weight"
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, group: &dyn GroupView<O>) -> Verdict {
         let Event::Round = event else { return Verdict::Ok };
-        let Some(calm) = group.calm_since() else {
+        let faults = group.disturbances();
+        let disturbing = faults.iter().filter(|it| it.hinders() && it.impact != Impact::DiskFails);
+        let calm = disturbing.map(|it| it.last_change(at)).max().unwrap_or(Time::ZERO);
+        if calm == at && at > Time::ZERO {
             self.cases.excused += 1;
             return Verdict::Ok;
-        };
+        }
         let within = self.settings.converges_within(group.nodes().len());
         // The first rounds of a run need no excuse.
         if calm > Time::ZERO || at.since(calm) > within {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::time::Time;
@@ -12,9 +13,6 @@ use crate::system::event::{Event, Progress};
 use crate::system::monitors::quoted;
 use crate::system::programs::Programs;
 use crate::system::progress::TIME_TO_START;
-
-/// These faults prevent no change.
-const HARMLESS: [&str; 5] = ["clock-drift", "duplicate", "hot-key", "lying-sync", "reorder-syncs"];
 
 /// A run in which a change fails, or does not happen, has not tested what its scenario describes.
 #[derive(Clone)]
@@ -95,5 +93,5 @@ fn is_explained(node: NodeId, began: Time, world: &dyn View<Programs>) -> bool {
 }
 
 fn harmful(world: &dyn View<Programs>) -> impl Iterator<Item = KnownFault> {
-    world.faults().into_iter().filter(|fault| !HARMLESS.contains(&fault.kind))
+    world.disturbances().into_iter().filter(|it| !it.does(Harm::Unnoticed)).map(|it| it.fault)
 }

@@ -1,0 +1,129 @@
+//! The age of the newest copy in another place: for how long a region has acknowledged writes that only it has.
+//!
+//! The loss of the region would lose these writes. After a failover, the survivor may have no other place to copy to, so that time has a figure
+//! of its own.
+
+use std::collections::VecDeque;
+
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_subject::Measures;
+
+use crate::{Acknowledgement, Mode, RecordId, Region, Request, StoreEvent, StoreSettings};
+
+/// The figure for the time from a failover until the survivor has a copy elsewhere again.
+const AFTER_FAILOVER: &str = "copy age after a failover";
+
+/// Measures the age of the copies from the events of the store.
+#[derive(Clone)]
+pub struct CopyAge {
+    mode: Mode,
+    /// An active region that has not answered for this long is lost.
+    silence: Duration,
+    regions: SortedMap<Region, Exposure>,
+    /// The region that answered each client last.
+    served_by: SortedMap<ClientId, Region>,
+    primary: Region,
+}
+
+/// What only one region has.
+#[derive(Clone, Default)]
+struct Exposure {
+    /// Its acknowledged writes without a copy, in order.
+    writes: VecDeque<(Time, RecordId)>,
+    /// The latest record of which there is a copy.
+    copied: RecordId,
+    answered: Time,
+    /// The writes before this time follow a failover to this region.
+    survivor_until: Time,
+    /// The times of the oldest write without a copy, and of the latest one after it.
+    current: (Time, Time),
+    /// The longest such spans, without and after a failover.
+    longest: [(Time, Time); 2],
+}
+
+impl Exposure {
+    fn copy(&mut self, at: Time, is_copied: impl Fn(&(Time, RecordId)) -> bool) {
+        if self.writes.front().is_some_and(&is_copied) {
+            self.longest = self.longest_so_far();
+            self.current = Default::default();
+            self.survivor_until = self.survivor_until.min(at);
+            while self.writes.pop_front_if(|write| is_copied(write)).is_some() {}
+        }
+    }
+
+    fn longest_so_far(&self) -> [(Time, Time); 2] {
+        let mut longest = self.longest;
+        let own = &mut longest[usize::from(self.current.0 < self.survivor_until)];
+        *own = std::cmp::max_by_key(*own, self.current, age);
+        longest
+    }
+}
+
+fn age(&(oldest, latest): &(Time, Time)) -> Duration {
+    latest.since(oldest)
+}
+
+impl CopyAge {
+    /// No write has been acknowledged yet.
+    #[must_use]
+    pub fn new(settings: &StoreSettings) -> CopyAge {
+        let (regions, served_by) = (SortedMap::new(), SortedMap::new());
+        CopyAge { mode: settings.mode, silence: settings.link_timeout, regions, served_by, primary: 0 }
+    }
+
+    /// Takes an event of the store. After a write, returns the age of the newest copy of its region.
+    pub fn observe(&mut self, at: Time, event: &StoreEvent) -> Duration {
+        match *event {
+            StoreEvent::Acknowledged(ref ack) => return self.on_answer(at, ack),
+            StoreEvent::Stored { region, origin, last, .. } if region != origin => {
+                let exposure = self.regions.entry(origin).or_default();
+                exposure.copied = exposure.copied.max(last);
+                exposure.copy(at, |&(_, record)| record <= last);
+            }
+            StoreEvent::Serving(appointment, _) if appointment.primary != self.primary => {
+                let replaced = std::mem::replace(&mut self.primary, appointment.primary);
+                self.regions.entry(replaced).or_default().copy(at, |_| true);
+                self.regions.entry(self.primary).or_default().survivor_until = Time::MAX;
+            }
+            _ => {}
+        }
+        Duration::ZERO
+    }
+
+    /// A backup in another place has all that a region had at the time `cut`.
+    pub fn backed_up(&mut self, at: Time, region: Region, cut: Time) {
+        self.regions.entry(region).or_default().copy(at, |&(acknowledged, _)| acknowledged <= cut);
+    }
+
+    /// The figure `copy age`, and that after a failover if there was one.
+    #[must_use]
+    pub fn figures(&self) -> Vec<Figure> {
+        let figure = |index: usize, name| {
+            let all = self.regions.values().map(|exposure| exposure.longest_so_far()[index]);
+            let span = all.max_by_key(age).unwrap_or_default();
+            let about = format!("only one region had the writes from {} to {}", span.0, span.1);
+            Figure::time(name, age(&span)).about(if age(&span).is_zero() { String::new() } else { about })
+        };
+        let later = Some(figure(1, AFTER_FAILOVER)).filter(|figure| figure.value > 0.0);
+        [figure(0, Measures::COPY_AGE)].into_iter().chain(later).collect()
+    }
+
+    fn on_answer(&mut self, at: Time, ack: &Acknowledgement) -> Duration {
+        let is_user = self.mode == Mode::ActiveActive && ack.request.client.0 < Request::FIRST_PROBE;
+        let before = is_user.then(|| self.served_by.insert(ack.request.client, ack.region)).flatten();
+        let left = before.filter(|&region| region != ack.region).and_then(|region| self.regions.get(&region));
+        let is_failover = left.is_some_and(|left| at.since(left.answered) > self.silence);
+        let exposure = self.regions.entry(ack.region).or_default();
+        exposure.answered = at;
+        if is_failover {
+            exposure.survivor_until = Time::MAX;
+        }
+        if !ack.is_write() || ack.record <= exposure.copied {
+            return Duration::ZERO;
+        }
+        exposure.writes.push_back((at, ack.record));
+        exposure.current = (exposure.writes[0].0, at);
+        age(&exposure.current)
+    }
+}

@@ -1,0 +1,125 @@
+//! The time until each class of data is served again. Clients are served long before the last class is back, so their RTO does not show it.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
+use stormglass_cross_region::{Appointment, StoreEvent};
+use stormglass_subject::Measures;
+
+use crate::event::Event;
+use crate::settings::{Settings, Standby};
+use crate::system::Deployment;
+
+#[derive(Clone)]
+pub(super) struct LateData {
+    settings: Settings,
+    /// When the store last answered. It stays at that time once a standby begins to load the backups.
+    answered: Time,
+    /// The priorities that this standby has not loaded yet; `None` before it has begun.
+    loading: Option<Vec<u32>>,
+    /// Whether that standby has become primary. Until then, no client misses its data.
+    has_taken_over: bool,
+    /// For each priority, how long the standby took, and the longest restore of an operator.
+    took: [SortedMap<u32, Duration>; 2],
+}
+
+impl LateData {
+    pub(super) const fn new(system: Deployment) -> LateData {
+        let took = [SortedMap::new(), SortedMap::new()];
+        LateData {
+            settings: system.settings,
+            answered: Time::ZERO,
+            loading: None,
+            has_taken_over: false,
+            took,
+        }
+    }
+
+    /// The longest time for which the data of each priority was away, with its bound.
+    fn times(&self) -> impl Iterator<Item = (u32, Duration, Option<Duration>)> {
+        self.settings.data.objectives().filter_map(|(priority, rto)| {
+            let [loaded, restored] = self.took.each_ref().map(|took| took.get(&priority).copied());
+            Some((priority, loaded.filter(|_| self.has_taken_over).max(restored)?, rto))
+        })
+    }
+}
+
+impl Monitor<Deployment> for LateData {
+    fn name(&self) -> &'static str {
+        "data-within-rto"
+    }
+
+    fn about(&self) -> &'static str {
+        "each class of `data` that has an `rto` is served again within it, after a failover to the backups or the command to restore it"
+    }
+
+    fn reads(&self, event: &Event) -> bool {
+        let is_frequent =
+            matches!(event, Event::Store(StoreEvent::Raft(_)) | Event::Balancing(_) | Event::Probed(..));
+        !is_frequent && !self.settings.data.is_empty()
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
+        match *event {
+            Event::Store(StoreEvent::Acknowledged(_)) if self.loading.is_none() => self.answered = at,
+            Event::StartingStandby if self.settings.standby == Standby::Backup => {
+                self.loading.get_or_insert_with(|| self.settings.data.objectives().map(|it| it.0).collect());
+            }
+            Event::Appointed(_, ref primary) => {
+                self.has_taken_over |= primary.index != Appointment::FIRST.primary
+            }
+            Event::DataRestored(priority, took)
+                if world.node(node).is_some_and(|node| !node.is_seeding()) =>
+            {
+                let longest = self.took[1].entry(priority).or_default();
+                *longest = took.max(*longest);
+            }
+            Event::DataRestored(priority, _) => {
+                self.loading.iter_mut().for_each(|loading| loading.retain(|&other| other != priority));
+                self.took[0].entry(priority).or_insert(at.since(self.answered));
+            }
+            _ => {}
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, at: Time, _world: &dyn View<Deployment>) -> Verdict {
+        let missing = self.loading.clone().unwrap_or_default();
+        missing.iter().for_each(|&priority| _ = self.took[0].insert(priority, at.since(self.answered)));
+        let mut verdict = Verdict::Ok;
+        for (priority, took, rto) in self.times() {
+            let summary = |rto| {
+                format!(
+                    "the data of priority {priority} was away for {}, and its RTO is {rto}",
+                    took.rounded()
+                )
+            };
+            verdict = verdict.and(match rto {
+                Some(rto) if took > rto => Violation::new(self.name(), summary(rto)).into(),
+                Some(rto) if missing.contains(&priority) => Verdict::unknown(
+                    self.name(),
+                    format!("{}; the run ended before it was back", summary(rto)),
+                ),
+                _ => Verdict::Ok,
+            });
+        }
+        verdict
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        let figure = |(priority, took, rto): (u32, Duration, Option<Duration>)| Figure {
+            at_most: rto.map(Duration::as_secs_f64),
+            ..Figure::time(&format!("{}priority {priority}", Measures::RTO_OF), took)
+                .about("until this class of `data` was back; its `rto` bounds that")
+        };
+        self.times().map(figure).collect()
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new(
+            "classes of data",
+            self.times().filter(|(.., rto)| rto.is_some()).count() as u64,
+            0,
+        ))
+    }
+}
