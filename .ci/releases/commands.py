@@ -22,6 +22,11 @@ from release import FROZEN, ROOT, checkout, conclude, releases
 
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("CARGO_")}
 
+# The keys of these objects are names of faults, checks and conditions, which depend on what the seeds draw.
+TABLES = {".effects", ".checks", ".checks.*", ".reached.conditions", ".reached.points"}
+# For the same reason, the entries of these may appear in the output of another command line.
+DRAWN = (".effects.", ".judged-nothing[]", ".never-reached[]")
+
 
 def run(program: Path, line: str, folder: Path = ROOT) -> subprocess.CompletedProcess[str]:
     command = [str(program), *shlex.split(line)]
@@ -52,7 +57,7 @@ def fields(value: Any, path: str = "") -> Iterator[str]:
     """The path and the type of each value."""
     if isinstance(value, dict):
         for key, item in value.items():
-            yield from fields(item, ".effects.*" if path == ".effects" else f"{path}.{key}")
+            yield from fields(item, f"{path}.*" if path in TABLES else f"{path}.{key}")
     elif isinstance(value, list):
         for item in value:
             yield from fields(item, f"{path}[]")
@@ -98,10 +103,9 @@ def check(program: Path, release: Path) -> Iterator[str]:
     yield from (f"`stormglass {line}` is refused" for line in frozen["options"] if not accepts(program, line))
     yield from (f"`just {name}` is missing" for name in sorted(set(frozen["recipes"]) - set(recipes(ROOT))))
     now = results(program, release)
-    # A seed may draw other faults, so an effect may appear in another line.
-    effects = [fact for facts in now.values() for fact in facts if fact.startswith(".effects.")]
+    drawn = [fact for facts in now.values() for fact in facts if fact.startswith(DRAWN)]
     for line, facts in frozen["lines"].items():
-        if missing := [fact for fact in facts if fact not in now[line] + effects]:
+        if missing := [fact for fact in facts if fact not in now[line] + drawn]:
             yield f"`stormglass {line}` has {now[line][0]}, and lacks {missing}"
 
 

@@ -4,6 +4,7 @@
     crates.py RELEASE    builds them with that release, and records results.json
 
 A plan's result is its verdict, and a hash of the lines `saw ...` in which the nodes of the crate `probe` print every input.
+A crate with a folder `tests` has no program. Its results are those of its tests, which also run its kept plans.
 """
 
 import hashlib
@@ -18,17 +19,32 @@ from pathlib import Path
 
 from release import FROZEN, ROOT, WORK, checkout, conclude, releases
 
+TARGET = WORK / "target"
 
-def build(crate: Path, stormglass: Path) -> Path:
-    """Builds a copy of the crate, and returns its program."""
+
+def copy(crate: Path, stormglass: Path) -> Path:
+    """Returns a copy of the crate that depends on this checkout."""
     folder = WORK / "crates" / crate.parts[-3] / crate.name
     shutil.rmtree(folder, ignore_errors=True)
     shutil.copytree(crate, folder, copy_function=shutil.copy)
     manifest = (crate / "Cargo.toml.in").read_text("utf-8")
     (folder / "Cargo.toml").write_text(manifest.replace("{{checkout}}", os.path.relpath(stormglass, folder)), "utf-8")
     shutil.copy(stormglass / "Cargo.lock", folder)
-    subprocess.run(["cargo", "build", "--quiet", f"--target-dir={WORK / 'target'}"], cwd=folder, check=True)
-    return WORK / "target/debug" / crate.name
+    return folder
+
+
+def plan_results(folder: Path) -> dict[str, str]:
+    subprocess.run(["cargo", "build", "--quiet", f"--target-dir={TARGET}"], cwd=folder, check=True)
+    return {plan.stem: result(TARGET / "debug" / folder.name, plan) for plan in sorted(folder.glob("plans/*"))}
+
+
+def test_results(folder: Path) -> dict[str, str]:
+    command = ["cargo", "test", "--quiet", f"--target-dir={TARGET}"]
+    subprocess.run([*command, "--no-run"], cwd=folder, check=True)
+    done = subprocess.run([*command, "--", "--format=pretty"], cwd=folder, stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode != 0:
+        print(done.stdout, file=sys.stderr)
+    return dict(sorted(re.findall(r"^test (\S+) .*?\.\.\. (\w+)$", done.stdout, re.MULTILINE)))
 
 
 def result(program: Path, plan: Path) -> str:
@@ -45,24 +61,24 @@ def results(release: Path, stormglass: Path) -> dict[str, str]:
     found: dict[str, str] = {}
     for crate in sorted((release / "crates").glob("*/")):
         if crate.is_dir():
-            program = build(crate, stormglass)
-            found |= {f"{crate.name}/{plan.stem}": result(program, plan) for plan in sorted(crate.glob("plans/*"))}
+            run = test_results if (crate / "tests").is_dir() else plan_results
+            found |= {f"{crate.name}/{name}": text for name, text in run(copy(crate, stormglass)).items()}
     return found
 
 
 def check(release: Path) -> Iterator[str]:
     frozen = json.loads((release / "crates/results.json").read_text("utf-8"))
     now = results(release, ROOT)
-    for plan in frozen | now:
-        if frozen.get(plan) != now.get(plan):
-            yield f"{release.name}: the plan {plan} gave `{frozen.get(plan)}`, and now gives `{now.get(plan)}`"
+    for name in frozen | now:
+        if frozen.get(name) != now.get(name):
+            yield f"{release.name}: {name} gave `{frozen.get(name)}`, and now gives `{now.get(name)}`"
 
 
 if __name__ == "__main__":
     match sys.argv[1:]:
         case []:
             problems = [problem for one in releases() for problem in check(one)]
-            conclude(problems, f"the crates of {len(releases())} releases compile, and their plans keep their results")
+            conclude(problems, f"the crates of {len(releases())} releases compile, and their plans and tests keep their results")
         case [name]:
             recorded = results(FROZEN / name, checkout(name))
             with (FROZEN / name / "crates/results.json").open("x", encoding="utf-8") as file:

@@ -10,7 +10,10 @@ use crate::process::command;
 
 /// A folder that a release wrote, and what that release printed about it. Its sweeps have violations, a found bug, undecided
 /// runs and a missing range.
-const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/120c6c1/fleet");
+const OLDEST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/120c6c1/fleet");
+/// The folders of all releases. The later one adds programs, modes, changes, and what checks judged.
+const RELEASED: [&str; 2] =
+    [OLDEST, concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/d007551/fleet")];
 
 /// Workers read scenarios from the manifest, which is JSON.
 #[test]
@@ -55,37 +58,41 @@ fn every_shipped_scenario_is_the_same_after_writing_and_reading() {
 
 #[test]
 fn the_status_of_a_released_folder_stays_the_same() {
-    let (status, notes, code) = read_released(&["status"]);
-    assert_eq!((status, code), (released("status.txt"), Some(0)));
-    assert!(notes.contains("this is another build"), "{notes}");
+    for folder in RELEASED {
+        let (status, notes, code) = read_released(folder, &["status"]);
+        assert_eq!((status, code), (released(folder, "status.txt"), Some(0)));
+        assert!(notes.contains("this is another build"), "{notes}");
+    }
 }
 
 /// Every field is as the release reported it, except the details of failures, which need a replay.
 #[test]
 fn a_released_folder_is_reported_whole() {
-    let (report, notes, code) = read_released(&["report", "--format", "json"]);
-    assert!(code == Some(1) && notes.contains("NOT REPLAYED"), "{notes}");
-    let expected = released("report.jsonl");
-    assert_eq!(report.lines().count(), expected.lines().count());
-    for (now, then) in report.lines().zip(expected.lines()) {
-        let [now, then] = [now, then].map(|line| {
-            let mut result: Value = serde_json::from_str(line).unwrap();
-            let failures = result["failures"].as_array_mut().unwrap();
-            failures.iter_mut().for_each(|failure| *failure = failure["seed"].take());
-            result
-        });
-        assert_contains(&now, &then);
+    for folder in RELEASED {
+        let (report, notes, code) = read_released(folder, &["report", "--format", "json"]);
+        assert!(code == Some(1) && notes.contains("NOT REPLAYED"), "{notes}");
+        let expected = released(folder, "report.jsonl");
+        assert_eq!(report.lines().count(), expected.lines().count());
+        for (now, then) in report.lines().zip(expected.lines()) {
+            let [now, then] = [now, then].map(|line| {
+                let mut result: Value = serde_json::from_str(line).unwrap();
+                let failures = result["failures"].as_array_mut().unwrap();
+                failures.iter_mut().for_each(|failure| *failure = failure["seed"].take());
+                result
+            });
+            assert_contains(&now, &then);
+        }
     }
 }
 
 #[test]
 fn the_report_of_a_released_folder_says_what_it_cannot_replay() {
     let pages = tempfile::tempdir().unwrap();
-    let (report, notes, code) = read_released(&["report", "--html", pages.path().to_str().unwrap()]);
+    let (report, notes, code) = read_released(OLDEST, &["report", "--html", pages.path().to_str().unwrap()]);
     assert!(code == Some(1) && notes.contains("--html has no effect"), "{notes}");
     assert_eq!(fs::read_dir(pages.path()).unwrap().count(), 0);
     // The results do not name the check of an undecided run.
-    let expected = released("report.txt").replace("vacuity", "unrecorded");
+    let expected = released(OLDEST, "report.txt").replace("vacuity", "unrecorded");
     assert_eq!(report.lines().take(5).collect::<Vec<_>>(), expected.lines().take(5).collect::<Vec<_>>());
     assert_eq!(report.lines().last(), expected.lines().last());
     for text in ["VIOLATED  lock/broken", "UNKNOWN   raft/down", "← only with build ", "NOT REPLAYED"] {
@@ -98,17 +105,20 @@ fn the_report_of_a_released_folder_says_what_it_cannot_replay() {
 fn a_released_folder_is_reported_without_its_systems() {
     let app = stormglass::App::new(stormglass::Registry::new(), library());
     let mut report = Vec::new();
-    app.call(["stormglass", "fleet", "report", &format!("{RELEASED}/sweep")], &mut report).unwrap();
-    assert_eq!(String::from_utf8(report).unwrap().lines().last(), released("report.txt").lines().last());
+    app.call(["stormglass", "fleet", "report", &format!("{OLDEST}/sweep")], &mut report).unwrap();
+    assert_eq!(
+        String::from_utf8(report).unwrap().lines().last(),
+        released(OLDEST, "report.txt").lines().last()
+    );
 }
 
-fn released(file: &str) -> String {
-    fs::read_to_string(format!("{RELEASED}/{file}")).unwrap()
+fn released(folder: &str, file: &str) -> String {
+    fs::read_to_string(format!("{folder}/{file}")).unwrap()
 }
 
 /// The output, the notices and the exit code of a command of `fleet`.
-fn read_released(arguments: &[&str]) -> (String, String, Option<i32>) {
-    let output = command(&["fleet"]).args(arguments).arg(format!("{RELEASED}/sweep")).output().unwrap();
+fn read_released(folder: &str, arguments: &[&str]) -> (String, String, Option<i32>) {
+    let output = command(&["fleet"]).args(arguments).arg(format!("{folder}/sweep")).output().unwrap();
     (
         String::from_utf8(output.stdout).unwrap(),
         String::from_utf8(output.stderr).unwrap(),

@@ -1,6 +1,7 @@
 //! The scenarios and plans of every release still open, and the plans give the result that they record.
 //!
 //! `snapshots/releases` has a folder for each release. Its files are never edited: a system that gives up a name declares a migration.
+//! A folder has only the scenarios that are new or changed in its release.
 
 use std::path::{Path, PathBuf};
 
@@ -9,6 +10,7 @@ use stormglass::core::op::kv::KvOp;
 use stormglass::core::op::lock::LockOp;
 use stormglass::core::random::Seed;
 use stormglass::files::Source;
+use stormglass::files::composed::Composed;
 use stormglass::plan::plan;
 use stormglass::plan::workload::Workload;
 use stormglass::{App, Library};
@@ -37,6 +39,7 @@ const OTHER_SYSTEMS: &[&str] = &[
     "consensus-library",
     "etcd-lock",
     "membership-library",
+    "mini-redis",
     "openraft",
     "s3-backup",
     "shop",
@@ -68,7 +71,7 @@ fn plans(folder: &str) -> Vec<PathBuf> {
 
 #[test]
 fn no_released_file_is_missing() {
-    for (release, scenarios, plans) in [("32b6899", 108, 14), ("120c6c1", 424, 14)] {
+    for (release, scenarios, plans) in [("32b6899", 108, 14), ("120c6c1", 424, 14), ("d007551", 46, 10)] {
         let release = root().join(release);
         assert_eq!(Library::in_folder(release.join("scenarios")).names().unwrap().len(), scenarios);
         assert_eq!(entries(&release.join("plans")).len(), plans);
@@ -88,11 +91,27 @@ fn every_released_scenario_opens_and_draws_a_plan() {
     assert!(refused.is_empty(), "{}", refused.join("\n"));
 }
 
+/// Their packages may be missing, so no plan is drawn.
+#[test]
+fn every_released_scenario_of_programs_opens() {
+    let (registry, mut opened) = (registry(), 0);
+    for library in folders("programs").into_iter().map(Library::in_folder) {
+        for name in library.names().unwrap() {
+            library.load(&name, &registry).unwrap_or_else(|error| panic!("{error}"));
+            opened += 1;
+        }
+    }
+    assert_eq!(opened, 59);
+}
+
 #[test]
 fn every_released_plan_gives_its_recorded_result() {
     let app = App::new(registry(), library());
     let mut plans = plans("plans");
     plans.retain(|file| !OUTDATED.iter().any(|(outdated, _)| file.ends_with(outdated)));
+    if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+        plans.retain(|file| !file.file_name().unwrap().to_string_lossy().starts_with("programs."));
+    }
     let wrong: Vec<String> = plans.iter().filter_map(|file| kept::judge(&app, file).err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
@@ -115,14 +134,17 @@ fn scenarios_of_the_other_workspaces_are_valid() {
     let systems = [OTHER_SYSTEMS, &registry().names()].concat();
     for folder in [folders("engines/scenarios"), folders("published/scenarios")].concat() {
         for name in Library::in_folder(&folder).names().unwrap() {
-            let source = Source::open(&folder.join(format!("{name}.toml"))).unwrap();
+            let file = folder.join(format!("{name}.toml"));
+            let read =
+                |base: &str| Source::open(&file.with_file_name(base)).map_err(|error| error.to_string());
+            let source = Composed::new(Source::open(&file).unwrap(), &read).unwrap();
             let scenario = source.scenario(&systems).unwrap_or_else(|errors| panic!("{errors}"));
             let drawn = match scenario.workload {
                 Some(Workload::Custom(_)) => continue,
                 Some(Workload::Lock(_)) => plan::<LockOp>(&scenario, Seed(0)),
                 _ => plan::<KvOp>(&scenario, Seed(0)),
             };
-            assert_eq!(drawn.err(), None, "{}", source.file);
+            assert_eq!(drawn.err(), None, "{}", file.display());
         }
     }
 }
