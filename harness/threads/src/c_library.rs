@@ -3,13 +3,14 @@
 //! Each replacement asks a rule for its result, and calls the original if the rule has none. All but `pthread_create` are weak symbols,
 //! so a program that replaces one of them itself still links. `c_library/weak.rs` defines them.
 
+mod devices;
 mod rules;
 
 use std::ptr::null_mut;
 use std::sync::atomic::AtomicPtr;
 use std::sync::atomic::Ordering::Relaxed;
 
-use libc::{RTLD_NEXT, c_char, c_int, c_long, c_uint, c_void, sockaddr, time_t, timespec};
+use libc::{RTLD_NEXT, c_char, c_int, c_long, c_uint, c_void, iovec, sockaddr, time_t, timespec};
 
 #[link(name = "stormglass_weak", kind = "static", modifiers = "+whole-archive")]
 unsafe extern "C" {}

@@ -3,7 +3,8 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "that is what these tests are about")]
 
 use std::collections::{BTreeSet, HashSet};
-use std::io::{ErrorKind, Write};
+use std::future::pending;
+use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream, ToSocketAddrs, UdpSocket};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -18,10 +19,11 @@ use crate::{Sim, add_one, assert_contains, failure};
 /// The second node does this once, after a second.
 fn doing(action: impl Fn() + Clone + Send + Sync + 'static) -> Sim {
     let mut sim = Sim::new();
-    sim.node(async |_| {});
+    sim.node(async |_| pending().await);
     sim.node(async move |cx| {
         cx.sleep(simulated::Duration::from_secs(1)).await;
         action();
+        pending().await
     });
     sim.client(async |_, _| {});
     sim.faults(Profile::Calm);
@@ -95,10 +97,15 @@ fn drawn(draw: fn() -> Vec<u64>, allowed: Option<Real>) -> BTreeSet<Vec<u64>> {
 
 #[test]
 fn system_randomness_follows_the_seed() {
-    let sources: [fn() -> Vec<u64>; 3] = [
+    let sources: [fn() -> Vec<u64>; 4] = [
         || (0..30).collect::<HashSet<_>>().into_iter().collect(),
         || vec![rand::random()],
         || vec![getrandom::u64().unwrap() ^ getrandom::u64().unwrap()],
+        || {
+            let mut bytes = [0; 8];
+            fs::File::open("/dev/urandom").unwrap().read_exact(&mut bytes).unwrap();
+            vec![u64::from_le_bytes(bytes)]
+        },
     ];
     for draw in sources {
         let first = drawn(draw, None);

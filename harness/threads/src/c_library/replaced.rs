@@ -3,6 +3,11 @@
 replace! {
     getrandom(buffer: *mut u8, len: usize, flags: c_uint) -> isize = rules::random(buffer, len);
     syscall(number: c_long, a: usize, b: usize, c: usize, d: usize, e: usize, f: usize) -> c_long = rules::system_call(number, [a, b, c, d]);
+    read(file: c_int, buffer: *mut u8, len: usize) -> isize = devices::read(file, buffer, len);
+    __read_chk(file: c_int, buffer: *mut u8, len: usize, size: usize) -> isize = devices::read(file, buffer, len.min(size));
+    pread(file: c_int, buffer: *mut u8, len: usize, offset: libc::off_t) -> isize = devices::read(file, buffer, len);
+    pread64(file: c_int, buffer: *mut u8, len: usize, offset: i64) -> isize = devices::read(file, buffer, len);
+    readv(file: c_int, parts: *const iovec, count: c_int) -> isize = devices::read_parts(file, parts, count);
 
     clock_gettime(clock: c_int, result: *mut timespec) -> c_int = rules::clock(clock, result);
     time(result: *mut time_t) -> time_t = rules::seconds(result);

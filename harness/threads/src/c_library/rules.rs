@@ -9,6 +9,7 @@ use std::net::SocketAddr;
 use libc::{EPERM, c_char, c_int, c_long, c_uint, sockaddr, sockaddr_in, sockaddr_in6, time_t, timespec};
 use stormglass_core::real::Real;
 
+use super::devices;
 use crate::outside::randomness;
 use crate::outside::scope::{clocks, is_confined, refuse};
 
@@ -31,6 +32,10 @@ pub(super) unsafe fn system_call(number: c_long, arguments: [usize; 4]) -> Optio
         (libc::SYS_getrandom, [buffer, len, flags, _]) if flags as c_uint & libc::GRND_NONBLOCK == 0 => {
             // SAFETY: these are the arguments of `getrandom`.
             unsafe { random(buffer as *mut u8, len) }.map(usize::cast_signed)
+        }
+        (libc::SYS_read, [file, buffer, len, _]) => {
+            // SAFETY: these are the arguments of `read`.
+            unsafe { devices::read(file as c_int, buffer as *mut u8, len) }.map(usize::cast_signed)
         }
         // The deadline is in virtual time, so it would never come.
         (libc::SYS_futex, [_, operation, _, 1..=usize::MAX])
@@ -96,8 +101,8 @@ pub(super) unsafe fn look_up(name: *const c_char) -> Option<c_int> {
 pub(super) unsafe fn open(path: *const c_char, flags: c_int) -> Option<isize> {
     // SAFETY: the path is a C string.
     let path = (!path.is_null()).then(|| unsafe { CStr::from_ptr(path) })?;
-    if [c"/dev/urandom", c"/dev/random"].contains(&path) {
-        return refused(Real::Randomness, || format!("reads {path:?}"));
+    if devices::opens(path) {
+        return None;
     }
     let writes = flags & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC) != 0;
     // SAFETY: as above.
@@ -107,6 +112,9 @@ pub(super) unsafe fn open(path: *const c_char, flags: c_int) -> Option<isize> {
 pub(super) unsafe fn open_stream(path: *const c_char, mode: *const c_char) -> Option<usize> {
     // SAFETY: both are C strings.
     unsafe {
+        if !path.is_null() && devices::opens(CStr::from_ptr(path)) {
+            return devices::stream(mode);
+        }
         let writes =
             matches!(CStr::from_ptr(mode).to_bytes(), [b'w' | b'a', ..] | [_, b'+', ..] | [_, _, b'+', ..]);
         open(path, if writes { libc::O_RDWR } else { libc::O_RDONLY }).map(|_| 0)

@@ -77,10 +77,19 @@ pub fn thread_builder() -> thread::Builder {
     thread::Builder::new().name(name).stack_size(STACK_SIZE)
 }
 
+/// Whether the running code gets the numbers of a seed.
+pub(crate) fn is_seeded() -> bool {
+    seed().is_some()
+}
+
+fn seed() -> Option<Seed> {
+    SEED.get().filter(|_| !is_allowed_here(Real::Randomness))
+}
+
 /// The generator for a request of this many bytes; `None` if they are real.
 pub(crate) fn request(len: usize) -> Option<Draws> {
     IS_FRESH.set(false);
-    let seed = SEED.get().filter(|_| !is_allowed_here(Real::Randomness))?;
+    let seed = seed()?;
     HAS_DRAWN.store(true, Relaxed);
     let len = len.min(LONGEST);
     let number = REQUESTS.with(|requests| requests[len].replace(requests[len].get() + 1));

@@ -39,9 +39,6 @@ impl fmt::Display for Refusal {
         let Refusal { real, host, action } = self;
         let advice = match real {
             Real::Threads => return f.write_str(REFUSED),
-            Real::Randomness => {
-                "Draw from `cx.rng`, or from a generator such as `thread_rng`, which follows the seed."
-            }
             Real::Clocks => {
                 "Virtual time stands still while code runs. Set a timer, or await `cx.sleep` or `tokio::time::sleep`."
             }
