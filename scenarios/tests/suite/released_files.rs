@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use stormglass::cli::exit::ExitStatus;
 use stormglass::cli::kept;
 use stormglass::core::op::kv::KvOp;
 use stormglass::core::op::lock::LockOp;
@@ -121,8 +122,9 @@ fn outdated_plans_open_and_say_that_their_violation_is_missing() {
     let app = App::new(registry(), library());
     for (file, reason) in OUTDATED {
         let file = root().join(file);
-        let (page, _) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
+        let (page, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
         assert!(page.contains("This plan no longer shows what it expects"), "{reason}, but:\n{page}");
+        assert_ne!(status, ExitStatus::Ok, "{page}");
         let page = kept::judge(&app, &file).unwrap_err();
         assert!(page.contains("This plan no longer"), "{page}");
     }

@@ -98,7 +98,7 @@ fn files_of_other_tools_are_no_scenarios_but_a_broken_one_is_an_error() {
 
 #[test]
 fn a_replay_says_that_the_expected_violation_is_missing() {
-    let page = run(&inputs(), "replay expects-a-violation.toml", 0);
+    let page = run(&inputs(), "replay expects-a-violation.toml", 3);
     assert!(page.contains("NOT AS EXPECTED") && page.contains("does not violate `linearizable`"), "{page}");
 }
 

@@ -56,10 +56,11 @@ fn a_removed_setting_is_ignored_with_a_warning() {
 #[test]
 fn replay_reports_a_missing_violation_in_every_format() {
     let warning = "no longer shows what it expects: the run does not violate `linearizable`";
-    assert!(stormglass(&["replay", UNMET]).1.contains(warning));
+    let (code, page, _) = stormglass(&["replay", UNMET]);
+    assert!(code == 3 && page.contains(warning), "{code}: {page}");
     for format in ["json", "perfetto", "shiviz", "html"] {
-        let (_, export, errors) = stormglass(&["replay", UNMET, "--format", format]);
-        assert!(errors.contains(warning) && !export.contains(warning), "{format}: {errors}");
+        let (code, export, errors) = stormglass(&["replay", UNMET, "--format", format]);
+        assert!(code == 3 && errors.contains(warning) && !export.contains(warning), "{format}: {errors}");
     }
 }
 

@@ -252,7 +252,16 @@ impl Replay {
         if let Some(warning) = self.unmet_expectation(&run, &report) {
             print(out, &format!("\n{warning}"))?;
         }
-        Ok(exit_status(&report.verdict))
+        Ok(self.exit_status(&run, &report))
+    }
+
+    /// A plan that has lost its violation is undecided: the code of a violation would tell a script that it still shows it.
+    fn exit_status(&self, run: &SingleRun, report: &Report) -> ExitStatus {
+        match report.verdict {
+            Verdict::Ok if self.unmet_expectation(run, report).is_none() => ExitStatus::Ok,
+            Verdict::Ok | Verdict::Unknown(_) => ExitStatus::Undecided,
+            Verdict::Violated(_) => ExitStatus::Violated,
+        }
     }
 
     /// The warning for a saved plan whose run lacks the expected violation. A scenario does not expect it of every seed.
@@ -274,7 +283,7 @@ impl Replay {
             if let Some(warning) = self.unmet_expectation(run, report) {
                 notice(&warning);
             }
-            exit_status(&report.verdict)
+            self.exit_status(run, report)
         };
         if self.format == ReplayFormat::Html {
             let report = run.report()?;
@@ -314,13 +323,5 @@ fn failure<'f>(run: &'f SingleRun, report: &'f Report, minimized: Option<&'f Min
             ..failure
         },
         None => failure,
-    }
-}
-
-fn exit_status(verdict: &Verdict) -> ExitStatus {
-    match verdict {
-        Verdict::Ok => ExitStatus::Ok,
-        Verdict::Unknown(_) => ExitStatus::Undecided,
-        Verdict::Violated(_) => ExitStatus::Violated,
     }
 }
