@@ -65,6 +65,11 @@ pub(crate) fn test_binary() -> Option<(PathBuf, String)> {
     Some((built.to_owned(), program.file_stem()?.to_str()?.rsplit_once('-')?.0.to_owned()))
 }
 
+/// How many targets of the tested package have this name as a crate; `None` if cargo did not start this process.
+pub(crate) fn targets_named(name: &str) -> Option<usize> {
+    Some(Package::of_cargo()?.test_options(name).len())
+}
+
 /// The same command, built with this profile option of `cargo run`: `--release`.
 pub(crate) fn with_profile(command: &str, profile: &str) -> String {
     // Debug builds are started without a profile.
@@ -129,6 +134,12 @@ impl Package {
 
     /// The option of `cargo test` that selects the crate with this name. If several targets have it, the option selects all tests.
     fn test_option(&self, name: &str) -> String {
+        let mut options = self.test_options(name);
+        if options.len() == 1 { options.remove(0) } else { " --tests".to_owned() }
+    }
+
+    /// An option of `cargo test` for each target with this name.
+    fn test_options(&self, name: &str) -> Vec<String> {
         let named = self.manifest.get("test").and_then(Value::as_array).into_iter().flatten();
         let mut tests: BTreeSet<String> =
             named.filter_map(|test| Some(test.get("name")?.as_str()?.to_owned())).collect();
@@ -147,7 +158,7 @@ impl Package {
         );
         let has_library = self.manifest.contains_key("lib") || self.folder.join("src/lib.rs").is_file();
         options.extend((has_library && is_it(library)).then(|| " --lib".to_owned()));
-        if options.len() == 1 { options.remove(0) } else { " --tests".to_owned() }
+        options
     }
 
     /// The binary that `cargo run` starts without `--bin`, if there is one.

@@ -1,5 +1,7 @@
 //! Runs kept plans: minimized failures in the repository, each with its expected result.
 
+pub(crate) mod misplaced;
+
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -16,7 +18,7 @@ use crate::app::App;
 use crate::exit::UsageError;
 use crate::invocation::quoted;
 use crate::library::Library;
-use crate::output::{print, warn_about};
+use crate::output::{notice, print, warn_about};
 use crate::side_failure::{Cause, SideFailure};
 
 /// Runs the kept plan in this file. A plan with a planted bug must violate the expected check, and pass without the bug. A plan
@@ -25,6 +27,15 @@ use crate::side_failure::{Cause, SideFailure};
 /// # Errors
 /// The page of the run that has another result, or the mistake in the file.
 pub fn judge(app: &App, file: &Path) -> Result<(), String> {
+    judge_with_page(app, file, failure_page)
+}
+
+/// As [`judge`], with another function that writes the page of a run.
+pub(crate) fn judge_with_page(
+    app: &App,
+    file: &Path,
+    page: fn(&Failure<'_>) -> String,
+) -> Result<(), String> {
     let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
     let head = source.plan_head(&app.registry.names()).map_err(|diagnostics| diagnostics.to_string())?;
     let subject = app.registry.get(&head.system).expect("the header contains a known system");
@@ -39,7 +50,7 @@ pub fn judge(app: &App, file: &Path) -> Result<(), String> {
     let scenario = Scenario::named(&head.scenario).about(format!("The plan kept in {}.", file.display()));
     let page = |reason: &str, report: &Report| {
         let replay = app.line(&format!("replay {}", quoted(&file.to_string_lossy())));
-        format!("{}\n\n{reason}", failure_page(&Failure::new(&scenario, report, &replay)))
+        format!("{}\n\n{reason}", page(&Failure::new(&scenario, report, &replay)))
     };
     let report = run(&*kept.case)?;
     let wrong = match &expect {
@@ -89,6 +100,7 @@ pub fn name(library: &Library, file: &Path) -> String {
 /// If the folder cannot be read, or `out` cannot be written to.
 pub(crate) fn judge_all(app: &App, out: &mut dyn Write) -> Result<Vec<SideFailure>, UsageError> {
     let files = app.library.kept()?;
+    misplaced::warnings(app).iter().for_each(|warning| notice(warning));
     let failed = |file: &PathBuf| Some(failed_plan(app, file, judge(app, file).err()?));
     let wrong: Vec<SideFailure> = files.iter().filter_map(failed).collect();
     for SideFailure { page, .. } in &wrong {

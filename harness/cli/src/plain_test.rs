@@ -1,9 +1,12 @@
 //! Gives an ordinary `#[test]` what the command has: saved failures, kept plans, and every subcommand.
 
+mod invalid;
+mod orphans;
+
 use std::ffi::OsString;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, Once, PoisonError};
 use std::{env, io, thread};
 
 use stormglass_core::random::Seed;
@@ -12,13 +15,19 @@ use stormglass_explore::incident::Messages;
 use stormglass_explore::shrink::{Effort, EndReason};
 use stormglass_explore::{Case, Registry, Report};
 use stormglass_plan::scenario::Scenario;
-use stormglass_report::{Failure, failure_page};
+use stormglass_report::Failure;
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::{TEST_ARGUMENTS, of_test, quoted, test_binary};
 use crate::minimizing::minimize_failure;
 use crate::output::notice;
 use crate::{App, Library, files, html_page, kept, plan_file};
+
+use invalid::test_page;
+pub use invalid::{as_invalid, is_invalid};
+
+/// The folder that has a folder of kept plans for each plain test.
+const KEPT: &str = "snapshots/tests";
 
 /// The scenario and the command of each test that has begun. The watchdog reads them from its own thread.
 static TESTS: Mutex<SortedSet<(String, String)>> = Mutex::new(SortedSet::new());
@@ -47,6 +56,17 @@ pub fn scenario_name() -> String {
     format!("{target}/{}", test_name().as_deref().unwrap_or("main").replace("::", "/"))
 }
 
+/// Warns about the kept plans that neither the scenarios of this command nor any plain test runs.
+pub fn warn_about_unused_plans(app: &App) {
+    kept::misplaced::warnings(app).iter().for_each(|warning| notice(warning));
+    warn_about_orphans();
+}
+
+fn warn_about_orphans() {
+    static ONCE: Once = Once::new();
+    ONCE.call_once(|| orphans::warnings().iter().for_each(|warning| notice(warning)));
+}
+
 /// The test harness names each thread after its test.
 fn test_name() -> Option<String> {
     thread::current().name().filter(|&name| name != "main").map(str::to_owned)
@@ -56,7 +76,7 @@ impl PlainTest {
     /// Its kept plans have a folder of their own, because only this test knows their system.
     #[must_use]
     pub fn new(registry: &Registry, scenario: &Scenario) -> PlainTest {
-        let kept = Path::new("snapshots/tests").join(files::stem(&scenario.name));
+        let kept = Path::new(KEPT).join(files::stem(&scenario.name));
         let library = Library::of_test(scenario.clone(), kept);
         let app = App::new(registry.clone(), library).in_test(of_test(test_name().as_deref()));
         let test = (scenario.name.clone(), app.called().to_owned());
@@ -95,13 +115,14 @@ impl PlainTest {
             })
     }
 
-    /// Runs the kept plans of the scenario.
+    /// Runs the kept plans of the scenario. The first call in a process also warns about plans that belong to no test.
     ///
     /// # Errors
     /// The page of the first one that has another result than it expects.
     pub fn run_kept(&self) -> Result<(), String> {
+        warn_about_orphans();
         let files = self.app.library.kept().map_err(|error| error.to_string())?;
-        files.iter().try_for_each(|file| kept::judge(&self.app, file))
+        files.iter().try_for_each(|file| kept::judge_with_page(&self.app, file, test_page))
     }
 
     /// Minimizes a failure, saves its plan and its page, and returns its text. Tests run in parallel, so this uses one core.
@@ -128,7 +149,7 @@ impl PlainTest {
             lines.push(("trace", self.app.line(&format!("replay {plan} --trace"))));
             lines.extend(minimized.is_some().then(|| ("keep", self.app.line(&format!("keep {plan}")))));
         }
-        lines.iter().fold(failure_page(&failure), |text, (word, line)| format!("{text}\n {word:<8} {line}"))
+        lines.iter().fold(test_page(&failure), |text, (word, line)| format!("{text}\n {word:<8} {line}"))
     }
 
     fn save_page(&self, file: &Path, case: &dyn Case, failure: &Failure<'_>) -> Result<(), UsageError> {

@@ -22,6 +22,7 @@ mod envelope;
 mod events;
 mod exposure;
 mod repeating;
+mod returns;
 mod round;
 mod system;
 

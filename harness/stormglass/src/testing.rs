@@ -26,7 +26,7 @@ use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
 use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_cli::args::seeds;
 use stormglass_cli::invocation::{TEST_ARGUMENTS, of_tested_package};
-use stormglass_cli::plain_test::PlainTest;
+use stormglass_cli::plain_test::{PlainTest, is_invalid, warn_about_unused_plans};
 use stormglass_cli::{App, Library};
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report, Subject, Sweep, unreached_points, with_timeline};
@@ -56,6 +56,9 @@ use found::Found;
 pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> std::process::ExitCode {
     stormglass_cli::start_watchdog();
     let arguments = Arguments::from_args();
+    if !arguments.list {
+        warn_about_unused_plans(&App::new(registry(), library()));
+    }
     let failures = Arc::new(Failures::default());
     let trials = match library().names() {
         Ok(names) => {
@@ -144,18 +147,19 @@ fn trial(
 /// are saved in `target/stormglass`.
 ///
 /// # Panics
-/// If the scenario is invalid, or its result is not the expected one. The message contains the first failure, minimized. It also panics
+/// If the scenario is invalid, or its result is not the expected one. The message contains the first failure, minimized. It has the word
+/// `VIOLATED` only if a check of the system failed, and `INVALID` if the run left the simulation or did not repeat. It also panics
 /// if the scenario has alerts that cannot be checked: mark such a test with `#[ignore]` where `promtool` is missing.
 #[track_caller]
 pub fn check(registry: &Registry, scenario: &Scenario) {
-    stormglass_cli::start_watchdog();
     if let Err(message) = outcome(registry, scenario.clone()) {
         panic!("{message}");
     }
 }
 
 /// Returns the message with which [`check`] fails.
-fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
+pub(crate) fn outcome(registry: &Registry, mut scenario: Scenario) -> Result<(), String> {
+    stormglass_cli::start_watchdog();
     let problems: Vec<String> = scenario.problems().iter().map(ToString::to_string).collect();
     if !problems.is_empty() {
         return Err(format!("scenario `{}` is invalid: {}", scenario.name, problems.join("\n")));
@@ -257,12 +261,12 @@ fn judge(
         }
         Outcome::Violated => found(scenario, tally.first_violation(), range.end - range.start),
         Outcome::Unknown => found(scenario, tally.first_unknown.as_ref(), range.end - range.start),
-        Outcome::NotFound => {
-            let missing = match &scenario.bug {
-                Some(bug) => format!("the planted bug `{bug}` was not found"),
-                None => "there was no violation, where one was expected,".to_owned(),
-            };
-            Err(format!("{}: {missing} in {} seeds", scenario.name, tally.runs))
+        Outcome::NotFound => Err(not_found(scenario, &tally)),
+        Outcome::Found
+            if scenario.expect == Expect::Violated
+                && tally.found.as_ref().is_some_and(|it| is_invalid(&it.verdict)) =>
+        {
+            found(scenario, tally.found.as_ref(), tally.runs)
         }
         // The scenario is outside of what the system promises.
         Outcome::Found if scenario.bug.is_none() => Ok(None),
@@ -275,6 +279,20 @@ fn judge(
             }
         }
     }
+}
+
+/// The message for a sweep that lacks the expected violation. It names the first other one.
+fn not_found(scenario: &Scenario, tally: &Tally) -> String {
+    let missing = match (&scenario.bug, &scenario.expect) {
+        (Some(bug), _) => format!("the planted bug `{bug}` was not found"),
+        (None, Expect::ViolatedBy(checks)) => format!("no run violated `{}`", checks.join("` or `")),
+        (None, _) => "there was no violation, where one was expected,".to_owned(),
+    };
+    let other = tally.first_violation().and_then(|report| {
+        let violation = report.verdict.violation()?;
+        Some(format!("; seed {} violated `{}`: {}", report.seed, violation.check, violation.summary))
+    });
+    format!("{}: {missing} in {} seeds{}", scenario.name, tally.runs, other.unwrap_or_default())
 }
 
 /// Runs the seeds until the result is certain.

@@ -57,6 +57,7 @@ fn main() -> ExitCode {
                 Trial::test("each_kind_of_failure_is_minimized_once_after_the_last_test", one_of_each_kind),
                 Trial::test("panics_of_the_tested_code_are_only_in_the_result", panics),
                 Trial::test("without_promtool_alerts_are_listed_as_ignored", ignored_alerts),
+                Trial::test("a_renamed_folder_of_kept_plans_gets_a_warning", renamed_folder),
             ];
             libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
         }
@@ -156,6 +157,31 @@ fn panics() -> Result<(), Failed> {
             return Err(format!("{mode}: {shown}\nand on standard error:\n{printed}").into());
         }
     }
+    Ok(())
+}
+
+/// The tests and the command pass without the kept plan, and both say so.
+fn renamed_folder() -> Result<(), Failed> {
+    let package = tempfile::tempdir()?;
+    let (folder, path) = (package.path().join("scenarios"), |path: &str| package.path().join(path));
+    std::fs::create_dir_all(folder.join("shop"))?;
+    std::fs::write(folder.join("shop/mine.toml"), SCENARIO)?;
+    assert!(run_as("command", &folder, &["keep", "shop/mine", "--seed", "0"]).status.success());
+    let (calm, _) = SCENARIO.split_once("[[fault]]").ok_or("no fault")?;
+    std::fs::write(folder.join("shop/mine.toml"), calm.replace("seeds = 20", "seeds = 1"))?;
+    let assert_warns = |expected: bool| {
+        for (mode, arguments) in [("tests", &[][..]), ("command", &["run"])] {
+            let output = run_as(mode, &folder, arguments);
+            let warns = String::from_utf8_lossy(&output.stderr).contains("` NOT RUN: kept plans belong in");
+            assert_eq!((output.status.success(), warns), (expected, expected), "{mode}: {output:?}");
+        }
+    };
+    assert_warns(false);
+    std::fs::rename(path("snapshots/regressions"), path("snapshots/kept"))?;
+    assert_warns(true);
+    std::fs::rename(path("snapshots/kept"), path("snapshots/regressions"))?;
+    std::fs::rename(path("snapshots"), path("plans"))?;
+    assert_warns(true);
     Ok(())
 }
 

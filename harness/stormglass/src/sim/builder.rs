@@ -6,18 +6,19 @@ use std::sync::Arc;
 
 use stormglass_async::race;
 use stormglass_check::{Model, linearizable};
-use stormglass_cli::plain_test::scenario_name;
+use stormglass_cli::plain_test::{as_invalid, scenario_name};
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::{Nemesis, Profile};
-use stormglass_plan::scenario::{Phases, Scenario};
+use stormglass_plan::scenario::{Expect, Phases, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_subject::judge::Judge;
 
 use super::answers::Answers;
 use super::events::AssertingMonitor;
 use super::repeating::difference;
+use super::returns::Returns;
 use super::system::program;
 use super::{Context, Message, Round, SimSystem, Value, exposure};
 use crate::{Registry, SystemUnderTest, testing};
@@ -38,6 +39,7 @@ pub struct Sim<M: Message, O: Value = Round, R: Value = u64> {
     nemesis: Nemesis,
     judges: Vec<Judge<O, R>>,
     edits: Vec<Edit>,
+    returns: Returns,
     must_run: MustRun,
 }
 
@@ -96,17 +98,21 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             nemesis: Nemesis::default(),
             judges: Vec::new(),
             edits: Vec::new(),
+            returns: Returns::default(),
             must_run: MustRun,
         }
     }
 
-    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured.
+    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured. The test warns if it returns.
     pub fn node(
         &mut self,
         function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
     ) -> NodeId {
-        self.system.nodes.push(program(function));
-        let id = NodeId(self.system.nodes.len() as u32);
+        let (id, returns) = (NodeId(self.system.nodes.len() as u32 + 1), self.returns.clone());
+        self.system.nodes.push(program(async move |cx| {
+            function(cx).await;
+            returns.add(id);
+        }));
         Arc::make_mut(&mut self.system.conditions).add(id.into());
         id
     }
@@ -197,6 +203,13 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         self.system.allowed.push(real);
     }
 
+    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, or `panic`
+    /// for an assertion of a node or client.
+    pub fn expect_violation(&mut self, check: &str) {
+        let expect = Expect::ViolatedBy(vec![check.to_owned()]);
+        self.scenario(|it| it.expect(expect));
+    }
+
     /// Changes anything else, such as the seeds, the network, or faults at fixed times: `sim.scenario(|it| it.seeds(1000))`.
     pub fn scenario(&mut self, edit: impl FnOnce(Scenario) -> Scenario + 'static) {
         self.edits.push(Box::new(edit));
@@ -209,7 +222,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     #[track_caller]
     pub fn run(self) {
         let scenario = self.default_scenario();
-        let Sim { mut system, judges, edits, must_run, .. } = self;
+        let Sim { mut system, judges, edits, returns, must_run, .. } = self;
         std::mem::forget(must_run);
         let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
         system.warm_up = Time::ZERO + scenario.phases.warm_up;
@@ -231,14 +244,22 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             .into_iter()
             .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
         let registry = Registry::new().with(tested.fixed(system.clone()));
-        testing::check(&registry, &scenario);
-        testing::warn_about(&scenario, &system.answers.warnings());
-        testing::warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
+        let outcome = testing::outcome(&registry, scenario.clone());
+        testing::warn_about(&scenario, returns.warning().as_slice());
+        // State that outlives runs may also be the cause of a failure.
         if system.allowed.is_empty()
             && let Some(difference) = difference(&registry, &scenario)
         {
-            panic!("{difference}");
+            panic!(
+                "{}{difference}",
+                outcome.err().map(|page| as_invalid(&page) + "\n\n").unwrap_or_default()
+            );
         }
+        if let Err(message) = outcome {
+            panic!("{message}");
+        }
+        testing::warn_about(&scenario, &system.answers.warnings());
+        testing::warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
         if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
             assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
         }

@@ -5,7 +5,9 @@
 mod first_test;
 mod answers;
 mod debugging;
+mod expecting;
 mod final_reads;
+mod orphans;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
 mod warnings;

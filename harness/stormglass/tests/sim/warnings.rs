@@ -100,6 +100,25 @@ fn example_with_a_workload() {
 }
 
 #[test]
+fn example_with_a_backup_that_returns() {
+    let mut sim = Sim::new();
+    let server = sim.node(add_one);
+    sim.nodes(2, async |_| std::future::pending().await);
+    let backup = sim.node(async |cx| {
+        cx.recv().await;
+        if is_careful() {
+            std::future::pending().await
+        }
+    });
+    sim.client(async move |cx, round| {
+        cx.send(backup, round);
+        cx.call(server, round).await;
+    });
+    sim.scenario(|it| it.seeds(5));
+    sim.run();
+}
+
+#[test]
 fn only_careless_tests_warn() {
     let printed = |variable: &str| {
         let mut tests = Command::new(std::env::current_exe().unwrap());
@@ -114,10 +133,12 @@ fn only_careless_tests_warn() {
         "done before the faults begin",
         "a client waits for an answer",
         "n2 receives a message",
+        "the function of n4 returned",
         "never reaches its assertions",
         "the workload are NOT CHECKED",
     ];
     assert_contains(&printed("CARELESS"), &warnings);
     let careful = printed("CAREFUL");
+    assert!(!careful.contains("the function of"), "{careful}");
     assert!(!warnings.iter().any(|warning| careful.contains(warning)), "{careful}");
 }
