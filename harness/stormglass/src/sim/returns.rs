@@ -20,7 +20,7 @@ impl Returns {
         (!nodes.is_empty()).then(|| {
             format!(
                 "the function of {} returned, and such a node ignores all messages until it crashes: panic there to see the run, or \
-                 end with `std::future::pending().await` if that is intended",
+                 end with `std::future::pending::<()>().await` if that is intended",
                 nodes.join(", ")
             )
         })

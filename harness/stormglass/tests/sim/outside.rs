@@ -23,7 +23,7 @@ fn doing(action: impl Fn() + Clone + Send + Sync + 'static) -> Sim {
     sim.node(async move |cx| {
         cx.sleep(simulated::Duration::from_secs(1)).await;
         action();
-        pending().await
+        pending::<()>().await;
     });
     sim.client(async |_, _| {});
     sim.faults(Profile::Calm);

@@ -107,7 +107,7 @@ fn example_with_a_backup_that_returns() {
     let backup = sim.node(async |cx| {
         cx.recv().await;
         if is_careful() {
-            std::future::pending().await
+            std::future::pending::<()>().await;
         }
     });
     sim.client(async move |cx, round| {
