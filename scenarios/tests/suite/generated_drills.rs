@@ -30,17 +30,15 @@ type Outcome = Result<(), String>;
 fn generated_drills_keep_their_properties() {
     let seeds = std::env::var("STORMGLASS_DRILLS").unwrap_or("0..7".to_owned());
     let (first, end) = seeds.split_once("..").expect("STORMGLASS_DRILLS is a range such as 0..2000");
-    let mut failures = Vec::new();
-    for seed in first.parse().unwrap()..end.parse().unwrap() {
-        let drill = Drill::draw(seed);
-        if let Err(why) = properties(&drill, seed) {
-            failures.push(format!("drill {seed}: {why}\n    {drill:?}"));
-        }
+    let seeds = first.parse().unwrap()..end.parse().unwrap();
+    let failures: Vec<(u64, String)> =
+        seeds.filter_map(|seed| Some((seed, properties(&Drill::draw(seed), seed).err()?))).collect();
+    for (seed, why) in &failures {
+        eprintln!("drill {seed}: {why}\n    {:?}", Drill::draw(*seed));
     }
-    let example =
-        failures.first().map(|_| ()).and_then(|()| failures[0].split([' ', ':']).nth(1)?.parse().ok());
-    let scenario = example.map(|seed| Drill::draw(seed).scenario()).unwrap_or_default();
-    assert!(failures.is_empty(), "{}\n\nThe first of these drills:\n{scenario}", failures.join("\n"));
+    if let Some((seed, _)) = failures.first() {
+        panic!("{} drills fail. The first one is:\n{}", failures.len(), Drill::draw(*seed).scenario());
+    }
 }
 
 fn properties(drill: &Drill, seed: u64) -> Outcome {

@@ -140,7 +140,7 @@ impl Drill {
             Design::Deployment(_) => &[("east", 6, 1), ("west", 6, 1), ("north", 6, 0)],
             Design::CrossRegion(_) => &[("east", 3, 1), ("west", 3, 1), ("north", 3, 0)],
             Design::Backup => &[("east", 2, 1), ("west", 2, 1)],
-            _ => &[("east", 6, 1), ("west", 6, 1), ("north", 1, 0)],
+            _ => &[("east", 9, 1), ("west", 9, 1), ("north", 1, 0)],
         };
         let region = |&(name, nodes, clients): &(&str, u64, u64)| {
             format!(
@@ -169,7 +169,7 @@ impl Drill {
             let (own, others) = match self.design {
                 Design::CrossRegion(_) => ("['n1', 'n2', 'n3']", "['n4', 'n5', 'n6', 'n7', 'n8', 'n9']"),
                 Design::Deployment(_) => ("['n2', 'n3', 'n4']", "['n8', 'n9', 'n10', 'n14', 'n15', 'n16']"),
-                _ => ("['n2', 'n3', 'n4']", "['n8', 'n9', 'n10']"),
+                _ => ("['n2', 'n3', 'n4']", "['n11', 'n12', 'n13']"),
             };
             text += &fault(
                 LOST.start - self.lag..LOST.start,
