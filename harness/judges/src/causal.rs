@@ -16,14 +16,12 @@ use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::verdict::Verdict;
 
+use super::clock::{Clock, Clocks};
 use super::finding::{Finding, first_few, verdict};
 use super::registers::{KvHistory, Writers, observed, stored};
 
 /// The name of this check in verdicts.
 const CHECK: &str = "causal";
-
-/// The maximum number of entries of all vector clocks together (one gibibyte). Beyond it the verdict is unknown.
-const MAX_CLOCK_ENTRIES: usize = 1 << 28;
 
 /// Checks whether a history is causally consistent. Each process is a session.
 pub fn causal(history: &KvHistory) -> Verdict {
@@ -35,18 +33,13 @@ pub fn causal(history: &KvHistory) -> Verdict {
     if !history.operations().iter().any(|one| observed(one).is_some()) {
         return Verdict::unknown(CHECK, "nothing was ever read");
     }
-    let numbers = graph.nodes.len().saturating_mul(graph.sessions.len());
-    if numbers > MAX_CLOCK_ENTRIES {
-        let why = format!(
-            "vector clocks of {} operations in {} sessions need {numbers} entries, more than {MAX_CLOCK_ENTRIES}",
-            graph.nodes.len(),
-            graph.sessions.len()
-        );
-        return Verdict::unknown(CHECK, why);
-    }
-    match graph.clocks() {
-        Err(cycle) => verdict(CHECK, vec![graph.cycle(&cycle)], None),
-        Ok(clocks) => verdict(CHECK, graph.overwritten(&clocks), None),
+    let order = match graph.order() {
+        Ok(order) => order,
+        Err(stuck) => return verdict(CHECK, vec![graph.cycle(&stuck)], None),
+    };
+    match graph.pasts(&order) {
+        Ok(pasts) => verdict(CHECK, graph.overwritten(&pasts), None),
+        Err(why) => Verdict::unknown(CHECK, why),
     }
 }
 
@@ -69,14 +62,20 @@ struct CausalGraph<'a> {
     sessions: Vec<Vec<usize>>,
     /// The nodes that write each key, by key and session, in order.
     writes: NumberMap<NumberMap<Vec<usize>>>,
+    clocks: Clocks,
 }
 
 impl<'a> CausalGraph<'a> {
     fn of(history: &'a KvHistory, writers: &Writers) -> CausalGraph<'a> {
         let operations = history.operations();
         let happened = writers.happened(history);
-        let mut causes =
-            CausalGraph { history, nodes: Vec::new(), sessions: Vec::new(), writes: NumberMap::new() };
+        let mut causes = CausalGraph {
+            history,
+            nodes: Vec::new(),
+            sessions: Vec::new(),
+            writes: NumberMap::new(),
+            clocks: Clocks::new(0),
+        };
         let mut numbers: NumberMap<usize> = NumberMap::new();
         let mut node_of = vec![None; operations.len()];
         for (index, one) in operations.iter().enumerate().filter(|&(index, _)| happened[index]) {
@@ -100,6 +99,7 @@ impl<'a> CausalGraph<'a> {
             let seen = writers.must_have_seen(one);
             node.read_from = seen.map(|writer| writer.and_then(|writer| node_of[writer]));
         }
+        causes.clocks = Clocks::new(causes.sessions.len());
         causes
     }
 
@@ -108,9 +108,8 @@ impl<'a> CausalGraph<'a> {
         position.checked_sub(1).map(|position| self.sessions[session][position as usize])
     }
 
-    /// The vector clock of each node: how many operations of each session precede it causally, itself included. If
-    /// there is a cycle, returns the nodes on or after it.
-    fn clocks(&self) -> Result<Vec<Vec<u32>>, Vec<usize>> {
+    /// All nodes, each after its causes. If there is a cycle, returns the nodes on or after it.
+    fn order(&self) -> Result<Vec<usize>, Vec<usize>> {
         let mut waiting: Vec<u8> = Vec::with_capacity(self.nodes.len());
         let mut readers: Vec<Vec<usize>> = vec![Vec::new(); self.nodes.len()];
         for (node, data) in self.nodes.iter().enumerate() {
@@ -120,20 +119,11 @@ impl<'a> CausalGraph<'a> {
             }
             waiting.push(u8::from(data.position > 0) + u8::from(writer.is_some()));
         }
-        let mut clocks = vec![Vec::new(); self.nodes.len()];
         let mut free: Vec<usize> = (0..self.nodes.len()).filter(|&node| waiting[node] == 0).collect();
-        let mut done = 0;
+        let mut order = Vec::with_capacity(self.nodes.len());
         while let Some(node) = free.pop() {
-            let Node { session, position, read_from, .. } = &self.nodes[node];
-            let mut clock =
-                self.before(node).map_or(vec![0; self.sessions.len()], |before| clocks[before].clone());
-            if let Some(writer) = read_from.flatten() {
-                let other: &Vec<u32> = &clocks[writer];
-                clock.iter_mut().zip(other).for_each(|(mine, theirs)| *mine = (*mine).max(*theirs));
-            }
-            clock[*session] = position + 1;
-            clocks[node] = clock;
-            done += 1;
+            let Node { session, position, .. } = &self.nodes[node];
+            order.push(node);
             let next = self.sessions[*session].get(*position as usize + 1);
             for &after in next.into_iter().chain(&readers[node]) {
                 waiting[after] -= 1;
@@ -142,11 +132,24 @@ impl<'a> CausalGraph<'a> {
                 }
             }
         }
-        if done == self.nodes.len() {
-            Ok(clocks)
+        if order.len() == self.nodes.len() {
+            Ok(order)
         } else {
             Err((0..self.nodes.len()).filter(|&node| waiting[node] > 0).collect())
         }
+    }
+
+    /// The vector clock of each node: how many operations of each session precede it causally, itself included.
+    fn pasts(&self, order: &[usize]) -> Result<Vec<Clock>, String> {
+        let mut pasts = vec![Clock::default(); self.nodes.len()];
+        for &node in order {
+            let Node { session, position, read_from, .. } = self.nodes[node];
+            let causes = [self.before(node), read_from.flatten()].into_iter().flatten();
+            let past = causes.fold(Clock::default(), |past, cause| self.clocks.joined(&past, &pasts[cause]));
+            pasts[node] = self.clocks.raised(&past, session, position + 1);
+            self.clocks.check_size()?;
+        }
+        Ok(pasts)
     }
 
     /// A cycle among nodes that wait for each other.
@@ -179,7 +182,7 @@ impl<'a> CausalGraph<'a> {
     }
 
     /// Reads of versions that were overwritten in causal order.
-    fn overwritten(&self, clocks: &[Vec<u32>]) -> Vec<Finding> {
+    fn overwritten(&self, pasts: &[Clock]) -> Vec<Finding> {
         let mut findings = Vec::new();
         for (node, data) in self.nodes.iter().enumerate() {
             let Some(read_from) = data.read_from else { continue };
@@ -188,18 +191,20 @@ impl<'a> CausalGraph<'a> {
                 None => true,
                 Some(writer) => {
                     let Node { session, position, .. } = self.nodes[writer];
-                    clocks[other][session] > position
+                    self.clocks.get(&pasts[other], session) > position
                 }
             };
             let Some(writes) = self.writes.get(data.key) else { continue };
-            let last_write = |session: usize| {
+            let last_write = |(session, known): (usize, u32)| {
                 let writes = writes.get(session as u64)?;
-                let known = clocks[node][session];
                 let count = writes.partition_point(|&write| self.nodes[write].position < known);
                 // The node's own write, if any, is not before its read.
                 writes[..count].iter().rev().find(|&&write| write != node).copied()
             };
-            if let Some(other) = (0..self.sessions.len()).filter_map(last_write).find(between) {
+            // What precedes the write that was read cannot have overwritten it.
+            let earlier = read_from.map(|writer| pasts[writer].clone()).unwrap_or_default();
+            let later = self.clocks.beyond(&pasts[node], &earlier);
+            if let Some(other) = later.into_iter().filter_map(last_write).find(between) {
                 findings.push(self.explain(node, read_from, other));
             }
         }

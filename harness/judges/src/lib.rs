@@ -8,6 +8,7 @@
 //! An operation of unknown outcome may or may not have taken effect. If the history is not enough to decide, the
 //! verdict is unknown.
 
+mod clock;
 mod finding;
 mod registers;
 #[cfg(test)]

@@ -30,6 +30,7 @@ use super::finding::verdict;
 use super::registers::{KvHistory, Writers, observed};
 use cycles::Graph;
 use log::Log;
+use orders::Edges;
 
 /// One of the four session guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,7 +87,7 @@ pub fn session_guarantees(
         return Verdict::unknown(CHECK, "nothing was ever read");
     }
     let log = Log::of(history, &writers);
-    let graphs = match orders::graphs(&log, guarantees, known) {
+    let graphs = match orders::graphs(&log, guarantees, known, Edges::suiting(&log)) {
         Ok(graphs) => graphs,
         Err(why) => return Verdict::unknown(CHECK, why),
     };
@@ -193,6 +194,15 @@ mod tests {
             [write(3, 1, 1), read(0, 1, Some(1)), write(0, 2, 5), read(1, 2, Some(5)), read(1, 1, None)];
         assert!(broken(&reads, &[MonotonicReads, WritesFollowReads]).is_some());
         assert_eq!(broken(&reads, &[MonotonicReads, MonotonicWrites]), None);
+    }
+
+    /// Many constraints between later versions come first in the history.
+    #[test]
+    fn a_cycle_is_found_behind_the_versions_that_follow_it() {
+        let mut lines = vec![write(0, 1, 1), write(1, 1, 2), read(2, 1, Some(2))];
+        lines.extend((3..100).map(|value| write(2, 1, value)));
+        lines.extend([read(3, 1, Some(1)), read(3, 1, Some(2)), read(3, 1, Some(1))]);
+        assert!(broken(&lines, &Guarantee::ALL).is_some());
     }
 
     /// A write of unknown outcome has no effect until it is read. Repeated values and a history without reads are

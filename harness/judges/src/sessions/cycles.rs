@@ -55,6 +55,11 @@ impl Graph {
         self.versions.written()
     }
 
+    #[cfg(test)]
+    pub(super) const fn edge_count(&self) -> usize {
+        self.edges.len()
+    }
+
     pub(super) fn helper_node(&mut self) -> usize {
         self.labels.push(None);
         self.labels.len() - 1
@@ -89,19 +94,19 @@ impl Graph {
         }
         let remaining = self.on_cycles(&outgoing);
         let on_cycles = || self.edges.iter().filter(|edge| remaining[edge.from] && remaining[edge.to]);
+        let cycle = |edge: &Edge| Some((*edge, self.path(edge.to, edge.from, &outgoing, &remaining)?));
         let shortest = |wanted: &dyn Fn(&Reason) -> bool| {
-            let cycles =
-                on_cycles().filter(|edge| wanted(&edge.reason)).take(EDGES_TRIED).filter_map(|edge| {
-                    let back = self.path(edge.to, edge.from, &outgoing, &remaining)?;
-                    Some((*edge, back))
-                });
+            let cycles = on_cycles().filter(|edge| wanted(&edge.reason)).take(EDGES_TRIED).filter_map(cycle);
             cycles.min_by_key(|(_, back)| back.len())
         };
         let by_guarantee =
             |reason: &Reason| reason.guarantee().is_some() && !matches!(reason, Reason::Session(_, _, None));
         // Compare-and-swaps alone can form a cycle, or contradict the reported order.
         let swapped = |reason: &Reason| matches!(reason, Reason::Swapped(_) | Reason::Known);
-        let (edge, back) = shortest(&by_guarantee).or_else(|| shortest(&swapped))?;
+        // The nodes after a cycle remain too, so the first edges may all be outside of it.
+        let any =
+            || on_cycles().filter(|edge| by_guarantee(&edge.reason) || swapped(&edge.reason)).find_map(cycle);
+        let (edge, back) = shortest(&by_guarantee).or_else(|| shortest(&swapped)).or_else(any)?;
         Some(self.to_finding(history, key, requested, edge, &back))
     }
 

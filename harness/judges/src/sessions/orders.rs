@@ -7,10 +7,11 @@ use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::KvOp;
 
 use super::cycles::{Graph, Reason};
-use super::dependencies::{Clock, Dependencies};
+use super::dependencies::Dependencies;
 use super::log::Log;
 use super::versions::VersionMap;
 use super::{Guarantee, VersionOrder};
+use crate::clock::Clock;
 use crate::registers::observed;
 
 /// What a session has done with one key so far.
@@ -23,9 +24,12 @@ struct KeyState {
     /// The helper node after all its reads.
     reads: Option<usize>,
     values: VersionMap,
+    /// The dependencies of its last read.
+    checked: Clock,
 }
 
 /// The state of a session while the history is processed.
+#[derive(Default)]
 struct SessionState {
     past: NumberMap<KeyState>,
     /// By other session: the position and the operation of its last write that this session has read.
@@ -34,11 +38,28 @@ struct SessionState {
     required: Clock,
 }
 
+/// Which constraints a read gets from its dependencies. Both choices give the same orders of versions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edges {
+    /// One or two for each session that it depends on. They give the shortest explanations.
+    All,
+    /// Only those that do not follow from the constraints of other reads.
+    New,
+}
+
+impl Edges {
+    /// With many sessions, all edges would need quadratic memory.
+    pub(super) const fn suiting(log: &Log<'_>) -> Edges {
+        if log.sessions.len() <= 128 { Edges::All } else { Edges::New }
+    }
+}
+
 /// Builds the graph of each key, or returns why that is impossible.
 pub(super) fn graphs(
     log: &Log<'_>,
     requested: &[Guarantee],
     known: Option<&VersionOrder>,
+    edges: Edges,
 ) -> Result<NumberMap<Graph>, String> {
     let mut graphs: NumberMap<Graph> = NumberMap::new();
     for (&key, versions) in known.unwrap_or(&VersionOrder::new()) {
@@ -48,13 +69,13 @@ pub(super) fn graphs(
         }
     }
     let dependencies = Dependencies::of(log, requested)?;
-    let mut builder = Builder { log, requested, dependencies: &dependencies, graphs };
-    let begin =
-        || SessionState { past: NumberMap::new(), seen: NumberMap::new(), required: dependencies.empty() };
-    let mut sessions: Vec<SessionState> = log.sessions.iter().map(|_| begin()).collect();
+    let is_read = vec![false; log.history.len()];
+    let mut builder = Builder { log, requested, dependencies: &dependencies, edges, is_read, graphs };
+    let mut sessions: Vec<SessionState> = log.sessions.iter().map(|_| SessionState::default()).collect();
     // The history is in order of invocation, so the operations of each session are in order.
     for (index, &(session, _)) in log.positions.iter().enumerate() {
         builder.add(index, &mut sessions[session]);
+        dependencies.clocks.check_size()?;
     }
     for graph in builder.graphs.values_mut() {
         let versions = graph.written();
@@ -67,6 +88,9 @@ struct Builder<'a> {
     log: &'a Log<'a>,
     requested: &'a [Guarantee],
     dependencies: &'a Dependencies,
+    edges: Edges,
+    /// For each write, whether a read of it has been added.
+    is_read: Vec<bool>,
     graphs: NumberMap<Graph>,
 }
 
@@ -170,14 +194,39 @@ impl Builder<'_> {
         past.wrote = Some((value, index));
     }
 
-    /// The replica that serves the read has the dependencies of the version that it returns and those of the session.
-    fn add_dependencies(&mut self, index: usize, key: u64, seen: Option<u64>, session: &SessionState) {
-        let mut clock = session.required.clone();
-        if let Some(writer) = self.log.read_from[index] {
-            self.dependencies.add(&mut clock, writer);
+    /// The sessions that a read depends on, each with its number of operations. The replica that serves the read has the dependencies of
+    /// the version that it returns, and those of the session.
+    fn dependencies_of(&mut self, index: usize, key: u64, session: &mut SessionState) -> Vec<(usize, u32)> {
+        let (mut clock, mut implied) = (session.required.clone(), Clock::default());
+        let writer = self.log.read_from[index];
+        writer.into_iter().for_each(|writer| self.dependencies.add(&mut clock, writer));
+        if self.edges == Edges::New {
+            // The dependencies of another read precede its version. If that is not newer, they also precede the version of this read.
+            if self.is_requested(Guarantee::MonotonicReads) {
+                implied = std::mem::replace(&mut session.past.get_or_default(key).checked, clock.clone());
+            }
+            if let Some(writer) = writer {
+                let is_read = std::mem::replace(&mut self.is_read[writer], true);
+                let older = if is_read { Some(writer) } else { self.read_before(writer, key) };
+                older.into_iter().for_each(|older| self.dependencies.add(&mut implied, older));
+            }
         }
+        self.dependencies.clocks.beyond(&clock, &implied)
+    }
+
+    /// The other write of this key that the session of a write had read last, if the write must follow it.
+    fn read_before(&self, write: usize, key: u64) -> Option<usize> {
+        let (session, position) = self.log.positions[write];
+        let reads = self.log.sessions[session].read.get(key)?;
+        let &(.., read) = reads[..reads.partition_point(|&(at, ..)| at <= position)].last()?;
+        self.log.read_from[read]
+            .filter(|&older| older != write && self.is_requested(Guarantee::WritesFollowReads))
+    }
+
+    /// The version of a read is not older than those of its dependencies.
+    fn add_dependencies(&mut self, index: usize, key: u64, seen: Option<u64>, session: &mut SessionState) {
         let (own, position) = self.log.positions[index];
-        for (number, &reach) in clock.iter().enumerate().filter(|&(_, &reach)| reach > 0) {
+        for (number, reach) in self.dependencies_of(index, key, session) {
             let other = &self.log.sessions[number];
             // The session's own earlier operations are already compared with the read if that guarantee was requested.
             let covered = number == own && reach <= position;
@@ -249,4 +298,76 @@ fn add_helper_node(graph: &mut Graph, before: Option<usize>, node: usize, reason
         graph.edge(before, helper, reason);
     }
     helper
+}
+
+#[cfg(test)]
+mod tests {
+    use stormglass_core::history::Outcome;
+    use stormglass_core::op::kv::KvRet;
+    use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
+
+    use super::*;
+    use crate::registers::{KvHistory, Writers};
+    use crate::test_history::serial;
+
+    fn graphs_of(history: &KvHistory, requested: &[Guarantee], edges: Option<Edges>) -> NumberMap<Graph> {
+        let log = Log::of(history, &Writers::of(history).unwrap());
+        graphs(&log, requested, None, edges.unwrap_or(Edges::suiting(&log))).unwrap()
+    }
+
+    /// Operations on two keys. The one at each index may write that index, and most see a recent value. Some see a later one.
+    fn random_history(draws: &mut Draws) -> KvHistory {
+        let kinds: Vec<(u64, u64)> = (0..14).map(|_| (draws.below(2), draws.below(5))).collect();
+        let lines = kinds.iter().zip(0..).map(|(&(key, kind), value)| {
+            let until = if draws.below(12) == 0 { 14 } else { value };
+            let written =
+                (0..until).rev().filter(|&at| kinds[at as usize].0 == key && kinds[at as usize].1 < 2);
+            let seen = written.take(1 + draws.below(3) as usize).last();
+            let (op, ret) = match (kind, seen) {
+                (0, Some(expect)) => (KvOp::Cas { key, expect, value }, KvRet::Swapped(true)),
+                (0 | 1, _) => (KvOp::Write { key, value }, KvRet::Written),
+                _ => (KvOp::Read { key }, KvRet::Value(seen)),
+            };
+            (draws.below(5), op, Outcome::Ok(ret))
+        });
+        serial(&lines.collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn the_edges_that_are_left_out_change_no_verdict() {
+        let mut counts = [0, 0];
+        for case in 0..20_000 {
+            let mut draws =
+                Draws::new(CausalId::root(Seed(5), Purpose::Workload).child(case), Purpose::Workload);
+            let history = random_history(&mut draws);
+            let requested: Vec<Guarantee> =
+                Guarantee::ALL.into_iter().filter(|_| draws.below(3) > 0).collect();
+            let [all, new] = [Edges::All, Edges::New].map(|edges| {
+                let graphs = graphs_of(&history, &requested, Some(edges));
+                let violated = graphs
+                    .iter()
+                    .filter(|(key, graph)| graph.contradiction(&history, *key, &requested).is_some());
+                violated.map(|(key, _)| key).collect::<Vec<_>>()
+            });
+            assert_eq!(all, new, "case {case}");
+            counts[usize::from(all.is_empty())] += 1;
+        }
+        assert!(counts.iter().all(|&count| count > 2_000), "{counts:?}");
+    }
+
+    /// Each swap has its own session, and depends on all earlier ones. One more session reads every version.
+    #[test]
+    fn a_chain_of_sessions_has_a_linear_number_of_edges() {
+        let mut lines = vec![(0, KvOp::Write { key: 0, value: 0 }, Outcome::Ok(KvRet::Written))];
+        for value in 1..2_000 {
+            lines.push((
+                value,
+                KvOp::Cas { key: 0, expect: value - 1, value },
+                Outcome::Ok(KvRet::Swapped(true)),
+            ));
+            lines.push((0, KvOp::Read { key: 0 }, Outcome::Ok(KvRet::Value(Some(value)))));
+        }
+        let edges = graphs_of(&serial(&lines), &Guarantee::ALL, None).get(0).unwrap().edge_count();
+        assert!(edges < 10 * lines.len(), "{edges}");
+    }
 }
