@@ -15,12 +15,13 @@ use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::coverage::Coverage;
 use crate::expectation::{self, Expectation, Window, firing_except};
+use crate::label_values::Exposed;
 use crate::promtool::{FailedQuery, Promtool, RULES};
 use crate::rule_test::{RuleTest, ScrapedRun, TestGroup};
 use crate::rules::Rules;
 use crate::schedule::Schedule;
 use crate::scrape::{Incident, scrape, times};
-use crate::validation::{validate, validate_exceptions};
+use crate::validation::{fixed_labels, validate, validate_alerts};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
 const FIRES: &str = "fires";
@@ -30,6 +31,7 @@ const FIRES: &str = "fires";
 pub struct AlertCheck {
     alerts: Alerts,
     exceptions: Exceptions,
+    fixed_labels: Vec<&'static str>,
     interval: Duration,
     file: PathBuf,
     /// The text of the file.
@@ -73,10 +75,11 @@ impl AlertCheck {
             .and_then(|rules| Schedule::new(rules, interval))
             .map_err(|error| in_rules(format!("the rules `{}` are invalid: {error}", file.display())))?;
         let exceptions = scenario.alert_exceptions();
-        validate_exceptions(&exceptions, &schedule.rules)?;
+        validate_alerts(&alerts, &exceptions, &schedule.rules, None)?;
         Ok(Some(AlertCheck {
             alerts,
             exceptions,
+            fixed_labels: fixed_labels(scenario),
             interval,
             file,
             text,
@@ -112,6 +115,8 @@ impl AlertCheck {
         let (calm_series, _) = scrape(&plan, simulation, interval, rules)?;
 
         let exposed = series.labels.iter().chain(&calm_series.labels).collect();
+        let labels = Exposed { series: &exposed, fixed: &self.fixed_labels };
+        let warnings = validate_alerts(&self.alerts, &self.exceptions, rules, Some(labels))?;
         let coverage = Coverage::new(rules, &exposed, &self.alerts.fires);
         let tested = firing_except(coverage.exempt());
         let phases = self.schedule.phases(incidents.first().map_or(Time::ZERO, |incident| incident.at));
@@ -126,7 +131,7 @@ impl AlertCheck {
             expectations: vec![Expectation::quiet(&tested, &always, "in the same run without faults")],
         };
         let order = rules.groups.iter().map(|group| group.name.clone()).collect();
-        Ok(RuleTest { interval, step, end, runs: [with_faults, calm], phases, order, coverage })
+        Ok(RuleTest { interval, step, end, runs: [with_faults, calm], phases, order, coverage, warnings })
     }
 
     /// The verdict of `promtool`. A violation comes with the timeline of its run.

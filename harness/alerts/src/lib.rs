@@ -12,6 +12,8 @@ mod selector;
 mod rules;
 mod schedule;
 mod coverage;
+mod label_values;
+mod alert_labels;
 mod series;
 mod clients;
 mod scrape;

@@ -21,6 +21,8 @@ pub struct RuleTest {
     /// The names of the groups, in the order of their evaluation. Otherwise `promtool` takes a random one.
     pub(crate) order: Vec<String>,
     pub(crate) coverage: Coverage,
+    /// About doubtful labels in `[alerts]`.
+    pub(crate) warnings: Vec<String>,
 }
 
 /// One group of a test.
@@ -51,10 +53,10 @@ impl RuleTest {
         self.runs.iter().flat_map(|run| &run.expectations).map(|expectation| &expectation.text[..])
     }
 
-    /// What the rules read that no node exposes, and which alerts are therefore not tested, one sentence each.
+    /// What the rules read that no node exposes, which alerts are therefore not tested, and which labels may be misspelled, one sentence each.
     #[must_use]
     pub fn remarks(&self) -> Vec<String> {
-        self.coverage.remarks()
+        [self.coverage.remarks(), self.warnings.clone()].concat()
     }
 
     /// The first one has the run with faults.

@@ -80,6 +80,11 @@ impl Rules {
     pub(crate) fn all(&self) -> impl Iterator<Item = &Rule> {
         self.groups.iter().flat_map(|group| &group.rules)
     }
+
+    /// The same rules, each with its group.
+    pub(crate) fn with_groups(&self) -> impl Iterator<Item = (&Group, &Rule)> {
+        self.groups.iter().flat_map(|group| group.rules.iter().map(move |rule| (group, rule)))
+    }
 }
 
 impl Group {
@@ -210,7 +215,7 @@ pub(crate) fn duration(value: &Value) -> Option<Duration> {
     (millis <= 100 * 365 * DAY).then(|| Duration::from_millis(millis))
 }
 
-fn text(value: &Value) -> Option<String> {
+pub(crate) fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
         Value::Number(_) | Value::Bool(_) => Some(value.to_string()),

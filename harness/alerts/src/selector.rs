@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 /// Words that are followed by a list of labels.
-const GROUPING: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
-const KEYWORDS: [&str; 8] = ["and", "or", "unless", "atan2", "bool", "offset", "inf", "nan"];
+pub(crate) const GROUPING: [&str; 6] = ["by", "without", "on", "ignoring", "group_left", "group_right"];
+pub(crate) const KEYWORDS: [&str; 8] = ["and", "or", "unless", "atan2", "bool", "offset", "inf", "nan"];
 
 /// A selector such as `up{job="api"}`.
 #[derive(Clone, Debug)]
@@ -22,8 +22,8 @@ pub(crate) struct Selector {
 #[derive(Clone, Debug)]
 pub(crate) struct Matcher {
     pub(crate) label: String,
-    operator: String,
-    value: String,
+    pub(crate) operator: String,
+    pub(crate) value: String,
 }
 
 impl Selector {
@@ -89,10 +89,6 @@ pub(crate) fn selectors(expression: &str) -> Vec<Selector> {
 
 /// The name of the metric, if the words between braces contain it, and the other matchers.
 fn matchers(words: &[&str]) -> (Option<String>, Vec<Matcher>) {
-    let unquoted = |word: &str| match word.chars().next() {
-        Some(quote @ ('"' | '\'' | '`')) => word[1..].strip_suffix(quote).unwrap_or_default().to_owned(),
-        _ => word.to_owned(),
-    };
     let (mut name, mut matchers) = (None, Vec::new());
     for matcher in words.split(|word| *word == ",") {
         match *matcher {
@@ -110,8 +106,16 @@ fn matchers(words: &[&str]) -> (Option<String>, Vec<Matcher>) {
     (name, matchers)
 }
 
+/// The text of a string, or any other word as it is.
+pub(crate) fn unquoted(word: &str) -> String {
+    match word.chars().next() {
+        Some(quote @ ('"' | '\'' | '`')) => word[1..].strip_suffix(quote).unwrap_or_default().to_owned(),
+        _ => word.to_owned(),
+    }
+}
+
 /// The places of names, numbers, strings and single signs. Comments are left out.
-fn tokens(text: &str) -> Vec<Range<usize>> {
+pub(crate) fn tokens(text: &str) -> Vec<Range<usize>> {
     let is_in_word = |letter: char| letter.is_alphanumeric() || "_:.".contains(letter);
     let (mut spans, mut letters) = (Vec::new(), text.char_indices().peekable());
     while let Some((start, first)) = letters.next() {

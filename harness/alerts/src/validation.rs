@@ -1,10 +1,14 @@
-//! Rejects mistakes in the table `[alerts]` before anything runs.
+//! Rejects mistakes in the table `[alerts]`.
+
+use std::collections::BTreeSet;
 
 use stormglass_core::time::Duration;
 use stormglass_plan::alerts::{Alerts, Exceptions};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Scenario;
+use stormglass_plan::scenario::{Ids, Members, Scenario};
 
+use crate::alert_labels;
+use crate::label_values::Exposed;
 use crate::rules::{Rule, Rules};
 
 const MIN_INTERVAL: Duration = Duration::from_millis(10);
@@ -30,9 +34,18 @@ pub(crate) fn validate(alerts: &Alerts, interval: Duration, scenario: &Scenario)
     Ok(())
 }
 
-/// An alert that no rule defines is always quiet, so a misspelled name would pass.
-pub(crate) fn validate_exceptions(exceptions: &Exceptions, rules: &Rules) -> Result<(), Problem> {
-    let known: Vec<&str> = rules.all().filter_map(Rule::alert).collect();
+/// Checks that the rules can produce each alert that the table names. Otherwise it would pass as quiet, or be blamed for not firing.
+///
+/// Some labels are only known with the `exposed` series of a run. Returns warnings about doubtful labels.
+pub(crate) fn validate_alerts(
+    alerts: &Alerts,
+    exceptions: &Exceptions,
+    rules: &Rules,
+    exposed: Option<Exposed<'_>>,
+) -> Result<Vec<String>, Problem> {
+    let known = Vec::from_iter(rules.all().filter_map(Rule::alert).collect::<BTreeSet<_>>());
+    let fires =
+        alerts.fires.iter().zip(0..).map(|(one, index)| (&one.alert, format!("alerts.fires[{index}].alert")));
     let resolves = exceptions
         .resolves
         .iter()
@@ -40,17 +53,32 @@ pub(crate) fn validate_exceptions(exceptions: &Exceptions, rules: &Rules) -> Res
         .map(|(one, index)| (&one.alert, format!("alerts.resolves[{index}].alert")));
     let quiet =
         exceptions.quiet.iter().zip(0..).map(|(alert, index)| (alert, format!("alerts.quiet[{index}]")));
-    for (alert, path) in resolves.chain(quiet) {
+    let mut warnings = Vec::new();
+    for (index, (alert, path)) in fires.chain(resolves).chain(quiet).enumerate() {
         let name = name_of(alert.trim(), &path)?;
         if !known.contains(&name) {
-            return Err(Problem::unknown(path, "alert", name, &known));
+            let message = format!("unknown alert `{name}`: no rule defines it");
+            return Err(match known.is_empty() {
+                true => Problem::new(path, message).help(format!("`{}` has no alerting rules", alerts.rules)),
+                false => Problem { message, ..Problem::unknown(path, "alert", name, &known) },
+            });
         }
-        if let Some(variable) = variables(alert).next() {
+        if let Some(variable) = variables(alert).next().filter(|_| index >= alerts.fires.len()) {
             let problem = Problem::new(path, format!("`${variable}` has a value only in `fires`"));
             return Err(problem.help("write the value, or remove the label"));
         }
+        warnings.extend(alert_labels::check(alert, &path, rules, exposed)?);
     }
-    Ok(())
+    Ok(warnings)
+}
+
+/// The labels of the scraper that have the same values in all seeds.
+pub(crate) fn fixed_labels(scenario: &Scenario) -> Vec<&'static str> {
+    let Members { nodes, ids, .. } = scenario.members();
+    let mut labels = vec!["job"];
+    labels.extend((nodes.min == nodes.max && ids == Ids::Dense).then_some("instance"));
+    labels.extend(scenario.topology.iter().flat_map(|_| ["region", "zone"]));
+    labels
 }
 
 fn name_of<'a>(alert: &'a str, path: &str) -> Result<&'a str, Problem> {

@@ -42,6 +42,9 @@ fn mistakes_are_rejected_with_their_line() {
         ("quiet = ['Dawn']", "unknown alert"),
         ("quiet = ['Down{']", "is not an alert"),
         ("quiet = 'Down'", "expected"),
+        (r#"quiet = ['Down{severity="page"}']"#, r#"the label `severity="page"`"#),
+        (r#"quiet = ['Down{instance="n4"}']"#, r#"the label `instance="n4"`"#),
+        (r#"resolves = [{ alert = 'Down{job="rfat"}', within = '1s' }]"#, "did you mean `raft`?"),
         (r#"quiet = ['Down{instance="$instance"}']"#, "only in `fires`"),
         ("resolves = [{ alert = 'Down' }]", "`within`"),
         ("resolves = [{ alert = 'Down', within = '1h' }]", "after the last scrape"),
@@ -50,4 +53,24 @@ fn mistakes_are_rejected_with_their_line() {
             check(&folder(&with(keys), CORRECT), "alerts drill.toml --seed 0 --save t.yml", (2, error));
         assert!(text.contains(keys), "{text}");
     }
+}
+
+#[test]
+fn a_misspelled_value_of_a_label_is_rejected_before_anything_runs() {
+    let folder =
+        folder(&with(r#"quiet = ['Down{severity="pgae"}']"#), "expr: up == 0, labels: { severity: page }");
+    for line in ["alerts drill.toml", "run drill.toml"] {
+        assert!(check(&folder, line, (2, r#"the label `severity="pgae"`"#)).contains("did you mean `page`?"));
+    }
+}
+
+#[test]
+fn an_alert_that_must_fire_needs_a_rule_that_can_produce_it() {
+    let line = "alerts drill.toml --seed 0";
+    let misspelled = folder(&SCENARIO.replace("{instance=", "{instnace="), CORRECT);
+    check(&misspelled, &format!("{line} --save t.yml"), (2, "has no label `instnace`"));
+    let renamed = folder(&SCENARIO.replace("Down", "NodeDown"), CORRECT);
+    check(&renamed, line, (2, "`NodeDown`: no rule defines it"));
+    std::fs::write(renamed.path().join("rules.yml"), "").unwrap();
+    check(&renamed, line, (2, "`rules.yml` has no alerting rules"));
 }
