@@ -30,7 +30,7 @@ pub struct Sweep {
     class: &'static str,
     /// The numbers of runs that were ok, violated and unknown.
     verdicts: [u64; 3],
-    /// The number of conditions and points that were never reached, and of all.
+    /// The number of conditions and points that were never reached, and of all. A drill has none.
     reach: (usize, usize),
     warnings: Vec<String>,
     failures: Vec<Failure>,
@@ -51,6 +51,8 @@ struct Table {
     title: &'static str,
     headings: &'static [&'static str],
     rows: Vec<Vec<String>>,
+    /// Whether only its title is visible at first.
+    is_folded: bool,
 }
 
 impl Overview {
@@ -90,24 +92,24 @@ impl Sweep {
     #[must_use]
     pub fn new(scenario: &Scenario, tally: &Tally) -> Sweep {
         let (checked, reached) = (tally.checked(), Reached::of(scenario, tally));
-        let is_complete =
-            checked.omissions().is_empty() && (scenario.alerts.is_none() || tally.alerts_checked > 0);
         let class = match tally.outcome(scenario) {
-            Outcome::Found => "good",
-            Outcome::Ok if is_complete => "good",
-            Outcome::Ok | Outcome::Unknown => "lost",
+            Outcome::Found | Outcome::Ok if is_complete(scenario, tally) => "good",
+            Outcome::Found | Outcome::Ok | Outcome::Unknown => "lost",
             Outcome::NotFound | Outcome::Violated => "bad",
         };
         let conditions = reached.rows();
-        let reach = (reached.never().len(), conditions.len());
+        // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
+        let is_drill = scenario.nemesis.is_none() && !scenario.params.contains_key("program");
+        let reach = if is_drill { (0, 0) } else { (reached.never().len(), conditions.len()) };
         let mut tables = vec![
-            Table { title: "Reach", headings: &reach::HEADINGS, rows: conditions },
-            Table { title: "Checks", headings: &coverage::HEADINGS, rows: checked.rows() },
+            Table { title: "Checks", headings: &coverage::HEADINGS, rows: checked.rows(), is_folded: false },
             Table {
                 title: "Faults",
                 headings: &table::FAULT_HEADINGS,
                 rows: table::fault_rows(tally).map(Vec::from).collect(),
+                is_folded: false,
             },
+            Table { title: "Reach", headings: &reach::HEADINGS, rows: conditions, is_folded: is_drill },
         ];
         tables.retain(|table| !table.rows.is_empty());
         Sweep {
@@ -127,6 +129,13 @@ impl Sweep {
     pub fn add_failure(&mut self, seed: Seed, verdict: &Verdict, replay: String, file: Option<String>) {
         self.failures.push(Failure { seed, verdict: verdict.to_string(), replay, file });
     }
+}
+
+/// Whether a sweep that was as expected has checked all that its scenario asks for. Only then may a page show it in green.
+pub(crate) fn is_complete(scenario: &Scenario, tally: &Tally) -> bool {
+    // A search ends when it finds its bug, perhaps before the other checks have had a case.
+    (tally.settled() || tally.checked().omissions().is_empty() && tally.without_outages(scenario).is_none())
+        && (scenario.alerts.is_none() || tally.alerts_checked > 0)
 }
 
 impl Table {

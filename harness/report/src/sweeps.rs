@@ -142,6 +142,17 @@ mod tests {
         assert!(xml.contains(r#"tests="2""#) && xml.contains(r#"failures="1""#), "{xml}");
     }
 
+    #[test]
+    fn junit_has_only_characters_that_xml_allows() {
+        let text: String = ('\0'..='\u{10100}').flat_map(|char| [char, 'm']).collect();
+        let scenarios = [Scenario::named(&text).system(&text), Scenario::named("\u{fffe}")];
+        let (tally, verdict) = (Tally::default(), Violation::new("\u{ffff}", &text).into());
+        let mut results = results(&scenarios, &tally, &verdict);
+        results[0].failures[0].page.clone_from(&text);
+        let is_allowed = |char: &char| matches!(char, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..);
+        assert_eq!(junit(&results).chars().find(|char| !is_allowed(char)), None);
+    }
+
     /// Line breaks, and commas in paths, are escaped.
     #[test]
     fn every_github_annotation_is_one_line() {

@@ -23,6 +23,8 @@ pub(super) struct HtmlTemplate<'p> {
     of: u64,
     /// `VIOLATED`, `OK`, `UNKNOWN`.
     word: &'static str,
+    /// Whether the run is ok, but a check or a fault of its scenario was left out.
+    is_partial: bool,
     check: &'p str,
     subject: Option<&'p str>,
     /// The violation in one sentence, or why a check could not decide.
@@ -109,6 +111,13 @@ impl<'p> HtmlTemplate<'p> {
             Verdict::Ok if !checked.idle().is_empty() => {
                 ("OK", None, "No check failed. Some judged nothing: see Checks.", None, &[][..])
             }
+            Verdict::Ok if !checked.omissions().is_empty() => (
+                "OK",
+                None,
+                "No check failed, but one excused its cases, or a fault had no target.",
+                None,
+                &[][..],
+            ),
             Verdict::Ok => ("OK", None, "All checks passed.", None, &[][..]),
             Verdict::Unknown(Undecided { reason, .. }) => ("UNKNOWN", None, &reason[..], None, &[][..]),
             Verdict::Violated(violation) => (
@@ -142,6 +151,9 @@ impl<'p> HtmlTemplate<'p> {
             seed: failure.report.seed.to_string(),
             of: failure.seeds,
             word,
+            is_partial: shown.verdict.is_ok()
+                && (!checked.omissions().is_empty()
+                    || failure.scenario.alerts.is_some() && !shown.alerts_checked),
             check: shown.verdict.check(),
             subject,
             summary,

@@ -18,7 +18,9 @@ pub fn junit(results: &[ScenarioResult<'_>]) -> String {
     }
     let mut report = Report::new("stormglass");
     report.add_test_suite(suite);
-    report.to_string().expect("quick_junit removes characters that are invalid in XML")
+    let xml = report.to_string().expect("writing to a string cannot fail");
+    // XML forbids most control characters, which `quick_junit` removes, and these two.
+    xml.replace('\u{fffe}', "\\ufffe").replace('\u{ffff}', "\\uffff")
 }
 
 fn case(result: &ScenarioResult<'_>) -> TestCase {

@@ -30,3 +30,25 @@ fn a_fleet_says_that_it_checks_no_alerts() {
     assert!(!report.contains("everything as expected"), "{report}");
     check(&folder, "fleet report night --format junit", (0, "<skipped "));
 }
+
+#[test]
+fn no_page_shows_unchecked_alerts_in_green() {
+    let folder = folder(SCENARIO, CORRECT);
+    for (line, file, mark) in [
+        ("compare drill.toml raft/storm --seeds 1 --html page.html", "page.html", r#"class="tag lost""#),
+        ("run drill.toml --html .", "overview.html", r#"class="tag lost""#),
+        ("replay drill.toml --seed 0 --format html -o run.html", "run.html", r#"class="badge partial""#),
+    ] {
+        check(&folder, &format!("PATH= {line}"), (0, ""));
+        let page = crate::installed::read(&folder, file);
+        assert!(page.contains(mark), "{line}");
+        assert!(
+            !page.contains(r#"class="tag good">ok; "#) && !page.contains(r#"class="badge ok""#),
+            "{line}"
+        );
+    }
+    // The conditions of the system are not the subject of a drill.
+    let overview = crate::installed::read(&folder, "overview.html");
+    let (before, _) = overview.split_once("<details><summary><h3>Reach").unwrap();
+    assert!(before.contains("<details open><summary><h3>Checks"));
+}
