@@ -19,6 +19,10 @@ impl Source {
     /// The first value that cannot be read; if all can be read, everything that is wrong with the scenario.
     pub fn scenario(&self, systems: &[&str]) -> Result<Scenario, Diagnostics> {
         let mut document = DeTable::parse(&self.text).map_err(|error| self.parse_error(&error))?;
+        // The system decides which tables exist, so a wrong name would make right tables look wrong.
+        if let Some(system) = document.get_ref().get("system").and_then(|system| system.get_ref().as_str()) {
+            self.check_system(system, systems)?;
+        }
         let has_programs = programs::is_named_in(document.get_ref());
         if has_programs {
             programs::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
@@ -82,8 +86,8 @@ impl Source {
             message if message.starts_with("string values must be quoted") && nothing_follows => {
                 Problem::new("", "the value is missing").expected("a value")
             }
-            message if message.starts_with("unknown field `program`") => {
-                Problem::new("", "only the system `programs` has the table [program]")
+            message if ["program", "client"].contains(&here) && message.contains("`about`, `system`") => {
+                Problem::new("", format!("only the system `programs` has the table [{here}]"))
                     .help("set `system = \"programs\"`")
             }
             message if message.starts_with("invalid type: floating point `0.") && message.ends_with("u32") && follows_rate => {

@@ -405,3 +405,16 @@ fn a_crash_in_recovery_needs_exactly_one_position() {
     "#);
     assert_eq!(crash("every = true, "), "valid");
 }
+
+#[test]
+fn a_wrong_system_is_blamed_instead_of_its_tables() {
+    let tables = "client.protocol = 'redis'\nprogram.store.command = ['redis-server']";
+    for (system, expected) in [
+        ("system = 'program'", "unknown system `program`"),
+        ("system = 'raft'", "set `system = \"programs\"`"),
+        ("", "set `system = \"programs\"`"),
+    ] {
+        let error = error("system = \"raft\"", &format!("{system}\n{tables}"));
+        assert!(error.contains(expected), "{error}");
+    }
+}
