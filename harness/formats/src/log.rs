@@ -6,6 +6,7 @@
 //! INFO  jepsen.util - 3⇥:invoke⇥:cas⇥[1 2]
 //! INFO [2026-03-02 09:15:04,120] jepsen worker 3 - jepsen.util 3⇥:invoke⇥:cas⇥[1 2]
 //! 2026-03-02 09:15:04,120{GMT}⇥INFO⇥[jepsen worker 3] jepsen.print: 3⇥:invoke⇥:cas⇥[1 2]
+//! 2026-03-02 09:15:04,120{GMT}⇥INFO⇥[jepsen worker 3] jepsen.util: [ 1350999542 ] 3⇥:invoke⇥:cas⇥[1 2]
 //! ```
 
 use std::borrow::Cow;
@@ -203,7 +204,17 @@ fn after_logger(line: &str) -> Option<&str> {
     let loggers = ["jepsen.util", "jepsen.print"].into_iter();
     let rest = loggers.filter_map(|logger| Some(line.split_once(logger)?.1)).max_by_key(|rest| rest.len())?;
     let rest = rest.strip_prefix([':', ' ', '\t'])?.trim_start();
-    Some(rest.strip_prefix("- ").unwrap_or(rest).trim_start())
+    Some(without_tags(rest.strip_prefix("- ").unwrap_or(rest).trim_start()))
+}
+
+/// The message without the tags in brackets that some tests write before an event, such as a time or a node.
+fn without_tags(message: &str) -> &str {
+    let (mut rest, mut are_numbers) = (message, true);
+    while let Some((tag, after)) = rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+        (rest, are_numbers) = (after.trim_start(), are_numbers && is_number(tag.trim()));
+    }
+    // Other messages may begin with brackets too, so they need more to count as an event.
+    if are_numbers || has_type(rest) { rest } else { message }
 }
 
 /// Whether the text begins with a process and the type of an event.

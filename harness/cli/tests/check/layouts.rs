@@ -29,6 +29,8 @@ fn every_layout_of_jepsen_gives_the_same_verdict() {
         "control | \u{1b}[32mINFO\u{1b}[0m [2026-03-02 09:15:04,120] jepsen worker 0 - jepsen.print ",
         "2026-03-02 09:15:04,120{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ",
         "[main] INFO jepsen.print - ",
+        "2026-03-02 09:15:04,120{GMT}\tINFO\t[jepsen worker 0] jepsen.util: [ 1350999542 ] ",
+        "INFO  jepsen.util - [1.35 s] [n1]\t",
     ] {
         let counts =
             "5 operations: 3 ok, 1 failed, 1 of unknown outcome; 1 events of the nemesis ignored; 1 lines";

@@ -180,3 +180,19 @@ fn no_field_is_dropped_in_silence() {
         "only grow",
     );
 }
+
+#[test]
+fn a_value_that_is_seen_before_it_is_written_suggests_an_initial_value() {
+    let hint = "add --initial 0";
+    let concurrent = "0 :invoke :write 1\n1 :invoke :read nil\n1 :ok :read 0\n0 :ok :write 1\n";
+    let swapped = "0 :invoke :cas [0 1]\n0 :ok :cas [0 1]\n1 :invoke :read nil\n1 :ok :read 1\n";
+    let late = "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read 0\n";
+    for history in [concurrent, swapped] {
+        assert_result(history, "-m kv", VIOLATED, hint);
+        assert_result(history, "-m kv --initial 0", OK, "");
+    }
+    assert_result(late, "-m sequential", VIOLATED, hint);
+    assert_result(late, "-m causal", UNKNOWN, hint);
+    // No initial value makes this one linearizable.
+    assert!(!check("late.txt", late, &["-m", "kv"]).unwrap().1.contains("--initial"));
+}

@@ -1,6 +1,6 @@
 //! The judges of registers, each with the initial value in the form that it needs.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use stormglass_check::histories::causal::causal;
 use stormglass_check::histories::convergence::reads_converge;
@@ -88,9 +88,14 @@ impl Registers<'_> {
         let is_doubtful = !judged.verdict.is_ok()
             && self.check.initial.is_none()
             && self.check.model != HistoryModel::Convergence;
-        let value = is_doubtful.then(|| likely_initial_value(history)).flatten();
+        let value = is_doubtful.then(|| likely_initial_value(history, self.check.model, self.nil)).flatten();
         judged.with(value.map(|value| {
-            ("hint", format!("{value} is read before anything is written; if registers begin with it, add --initial {value}"))
+            (
+                "hint",
+                format!(
+                    "{value} is seen before it is written; if registers begin with it, add --initial {value}"
+                ),
+            )
         }))
     }
 
@@ -198,28 +203,35 @@ fn with_ranks_as_times(history: &KvHistory) -> KvHistory {
     ranked
 }
 
-/// A value that a read returns before any operation that writes it begins, and before any write to its key succeeds.
-fn likely_initial_value(history: &KvHistory) -> Option<u64> {
-    let (mut changed, mut written) = (BTreeSet::new(), BTreeSet::new());
-    let mut reads = Vec::new();
+/// A value that a read returns or a compare-and-set replaces, before any operation that may write it begins.
+///
+/// Under linearizability, an initial value explains that only until the first write to the key has completed.
+fn likely_initial_value(history: &KvHistory, model: HistoryModel, nil: u64) -> Option<u64> {
+    let (mut first_begun, mut first_done) = (BTreeMap::new(), BTreeMap::new());
     for one in history.operations() {
-        match (one.op, &one.outcome) {
-            (KvOp::Read { key }, Outcome::Ok(KvRet::Value(Some(value)))) if !changed.contains(&key) => {
-                reads.push((key, *value, one.completed));
-            }
-            (KvOp::Write { key, value } | KvOp::Cas { key, value, .. }, outcome)
-                if !matches!(outcome, Outcome::Fail(_)) =>
-            {
-                changed.insert(key);
-                written.insert((key, value, Some(one.invoked)));
-            }
-            _ => {}
+        let (KvOp::Write { key, value } | KvOp::Cas { key, value, .. }) = one.op else { continue };
+        if matches!(one.outcome, Outcome::Fail(_) | Outcome::Ok(KvRet::Swapped(false))) {
+            continue;
+        }
+        first_begun.entry((key, value)).or_insert(one.invoked);
+        if let Some(completed) = one.completed.filter(|_| one.outcome.ok().is_some()) {
+            let first = first_done.entry(key).or_insert(completed);
+            *first = completed.min(*first);
         }
     }
-    let is_unwritten = |&(key, value, end): &(u64, u64, _)| {
-        written.range((key, value, None)..(key, value, end)).next().is_none()
-    };
-    reads.into_iter().find(is_unwritten).map(|(_, value, _)| value)
+    history.operations().iter().find_map(|one| {
+        let (key, value) = match (one.op, one.outcome.ok()?) {
+            (KvOp::Read { key }, &KvRet::Value(value)) => (key, value?),
+            (KvOp::Cas { key, expect, .. }, KvRet::Swapped(true)) => (key, expect),
+            _ => return None,
+        };
+        let is_other = |begun: &&_| **begun != one.invoked;
+        let is_written =
+            first_begun.get(&(key, value)).filter(is_other).is_some_and(|&begun| Some(begun) < one.completed);
+        let is_replaced =
+            model == HistoryModel::Kv && first_done.get(&key).is_some_and(|&done| done < one.invoked);
+        (value != nil && !is_written && !is_replaced).then_some(value)
+    })
 }
 
 /// Registers that begin with a value.
