@@ -138,3 +138,29 @@ fn an_option_without_effect_is_rejected() {
     }
     assert!(!folder.path().join("store").exists());
 }
+
+#[test]
+fn a_killed_node_loses_its_memory_and_a_paused_one_keeps_it() {
+    let folder = with_program(include_str!("maelstrom/counter_ids.py"));
+    let line = "maelstrom test -w unique-ids --bin node --node-count 1 --time-limit 4 --nemesis-interval 1 --seeds 1 --no-shrink";
+    for (faults, code, expected) in [
+        ("kill", 1, "was returned twice"),
+        ("partition,kill,pause", 1, "was returned twice"),
+        ("pause", 0, "everything as expected"),
+        ("partition", 0, "a single node cannot be partitioned"),
+        ("kill,clock", 2, "More faults"),
+    ] {
+        let report = run(&folder, &format!("{line} --nemesis {faults}"), code);
+        assert!(report.contains(expected), "{report}");
+    }
+}
+
+#[test]
+fn every_fault_of_a_list_is_injected_and_a_correct_node_passes() {
+    let folder = with_node();
+    for workload in ["echo", "lin-kv"] {
+        let line = format!("{COMMAND} -w {workload} --nemesis kill,partition,pause --format json");
+        let report = run(&folder, &line, 0);
+        assert!(report.contains(r#""faults":3"#) && report.contains(r#""not-injected":[]"#), "{report}");
+    }
+}

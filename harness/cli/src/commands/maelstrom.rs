@@ -1,5 +1,6 @@
 //! `maelstrom`: writes a scenario from the options of Maelstrom, and runs it.
 
+mod faults;
 mod options;
 mod scenario;
 
@@ -18,7 +19,7 @@ use crate::exit::{ExitStatus, UsageError};
 use crate::files;
 use crate::output::notice;
 use crate::sweep_report::{ReportFormat, ReportOptions};
-use options::Options;
+use options::{Nemesis, Options};
 
 /// The folder for scenarios. Maelstrom keeps its results there too.
 const STORE: &str = "store";
@@ -68,6 +69,9 @@ impl Maelstrom {
             ));
         }
         let files = models.into_iter().map(|model| self.write(app, model)).collect::<Result<Vec<_>, _>>()?;
+        if self.options.nemesis.contains(&Nemesis::Partition) && self.options.node_count() == 1 {
+            notice("warning: a single node cannot be partitioned, so the runs have no partitions");
+        }
         if shows_run {
             self.show_first_run(app, &files[0], out)?;
         }

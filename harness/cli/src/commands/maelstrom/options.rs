@@ -42,10 +42,10 @@ pub(super) struct Options {
     /// The distribution of that latency [default: constant]
     #[arg(long, value_enum, value_name = "KIND")]
     pub(super) latency_dist: Option<Distribution>,
-    /// The fault to inject. For crashes and others, extend the scenario
-    #[arg(long, value_name = "FAULT", value_parser = ["partition"])]
-    pub(super) nemesis: Option<String>,
-    /// How long each partition lasts, and the pause after it [default: 10]
+    /// The faults to inject: partition, kill, pause, or a list of them. For others, extend the scenario
+    #[arg(long, value_name = "FAULT", value_delimiter = ',', value_parser = nemesis)]
+    pub(super) nemesis: Vec<Nemesis>,
+    /// How long each fault lasts, and the calm after it [default: 10]
     #[arg(long, value_name = "SECONDS", value_parser = seconds, requires = "nemesis")]
     pub(super) nemesis_interval: Option<Duration>,
     /// The share of requests that must succeed: from 0 to 1, or `total`
@@ -81,6 +81,13 @@ pub(super) enum Workload {
     PnCounter,
     LinKv,
     TxnListAppend,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Nemesis {
+    Partition,
+    Kill,
+    Pause,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -120,9 +127,6 @@ impl Options {
         if self.latency_dist.is_some() && self.latency == 0 {
             return Err(UsageError::new("`--latency-dist` has no effect without a `--latency` above 0"));
         }
-        if self.nemesis.is_some() && self.node_count() == 1 {
-            return Err(UsageError::new("a partition needs at least two nodes; raise `--node-count`"));
-        }
         Ok(())
     }
 
@@ -159,6 +163,13 @@ impl Options {
         models.dedup();
         if models.is_empty() { vec![None] } else { models }
     }
+}
+
+fn nemesis(text: &str) -> Result<Nemesis, &'static str> {
+    Nemesis::from_str(text.trim(), false).map_err(|_| {
+        "expected partition, kill or pause; for other faults, write the scenario with --save and extend it, as \"More faults\" in the \
+         guide to Maelstrom shows"
+    })
 }
 
 fn seconds(text: &str) -> Result<Duration, &'static str> {

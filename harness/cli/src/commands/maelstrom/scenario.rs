@@ -9,15 +9,15 @@ use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
 use toml::Value;
 
-use super::options::{Distribution, Options, Workload};
+use super::faults;
+use super::options::{Distribution, Nemesis, Options, Workload};
 use crate::exit::UsageError;
 
 /// The latency of a message that Maelstrom does not delay.
 const NEARBY: Duration = Duration::from_micros(100);
 const SECOND: Duration = Duration::from_secs(1);
-/// The time that Maelstrom leaves a system to recover, and its default for the interval of the nemesis.
+/// The time that Maelstrom leaves a system to recover.
 const RECOVERY: Duration = Duration::from_secs(10);
-const PARTITIONS_MAX: usize = 1000;
 
 /// The scenario with this name, which checks one consistency model.
 pub(super) fn text(
@@ -37,14 +37,15 @@ pub(super) fn text(
     let mut sections = vec![lines.join("\n"), program(options)?, client(options)?];
     if options.rate > 0 {
         sections.push(workload(options, model));
-        // Maelstrom rejects an echo that gets no answer.
-        let all = (options.workload == Workload::Echo).then_some(Ratio::from_percent(100));
+        // Maelstrom rejects an echo that gets no answer. A node that is killed or paused cannot give one.
+        let is_always_up = options.nemesis.iter().all(|&fault| fault == Nemesis::Partition);
+        let all = (options.workload == Workload::Echo && is_always_up).then_some(Ratio::from_percent(100));
         let share =
             |share: Ratio| format!("[availability]\nsuccess = {}", Value::from(f64::from(share.ppm()) / 1e6));
         sections.extend(options.availability.or(all).map(share));
     }
     sections.extend([phases(options), network(options)?]);
-    sections.extend(partitions(options)?);
+    sections.extend(faults::tables(options, warm_up(options))?);
     Ok(sections.join("\n\n") + "\n")
 }
 
@@ -132,7 +133,7 @@ fn phases(options: &Options) -> String {
         options.workload,
         Workload::Broadcast | Workload::GSet | Workload::GCounter | Workload::PnCounter
     );
-    let settle = if is_eventual || options.nemesis.is_some() { RECOVERY } else { SECOND * 2 };
+    let settle = if is_eventual || !options.nemesis.is_empty() { RECOVERY } else { SECOND * 2 };
     format!(
         "[phases]\nwarm-up = \"{warm_up}\"\nchaos = \"{chaos}\"\nidle = \"0s\"\nsettle = \"{settle}\"\nfinish = \"{finish}\""
     )
@@ -156,26 +157,4 @@ fn network(options: &Options) -> Result<String, UsageError> {
         lines.extend([(&client, &node), (&node, &client)].map(link));
     }
     Ok(lines.join("\n") + "\n]")
-}
-
-/// Partitions and pauses of equal length. Their shapes take turns, and each seed draws their nodes.
-fn partitions(options: &Options) -> Result<Vec<String>, UsageError> {
-    if options.nemesis.is_none() {
-        return Ok(Vec::new());
-    }
-    let (limit, interval) = (options.time_limit, options.nemesis_interval.unwrap_or(RECOVERY));
-    let shapes = [(5, "partition.side = \"minority\""), (2, "isolate.target = \"one\""), (4, "ring = {}")];
-    let shapes = shapes.into_iter().filter(|&(nodes, _)| nodes <= options.node_count()).cycle();
-    let first = warm_up(options).max(interval.min(limit) / 2);
-    let times = (0..).map(|index| first + interval * (2 * index)).take_while(|&at| at < limit);
-    let fault = |(at, (_, shape))| {
-        format!("[[fault]]\nat = \"{at}\"\nlasts = \"{}\"\ninject.{shape}", interval.min(limit - at))
-    };
-    let faults: Vec<String> = times.zip(shapes).take(PARTITIONS_MAX + 1).map(fault).collect();
-    if faults.len() > PARTITIONS_MAX {
-        return Err(UsageError::new(format!(
-            "a run has at most {PARTITIONS_MAX} partitions; raise `--nemesis-interval`"
-        )));
-    }
-    Ok(faults)
 }
