@@ -8,6 +8,7 @@ use stormglass_report::{Failure, failure_page};
 use crate::app::App;
 use crate::exit::UsageError;
 use crate::side_failure::{Cause, SideFailure};
+use crate::stop;
 use crate::sweep_report::SweepResult;
 
 /// The run of this seed without the planted bug of the scenario, if it has one and that run violates a check.
@@ -31,7 +32,9 @@ pub(crate) fn failure(app: &App, scenario: &Scenario, seed: Seed) -> Result<Opti
 /// As [`failure`].
 pub(crate) fn failures(app: &App, results: &[SweepResult]) -> Result<Vec<SideFailure>, UsageError> {
     let mut failures = Vec::new();
-    for SweepResult { scenario, called, file, tally, .. } in results {
+    for SweepResult { scenario, called, file, tally, .. } in
+        results.iter().take_while(|_| !stop::is_overdue())
+    {
         let Some(seed) = tally.found.as_ref().map(|found| found.seed) else { continue };
         let Some(report) = failure(app, scenario, seed)? else { continue };
         let correct = Scenario::named(format!("correct/{}", scenario.name)).system(&scenario.system).about(

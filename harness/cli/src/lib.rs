@@ -22,6 +22,7 @@ mod output;
 mod reserved_stdout;
 mod files;
 mod stop;
+mod progress;
 
 pub mod library;
 mod app;

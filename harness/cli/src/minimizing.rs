@@ -1,6 +1,5 @@
 //! Minimizes failures for commands and tests, with a progress bar. Ctrl-C ends it with the best result so far.
 
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::report::ALERTS;
@@ -11,7 +10,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::invocation::extended;
-use crate::stop;
+use crate::{progress, stop};
 
 /// Failures of the same kind have the same system, planted bug and form of violation, even in different scenarios.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -73,9 +72,7 @@ pub(crate) fn minimize(
     effort: Effort,
     jobs: usize,
 ) -> Result<Option<Minimized>, Problem> {
-    let bar = ProgressBar::with_draw_target(Some(100), ProgressDrawTarget::stderr());
-    let style = "{bar:30} minimizing seed {prefix}  {msg}";
-    bar.set_style(ProgressStyle::with_template(style).expect("the template is a constant"));
+    let bar = progress::bar(100, "{bar:20} minimizing seed {prefix}  {elapsed}  {wide_msg}");
     bar.set_prefix(seed.to_string());
     let watch = |Progress { runs, spent, best }: Progress| {
         bar.set_position(spent);

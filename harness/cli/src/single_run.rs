@@ -14,7 +14,7 @@ use crate::exit::UsageError;
 use crate::invocation::{extended, quoted};
 use crate::minimizing::{check_to_minimize, minimize};
 use crate::output::warn_about;
-use crate::plan_file;
+use crate::{plan_file, progress};
 
 /// One seed of a scenario, or a saved plan.
 pub(crate) struct SingleRun {
@@ -69,7 +69,8 @@ impl SingleRun {
     /// # Errors
     /// If no plan can be drawn for the seed.
     pub(crate) fn report(&self) -> Result<Report, UsageError> {
-        audited(&*self.case, self.seed).map_err(|problem| self.error(&problem))
+        let what = format!("running {}", self.scenario.name);
+        progress::during(what, || audited(&*self.case, self.seed)).map_err(|problem| self.error(&problem))
     }
 
     /// The check for which this report is minimized, if it is a failure.

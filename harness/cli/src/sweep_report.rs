@@ -209,7 +209,8 @@ impl SweepReport<'_> {
 
     /// How much ran, whether everything was as expected, and whether the sweep was stopped.
     fn totals(&self, results: &[SweepResult], side_failures: &[SideFailure]) -> String {
-        let totals = summary::totals(results, side_failures, &self.omissions(results));
+        let totals =
+            summary::totals(results, side_failures, &self.omissions(results), self.stopped.is_some());
         let Some(scenarios) = self.stopped else { return totals };
         let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
         let left = scenarios - results.len();

@@ -1,18 +1,21 @@
 //! Runs the seeds of all scenarios, one scenario after another.
 
-mod progress;
-
 use std::ops::{ControlFlow, Range};
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::{mem, panic, thread};
 
 use stormglass_explore::{Case, Report, Sweep};
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Expect;
 use stormglass_report::Tally;
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::library::Loaded;
-use crate::stop::Stoppable;
+use crate::progress::{self, SweepProgress};
+use crate::stop::{self, Stoppable};
 use crate::sweep_report::SweepResult;
-
-use progress::Progress;
 
 /// A scenario that is ready to run.
 pub(crate) struct PreparedSweep {
@@ -40,7 +43,7 @@ pub(crate) fn run_all(
     jobs: usize,
     stoppable: &Stoppable,
 ) -> Result<Vec<SweepResult>, UsageError> {
-    run_observed(sweeps, until, jobs, stoppable, &mut |_, _| {})
+    Runner { until, jobs, stoppable, observe: None }.run(sweeps)
 }
 
 /// As [`run_all`]. `observe` gets the index of a sweep with each of its reports, in order of seed.
@@ -51,38 +54,86 @@ pub(crate) fn run_observed(
     stoppable: &Stoppable,
     observe: &mut dyn FnMut(usize, &Report),
 ) -> Result<Vec<SweepResult>, UsageError> {
-    let progress = Progress::new(sweeps.iter().map(|sweep| &sweep.seeds));
-    let mut results = Vec::new();
-    for PreparedSweep { loaded, case, seeds } in sweeps {
-        if stoppable.requested() {
-            break;
-        }
-        progress.begin(&loaded.scenario.name);
-        let mut tally = Tally::default();
-        let swept = Sweep { seeds: seeds.clone(), jobs }.run(&*case, |report| {
-            progress.seed_done(&report);
-            observe(results.len(), &report);
-            tally.add(report, &loaded.scenario.expect);
-            if (until == Until::Found && tally.settled()) || stoppable.requested() {
-                ControlFlow::Break(())
-            } else {
-                ControlFlow::Continue(())
+    Runner { until, jobs, stoppable, observe: Some(observe) }.run(sweeps)
+}
+
+type Observer<'a> = &'a mut dyn FnMut(usize, &Report);
+
+/// What the sweeps of one command share.
+struct Runner<'a> {
+    until: Until,
+    jobs: usize,
+    stoppable: &'a Stoppable,
+    observe: Option<Observer<'a>>,
+}
+
+impl Runner<'_> {
+    fn run(mut self, sweeps: Vec<PreparedSweep>) -> Result<Vec<SweepResult>, UsageError> {
+        let mut progress = SweepProgress::new(sweeps.iter().map(|sweep| &sweep.seeds));
+        let mut results = Vec::new();
+        for PreparedSweep { loaded, case, seeds } in sweeps {
+            if self.stoppable.requested() {
+                break;
             }
-        });
-        swept.map_err(|problem| loaded.error(&problem))?;
-        tally.skipped = seeds.end - seeds.start - tally.runs;
-        progress.skip(tally.skipped);
-        let file = loaded.file().map(str::to_owned);
-        results.push(SweepResult {
-            scenario: loaded.scenario,
-            called: loaded.called,
-            file,
-            tally,
-            remarks: case.remarks(),
-        });
+            let (case, count) = (Arc::from(case), seeds.end - seeds.start);
+            let show = |tally: &Tally| progress.show(&loaded.scenario.name, tally);
+            let mut tally = self
+                .sweep(results.len(), Arc::clone(&case), seeds, loaded.scenario.expect.clone(), &show)
+                .map_err(|problem| loaded.error(&problem))?;
+            tally.skipped = count - tally.runs;
+            progress.add(&loaded.scenario.name, &tally);
+            let file = loaded.file().map(str::to_owned);
+            results.push(SweepResult {
+                scenario: loaded.scenario,
+                called: loaded.called,
+                file,
+                tally,
+                remarks: case.remarks(),
+            });
+        }
+        Ok(results)
     }
-    progress.finish();
-    Ok(results)
+
+    /// Runs one sweep. A run cannot be interrupted, so the sweep has a thread of its own, which is left behind if the process must end.
+    fn sweep(
+        &mut self,
+        index: usize,
+        case: Arc<dyn Case>,
+        seeds: Range<u64>,
+        expect: Expect,
+        show: &dyn Fn(&Tally),
+    ) -> Result<Tally, Problem> {
+        let shared = Arc::new(Mutex::new(Tally::default()));
+        let (sender, reports) = mpsc::sync_channel(self.jobs);
+        let (sweep, tally) = (Sweep { seeds, jobs: self.jobs }, Arc::clone(&shared));
+        let (until, stop, is_observed) = (self.until, self.stoppable.flag(), self.observe.is_some());
+        let thread = thread::spawn(move || {
+            sweep.run(&*case, |report| {
+                if is_observed && sender.send(report.clone()).is_err() {
+                    return ControlFlow::Break(());
+                }
+                let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
+                tally.add(report, &expect);
+                match (until == Until::Found && tally.settled()) || stop.load(Ordering::Relaxed) {
+                    true => ControlFlow::Break(()),
+                    false => ControlFlow::Continue(()),
+                }
+            })
+        });
+        let tally = || shared.lock().unwrap_or_else(PoisonError::into_inner);
+        while !stop::is_overdue() {
+            match reports.recv_timeout(progress::REFRESH) {
+                Ok(report) => self.observe.iter_mut().for_each(|observe| observe(index, &report)),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => {
+                    thread.join().unwrap_or_else(|panic| panic::resume_unwind(panic))?;
+                    break;
+                }
+            }
+            show(&tally());
+        }
+        Ok(mem::take(&mut *tally()))
+    }
 }
 
 /// The worst result. Scenarios that did not run are undecided.

@@ -122,3 +122,24 @@ fn run_changes_a_value_and_names_it_in_the_command_that_replays() {
     );
     assert!(run("cluster.nodes=0").unwrap_err().contains("nodes"));
 }
+
+/// The sweep would never end.
+#[test]
+fn another_spelling_of_a_figure_is_rejected_after_the_first_seeds() {
+    let error =
+        call("compare raft/storm --vary cluster.nodes=3,5 --seeds 1000000000000 --figures p99,Machines")
+            .unwrap_err();
+    assert!(error.contains("did you mean `machines`?"), "{error}");
+}
+
+#[test]
+fn a_figure_that_the_first_seeds_lack_gets_a_warning_before_the_sweep() {
+    let folder = tempfile::tempdir().unwrap();
+    let text = crate::installed::run(
+        &folder,
+        "compare raft/storm --vary cluster.nodes=3,5 --seeds 2 --figures p99,machine",
+        2,
+    );
+    assert!(text.contains("the figure `machine` in its first seed (did you mean `machines`?)"), "{text}");
+    assert!(!text.contains("the figure `p99`"), "{text}");
+}

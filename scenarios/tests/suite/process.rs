@@ -127,3 +127,43 @@ fn suggested_commands_begin_with_the_name_that_was_typed() {
     let usage = String::from_utf8(usage.stderr).unwrap();
     assert!(usage.contains("Usage: ./storms [OPTIONS] [COMMAND]"), "{usage}");
 }
+
+/// The only run would take minutes.
+#[test]
+#[cfg(target_os = "linux")]
+fn a_terminated_sweep_does_not_wait_for_a_long_run() {
+    let (results, error) = signalled("seeds = 1\nphases.chaos = '200h'\nworkload.kv.rate = 1", "-TERM");
+    assert!(error.contains("SIGTERM: stopping within"), "{error}");
+    assert!(results.contains("INTERRUPTED, 1 seeds not run"), "{results}");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn an_interrupted_scenario_is_not_called_a_failure() {
+    let (results, _) = signalled("seeds = 1_000_000_000_000\nworkload.kv.rate = 10", "-INT");
+    assert!(results.contains("; 1 scenario INTERRUPTED\n") && !results.contains("as expected"), "{results}");
+}
+
+/// Both outputs of a sweep of Raft with these keys, which gets a signal as soon as a seed runs.
+#[cfg(target_os = "linux")]
+fn signalled(keys: &str, signal: &str) -> (String, String) {
+    let folder = tempfile::tempdir().unwrap();
+    let scenario = format!("name = 'long'\nabout = 'It is stopped.'\nsystem = 'raft'\n{keys}");
+    std::fs::write(folder.path().join("long.toml"), scenario).unwrap();
+    let mut sweep = command(&["run", "long.toml", "-j1"]);
+    let mut sweep = sweep.current_dir(&folder).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let process = sweep.id().to_string();
+    let has_worker = || {
+        let threads = std::fs::read_dir(format!("/proc/{process}/task")).unwrap().flatten();
+        let mut names = threads.flat_map(|thread| std::fs::read_to_string(thread.path().join("comm")));
+        names.any(|name| name.trim() == stormglass::explore::sweep::WORKER)
+    };
+    while sweep.try_wait().unwrap().is_none() && !has_worker() {
+        std::thread::yield_now();
+    }
+    Command::new("sh").args(["-c", "kill $0 $1", signal, &process]).status().unwrap();
+    let output = sweep.wait_with_output().unwrap();
+    let [results, error] = [output.stdout, output.stderr].map(|text| String::from_utf8(text).unwrap());
+    assert_eq!(output.status.code(), Some(3), "{results}{error}");
+    (results, error)
+}

@@ -1,16 +1,15 @@
 //! `compare`: the figures of several scenarios side by side.
 
+mod figure_names;
 mod grid;
 mod values;
 
-use std::collections::BTreeSet;
 use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use stormglass_files::Override;
-use stormglass_plan::problem::Problem;
 use stormglass_report::comparison::{Comparison, Parameter, Variant};
 
 use crate::app::App;
@@ -22,6 +21,7 @@ use crate::sweep_report::SweepResult;
 use crate::sweeps::{self, PreparedSweep, Until};
 use crate::{files, slow_build, stop};
 
+use figure_names::FigureNames;
 use grid::{Grid, Variants};
 
 /// Run the same seeds of several scenarios, and show their figures side by side: availability, latency, RPO, RTO, machines
@@ -76,6 +76,7 @@ impl Compare {
         }
         self.html.as_deref().map_or(Ok(()), check_page)?;
         slow_build::warn(app, prepared.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
+        figure_names::check_early(&self.figures, &prepared)?;
         let stoppable = stop::stoppable();
         let results = sweeps::run_all(prepared, Until::LastSeed, self.jobs.get(), &stoppable)?;
         let status = sweeps::exit_status(&results, ExitStatus::Ok, stoppable.requested());
@@ -91,7 +92,7 @@ impl Compare {
         });
         let title = format!("Comparison of {}{}", self.scenarios.join(", "), grid.describe());
         let mut comparison = Comparison { title, variants: variants.collect() };
-        // The names of figures are only known now. A wrong one must not cost the results.
+        // Only now all names of figures are known. A wrong one must not cost the results.
         let selected = self.select_figures(&mut comparison);
         self.report(&comparison, parameter.as_ref(), out)?;
         selected.map(|()| status)
@@ -106,13 +107,10 @@ impl Compare {
 
     /// Removes the figures that were not requested, unless a requested one does not exist.
     fn select_figures(&self, comparison: &mut Comparison) -> Result<(), UsageError> {
-        let known = comparison.variants.iter().flat_map(|variant| variant.figures.0.keys());
-        let summaries = comparison.variants.iter().flat_map(|variant| &variant.tally.availability);
-        let distributions = summaries.flat_map(|summary| summary.distributions().map(|(name, _)| name));
-        let known: BTreeSet<&str> = known.map(String::as_str).chain(distributions).collect();
-        if let Some(name) = self.figures.iter().find(|name| !known.contains(&name[..])) {
-            let problem = Problem::unknown("--figures", "figure", name, &Vec::from_iter(known));
-            return Err(UsageError::new(problem.to_string()));
+        let mut known = FigureNames::default();
+        comparison.variants.iter().for_each(|variant| known.add(&variant.tally));
+        if let Some(name) = known.missing(&self.figures).next() {
+            return Err(UsageError::new(known.problem(name).to_string()));
         }
         let mut values = comparison.variants.iter().flat_map(|variant| variant.figures.0.values());
         if self.predicted && values.all(|value| value.predicted().is_none()) {

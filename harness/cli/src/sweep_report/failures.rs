@@ -18,7 +18,7 @@ use crate::app::App;
 use crate::exit::UsageError;
 use crate::invocation::extended;
 use crate::minimizing::{FailureKind, command_to_continue, minimize_failure, shrink_options};
-use crate::{files, html_page};
+use crate::{files, html_page, stop};
 
 /// How many failures are shown if no HTML pages are requested.
 const MAX_SHOWN: usize = 3;
@@ -62,7 +62,7 @@ impl FailurePages<'_> {
         let FirstFailure { report, similar } = first;
         let shown_by = self.shown_by(result, first);
         let minimized = if shown_by.is_none() { self.minimize(result, first) } else { None };
-        let case = self.case(&result.scenario).filter(|_| minimized.is_none());
+        let case = self.case(&result.scenario).filter(|_| minimized.is_none() && !stop::is_overdue());
         let shown = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
         let options = match self.effort {
             Some(effort) if minimized.is_some() || shown_by.is_some() => shrink_options(effort),
@@ -86,7 +86,7 @@ impl FailurePages<'_> {
             ..Failure::new(&result.scenario, &shown, &replay)
         };
         // A run that ends its process cannot be drawn.
-        let folder = self.html.filter(|_| report.verdict.check() != ABORT);
+        let folder = self.html.filter(|_| report.verdict.check() != ABORT && !stop::is_overdue());
         let html = folder.map(|folder| self.write_html(result, &failure, folder)).transpose()?;
         let page = failure_page(&Failure { html: html.as_deref(), ..failure });
         Ok(ReportedFailure { seed: report.seed, verdict: &report.verdict, page, replay })

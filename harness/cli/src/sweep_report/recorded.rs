@@ -84,7 +84,7 @@ impl SweepReport<'_> {
             print(out, &format!("\n{}", failure.page))?;
         }
         print(out, &format!("\n{origin}"))?;
-        print(out, &format!("\n{}", summary::totals(results, side_failures, &self.omissions(results))))
+        print(out, &format!("\n{}", summary::totals(results, side_failures, &self.omissions(results), false)))
     }
 
     fn recorded_failure<'r>(

@@ -54,6 +54,11 @@ impl SweepResult {
         self.exit_status() == ExitStatus::Ok
     }
 
+    /// Whether it is undecided only because some of its seeds did not run.
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.outcome() == Outcome::Unknown && self.tally.unknown == 0 && self.tally.skipped > 0
+    }
+
     /// Whether it passed, but a check excused all of its cases, or a written fault never hit anything.
     pub(super) fn is_partly_checked(&self) -> bool {
         self.outcome() == Outcome::Ok && !self.tally.checked().omissions().is_empty()

@@ -181,7 +181,12 @@ pub(super) fn print_side_failures(failures: &[SideFailure], out: &mut dyn Write)
 }
 
 /// How much ran, and whether everything was as expected.
-pub(super) fn totals(results: &[SweepResult], side_failures: &[SideFailure], omissions: &[String]) -> String {
+pub(super) fn totals(
+    results: &[SweepResult],
+    side_failures: &[SideFailure],
+    omissions: &[String],
+    is_stopped: bool,
+) -> String {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
     let time = results.iter().fold(Duration::ZERO, |sum, result| sum + result.tally.virtual_time);
     let scenarios = count(results.len(), "scenario");
@@ -193,15 +198,19 @@ pub(super) fn totals(results: &[SweepResult], side_failures: &[SideFailure], omi
         totals += &format!("; planted bugs found: {found} of {}", planted.len());
     }
     let partly_checked = results.iter().filter(|result| result.is_partly_checked()).count();
-    totals += &match results.iter().filter(|result| !result.is_expected()).count() {
+    let interrupted = results.iter().filter(|result| is_stopped && result.is_interrupted()).count();
+    totals += &match results.iter().filter(|result| !result.is_expected()).count() - interrupted {
         0 if !side_failures.is_empty() => String::new(),
         0 if partly_checked > 0 => {
             format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
         }
-        0 if !omissions.is_empty() => String::new(),
+        0 if is_stopped || !omissions.is_empty() => String::new(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };
+    if interrupted > 0 {
+        totals += &format!("; {} INTERRUPTED", count(interrupted, "scenario"));
+    }
     for (cause, noun) in Cause::NOUNS {
         let failed = side_failures.iter().filter(|failure| failure.cause == cause).count();
         if failed > 0 {
