@@ -51,7 +51,7 @@ impl ClientDowntime {
                 let is_own = |it: &&Service| matches!(it.scope, Scope::Client(id) if clients.binary_search(&id).is_ok());
                 measured.services.iter().filter(is_own).for_each(|client| sums.add(client, client.down(), 1));
             } else {
-                sums.add(region, pooled(&own, demands, limits).max(region.down()), clients.len() as u64);
+                sums.add(region, pooled(&own, clients.len() as u64, demands, limits), clients.len() as u64);
             }
         }
         sums
@@ -74,15 +74,58 @@ impl ClientDowntime {
     }
 }
 
-/// The time for which the latest of these requests had met an outage of its client.
-fn pooled(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &Limits) -> Duration {
-    let (quiet, mut down) = (limits.quiet(requests), Duration::ZERO);
+/// A request that has met an outage of its client.
+struct Wait {
+    due: Time,
+    /// When it was answered; `None` if it failed.
+    answered: Option<Time>,
+    /// For how long it is the latest request of its region.
+    latest: Duration,
+    /// Whether the previous or the next request of its client has waited too.
+    repeats: bool,
+}
+
+/// The time for which the latest of these requests had met an outage, which lasted for all of these many clients.
+fn pooled(
+    requests: &[&Sample],
+    clients: u64,
+    demands: &BTreeMap<ClientId, Demand>,
+    limits: &Limits,
+) -> Duration {
+    let waits = waits(requests, demands, limits);
+    let (mut down, mut oldest) = (Duration::ZERO, 0);
+    for (index, wait) in waits.iter().enumerate() {
+        let Some(answered) = wait.answered.filter(|_| !wait.repeats) else {
+            down += wait.latest;
+            continue;
+        };
+        oldest +=
+            waits[oldest..index].iter().take_while(|it| it.answered.is_none_or(|at| at < wait.due)).count();
+        let newest = waits.partition_point(|it| it.due <= answered) - 1;
+        // An outage ends for all who wait in it. A stale address costs each client the same time once, whenever the client asks.
+        let apart = |one: Time, other: Time| one.max(other).since(one.min(other));
+        let ends_with = |other: &Wait| {
+            other.answered.is_some_and(|at| apart(at, answered) * 2 < apart(other.due, wait.due))
+        };
+        down += match ends_with(&waits[oldest]) || ends_with(&waits[newest]) {
+            true => wait.latest,
+            false => answered.since(wait.due) / clients,
+        };
+    }
+    down
+}
+
+fn waits(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &Limits) -> Vec<Wait> {
+    let (quiet, mut waits) = (limits.quiet(requests), Vec::<Wait>::new());
+    // For each client whose latest request has waited, the index of that wait.
+    let mut waited: BTreeMap<ClientId, usize> = BTreeMap::new();
     for (index, request) in requests.iter().enumerate() {
         let gaps = &demands[&request.client].gaps;
         let gap = gaps[..gaps.partition_point(|gap| gap.from <= request.due)].last();
         // A client that has paused ends its outage with a request that did not wait.
         let has_waited = |gap: &&Gap| !request.ok || gap.until.since(request.due) > limits.prompt();
         let Some(gap) = gap.filter(|gap| gap.is_outage && request.due <= gap.until).filter(has_waited) else {
+            waited.remove(&request.client);
             continue;
         };
         let follows =
@@ -92,7 +135,10 @@ fn pooled(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &L
             Some(next) => next,
             None => request.completed.unwrap_or(gap.until).min(gap.until),
         };
-        down += until.since(request.due);
+        let previous = waited.insert(request.client, waits.len());
+        previous.into_iter().for_each(|previous| waits[previous].repeats = true);
+        let (answered, latest) = (request.ok.then_some(gap.until), until.since(request.due));
+        waits.push(Wait { due: request.due, answered, latest, repeats: previous.is_some() });
     }
-    down
+    waits
 }

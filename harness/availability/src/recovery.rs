@@ -61,8 +61,7 @@ impl Interruption {
         for cut in self.cuts.iter().filter(|cut| cut.end > window.start && cut.start < window.end) {
             start = (start + cut.end.since(cut.start.max(window.start)) * 2).min(cut.end);
         }
-        let shown = Time::ZERO + self.asked.since(Time::ZERO).saturating_sub(self.span.end.since(self.asked));
-        start.max(self.span.start).max(shown)..self.span.end.min(window.end)
+        start.max(self.span.start).max(shown_from(self.asked, self.span.end))..self.span.end.min(window.end)
     }
 
     /// How long it may have lasted, if requests ended before it did. `None` if it may never have ended.
@@ -109,8 +108,15 @@ pub(super) fn interruptions(
             let failed = last_failure(gap, during);
             let (began, ended) = (outage_at(outages, gap.from), outage_at(outages, failed));
             let certain = ended.map_or(gap.certain, |outage| gap.certain.max(outage.until));
+            let asked = began.map_or(gap.from, |outage| outage.from);
             let (cause, span) = match trigger(measured, &onset, gap) {
-                Some(cause) => (Some(cause), measured.events.span(cause).0..certain.max(onset.end)),
+                Some(cause) => {
+                    let (hit, end) = (measured.events.span(cause).0, certain.max(onset.end));
+                    // A client that asks long after the service is back for others has not waited since the fault.
+                    let shown = shown_from(asked, end);
+                    let is_back = shown.since(hit) > limits.long && served_between(samples, hit..shown);
+                    (Some(cause), if is_back { shown } else { hit }..end)
+                }
                 None => (latest_before(measured, gap.until), gap.from..certain),
             };
             let is_back =
@@ -136,7 +142,7 @@ pub(super) fn interruptions(
                 served,
                 recovered: is_back || gap.ended != GapEnd::Never,
                 operation,
-                asked: began.map_or(gap.from, |outage| outage.from),
+                asked,
                 outage,
                 is_rest: false,
                 cuts: Vec::new(),
@@ -146,6 +152,20 @@ pub(super) fn interruptions(
     }
     sort_by_key(&mut all, |interruption| (interruption.span.start, interruption.client));
     all
+}
+
+/// The earliest beginning of an outage that a wait from `asked` to `end` shows.
+fn shown_from(asked: Time, end: Time) -> Time {
+    Time::ZERO + asked.since(Time::ZERO).saturating_sub(end.since(asked))
+}
+
+/// Whether a request was both due and answered in this time. `samples` are in order of their due times.
+fn served_between(samples: &[Sample], span: Range<Time>) -> bool {
+    let later = &samples[samples.partition_point(|it| it.due <= span.start)..];
+    later
+        .iter()
+        .take_while(|it| it.due < span.end)
+        .any(|it| !it.local && it.served().is_some_and(|at| at < span.end))
 }
 
 /// When the last request of a gap was due that did not end it at once. `during` are the requests from its beginning on.

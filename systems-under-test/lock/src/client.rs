@@ -249,7 +249,8 @@ impl Client<Lock> for LockClient {
             (LockOp::Use { .. }, Some(held)) if cx.elapsed() < self.until => {
                 self.number += 1;
                 self.operation = Some(Operation::Use(held));
-                cx.set_timer(Timer::Deadline, settings.deadline);
+                // A resource has no standby that could take over, and other clients wait for the lock.
+                cx.set_timer(Timer::Deadline, settings.deadline / 3);
                 self.use_resource(cx);
             }
             (LockOp::Use { .. }, Some(_)) => {

@@ -26,7 +26,7 @@ pub struct Settings {
     pub attempt_timeout: Duration,
     /// How long a client waits for a lock before it withdraws its request.
     pub acquire_deadline: Duration,
-    /// How long a client waits for the result of any other operation.
+    /// How long a client waits for the result of a release. It waits a third of this time for a resource.
     pub deadline: Duration,
     /// The settings of the protocol that replicates the lock table.
     pub raft: raft::Settings,
