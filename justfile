@@ -130,6 +130,12 @@ schema-check:
     tombi lint --offline --quiet --error-on-warnings scenarios/*/*.toml systems-under-test/servers/*/*.toml harness/engines/scenarios/*/*.toml systems-under-test/published/openraft/scenarios/*/*.toml
     for wrong in harness/files/tests/wrong_scenarios/*.toml; do if tombi lint --offline --quiet $wrong >/dev/null 2>&1; then echo "$wrong is accepted"; exit 1; fi; done
 
+# Checks the figures and verdicts of random drills. Two processes share the seeds.
+[group('test')]
+drills count="2000":
+    cargo test -q --workspace --test suite --no-run
+    printf '%s\n' 0..$(({{count}} / 2)) $(({{count}} / 2))..{{count}} | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite generated_drills
+
 # Checks every judge against a brute-force oracle on this many small random histories per model, and the specialized algorithms against the general search on a twentieth as many larger ones.
 [group('test')]
 check-oracles cases="200000":

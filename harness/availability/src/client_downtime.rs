@@ -81,7 +81,7 @@ struct Wait {
     answered: Option<Time>,
     /// For how long it is the latest request of its region.
     latest: Duration,
-    /// Whether the previous or the next request of its client has waited too.
+    /// Whether the previous or the next request of its client was answered late too.
     repeats: bool,
 }
 
@@ -123,7 +123,10 @@ fn waits(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &Li
         let gaps = &demands[&request.client].gaps;
         let gap = gaps[..gaps.partition_point(|gap| gap.from <= request.due)].last();
         // A client that has paused ends its outage with a request that did not wait.
-        let has_waited = |gap: &&Gap| !request.ok || gap.until.since(request.due) > limits.prompt();
+        let has_waited = |gap: &&Gap| {
+            let resumes = gap.from < request.due && request.sent == Some(request.due);
+            !request.ok || gap.until.since(request.due) > if resumes { limits.long } else { limits.prompt() }
+        };
         let Some(gap) = gap.filter(|gap| gap.is_outage && request.due <= gap.until).filter(has_waited) else {
             waited.remove(&request.client);
             continue;
@@ -135,7 +138,7 @@ fn waits(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &Li
             Some(next) => next,
             None => request.completed.unwrap_or(gap.until).min(gap.until),
         };
-        let previous = waited.insert(request.client, waits.len());
+        let previous = waited.insert(request.client, waits.len()).filter(|&it| waits[it].answered.is_some());
         previous.into_iter().for_each(|previous| waits[previous].repeats = true);
         let (answered, latest) = (request.ok.then_some(gap.until), until.since(request.due));
         waits.push(Wait { due: request.due, answered, latest, repeats: previous.is_some() });

@@ -61,7 +61,8 @@ impl Interruption {
         for cut in self.cuts.iter().filter(|cut| cut.end > window.start && cut.start < window.end) {
             start = (start + cut.end.since(cut.start.max(window.start)) * 2).min(cut.end);
         }
-        start.max(self.span.start).max(shown_from(self.asked, self.span.end))..self.span.end.min(window.end)
+        let end = self.span.end.min(window.end);
+        start.max(self.span.start).max(shown_from(self.asked, end))..end
     }
 
     /// How long it may have lasted, if requests ended before it did. `None` if it may never have ended.

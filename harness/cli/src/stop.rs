@@ -16,6 +16,8 @@ use crate::output::notice;
 static REQUESTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 /// Whether the current runs have had their time after SIGTERM.
 static OVERDUE: AtomicBool = AtomicBool::new(false);
+/// Whether signals are handled, and their thread has yet to start. It takes address space, so only a task that can stop early starts it.
+static HANDLED: AtomicBool = AtomicBool::new(false);
 /// How many tasks can currently stop early.
 static STOPPABLE: AtomicUsize = AtomicUsize::new(0);
 /// Whether there are no such tasks, and none was asked to stop. Signal handlers need a flag.
@@ -36,8 +38,7 @@ pub(crate) fn handle_signals() {
     let terminated = signal_hook::flag::register(SIGTERM, Arc::clone(&REQUESTED));
     // Without handlers, signals end the process immediately.
     drop((interrupted, idle, terminated));
-    #[cfg(unix)]
-    drop(limit_time_after_sigterm());
+    HANDLED.store(true, Ordering::Relaxed);
 }
 
 /// Starts the thread that waits for SIGTERM, and then enforces its time limits.
@@ -83,6 +84,10 @@ pub(crate) struct Stoppable(());
 
 /// Begins a task that stops early when the flag is set.
 pub(crate) fn stoppable() -> Stoppable {
+    if HANDLED.swap(false, Ordering::Relaxed) {
+        #[cfg(unix)]
+        drop(limit_time_after_sigterm());
+    }
     STOPPABLE.fetch_add(1, Ordering::Relaxed);
     IDLE.store(false, Ordering::Relaxed);
     Stoppable(())

@@ -2,6 +2,7 @@
 //! for.
 
 use stormglass_core::history::{Operation, OperationId, Outcome};
+use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Recovery;
@@ -73,8 +74,11 @@ fn after_the_promised_time(
         || std::iter::once(&plan.network.link).chain(plan.network.links.iter().map(|link| &link.link));
     let loss = links().map(|link| link.loss).max().filter(|loss| !loss.is_zero() && !plan.has_quiet_end());
     let tried = outline.operations().iter().filter(|operation| operation.invoked.at >= recovery.by).count();
+    // A request that is still open may only have lost itself or its answer, and not have been repeated yet.
+    let are_open = late.iter().all(|&id| outline.operation(id).completed.is_none());
+    let least = |loss: Ratio| if are_open { 2.0 * f64::from(loss.ppm()) / 1e6 } else { 0.0 };
     if late.len() == 1 && (loss.is_some() || links().any(|link| !link.reorder.is_zero()))
-        || loss.is_some() && silences.is_usual(late.len(), tried, recovery.by)
+        || loss.is_some_and(|loss| silences.is_usual(late.len(), tried, recovery.by, least(loss)))
     {
         return Verdict::Ok;
     }

@@ -188,11 +188,11 @@ impl<'r> Silences<'r> {
         failures >= FEW && (0..failures).fold(1.0, |chance, _| chance * share) < CHANCE
     }
 
-    /// Whether this many failures among the operations that were `tried` fit the share that failed before without a fault: they are within
-    /// four standard deviations of it.
-    pub(crate) fn is_usual(&self, failures: usize, tried: usize, before: Time) -> bool {
+    /// Whether this many failures among the operations that were `tried` fit the share that failed before without a fault, or the `least`
+    /// share: they are within four standard deviations of it.
+    pub(crate) fn is_usual(&self, failures: usize, tried: usize, before: Time, least: f64) -> bool {
         let first_calm = self.calm.first().map_or(before, |calm| calm.end.min(before));
-        let expected = self.usual_failures(first_calm) * tried as f64;
+        let expected = self.usual_failures(first_calm).max(least) * tried as f64;
         let excess = failures as f64 - expected;
         failures < tried && (excess <= 0.0 || excess * excess <= 16.0 * expected)
     }

@@ -91,6 +91,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             indent(&mut page, &scenario.about);
             page.push('\n');
             indent(&mut page, reason);
+            shown.expected_loss.iter().for_each(|loss| indent(&mut page, &format!("expected loss: {loss}")));
         }
         Verdict::Violated(violation) => {
             page.push_str(&head("VIOLATED", &violation.check, violation.subject.as_deref()));

@@ -10,7 +10,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::FailureGroups;
 use stormglass_explore::report::Report;
 use stormglass_plan::effect::Effect;
-use stormglass_plan::kind::Kind;
+use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::outages::Outages;
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -201,10 +201,12 @@ impl Tally {
             .and_then(|it| it.faults.as_ref())
             .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
         let reason = || "no fault happened, because the `budget` spared every node".to_owned();
+        // A cut of the network has happened, even if no message tried to cross it.
+        let is_unmet = |kind: &Kind| matches!(kind.family(), Family::Process | Family::Disk);
         let did_nothing = scenario.nemesis.is_none()
             && !scenario.faults.is_empty()
             && self.runs > 0
-            && self.effects.values().all(|(_, effect)| effect.is_none());
+            && self.effects.iter().all(|(kind, (_, effect))| effect.is_none() && is_unmet(kind));
         self.checked()
             .missing(scenario)
             .or_else(|| (is_idle && self.faults == 0).then(reason))

@@ -7,6 +7,7 @@
 mod alerts;
 mod authoring;
 mod blame;
+mod bounds;
 mod built;
 mod changes;
 mod compare;
@@ -56,4 +57,5 @@ mod stories;
 mod timelines;
 mod upgrading;
 mod verdicts;
+mod wrappers;
 mod support;

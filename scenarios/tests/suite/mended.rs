@@ -117,3 +117,19 @@ fn a_late_appointment_does_not_change_whose_log_all_must_have() {
 fn a_client_that_asks_nothing_does_not_miss_the_rto() {
     passes(include_str!("../../../snapshots/mended/idle-client.plan"));
 }
+
+#[test]
+fn a_region_that_is_far_behind_takes_over_within_the_rto() {
+    passes(include_str!("../../../snapshots/mended/far-behind.plan"));
+}
+
+#[test]
+fn the_steady_loss_of_the_network_is_not_blamed_on_the_system() {
+    passes(include_str!("../../../snapshots/mended/lost-at-the-end.plan"));
+    passes(include_str!("../../../snapshots/mended/lost-probes.plan"));
+}
+
+#[test]
+fn a_client_that_has_not_asked_yet_has_not_waited() {
+    passes(include_str!("../../../snapshots/mended/not-asked.plan"));
+}

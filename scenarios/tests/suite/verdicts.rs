@@ -5,11 +5,11 @@ use stormglass::cli::exit::ExitStatus;
 
 use crate::support::stormglass;
 
-const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs");
+pub(crate) const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs");
 
 /// The output of a command line whose second word is the name of a file, or of a shipped scenario.
 #[track_caller]
-fn output(line: &str, expected: ExitStatus) -> String {
+pub(crate) fn output(line: &str, expected: ExitStatus) -> String {
     let mut words: Vec<String> = line.split(' ').map(str::to_owned).collect();
     if !words[1].contains('/') {
         words[1] = format!("{INPUTS}/{}.toml", words[1]);
@@ -20,12 +20,12 @@ fn output(line: &str, expected: ExitStatus) -> String {
 }
 
 #[track_caller]
-fn json(arguments: &str, expected: ExitStatus) -> Value {
+pub(crate) fn json(arguments: &str, expected: ExitStatus) -> Value {
     serde_json::from_str(&output(&format!("run {arguments} --no-shrink --format json"), expected)).unwrap()
 }
 
 #[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
+pub(crate) fn assert_has(text: &str, parts: &[&str]) {
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in parts {
         assert!(words.contains(part), "no `{part}` in\n{text}");
@@ -69,14 +69,14 @@ fn a_wipe_is_an_error_or_happens() {
     std::fs::write(&file, format!("budget = \"unlimited\"\n{text}")).unwrap();
     let file = file.display();
     for result in [
-        json(&format!("{file} --seeds 1"), ExitStatus::Ok),
-        json("wipe-spared --seeds 1 --set budget=unlimited", ExitStatus::Ok),
+        json(&format!("{file} --seeds 1"), ExitStatus::Undecided),
+        json("wipe-spared --seeds 1 --set budget=unlimited", ExitStatus::Undecided),
     ] {
         // 20 operations a second for 10 s, of which more than half write.
         assert!(result["figures"]["lost writes"]["max"].as_f64().unwrap() > 60.0, "{result}");
         assert!(result["figures"]["RPO"]["max"].as_f64().unwrap() > 8.0, "{result}");
     }
-    assert_has(&output(&format!("replay {file} --seed 0"), ExitStatus::Ok), &["expected loss: "]);
+    assert_has(&output(&format!("replay {file} --seed 0"), ExitStatus::Undecided), &["expected loss: "]);
 }
 
 #[test]
@@ -135,20 +135,10 @@ fn a_written_fault_that_never_happens_is_reported() {
     let spared =
         output(&format!("run backup/region-loss {}", fault(r#"wipe={target="n4"}"#)), ExitStatus::Undecided);
     assert_has(&spared, &["fault[0] never happened, because the `budget` spared all its nodes"]);
-    let missed = output(
-        &format!("run backup/region-loss {}", fault(r#"crash={target={role="stopped"}}"#)),
-        ExitStatus::Ok,
-    );
-    assert_has(&missed, &["NOT INJECTED: fault[0]", "NOT fully checked"]);
-    assert!(!missed.contains("everything as expected"), "{missed}");
-    for (format, words) in
-        [("junit", "<skipped message=\"fault[0] was NOT INJECTED"), ("github", "::warning")]
-    {
-        let line = format!(
-            "run backup/region-loss {} --format {format}",
-            fault(r#"crash={target={role="stopped"}}"#)
-        );
-        assert_has(&output(&line, ExitStatus::Ok), &[words]);
+    let missed = format!("run backup/region-loss {}", fault(r#"crash={target={role="stopped"}}"#));
+    for format in ["text", "junit", "github"] {
+        let text = output(&format!("{missed} --format {format}"), ExitStatus::Undecided);
+        assert_has(&text, &["fault[0] never happened, because it never had a target"]);
     }
 }
 
@@ -196,7 +186,10 @@ fn losses_on_separate_links_are_not_added_up() {
         &drill(&[r#"loss={rate=0.03,from="n11"}"#, r#"loss={rate=0.03,from="n21"}"#]),
         ExitStatus::Violated,
     );
-    assert_has(&output(&drill(&["loss={rate=0.06}"]), ExitStatus::Ok), &["NOT CHECKED: served-within-rto"]);
+    assert_has(
+        &output(&drill(&["loss={rate=0.06}"]), ExitStatus::Undecided),
+        &["`served-within-rto` promises nothing"],
+    );
 }
 
 #[test]

@@ -345,7 +345,7 @@ fn a_client_with_few_requests_is_measured_between_them() {
     );
     let share =
         report.common_figures.iter().find(|figure| figure.name == "client availability").unwrap().value;
-    assert!((0.9..0.99).contains(&share), "{share}");
+    assert!((0.895..0.905).contains(&share), "{share}");
 }
 
 /// Clients see only the first seconds of the outage, so it may or may not have missed the bound.

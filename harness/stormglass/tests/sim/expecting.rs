@@ -53,7 +53,7 @@ fn a_run_that_does_not_repeat_is_no_finding() {
     assert_no_finding(unrepeatable(), &["INVALID   sim/", "determinism"]);
     let mut sim = unrepeatable();
     sim.scenario(|it| it.expect(Expect::Violated));
-    assert_no_finding(sim, &["INVALID   sim/", "determinism"]);
+    assert_no_finding(sim, &["no violation, where one was expected", "determinism"]);
 }
 
 /// The digests of these runs are equal, because only the content of the messages differs.

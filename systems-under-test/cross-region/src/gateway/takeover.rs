@@ -27,6 +27,8 @@ pub(super) struct Progress {
     source: Option<Region>,
     /// The last own record at the latest fetch.
     fetched_after: Option<RecordId>,
+    /// The last fetched record that was proposed, and when.
+    proposed: Option<(RecordId, Time)>,
     promoted: bool,
 }
 
@@ -40,10 +42,21 @@ impl Progress {
         self.fetched_after = None;
     }
 
-    pub(super) fn on_fetched(&self, from: Region, shipment: &Shipment, step: &mut Step<'_>) {
-        if self.source == Some(from) {
+    pub(super) fn on_fetched(&mut self, from: Region, shipment: &Shipment, step: &mut Step<'_>) {
+        let last = shipment.records.iter().fold(shipment.after, RecordId::next);
+        let is_new = !step.state.own_stream().lineage.contains(last);
+        if self.source == Some(from) && is_new && !self.is_storing(step) {
+            self.proposed = Some((last, step.now()));
             shipping::propose_copies(from, shipment, 0, step);
         }
+    }
+
+    /// Whether fetched records are still on their way into the log. Further copies of them would only delay them.
+    fn is_storing(&self, step: &Step<'_>) -> bool {
+        self.proposed.is_some_and(|(last, at)| {
+            !step.state.own_stream().lineage.contains(last)
+                && step.now().since(at) < step.setup.settings.link_timeout
+        })
     }
 
     pub(super) fn advance(&mut self, links: &[Link], step: &mut Step<'_>) {
@@ -68,7 +81,7 @@ impl Progress {
         }
         self.source = source.filter(|_| !step.has(CrossRegionBug::PromotedWhileBehind));
         match self.source {
-            Some(_) if self.fetched_after == Some(own.last()) => {}
+            Some(_) if self.fetched_after == Some(own.last()) || self.is_storing(step) => {}
             Some(source) => {
                 step.reached.push(conditions::FETCHES);
                 self.fetched_after = Some(own.last());

@@ -24,6 +24,8 @@ pub struct CopyAge {
     /// The region that answered each client last.
     served_by: SortedMap<ClientId, Region>,
     primary: Region,
+    /// Whether a region has ever stored a record of another one.
+    replicates: bool,
 }
 
 /// What only one region has.
@@ -34,7 +36,7 @@ struct Exposure {
     /// The latest record of which there is a copy.
     copied: RecordId,
     answered: Time,
-    /// The writes before this time follow a failover to this region.
+    /// The writes before this time follow a failover to this region. If regions replicate, only a replica ends that time.
     survivor_until: Time,
     /// The times of the oldest write without a copy, and of the latest one after it.
     current: (Time, Time),
@@ -69,7 +71,14 @@ impl CopyAge {
     #[must_use]
     pub fn new(settings: &StoreSettings) -> CopyAge {
         let (regions, served_by) = (SortedMap::new(), SortedMap::new());
-        CopyAge { mode: settings.mode, silence: settings.link_timeout, regions, served_by, primary: 0 }
+        CopyAge {
+            mode: settings.mode,
+            silence: settings.link_timeout,
+            regions,
+            served_by,
+            primary: 0,
+            replicates: false,
+        }
     }
 
     /// Takes an event of the store. After a write, returns the age of the newest copy of its region.
@@ -77,6 +86,7 @@ impl CopyAge {
         match *event {
             StoreEvent::Acknowledged(ref ack) => return self.on_answer(at, ack),
             StoreEvent::Stored { region, origin, last, .. } if region != origin => {
+                self.replicates = true;
                 let exposure = self.regions.entry(origin).or_default();
                 exposure.copied = exposure.copied.max(last);
                 exposure.copy(at, |&(_, record)| record <= last);
@@ -93,7 +103,12 @@ impl CopyAge {
 
     /// A backup in another place has all that a region had at the time `cut`.
     pub fn backed_up(&mut self, at: Time, region: Region, cut: Time) {
-        self.regions.entry(region).or_default().copy(at, |&(acknowledged, _)| acknowledged <= cut);
+        let exposure = self.regions.entry(region).or_default();
+        let survivor_until = exposure.survivor_until;
+        exposure.copy(at, |&(acknowledged, _)| acknowledged <= cut);
+        if self.replicates {
+            exposure.survivor_until = survivor_until;
+        }
     }
 
     /// The figure `copy age`, and that after a failover if there was one.

@@ -243,7 +243,9 @@ impl PartMonitor<Store> for Losses {
         let is_undone = |ack: &Acknowledgement| {
             self.undone.precedes_edits(ack) && (self.undone.is_lost(ack) || self.undone.is_stale(ack))
         };
-        let mut retractions = self.superseded.retractions((!self.undone.is_empty()).then_some(&is_undone));
+        let mut retractions = self
+            .superseded
+            .retractions(&self.records.edited, (!self.undone.is_empty()).then_some(&is_undone));
         let (mut undone, mut times) = (Vec::new(), Time::MAX..=Time::ZERO);
         for (at, ack) in self.superseded.standing().take_while(|_| !self.undone.is_empty()) {
             if self.undone.is_lost(&ack) {

@@ -1,6 +1,6 @@
 //! The answers that a takeover has taken back: they came from a state that it lost, or from the primary that it replaced.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::history::{Answer, Retractions};
@@ -77,8 +77,13 @@ impl Superseded {
     }
 
     /// The stale answers. Those of one epoch that were taken back together form a branch, and so do the standing ones that an operator has
-    /// `undone`. A request that two epochs have answered is in no branch, because its client may have accepted either answer.
-    pub(super) fn retractions(&self, undone: Option<&dyn Fn(&Acknowledgement) -> bool>) -> Retractions {
+    /// `undone`. A request that two epochs have answered is in no branch, because its client may have accepted either answer. Neither
+    /// is one for an `edited` key, because the history lacks what operators write.
+    pub(super) fn retractions(
+        &self,
+        edited: &BTreeSet<u64>,
+        undone: Option<&dyn Fn(&Acknowledgement) -> bool>,
+    ) -> Retractions {
         let mut retractions = Retractions::default();
         if self.stale.is_empty() && undone.is_none() {
             return retractions;
@@ -104,7 +109,7 @@ impl Superseded {
             }
         }
         for &(at, ack) in &self.stale {
-            match lines[&id(&ack)] {
+            match lines[&id(&ack)].filter(|_| !edited.contains(&ack.request.op.key())) {
                 Some(line) => branches.entry(line).or_default().push((at, ack)),
                 None => retractions.add_stale(answer(at, &ack)),
             }

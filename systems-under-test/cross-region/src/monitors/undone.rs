@@ -13,31 +13,41 @@ use crate::{Acknowledgement, Epoch, Lineage, Record, RecordId, RegionState, Requ
 
 /// Every record that a region has stored, by stream and epoch, with its position. Regions trim and rewind their own.
 #[derive(Clone, Default)]
-pub(super) struct AllRecords(BTreeMap<(usize, Epoch), Packed<(u64, Record)>>);
+pub(super) struct AllRecords {
+    records: BTreeMap<(usize, Epoch), Packed<(u64, Record)>>,
+    /// The keys that an operator has written, even if that was lost.
+    pub(super) edited: BTreeSet<u64>,
+}
 
 impl AllRecords {
     pub(super) fn add(&mut self, state: &RegionState) {
         let (index, stream) = (state.stream_of(state.region), state.own_stream());
         let key = |position| (index, stream.lineage.at(position).epoch);
         let is_new = |&(position, _): &(u64, Record)| {
-            self.0.get(&key(position)).and_then(|known| known.last()).is_none_or(|&(last, _)| last < position)
+            self.records
+                .get(&key(position))
+                .and_then(|known| known.last())
+                .is_none_or(|&(last, _)| last < position)
         };
         let known = stream.len() - stream.numbered().rev().take_while(is_new).count() as u64;
         for (position, record) in (known + 1..).zip(stream.after(known)) {
-            self.0.entry(key(position)).or_default().push((position, record));
+            if let Record::Operation(Request { client: OPERATOR, op, .. }, _) = record {
+                self.edited.insert(op.key());
+            }
+            self.records.entry(key(position)).or_default().push((position, record));
         }
     }
 
     /// Forgets the records that a stream has lost, because new ones will get their positions.
     pub(super) fn keep(&mut self, stream: usize, lineage: &Lineage) {
-        for (&(_, epoch), records) in self.0.iter_mut().filter(|((index, _), _)| *index == stream) {
+        for (&(_, epoch), records) in self.records.iter_mut().filter(|((index, _), _)| *index == stream) {
             records.extract(|&(position, _)| !lineage.contains(RecordId { epoch, position }));
         }
     }
 
     /// The operations in the streams of a region, with their versions and positions.
     fn of(&self, state: &RegionState) -> impl Iterator<Item = (u64, u64, Request)> {
-        self.0.iter().flat_map(move |(&(stream, epoch), records)| {
+        self.records.iter().flat_map(move |(&(stream, epoch), records)| {
             records.iter().filter_map(move |(position, record)| {
                 let Record::Operation(request, version) = record else { return None };
                 state.streams[stream]

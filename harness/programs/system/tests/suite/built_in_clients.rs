@@ -53,6 +53,15 @@ fn connections_are_kept_unless_the_scenario_says_otherwise() {
 }
 
 #[test]
+fn a_slow_first_start_is_no_failure_to_recover() {
+    let server = python_server("http_server.py", 1, "'10.0.0.1', 'rest'")
+        .replace("command = [", "command = ['sh', '-c', 'sleep 20; exec \"$@\"', 'sh', ");
+    let scenario = format!("{server}{REST}wait = '30s'\n[params]\nrecovers-within = '5s'");
+    let report = run(&format!("phases.warm-up = '30s'\n{}", scenario.replace("rate = 30", "rate = 2")));
+    assert!(report.verdict.is_ok() && report.succeeded > 20, "{}", report.verdict);
+}
+
+#[test]
 fn values_can_be_in_json_and_base64() {
     let client = r#"
         workload.kv = { keys = 6, rate = 30 }

@@ -151,6 +151,22 @@ fn a_disk_error_explains_an_exit_and_a_forbidden_line() {
     assert_eq!(log(&report).last().unwrap(), "n1 starts");
 }
 
+#[test]
+fn a_disk_error_explains_no_programming_error() {
+    let report = run(r#"
+        fault = [{ at = "1500ms", lasts = "1s", inject.full-disk.target = "all" }]
+        [program.db]
+        nodes = 1
+        never = ["panic"]
+        command = ["sh", "-c", """
+          while echo x >> log; do sleep 0.4; done 2>/dev/null
+          echo 'panic: runtime error: invalid memory address or nil pointer dereference'; exit 2"""]
+    "#);
+    let mut checks = violated(&report);
+    checks.sort_unstable();
+    assert_eq!(checks, ["keeps-running", "no-forbidden-lines"]);
+}
+
 /// Linux writes whole pages of 4,096 bytes, so an append saves the rest of its page, and no earlier one.
 #[test]
 fn an_append_after_a_failed_sync_saves_its_own_page() {

@@ -1,0 +1,162 @@
+//! A figure beyond its bound does not pass, and an excuse covers only what its fault explains. The files are in `snapshots/inputs`.
+
+use serde_json::Value;
+use stormglass::cli::exit::ExitStatus::{self, Ok, Undecided, Violated};
+
+use crate::support::stormglass;
+use crate::verdicts::{INPUTS, assert_has, json, output};
+
+fn most(result: &Value, figure: &str) -> f64 {
+    result["figures"][figure]["max"].as_f64().unwrap_or_else(|| panic!("no `{figure}` in {result}"))
+}
+
+/// Runs a command on a scenario, which is an input or a shipped one, with other lines before and after it.
+#[track_caller]
+fn changed(line: &str, before: &str, after: &str, expected: ExitStatus) -> String {
+    let name = line.split(' ').nth(1).unwrap();
+    let path = match name.contains('/') {
+        true => format!("{}/{name}.toml", env!("CARGO_MANIFEST_DIR")),
+        false => format!("{INPUTS}/{name}.toml"),
+    };
+    let text = std::fs::read_to_string(path).unwrap();
+    let text = text.split("[alerts]").next().unwrap();
+    written(&line.replacen(name, "FILE", 1), &format!("{before}\n{text}\n{after}"), expected)
+}
+
+#[track_caller]
+fn written(line: &str, scenario: &str, expected: ExitStatus) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("drill.toml");
+    std::fs::write(&file, scenario).unwrap();
+    output(&line.replace("FILE", file.to_str().unwrap()), expected)
+}
+
+/// Replication is broken for ten minutes before the region goes down.
+#[test]
+fn an_active_region_that_goes_down_loses_what_the_others_lack() {
+    let result = json("active-active-rpo", Violated);
+    assert!((590.0..610.0).contains(&most(&result, "RPO")), "{result}");
+    assert!(most(&result, "lost writes") > 200.0, "{result}");
+}
+
+#[test]
+fn neither_lost_disks_nor_a_harmless_fault_nor_idle_clients_excuse_a_missed_rto() {
+    for drill in ["burned-region", "harmless-fault", "idle-clients"] {
+        let result = json(drill, Violated);
+        assert_eq!(result["failures"][0]["check"], "served-within-rto", "{result}");
+    }
+}
+
+/// Nobody is served for 150 s.
+#[test]
+fn downtime_does_not_shrink_when_many_clients_wait() {
+    let drill = format!("{INPUTS}/many-clients.toml=25/y");
+    let (text, status) =
+        stormglass(&["model", "downtime", &drill, "--objective", "99.99%", "--seeds", "3"]).unwrap();
+    assert!(status != Ok && text.contains("2min 3"), "{text}");
+}
+
+#[test]
+fn a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
+    let [small, large] =
+        ["1MB", "60GB"].map(|size| json(&format!("restore-rto --set params.data[1].size={size}"), Ok));
+    for result in [&small, &large] {
+        let rto = &result["figures"]["RTO"];
+        assert!(rto["samples"] == 4 && rto["min"].as_f64().unwrap() > 50.0, "{rto}");
+    }
+    // 66 GB at 100 MB/s.
+    assert!((660.0..670.0).contains(&most(&large, "RTO of priority 2")), "{large}");
+    let bounded = json("restore-rto --set params.data[1].rto=10min", Violated);
+    assert_eq!(bounded["failures"][0]["check"], "data-within-rto", "{bounded}");
+}
+
+#[test]
+fn a_dead_backup_is_undecided_until_the_scenario_bounds_or_accepts_it() {
+    assert!(most(&json("dead-backup", Undecided), "copy age") > 28.0 * 60.0);
+    assert_has(&output("run dead-backup", Undecided), &["copy age was", "no failover", "\"-within-bounds\""]);
+    let bounded = json("dead-backup --set params.copy-age=5min", Violated);
+    assert_eq!(bounded["failures"][0]["check"], "recent-copy", "{bounded}");
+    let accepted = changed("run dead-backup", "checks = ['-within-bounds']", "", Ok);
+    assert_has(&accepted, &["a bound exceeded under an excuse in 1 of 1", "EXCEEDED"]);
+}
+
+#[test]
+fn a_list_of_checks_does_not_turn_the_bounds_off() {
+    changed("run dead-backup", "checks = ['linearizable']", "", Undecided);
+}
+
+#[test]
+fn a_storm_counts_the_runs_beyond_a_bound() {
+    assert_has(&output("run cross-region/storm --seeds 12", Ok), &["a bound exceeded under an excuse in"]);
+}
+
+#[test]
+fn a_canary_that_cannot_be_read_is_rolled_back() {
+    let trace = output("replay silent-canary --seed 0 --trace", Ok);
+    let line = trace.lines().find(|line| line.contains("its metrics cannot be read")).unwrap();
+    assert!(line.trim_start().starts_with("360.000s"), "{line}");
+}
+
+#[test]
+fn an_alert_with_a_label_that_no_rule_produces_is_an_error() {
+    let error = stormglass(&["alerts", &format!("{INPUTS}/quiet-label.toml")]).unwrap_err();
+    assert_has(&error, &["severity=\"pgae\""]);
+}
+
+#[test]
+fn a_drill_whose_fault_never_happens_is_undecided() {
+    let drill = "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nseeds = 1\nworkload.kv.rate = 5\n\
+                 phases.warm-up = '0s'\nfault = [{ at = '0s', lasts = '1ms', inject.crash.target = 'leader' }]";
+    assert_has(&written("run FILE", drill, Undecided), &["crash"]);
+}
+
+#[test]
+fn a_storm_in_which_no_role_changes_warns() {
+    let storm = |fault| {
+        let storm = format!(
+            "name = 'storm'\nabout = 'A storm.'\nsystem = 'raft'\nseeds = 5\nworkload.kv.rate = 5\n\
+             network = {{}}\nnemesis.faults = ['{fault}']"
+        );
+        written("run FILE", &storm, Ok).contains("no failover was tested")
+    };
+    assert_eq!([storm("duplicate"), storm("crash")], [true, false]);
+}
+
+const WIPE: &str = "[[fault]]\nat = '16s'\nlasts = '1s'\ninject.wipe.target.region = 'europe'";
+
+#[test]
+fn a_wipe_excuses_no_violation_that_happens_without_it() {
+    let wipe = WIPE.replace("16s", "2.5s");
+    let line = "run deployment/bug-failback-as-failover --no-shrink";
+    assert_has(&changed(line, "budget = 'unlimited'", &wipe, Ok), &["loss-within-rpo"]);
+}
+
+#[test]
+fn a_wiped_region_converges_and_resumes_its_backups() {
+    for mode in ["asynchronous", "synchronous", "active-active"] {
+        let line = format!("run deployment/zone-loss --format json --set params.replication={mode}");
+        let wipe = WIPE.replace("16s", "10s").replace("europe", "east");
+        let result: Value = serde_json::from_str(&changed(&line, "budget = 'unlimited'", &wipe, Ok)).unwrap();
+        for check in ["regions-converge", "backed-up-elsewhere"] {
+            let cases = result["checks"][check].as_object().unwrap_or_else(|| panic!("{result}"));
+            let is_kept = |counts: &Value| counts["judged"] != 0;
+            assert!(cases.values().all(is_kept), "{mode}, {check}: {cases:?}");
+        }
+    }
+}
+
+#[test]
+fn a_zone_that_is_down_can_be_drained_and_stays_so_when_it_returns() {
+    let drain = "[[change]]\nat = '5s'\non = 'east/b'\nrun = ['drain']";
+    let line = "replay deployment/zone-loss --seed 0 --trace --set fault[0].inject.zone-outage.zone=east/b";
+    let [plain, drained] = ["", drain].map(|change| {
+        let trace = changed(line, "", change, Ok);
+        let is_later = |line: &&str| ["11.", "12.", "13."].iter().any(|at| line.trim_start().starts_with(at));
+        trace
+            .lines()
+            .filter(is_later)
+            .filter(|line| line.contains("n8 ←") && line.contains("Forward("))
+            .count()
+    });
+    assert!(plain > 0 && drained == 0, "{plain} {drained}");
+}
