@@ -37,6 +37,9 @@ impl ClientDowntime {
         limits: &Limits,
     ) -> ClientDowntime {
         let mut sums = ClientDowntime::default();
+        let spans = measured.events.causes().map(|cause| measured.events.span(cause));
+        let mut changes: Vec<Time> = spans.flat_map(<[Time; 2]>::from).collect();
+        stormglass_core::numbered::sort_nearly_sorted(&mut changes);
         for region in &measured.services {
             let Scope::Region(name) = &region.scope else { continue };
             let own: Vec<&Sample> =
@@ -51,7 +54,11 @@ impl ClientDowntime {
                 let is_own = |it: &&Service| matches!(it.scope, Scope::Client(id) if clients.binary_search(&id).is_ok());
                 measured.services.iter().filter(is_own).for_each(|client| sums.add(client, client.down(), 1));
             } else {
-                sums.add(region, pooled(&own, clients.len() as u64, demands, limits), clients.len() as u64);
+                sums.add(
+                    region,
+                    pooled(&own, clients.len() as u64, demands, &changes, limits),
+                    clients.len() as u64,
+                );
             }
         }
         sums
@@ -76,72 +83,67 @@ impl ClientDowntime {
 
 /// A request that has met an outage of its client.
 struct Wait {
-    due: Time,
-    /// When it was answered; `None` if it failed.
-    answered: Option<Time>,
     /// For how long it is the latest request of its region.
     latest: Duration,
-    /// Whether the previous or the next request of its client was answered late too.
-    repeats: bool,
+    /// Its own length, if it only paid for an address that had gone stale. It was the first request of its client since a fault began or
+    /// ended, an earlier victim had been served again, and the next request of its client did not wait.
+    once: Option<Duration>,
 }
 
-/// The time for which the latest of these requests had met an outage, which lasted for all of these many clients.
+/// The time for which the latest of these requests had met an outage. A wait that each of these many clients has once counts once.
 fn pooled(
     requests: &[&Sample],
     clients: u64,
     demands: &BTreeMap<ClientId, Demand>,
+    changes: &[Time],
     limits: &Limits,
 ) -> Duration {
-    let waits = waits(requests, demands, limits);
-    let (mut down, mut oldest) = (Duration::ZERO, 0);
-    for (index, wait) in waits.iter().enumerate() {
-        let Some(answered) = wait.answered.filter(|_| !wait.repeats) else {
-            down += wait.latest;
-            continue;
-        };
-        oldest +=
-            waits[oldest..index].iter().take_while(|it| it.answered.is_none_or(|at| at < wait.due)).count();
-        let newest = waits.partition_point(|it| it.due <= answered) - 1;
-        // An outage ends for all who wait in it. A stale address costs each client the same time once, whenever the client asks.
-        let apart = |one: Time, other: Time| one.max(other).since(one.min(other));
-        let ends_with = |other: &Wait| {
-            other.answered.is_some_and(|at| apart(at, answered) * 2 < apart(other.due, wait.due))
-        };
-        down += match ends_with(&waits[oldest]) || ends_with(&waits[newest]) {
-            true => wait.latest,
-            false => answered.since(wait.due) / clients,
-        };
-    }
-    down
-}
-
-fn waits(requests: &[&Sample], demands: &BTreeMap<ClientId, Demand>, limits: &Limits) -> Vec<Wait> {
     let (quiet, mut waits) = (limits.quiet(requests), Vec::<Wait>::new());
-    // For each client whose latest request has waited, the index of that wait.
-    let mut waited: BTreeMap<ClientId, usize> = BTreeMap::new();
+    // When the latest request of each client was due, and the index of its wait.
+    let mut previous: BTreeMap<ClientId, (Time, Option<usize>)> = BTreeMap::new();
+    // The latest change, and when the first client that has waited since then was served.
+    let (mut changed, mut recovered) = (Time::ZERO, Time::MAX);
     for (index, request) in requests.iter().enumerate() {
-        let gaps = &demands[&request.client].gaps;
-        let gap = gaps[..gaps.partition_point(|gap| gap.from <= request.due)].last();
-        // A client that has paused ends its outage with a request that did not wait.
-        let has_waited = |gap: &&Gap| {
-            let resumes = gap.from < request.due && request.sent == Some(request.due);
-            !request.ok || gap.until.since(request.due) > if resumes { limits.long } else { limits.prompt() }
-        };
-        let Some(gap) = gap.filter(|gap| gap.is_outage && request.due <= gap.until).filter(has_waited) else {
-            waited.remove(&request.client);
-            continue;
-        };
+        if let Some(&at) =
+            changes[..changes.partition_point(|&at| at <= request.due)].last().filter(|&&at| at > changed)
+        {
+            (changed, recovered) = (at, Time::MAX);
+        }
+        let gap = outage_of(request, demands, limits);
+        let before = previous.insert(request.client, (request.due, gap.map(|_| waits.len())));
+        let Some(gap) = gap else { continue };
+        let before = before.filter(|&(due, _)| due >= changed);
+        if let Some((_, Some(wait))) = before {
+            waits[wait].once = None;
+        }
         let follows =
             |&next: &Time| next <= request.due + quiet && !limits.is_planned_pause(request.due, next);
+        let end = request.completed.unwrap_or(gap.until).min(gap.until);
         let until = match requests.get(index + 1).map(|next| next.due).filter(follows) {
             Some(next) if request.ok => next.min(gap.until),
             Some(next) => next,
-            None => request.completed.unwrap_or(gap.until).min(gap.until),
+            None => end,
         };
-        let previous = waited.insert(request.client, waits.len()).filter(|&it| waits[it].answered.is_some());
-        previous.into_iter().for_each(|previous| waits[previous].repeats = true);
-        let (answered, latest) = (request.ok.then_some(gap.until), until.since(request.due));
-        waits.push(Wait { due: request.due, answered, latest, repeats: previous.is_some() });
+        let once = (before.is_none() && recovered < request.due).then(|| end.since(request.due));
+        waits.push(Wait { latest: until.since(request.due), once });
+        if gap.ended == GapEnd::Served {
+            recovered = recovered.min(gap.until);
+        }
     }
-    waits
+    waits.iter().fold(Duration::ZERO, |sum, wait| sum + wait.once.map_or(wait.latest, |own| own / clients))
+}
+
+/// The outage of its client in which a request failed or waited.
+fn outage_of<'d>(
+    request: &Sample,
+    demands: &'d BTreeMap<ClientId, Demand>,
+    limits: &Limits,
+) -> Option<&'d Gap> {
+    let gaps = &demands[&request.client].gaps;
+    let gap = gaps[..gaps.partition_point(|gap| gap.from <= request.due)].last()?;
+    // A client that has paused ends its outage with a request that did not wait.
+    let resumes = gap.from < request.due && request.sent == Some(request.due);
+    let has_waited =
+        !request.ok || gap.until.since(request.due) > if resumes { limits.long } else { limits.prompt() };
+    (gap.is_outage && request.due <= gap.until && has_waited).then_some(gap)
 }
