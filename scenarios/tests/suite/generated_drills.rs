@@ -124,7 +124,8 @@ fn lost_writes_are_those_that_reads_miss(drill: &Drill, seed: u64) -> Outcome {
 fn downtime_does_not_depend_on_the_number_of_clients(drill: &Drill, report: &Report, seed: u64) -> Outcome {
     let many = run(&Drill { clients: drill.clients * 100, ..drill.clone() }, seed);
     let [few, many] = [report, &many].map(|report| largest(report, "client downtime"));
-    let allowed = few.max(many) / 10.0 + interval(drill);
+    // A client that rarely asks also pays one attempt for a stale address after the region has returned.
+    let allowed = few.max(many) / 10.0 + interval(drill) + (drill.unit * ATTEMPT).as_secs_f64();
     // These clients change their region after a failed request. Until one of them asks again, that looks like an outage of all.
     let doubt = match drill.design {
         Design::CrossRegion("active-active") => {
