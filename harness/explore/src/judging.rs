@@ -49,7 +49,14 @@ impl PreparedCase {
         }
         verdicts.extend(self.subject.judge(&*run.history, &|name| self.is_enabled(name)));
         let measures = (self.measures || plan.availability.is_some()).then(|| {
-            run.measures(plan, &outline, missing_writes::revealed(&*self.subject, plan, &run, &outline))
+            let lost = missing_writes::revealed(&*self.subject, plan, &run, &outline);
+            if self.is_drill
+                && let Some((keys, doubt)) = missing_writes::hidden(&*self.subject, plan, &run, &lost)
+            {
+                keys.add_to(AVAILABILITY.name, &mut run.figures);
+                verdicts.push(doubt);
+            }
+            run.measures(plan, &outline, lost)
         });
         match (&plan.availability, &measures) {
             (Some(bounds), Some(Ok(measures))) => {

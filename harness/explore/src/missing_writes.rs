@@ -1,11 +1,15 @@
 //! Writes that the service lacked while the node that had acknowledged them was away. They count as lost, even if they return with that node.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::history::OperationId;
-use stormglass_core::time::Duration;
+use stormglass_core::op::kv::KvRet;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
+use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
+use stormglass_subject::judge::AVAILABILITY;
 use stormglass_subject::{AnySystem, FinishedRun};
 
 use crate::prepared::Outline;
@@ -35,4 +39,51 @@ pub(crate) fn revealed(
         }));
     }
     lost
+}
+
+/// What a bound on losses cannot see, if the system reports none: the keys that were written again after a fault, before anybody read them.
+/// Returns their count, and a doubt if their writes since the first `lost` one would exceed the bound.
+pub(crate) fn hidden(
+    subject: &dyn AnySystem,
+    plan: &Plan,
+    run: &FinishedRun,
+    lost: &BTreeSet<OperationId>,
+) -> Option<(Coverage, Verdict)> {
+    let bounds = plan.availability.as_ref().filter(|it| it.rpo.is_some() || it.lost_writes.is_some())?;
+    let history = subject.key_values(&*run.history)?;
+    if history.reported_losses().is_some() {
+        return None;
+    }
+    let succeeded =
+        || history.operations().iter().filter_map(|it| Some((it, *it.outcome.ok()?, it.completed?.at)));
+    let is_write = |ret| matches!(ret, KvRet::Written | KvRet::Swapped(true));
+    let (mut keys, mut verdict) = (Coverage::new("keys read after a fault", 0, 0), Verdict::Ok);
+    let absences = run.injected_faults.iter().map(|injected| plan.disturbance(injected));
+    for absence in absences
+        .filter(|it| matches!(it.impact, Impact::Down | Impact::Unreachable) && !it.fault.nodes.is_empty())
+    {
+        let from = absence.fault.at;
+        let mut is_read: BTreeMap<u64, bool> = BTreeMap::new();
+        for (it, ret, _) in succeeded().filter(|&(_, ret, at)| at > from && ret != KvRet::Swapped(false)) {
+            is_read.entry(it.op.key()).or_insert(!is_write(ret));
+        }
+        is_read.values().for_each(|&is_read| _ = keys.count(is_read));
+        let times = lost.iter().filter_map(|&id| Some(history.operation(id).completed?.at));
+        let seen: Vec<Time> = times.filter(|&at| at <= from).collect();
+        let Some(&first) = seen.iter().min() else { continue };
+        let writes = succeeded().filter(|&(_, ret, at)| is_write(ret) && (first..=from).contains(&at));
+        let unseen = writes.filter(|(it, ..)| is_read.get(&it.op.key()) != Some(&true)).count();
+        if let Some(most) =
+            bounds.lost_writes.filter(|&most| (seen.len() + unseen) as u64 > most && unseen > 0)
+        {
+            let why = format!(
+                "reads reveal {} lost writes before the {} at {from}, and show nothing about {unseen} later ones, so more than {most} may be lost; \
+                 read more often, or use more keys",
+                seen.len(),
+                absence.fault.kind
+            );
+            verdict = Verdict::unknown(AVAILABILITY.name, why);
+        }
+    }
+    Some((keys, verdict))
 }

@@ -162,6 +162,13 @@ impl Tally {
             let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
             warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));
         }
+        for (kind, (_, effect)) in
+            self.effects.iter().filter(|_| scenario.nemesis.is_none() && self.operations > 0)
+        {
+            if kind.family() == Family::Region && effect.overlapped == 0 {
+                warnings.push(format!("no request met the {kind}, so the figures say nothing about it"));
+            }
+        }
         if scenario.nemesis.is_some() && self.checked().kept_all_roles() {
             warnings.push(
                 "no node took a new role after a fault, so no failover was tested; faults must outlast the timeouts of the system".to_owned(),
@@ -201,16 +208,30 @@ impl Tally {
             .and_then(|it| it.faults.as_ref())
             .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
         let reason = || "no fault happened, because the `budget` spared every node".to_owned();
-        // A cut of the network has happened, even if no message tried to cross it.
-        let is_unmet = |kind: &Kind| matches!(kind.family(), Family::Process | Family::Disk);
-        let did_nothing = scenario.nemesis.is_none()
-            && !scenario.faults.is_empty()
-            && self.runs > 0
-            && self.effects.iter().all(|(kind, (_, effect))| effect.is_none() && is_unmet(kind));
-        self.checked()
-            .missing(scenario)
-            .or_else(|| (is_idle && self.faults == 0).then(reason))
-            .or_else(|| did_nothing.then(|| "no fault of this drill had an effect".to_owned()))
+        self.checked().missing(scenario).or_else(|| (is_idle && self.faults == 0).then(reason)).or_else(
+            || self.never_happened().filter(|_| scenario.nemesis.is_none() && !scenario.faults.is_empty()),
+        )
+    }
+
+    /// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
+    /// network has happened even if no message tried to cross it.
+    fn never_happened(&self) -> Option<String> {
+        let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
+        let are_mild = self.effects.values().all(|(_, effect)| is_mild(effect));
+        let (kind, _) =
+            self.effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
+                matches!(kind, Kind::Crash | Kind::CrashAtPoint | Kind::CrashInRecovery)
+                    || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
+            })?;
+        Some(format!("the {kind} of this drill never had an effect"))
+    }
+
+    /// Whether the runs had faults, and none of them both had an effect and met a request.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn faults_met_nothing(&self) -> bool {
+        let has_met = |effect: &Effect| effect.overlapped > 0 && !effect.is_none();
+        !self.effects.is_empty() && !self.effects.values().any(|(_, effect)| has_met(effect))
     }
 
     /// The outcome of the sweep, compared with what the scenario expects.

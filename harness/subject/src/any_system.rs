@@ -5,7 +5,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use stormglass_core::bug::Bug;
-use stormglass_core::history::OperationId;
+use stormglass_core::history::{History, OperationId};
+use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
@@ -95,6 +96,12 @@ pub trait AnySystem: Send + Sync {
     /// The acknowledged writes that reads during this time show to be missing, whatever later reads return.
     fn writes_missing_in(&self, _history: &dyn ClientHistory, _span: Range<Time>) -> BTreeSet<OperationId> {
         BTreeSet::new()
+    }
+
+    /// A history as that of a key-value store, if it is one.
+    #[doc(hidden)]
+    fn key_values(&self, history: &dyn ClientHistory) -> Option<History<KvOp, KvRet>> {
+        history.as_any().downcast_ref().cloned()
     }
 
     /// What a run costs beyond the usual, in events, when a failure is minimized.

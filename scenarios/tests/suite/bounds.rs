@@ -111,6 +111,59 @@ fn a_drill_whose_fault_never_happens_is_undecided() {
 }
 
 #[test]
+fn a_harmless_fault_does_not_hide_a_crash_that_never_came() {
+    let fault = |inject| format!("[[fault]]\nat = '3s'\nlasts = '1s'\ninject.{inject}\n");
+    let faults =
+        fault("crash-at-point = { target = 'all', point = 'none' }") + &fault("duplicate.rate = 0.1");
+    let text = changed("run deployment/zone-loss", "", &faults, Undecided);
+    assert_has(&text, &["the crash-at-point of this drill never had an effect"]);
+}
+
+#[test]
+fn an_outage_that_no_request_meets_reaches_no_objective() {
+    let drill = "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nseeds = 1\nworkload.kv.rate = 5\n\
+                 phases = { chaos = '2s', idle = '10s' }\nfault = [{ at = '5s', lasts = '3s', inject.crash.target = 'all' }]";
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("drill.toml");
+    std::fs::write(&file, drill).unwrap();
+    let rate = format!("{}=12/y", file.display());
+    let (text, status) =
+        stormglass(&["model", "downtime", &rate, "--objective", "99%", "--seeds", "2"]).unwrap();
+    assert!(status == Undecided && text.contains("met a request"), "{text}");
+}
+
+#[test]
+fn a_backup_service_that_loses_every_copy_loses_every_write() {
+    let wipe = "fault=[{at='4s',lasts='1s',inject.wipe.target='all'}]";
+    let line = format!(
+        "backup/region-loss --seeds 1 --set budget=unlimited --set {wipe} --set availability.lost-writes=0"
+    );
+    assert!(most(&json(&line, Violated), "lost writes") > 30.0);
+}
+
+/// Raft reports no losses, and all of its 5 s of writes are gone.
+#[test]
+fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
+    let drill = |keys, reads, most| {
+        format!(
+            "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nseeds = 1\nbudget = 'unlimited'\n\
+             workload.kv = {{ keys = {keys}, rate = 50, mix = {{ read = {reads}, write = 50, cas = 0 }} }}\n\
+             fault = [{{ at = '5s', lasts = '1s', inject.wipe.target = 'all' }}]\navailability.lost-writes = {most}"
+        )
+    };
+    assert_has(&written("run FILE", &drill(1, 1, 0), Ok), &["NOT CHECKED: availability"]);
+    assert_has(&written("run FILE", &drill(40, 50, 100), Undecided), &["more than 100 may be lost"]);
+}
+
+#[test]
+fn a_region_that_may_serve_alone_but_did_not_keeps_its_rpo() {
+    let line =
+        "run deployment/two-regions --seeds 1 --set fault=[{at='6s',lasts='1s',inject.wipe.target='all'}]";
+    let text = changed(line, "budget = 'unlimited'", "", Undecided);
+    assert_has(&text, &["RPO was", "beyond its bound"]);
+}
+
+#[test]
 fn a_storm_in_which_no_role_changes_warns() {
     let storm = |fault| {
         let storm = format!(

@@ -222,7 +222,13 @@ impl LockClient {
                 };
                 self.complete(outcome, cx);
             }
-            Some(_) => self.complete(Outcome::Info("no answer in time".into()), cx),
+            Some(operation) => {
+                // The lock of a silent resource is useless, and each further use would wait again.
+                if matches!(operation, Operation::Use(_)) {
+                    self.release_held(cx);
+                }
+                self.complete(Outcome::Info("no answer in time".into()), cx);
+            }
             None => {}
         }
     }

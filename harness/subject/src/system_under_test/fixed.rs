@@ -7,6 +7,7 @@ use std::sync::Arc;
 use crate::any_system::Detail;
 use crate::migrations::Migrations;
 use stormglass_core::history::OperationId;
+use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::trace::Record;
 use stormglass_plan::configure::SettingsSchema;
@@ -123,6 +124,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
 
     fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
         self.tested.missing(history, span)
+    }
+
+    fn key_values(&self, history: &dyn ClientHistory) -> Option<History<KvOp, KvRet>> {
+        history.as_any().downcast_ref().cloned()
     }
 
     fn finds_losses(&self) -> bool {

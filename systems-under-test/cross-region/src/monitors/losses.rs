@@ -282,7 +282,7 @@ impl PartMonitor<Store> for Losses {
         let details: Vec<String> = losses.iter().map(Loss::describe).collect();
         let mut rpo = Figure::time("RPO", longest);
         let mut writes = Figure::count("lost writes", largest as f64).about(details.join("; "));
-        if !self.settings.force_failover && self.undone.is_empty() {
+        if !self.lost.values().any(|loss| loss.forced) && self.undone.is_empty() {
             (rpo, writes) = (rpo.at_most(self.bounds().0), writes.at_most(f64::from(self.bounds().1)));
         }
         match self.settings.mode {

@@ -8,7 +8,8 @@ use std::sync::Arc;
 
 use stormglass_core::bug::Bug;
 use stormglass_core::disk::Disk;
-use stormglass_core::history::OperationId;
+use stormglass_core::history::{History, OperationId};
+use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
@@ -245,6 +246,10 @@ impl AnySystem for WithRealFiles {
 
     fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
         self.0.writes_missing_in(history, span)
+    }
+
+    fn key_values(&self, history: &dyn ClientHistory) -> Option<History<KvOp, KvRet>> {
+        super::workloads::judges::key_values(history.as_any().downcast_ref()?)
     }
 
     fn finds_losses(&self) -> bool {

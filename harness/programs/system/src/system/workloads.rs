@@ -3,7 +3,7 @@
 mod operation;
 mod draw;
 mod promises;
-mod judges;
+pub(crate) mod judges;
 mod sets;
 mod weights;
 

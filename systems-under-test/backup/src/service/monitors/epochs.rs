@@ -7,8 +7,15 @@ use stormglass_kit::{Index, Sequence};
 use crate::service::ServiceEvent;
 use crate::{Event, Point};
 
+/// A service that loses its vault counts its epochs from the start again, so these have keys of their own.
 #[derive(Clone, Default)]
-pub(super) struct Epochs(pub(super) SortedMap<u64, Epoch>);
+pub(super) struct Epochs {
+    all: SortedMap<u64, Epoch>,
+    /// The key of the latest epoch with each number.
+    keys: SortedMap<u64, u64>,
+    /// The last key before the numbers began again.
+    offset: u64,
+}
 
 #[derive(Clone)]
 pub(super) struct Epoch {
@@ -54,6 +61,11 @@ impl Epochs {
     pub(super) fn observe(&mut self, at: Time, node: NodeId, event: &ServiceEvent, cluster: &Cluster) {
         let number = match *event {
             ServiceEvent::Recovered { epoch, from, .. } => {
+                if self.all.get(&(self.offset + epoch)).is_some() {
+                    self.offset = self.all.keys().next_back().copied().unwrap_or_default();
+                }
+                let mut from = from;
+                from.epoch = self.key(from.epoch);
                 let new = Epoch {
                     node,
                     from,
@@ -63,7 +75,8 @@ impl Epochs {
                     saved: from.index,
                     writes: Vec::new(),
                 };
-                self.0.insert(epoch, new);
+                self.keys.insert(epoch, self.offset + epoch);
+                self.all.insert(self.offset + epoch, new);
                 return;
             }
             ServiceEvent::Serving(epoch) | ServiceEvent::Renewed(epoch) => epoch,
@@ -73,8 +86,9 @@ impl Epochs {
             }
             _ => return,
         };
-        let is_latest = self.0.keys().next_back() == Some(&number);
-        let Some(epoch) = self.0.get_mut(&number) else { return };
+        let number = self.key(number);
+        let is_latest = self.all.keys().next_back() == Some(&number);
+        let Some(epoch) = self.all.get_mut(&number) else { return };
         if is_latest {
             epoch.last_seen = at;
         }
@@ -89,18 +103,27 @@ impl Epochs {
         }
     }
 
+    fn key(&self, number: u64) -> u64 {
+        self.keys.get(&number).copied().unwrap_or(number)
+    }
+
+    /// The latest epoch with this number.
+    pub(super) fn get(&self, number: u64) -> Option<&Epoch> {
+        self.all.get(&self.key(number))
+    }
+
     /// The epoch that served last.
     pub(super) fn current(&mut self) -> Option<&mut Epoch> {
-        self.0.values_mut().rfind(|epoch| epoch.serving.is_some())
+        self.all.values_mut().rfind(|epoch| epoch.serving.is_some())
     }
 
     pub(super) fn takeovers(&self) -> Vec<Takeover<'_>> {
         let (mut takeovers, mut previous) = (Vec::new(), None);
-        for (&number, new) in &self.0 {
+        for (&number, new) in &self.all {
             let Some(resumed) = new.serving else { continue };
             let Some((old_number, old)) = previous.replace((number, new)) else { continue };
             let mut restorer = new;
-            for (&between, epoch) in self.0.range(old_number + 1..number).rev() {
+            for (&between, epoch) in self.all.range(old_number + 1..number).rev() {
                 if restorer.from.epoch == between {
                     restorer = epoch;
                 }

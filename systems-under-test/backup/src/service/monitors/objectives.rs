@@ -62,7 +62,7 @@ impl Monitor<Backup> for RecoveryPoint {
         match event {
             ServiceEvent::Serving(_) => self.on_end(at, world),
             ServiceEvent::Replied { point, .. } => {
-                let unsaved = self.epochs.0.get(&point.epoch).map(|epoch| epoch.writes_after(epoch.saved));
+                let unsaved = self.epochs.get(point.epoch).map(|epoch| epoch.writes_after(epoch.saved));
                 self.copy_age = self.copy_age.max(span(unsaved.unwrap_or_default()));
                 self.replies += u64::from(unsaved.is_some());
                 verdict(

@@ -96,7 +96,12 @@ impl Runs {
         let mut warnings = tally.checked().warnings();
         let is_incomplete = self.cut_short.is_some()
             || tally.first_unknown.is_some()
-            || !tally.checked().not_injected().is_empty();
+            || tally.missing(scenario).is_some()
+            || tally.faults_met_nothing();
+        warnings.extend(tally.missing(scenario));
+        if tally.faults_met_nothing() {
+            warnings.push("no fault both had an effect and met a request".to_owned());
+        }
         warnings.extend(self.cut_short.map(|seed| {
             format!("the requests of seed {seed} end during an outage, so its rest is not counted; make `phases.chaos` longer")
         }));

@@ -139,6 +139,11 @@ pub(super) fn successes(history: &AnyHistory) -> impl Iterator<Item = (Operation
     operations.filter_map(|(index, one)| Some((OperationId(index), &one.op, &one.outcome.ok()?.returned)))
 }
 
+/// The history of the workload `kv`; `None` for another one.
+pub(crate) fn key_values(history: &AnyHistory) -> Option<History<KvOp, KvRet>> {
+    history.operations().iter().all(|it| it.op.as_kv().is_some()).then(|| kv(history))
+}
+
 fn kv(history: &AnyHistory) -> History<KvOp, KvRet> {
     typed(
         history,
