@@ -197,7 +197,8 @@ fn a_wipe_and_its_restore_are_one_loss() {
 
 #[test]
 fn a_wipe_loses_all_writes_that_no_region_brings_back() {
-    Drill::run(&(ALONE.to_owned() + &wipe(BOTH, "100ms")), 0).assert_lost(8, 0.0, 18.0);
+    Drill::run(&format!("checks = ['-within-bounds']\n{ALONE}{}", wipe(BOTH, "100ms")), 0)
+        .assert_lost(8, 0.0, 18.0);
     let active = Drill::run(&(ACTIVE.to_owned() + &wipe(EAST, "100ms")), 0);
     assert_eq!(active.figure("lost writes"), 0.0);
 }

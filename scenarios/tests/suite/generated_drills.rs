@@ -5,6 +5,7 @@ mod drill;
 use std::collections::BTreeSet;
 
 use stormglass::cli::exit::ExitStatus;
+use stormglass::core::figure::Figure;
 use stormglass::core::history::History;
 use stormglass::core::op::kv::{KvOp, KvRet};
 use stormglass::core::random::Seed;
@@ -105,10 +106,10 @@ fn lost_writes_are_those_that_reads_miss(drill: &Drill, seed: u64) -> Outcome {
     for operation in completed {
         match (operation.op, operation.outcome.ok()) {
             (KvOp::Write { key, .. }, _) if operation.completed.unwrap().at < lost_at + drill.unit => {
-                _ = acknowledged.insert(key)
+                _ = acknowledged.insert(key);
             }
             (KvOp::Read { key }, Some(KvRet::Value(None))) if acknowledged.contains(&key) => {
-                _ = missed.insert(key)
+                _ = missed.insert(key);
             }
             _ => {}
         }
@@ -145,7 +146,7 @@ fn a_harmless_fault_changes_no_verdict(drill: &Drill, report: &Report, seed: u64
     // Any change of the timing moves a figure a little, and so across a bound that is close to it.
     let is_close = |name| {
         let [one, other] = [report, &other]
-            .map(|report| report.figures.iter().filter(|it| it.name == name).any(|it| it.is_beyond_bounds()));
+            .map(|report| report.figures.iter().filter(|it| it.name == name).any(Figure::is_beyond_bounds));
         one != other
     };
     let kind = |report: &Report| std::mem::discriminant::<Verdict>(&report.verdict);

@@ -66,7 +66,7 @@ impl Monitor<Deployment> for LateData {
                 self.loading.get_or_insert_with(|| self.settings.data.objectives().map(|it| it.0).collect());
             }
             Event::Appointed(_, ref primary) => {
-                self.has_taken_over |= primary.index != Appointment::FIRST.primary
+                self.has_taken_over |= primary.index != Appointment::FIRST.primary;
             }
             Event::DataRestored(priority, took)
                 if world.node(node).is_some_and(|node| !node.is_seeding()) =>
