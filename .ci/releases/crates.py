@@ -68,6 +68,9 @@ def results(release: Path, stormglass: Path) -> dict[str, str]:
 
 def check(release: Path) -> Iterator[str]:
     frozen = json.loads((release / "crates/results.json").read_text("utf-8"))
+    for correction in json.loads((release.parent / "corrected.json").read_text("utf-8")):
+        if frozen.get(correction["name"]) == correction["was"]:
+            frozen[correction["name"]] = correction["is"]
     now = results(release, ROOT)
     for name in frozen | now:
         if frozen.get(name) != now.get(name):

@@ -133,3 +133,8 @@ fn the_steady_loss_of_the_network_is_not_blamed_on_the_system() {
 fn a_client_that_has_not_asked_yet_has_not_waited() {
     passes(include_str!("../../../snapshots/mended/not-asked.plan"));
 }
+
+#[test]
+fn a_client_tries_every_region_although_its_answers_expire() {
+    passes(include_str!("../../../snapshots/mended/last-endpoint.plan"));
+}

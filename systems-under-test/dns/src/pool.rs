@@ -36,8 +36,10 @@ pub struct Pool {
     first_age: Duration,
     /// When the first connection expires. So do those that replace it before this time.
     first_expiry: Option<Time>,
-    /// The endpoints that have failed since the last answer.
+    /// The endpoints that have failed since the last answer, or in a row.
     failed: Endpoints,
+    /// Whether the latest connection has ended with a failure.
+    is_retrying: bool,
     bug: Option<DnsBug>,
 }
 
@@ -59,6 +61,7 @@ impl Pool {
             first_age: Duration::ZERO,
             first_expiry: None,
             failed: Endpoints::NONE,
+            is_retrying: false,
             bug: None,
         }
     }
@@ -85,7 +88,7 @@ impl Pool {
         {
             return Route::Use(endpoint);
         }
-        self.connection = None;
+        self.is_retrying &= self.connection.take().is_none();
         // An answer with a TTL of zero is still good for the request that waited for it.
         if let Some(reply) =
             self.cached.filter(|reply| now.since(reply.query.sent) < reply.ttl.max(query_timeout))
@@ -115,7 +118,15 @@ impl Pool {
             self.resolvers.rotate_left(1);
         }
         self.asked = self.asked.filter(|&asked| asked != reply.query.sent);
-        (self.cached, self.failed) = (Some(reply), Endpoints::NONE);
+        // With a short TTL, a client that forgot its failures with each answer would never get to the last endpoint.
+        let records = reply.answer.records();
+        let continues = self.is_retrying
+            && self.cached.is_some_and(|cached| cached.answer.records() == records)
+            && records.iter().any(|(endpoint, _)| !self.failed.contains(endpoint));
+        if !continues {
+            self.failed = Endpoints::NONE;
+        }
+        self.cached = Some(reply);
     }
 
     /// Closes the connection after a failed attempt. The next one goes to another endpoint, if the answer has one.
@@ -124,7 +135,7 @@ impl Pool {
             return;
         }
         if let Some((endpoint, _)) = self.connection.take() {
-            self.failed = self.failed.with(endpoint);
+            (self.failed, self.is_retrying) = (self.failed.with(endpoint), true);
         }
     }
 
