@@ -119,9 +119,13 @@ impl Demand {
                 (gap.from..requests[index].from).contains(&latest_ends[index - 1])
                     && latest_ends[index - 1] > gap.from
             });
-            if let Some(index) = resumed
-                .filter(|&index| counted[index].ok && gap.until.since(requests[index].from) < limits.long)
-            {
+            // One slow request after a much longer pause does not show that the outage has lasted.
+            let is_short = |&index: &usize| {
+                let (before, waited) = (latest_ends[index - 1], gap.until.since(requests[index].from));
+                waited < limits.long
+                    || waited * 2 < requests[index].from.since(before) && waited <= before.since(gap.from)
+            };
+            if let Some(index) = resumed.filter(|&index| counted[index].ok).filter(is_short) {
                 gap.certain = latest_ends[index - 1];
             }
         }
@@ -140,11 +144,17 @@ impl Demand {
 
     /// Requests of one kind can wait behind those of another until their phase ends. If none of them was sent, nothing shows that the gap
     /// would have lasted. If the requests before them were not served, their own kind has a gap without an end.
-    pub(super) fn end_untried_gap(&mut self, samples: &[&Sample]) {
+    pub(super) fn end_untried_gap(&mut self, samples: &[&Sample], limits: &Limits) {
         let Some(gap) = self.gaps.last_mut().filter(|gap| gap.ended == GapEnd::Never) else { return };
         let was_tried =
             |sample: &&Sample| sample.sent.is_some() && sample.completed.is_none_or(|at| at > gap.from);
-        if !samples.iter().any(was_tried) {
+        // After the last request was due, nobody asks the holder of a lock to release it. A short wait from then on shows no outage.
+        let is_left_over = |sample: &&Sample| {
+            sample.due < gap.from && (sample.ok || sample.completed.is_none() || !was_tried(sample))
+        };
+        if !samples.iter().any(was_tried)
+            || samples.iter().all(is_left_over) && gap.length() < limits.long * 2
+        {
             gap.ended = GapEnd::Silence;
         }
     }
