@@ -148,7 +148,7 @@ impl Demand {
         let Some(gap) = self.gaps.last_mut().filter(|gap| gap.ended == GapEnd::Never) else { return };
         let was_tried =
             |sample: &&Sample| sample.sent.is_some() && sample.completed.is_none_or(|at| at > gap.from);
-        // After the last request was due, nobody asks the holder of a lock to release it. A short wait from then on shows no outage.
+        // After the last request was due, no request releases a lock that is still held. A short wait from then on shows no outage.
         let is_left_over = |sample: &&Sample| {
             sample.due < gap.from && (sample.ok || sample.completed.is_none() || !was_tried(sample))
         };

@@ -47,7 +47,7 @@ fn neither_lost_disks_nor_a_harmless_fault_nor_idle_clients_excuse_a_missed_rto(
     }
 }
 
-/// Nobody is served for 150 s.
+/// No client is served for 150 s.
 #[test]
 fn downtime_does_not_shrink_when_many_clients_wait() {
     let drill = format!("{INPUTS}/many-clients.toml=25/y");
