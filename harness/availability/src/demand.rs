@@ -144,17 +144,11 @@ impl Demand {
 
     /// Requests of one kind can wait behind those of another until their phase ends. If none of them was sent, nothing shows that the gap
     /// would have lasted. If the requests before them were not served, their own kind has a gap without an end.
-    pub(super) fn end_untried_gap(&mut self, samples: &[&Sample], limits: &Limits) {
+    pub(super) fn end_untried_gap(&mut self, samples: &[&Sample]) {
         let Some(gap) = self.gaps.last_mut().filter(|gap| gap.ended == GapEnd::Never) else { return };
         let was_tried =
             |sample: &&Sample| sample.sent.is_some() && sample.completed.is_none_or(|at| at > gap.from);
-        // After the last request was due, no request releases a lock that is still held. A short wait from then on shows no outage.
-        let is_left_over = |sample: &&Sample| {
-            sample.due < gap.from && (sample.ok || sample.completed.is_none() || !was_tried(sample))
-        };
-        if !samples.iter().any(was_tried)
-            || samples.iter().all(is_left_over) && gap.length() < limits.long * 2
-        {
+        if !samples.iter().any(was_tried) {
             gap.ended = GapEnd::Silence;
         }
     }

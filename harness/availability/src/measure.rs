@@ -96,7 +96,7 @@ pub(super) fn measure_samples(
             demand.share_outages(&whole.unavailable, limits);
         }
         if let Scope::Kind(_) = scope {
-            demand.end_untried_gap(&own, limits);
+            demand.end_untried_gap(&own);
         }
         own.retain(|sample| sample.counts);
         if own.is_empty() {

@@ -88,8 +88,8 @@ impl<'a> RecoveryObjective<'a> {
         Recoveries { judgement: Judgement::new(verdict, coverage), figures, excuse }
     }
 
-    /// The region losses whose recovery was judged, and of those that the system claims to survive, the ones that began within the model. A
-    /// recovery within the objective needs no excuse, whatever other faults were active.
+    /// The region losses whose recovery was judged, and of those that the system claims to survive, the ones that were judged from their start. The clocks of the
+    /// others start when enough has returned.
     fn coverage(
         &self,
         plan: &Plan,
@@ -110,10 +110,7 @@ impl<'a> RecoveryObjective<'a> {
                         .iter()
                         .filter(|window| window.span.start <= loss.end && window.span.end > loss.start)
                 };
-                all.count(
-                    measures.is_some_and(|measures| self.is_met(&loss, measures))
-                        || during().any(|window| decides(window, window.span.start.max(loss.start))),
-                );
+                all.count(during().any(|window| decides(window, window.span.start.max(loss.start))));
                 if self.model.survives(plan, injected) {
                     from_start.count(
                         during().any(|window| window.span.start <= loss.start && decides(window, loss.start)),
@@ -126,14 +123,6 @@ impl<'a> RecoveryObjective<'a> {
             all.count(windows.iter().any(|window| decides(window, window.span.start)));
         }
         [all, from_start]
-    }
-
-    /// Whether clients were served within the objective after the beginning of a loss, and none that waited during it waited longer.
-    fn is_met(&self, loss: &Range<Time>, measures: &Measures) -> bool {
-        let during = loss.start..loss.end.max(measures.next_success(loss.start).unwrap_or(Time::MAX));
-        let mut hit = measures.interruptions().iter().filter(|it| !overlap(&it.span, &during).is_empty());
-        measures.next_success(loss.start).is_some_and(|at| at.since(loss.start) <= self.rto)
-            && hit.all(|it| it.recovered && it.length() <= self.rto)
     }
 
     /// Whether the clocks that ran in a window at `from` came to a result in it: a client missed the objective, or a client was served and

@@ -125,17 +125,8 @@ fn lost_writes_are_those_that_reads_miss(drill: &Drill, seed: u64) -> Outcome {
 fn downtime_does_not_depend_on_the_number_of_clients(drill: &Drill, report: &Report, seed: u64) -> Outcome {
     let many = run(&Drill { clients: drill.clients * 100, ..drill.clone() }, seed);
     let [few, many] = [report, &many].map(|report| largest(report, "client downtime"));
-    // A client that rarely asks also pays one attempt for a stale address after the region has returned.
-    let allowed = few.max(many) / 10.0 + interval(drill) + (drill.unit * ATTEMPT).as_secs_f64();
-    // These clients change their region after a failed request. Until one of them asks again, that looks like an outage of all.
-    let doubt = match drill.design {
-        Design::CrossRegion("active-active") => {
-            6.0 * (drill.clients as f64 * 100.0).sqrt() / drill.rate() as f64
-        }
-        _ => 0.0,
-    };
     require(
-        (-allowed..allowed + doubt).contains(&(many - few)),
+        (few - many).abs() < few.max(many) / 10.0 + interval(drill),
         format!("the downtime is {few} s with few clients, and {many} s with many"),
     )
 }

@@ -140,11 +140,8 @@ fn a_client_tries_every_region_although_its_answers_expire() {
 }
 
 #[test]
-fn clients_that_pause_or_wait_for_a_lock_after_the_last_request_have_no_outage() {
-    for (storm, seed) in
-        [("deployment/storm-active-active", "8100002983"), ("lock/single-node-storm", "8100000662")]
-    {
-        let (text, status) = stormglass(&["replay", storm, "--seed", seed]).unwrap();
-        assert_eq!(status, ExitStatus::Ok, "{text}");
-    }
+fn a_client_that_pauses_while_others_are_served_has_no_outage() {
+    let (text, status) =
+        stormglass(&["replay", "deployment/storm-active-active", "--seed", "8100002983"]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
 }
