@@ -81,16 +81,23 @@ impl ClientDowntime {
     }
 }
 
-/// A request that has met an outage of its client.
+/// A request, and what it shows of an outage.
 struct Wait {
-    /// For how long it is the latest request of its region.
+    due: Time,
+    /// For how long it is the latest request of its region, if it has met an outage.
     latest: Duration,
-    /// Its own length, if it only paid for an address that had gone stale. It was the first request of its client since a fault began or
-    /// ended, an earlier victim had been served again, and the next request of its client did not wait.
-    once: Option<Duration>,
+    /// For how long it has waited, if it has met an outage.
+    own: Option<Duration>,
+    has_failed: bool,
+    /// Whether it is the first request of its client since the latest change.
+    is_first: bool,
+    /// Whether the next request of its client has met an outage too.
+    continues: bool,
+    /// When its client was served again.
+    served: Option<Time>,
 }
 
-/// The time for which the latest of these requests had met an outage. A wait that each of these many clients has once counts once.
+/// The time for which the latest of these requests had met an outage. `changes` are the times at which a fault began or ended.
 fn pooled(
     requests: &[&Sample],
     clients: u64,
@@ -98,39 +105,66 @@ fn pooled(
     changes: &[Time],
     limits: &Limits,
 ) -> Duration {
-    let (quiet, mut waits) = (limits.quiet(requests), Vec::<Wait>::new());
-    // When the latest request of each client was due, and the index of its wait.
-    let mut previous: BTreeMap<ClientId, (Time, Option<usize>)> = BTreeMap::new();
-    // The latest change, and when the first client that has waited since then was served.
-    let (mut changed, mut recovered) = (Time::ZERO, Time::MAX);
+    let (quiet, mut waits) = (limits.quiet(requests), Vec::<Wait>::with_capacity(requests.len()));
+    let period = |at: Time| changes.partition_point(|&change| change <= at);
+    let mut previous: BTreeMap<ClientId, usize> = BTreeMap::new();
     for (index, request) in requests.iter().enumerate() {
-        if let Some(&at) =
-            changes[..changes.partition_point(|&at| at <= request.due)].last().filter(|&&at| at > changed)
-        {
-            (changed, recovered) = (at, Time::MAX);
-        }
         let gap = outage_of(request, demands, limits);
-        let before = previous.insert(request.client, (request.due, gap.map(|_| waits.len())));
-        let Some(gap) = gap else { continue };
-        let before = before.filter(|&(due, _)| due >= changed);
-        if let Some((_, Some(wait))) = before {
-            waits[wait].once = None;
+        let before = previous.get(&request.client).copied();
+        let before = before.filter(|&before| period(waits[before].due) == period(request.due));
+        // A request that has only waited behind another one belongs to the wait of that one.
+        let is_prompt =
+            request.served().zip(request.sent).is_some_and(|(at, sent)| at.since(sent) <= limits.prompt());
+        let ahead = before.filter(|_| gap.is_some() && is_prompt);
+        if ahead.is_none() {
+            previous.insert(request.client, index);
+            if let Some(before) = before {
+                waits[before].continues = gap.is_some();
+            }
         }
         let follows =
             |&next: &Time| next <= request.due + quiet && !limits.is_planned_pause(request.due, next);
-        let end = request.completed.unwrap_or(gap.until).min(gap.until);
-        let until = match requests.get(index + 1).map(|next| next.due).filter(follows) {
+        let end = |gap: &Gap| request.completed.unwrap_or(gap.until).min(gap.until);
+        let until = gap.map(|gap| match requests.get(index + 1).map(|next| next.due).filter(follows) {
             Some(next) if request.ok => next.min(gap.until),
             Some(next) => next,
-            None => end,
-        };
-        let once = (before.is_none() && recovered < request.due).then(|| end.since(request.due));
-        waits.push(Wait { latest: until.since(request.due), once });
-        if gap.ended == GapEnd::Served {
-            recovered = recovered.min(gap.until);
+            None => end(gap),
+        });
+        waits.push(Wait {
+            due: request.due,
+            latest: until.unwrap_or(request.due).since(request.due),
+            own: gap.map(|gap| if ahead.is_some() { Duration::ZERO } else { end(gap).since(request.due) }),
+            has_failed: gap.is_some() && !request.ok,
+            is_first: ahead.map_or(before.is_none(), |ahead| waits[ahead].is_first),
+            continues: false,
+            served: gap.filter(|gap| gap.ended == GapEnd::Served).map(|gap| gap.until),
+        });
+    }
+    let periods = waits.chunk_by(|one, next| period(one.due) == period(next.due));
+    periods.fold(Duration::ZERO, |sum, waits| sum + after_one_change(waits, clients))
+}
+
+/// After a change, each client may pay once for an address that has gone stale. That is no outage of the others, and a client that asks
+/// often pays it during the outage. So the longer of the two counts.
+fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
+    let mut back = waits.iter().filter_map(|wait| wait.served).min().unwrap_or(Time::MAX);
+    let (later, failed) = waits
+        .iter()
+        .filter(|wait| wait.is_first && wait.due > back)
+        .fold((0, 0), |(all, failed), wait| (all + 1, failed + u64::from(wait.has_failed)));
+    // If first requests fail although the service is back, then only further requests show until when it was away.
+    if later >= DENSE && failed * 2 > later {
+        let further = waits.iter().rfind(|wait| !wait.is_first && wait.own.is_some() && wait.due <= back);
+        back = further.map_or(Time::ZERO, |wait| wait.due);
+    }
+    let (mut outage, mut stale) = (Duration::ZERO, Duration::ZERO);
+    for wait in waits {
+        match wait.own {
+            Some(own) if wait.is_first && !wait.continues && wait.due > back => stale += own / clients,
+            _ => outage += wait.latest,
         }
     }
-    waits.iter().fold(Duration::ZERO, |sum, wait| sum + wait.once.map_or(wait.latest, |own| own / clients))
+    outage.max(stale)
 }
 
 /// The outage of its client in which a request failed or waited.

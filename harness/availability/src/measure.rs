@@ -65,13 +65,14 @@ pub fn measure<O, R>(
     Ok(measure_samples(&samples, events, &Limits::fixed(*settings), end).0)
 }
 
-/// Measures samples, which are in order of their due times. At least one counts. Also returns the demand of each client.
+/// Measures samples, which are in order of their due times. At least one counts. Also returns the demand of each client
+/// and region.
 pub(super) fn measure_samples(
     samples: &[Sample],
     events: &ClusterEvents,
     limits: &Limits,
     end: Time,
-) -> (Measured, BTreeMap<ClientId, Demand>) {
+) -> (Measured, BTreeMap<ClientId, Demand>, BTreeMap<String, Demand>) {
     let mut measured = Measured {
         services: Vec::new(),
         failovers: Vec::new(),
@@ -81,7 +82,7 @@ pub(super) fn measure_samples(
         events: events.clone(),
     };
     let (faults, scopes, none) = (Faults::of(events), scopes(samples), BTreeMap::new());
-    let mut demands = BTreeMap::new();
+    let (mut demands, mut regions) = (BTreeMap::new(), BTreeMap::new());
     for (scope, own) in &scopes {
         if let Scope::Client(client) = scope {
             demands.insert(*client, Demand::of(own, &none, limits, end));
@@ -111,13 +112,14 @@ pub(super) fn measure_samples(
             Scope::Region(region) => {
                 measured.latencies.extend(latencies(&region, &own, &faults, end));
                 let all = own.iter().filter_map(|sample| sample.latency()).collect();
+                regions.insert(region.clone(), demand);
                 measured.percentiles.extend(Percentiles::of(all).map(|all| (region, all)));
             }
             Scope::Kind(_) => {}
             Scope::Client(client) => _ = demands.insert(client, demand),
         }
     }
-    (measured, demands)
+    (measured, demands, regions)
 }
 
 /// The samples of each scope, in the order of [`Measured::services`].

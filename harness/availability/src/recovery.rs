@@ -14,7 +14,6 @@ use super::failover::{Failover, Rto};
 use super::limits::Limits;
 use super::measure::Measured;
 use super::sample::Sample;
-use super::service::{Scope, Unavailable};
 
 /// An outage is over for a client when this many of its requests in a row have succeeded, over at least the time of its longest interruption.
 const STEADY: usize = 30;
@@ -75,6 +74,7 @@ impl Interruption {
 pub(super) fn interruptions(
     samples: &[Sample],
     demands: &BTreeMap<ClientId, Demand>,
+    regions: &BTreeMap<String, Demand>,
     measured: &Measured,
     cut_off: &[(ClientId, Range<Time>)],
     limits: &Limits,
@@ -94,8 +94,7 @@ pub(super) fn interruptions(
             gap.length() > limits.prompt()
                 && elected.into_iter().any(|at| (gap.from..=gap.until).contains(&at))
         };
-        let region =
-            sent.first().and_then(|sample| measured.service(&Scope::Region(sample.label.region.clone())));
+        let region = sent.first().and_then(|sample| regions.get(&sample.label.region));
         // The latest outage of the client: its beginning and end, and its longest interruption.
         let mut latest: Option<(Range<Time>, Duration)> = None;
         for gap in demand.gaps.iter().filter(|gap| gap.is_outage || waits_for_leader(gap)) {
@@ -105,10 +104,10 @@ pub(super) fn interruptions(
             let onset = last_served.unwrap_or(Time::ZERO).max(limits.resumed_before(gap.from))
                 ..(gap.from + limits.prompt()).min(gap.until);
             // A client that sends rarely sees only a part of an outage. The other clients of its region show the rest.
-            let outages = region.map_or(&[][..], |region| &region.unavailable);
+            let outages = region.map_or(&[][..], |region| &region.gaps);
             let failed = last_failure(gap, during);
             let (began, ended) = (outage_at(outages, gap.from), outage_at(outages, failed));
-            let certain = ended.map_or(gap.certain, |outage| gap.certain.max(outage.until));
+            let certain = ended.map_or(gap.certain, |outage| gap.certain.max(shown_until(outage)));
             let asked = began.map_or(gap.from, |outage| outage.from);
             let (cause, span) = match trigger(measured, &onset, gap) {
                 Some(cause) => {
@@ -125,7 +124,7 @@ pub(super) fn interruptions(
             let operation = during.first().and_then(|sample| sample.id);
             let successes_before = |at: Time| demand.served.partition_point(|&served| served < at);
             let served = if is_back {
-                Some(span.end)
+                Some(ended.map_or(span.end, |outage| span.end.max(outage.until)))
             } else {
                 demand.served.get(successes_before(gap.until)).copied()
             };
@@ -174,8 +173,19 @@ fn last_failure(gap: &Gap, during: &[&Sample]) -> Time {
     during.iter().take_while(|sample| sample.due < gap.certain).last().map_or(gap.from, |sample| sample.due)
 }
 
-fn outage_at(outages: &[Unavailable], at: Time) -> Option<&Unavailable> {
-    outages[..outages.partition_point(|outage| outage.from <= at)].last().filter(|outage| at < outage.until)
+fn outage_at(gaps: &[Gap], at: Time) -> Option<&Gap> {
+    gaps[..gaps.partition_point(|gap| gap.from <= at)]
+        .last()
+        .filter(|gap| gap.is_outage && at < shown_until(gap))
+}
+
+/// The end of an outage of a region, or of its last failure if the clients then paused for most of it.
+fn shown_until(outage: &Gap) -> Time {
+    if outage.until.since(outage.certain) > outage.certain.since(outage.from) {
+        outage.certain
+    } else {
+        outage.until
+    }
 }
 
 /// The cause that began between the last success of a client and its first failure. The loss of a leader comes first, then the largest crash.

@@ -134,12 +134,12 @@ impl Requests {
             let reason = format!("no request was due after the start-up, which ended at {start}");
             return Err(Undecided { check: super::CHECK.to_owned(), reason });
         }
-        let (mut measured, demands) = measure_samples(&samples, events, &limits, self.end);
+        let (mut measured, demands, regions) = measure_samples(&samples, events, &limits, self.end);
         samples.retain(|sample| !sample.local);
         measured.failovers.retain(|failover| {
             failover.cause.is_some() || failover.lost >= start || !failover.lost_writes.is_empty()
         });
-        let interruptions = interruptions(&samples, &demands, &measured, &self.cut_off, &limits);
+        let interruptions = interruptions(&samples, &demands, &regions, &measured, &self.cut_off, &limits);
         update_failovers(&mut measured.failovers, &interruptions, &samples);
         let losses = losses(&mut measured, &samples, &self.reported_losses);
         let downtime = ClientDowntime::of(&samples, &demands, &measured, &limits);

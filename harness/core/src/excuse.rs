@@ -4,8 +4,9 @@
 
 use crate::id::NodeId;
 use crate::monitor::KnownFault;
+use crate::random::Ratio;
 use crate::time::{Duration, Time};
-use crate::tolerance::Impact;
+use crate::tolerance::{Impact, Tolerance};
 
 /// A detail of what a fault does, beyond its [`Impact`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,13 +47,31 @@ pub struct Disturbance {
     /// What it has done to its nodes.
     pub impact: Impact,
     harms: &'static [Harm],
+    /// The share of messages that it delays, if it does nothing else.
+    delayed: Option<Ratio>,
 }
 
 impl Disturbance {
     /// A fault with this impact and these details.
     #[must_use]
     pub const fn new(fault: KnownFault, impact: Impact, harms: &'static [Harm]) -> Disturbance {
-        Disturbance { fault, impact, harms }
+        Disturbance { fault, impact, harms, delayed: None }
+    }
+
+    /// It does nothing but delay this share of the messages.
+    #[must_use]
+    pub const fn delaying(mut self, share: Ratio) -> Disturbance {
+        self.delayed = Some(share);
+        self
+    }
+
+    /// Its impact on a system with this tolerance. Messages that come too late for it explain no more than lost ones.
+    #[must_use]
+    pub fn impact_under(&self, tolerance: Tolerance) -> Impact {
+        match self.delayed {
+            Some(share) if !tolerance.covers(&[self.impact]) => Impact::Degraded(share, Duration::ZERO),
+            _ => self.impact,
+        }
     }
 
     /// Whether the fault does this.

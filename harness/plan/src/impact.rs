@@ -83,7 +83,11 @@ impl Plan {
         };
         let nodes = injected.on.iter().filter_map(|&host| self.cluster.nodes().get(host).copied()).collect();
         let fault = KnownFault { kind: inject.name(), at: injected.at, until: injected.until, nodes };
-        Disturbance::new(fault, impact, harms_of(inject))
+        let disturbance = Disturbance::new(fault, impact, harms_of(inject));
+        match inject {
+            Fault::Delay(delay) => disturbance.delaying(delay.rate),
+            _ => disturbance,
+        }
     }
 
     /// The longest time that a message takes without faults.

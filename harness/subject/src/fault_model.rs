@@ -109,8 +109,8 @@ impl<'a> FaultModel<'a> {
     /// faults are tolerated.
     fn lost_under(&self, active: &[&Disturbance], mut away: Vec<NodeId>) -> (Option<Vec<usize>>, bool) {
         let mut others = Vec::new();
-        for &Disturbance { fault, impact, .. } in active {
-            match *impact {
+        for it @ Disturbance { fault, .. } in active {
+            match it.impact_under(self.tolerance) {
                 Impact::Harmless | Impact::Down => {}
                 Impact::Unreachable => away.extend(&fault.nodes),
                 Impact::DiskFails if self.failing_disks => away.extend(&fault.nodes),

@@ -97,42 +97,42 @@ impl<'a> RecoveryObjective<'a> {
         windows: &[Window],
         measures: Option<&Measures>,
     ) -> [Coverage; 2] {
-        let decides = |window: &Window, from: Time| {
-            measures.is_some_and(|measures| self.decides(window, from, measures))
+        let decides = |index: usize, loss: Range<Time>| {
+            measures.is_some_and(|measures| self.decides(&windows[index..], loss, measures))
         };
         let [mut all, mut from_start] =
             ["region losses", "region losses from their start"].map(|of| Coverage::new(of, 0, 0));
         for injected in run.injected_faults.iter().filter(|injected| !injected.on.is_empty()) {
             if plan.disturbance(injected).does(Harm::TakesRegion) {
                 let loss = span_of(injected, run.stats.ended);
-                let during = || {
-                    windows
-                        .iter()
-                        .filter(|window| window.span.start <= loss.end && window.span.end > loss.start)
+                let during = |index: &usize| {
+                    let span = &windows[*index].span;
+                    span.start <= loss.end && span.end > loss.start
                 };
-                all.count(during().any(|window| decides(window, window.span.start.max(loss.start))));
+                let first = (0..windows.len()).filter(during).find(|&index| decides(index, loss.clone()));
+                all.count(first.is_some());
                 if self.model.survives(plan, injected) {
-                    from_start.count(
-                        during().any(|window| window.span.start <= loss.start && decides(window, loss.start)),
-                    );
+                    from_start.count(first.is_some_and(|index| windows[index].span.start <= loss.start));
                 }
             }
         }
         if all.judged + all.excused == 0 {
             all = Coverage::new("runs without a region loss", 0, 0);
-            all.count(windows.iter().any(|window| decides(window, window.span.start)));
+            all.count((0..windows.len()).any(|index| decides(index, windows[index].span.clone())));
         }
         [all, from_start]
     }
 
-    /// Whether the clocks that ran in a window at `from` came to a result in it: a client missed the objective, or a client was served and
-    /// none was left waiting.
-    fn decides(&self, window: &Window, from: Time, measures: &Measures) -> bool {
-        let judged = from..window.span.end.min(from + self.rto);
+    /// Whether the clocks that ran in the first of these windows during a loss came to a result before they were started again: a client
+    /// missed the objective, or a client was served and none that waited until then, or during the loss, was left waiting.
+    fn decides(&self, windows: &[Window], loss: Range<Time>, measures: &Measures) -> bool {
+        let windows = &windows[..=windows[1..].iter().take_while(|window| window.resumes).count()];
+        let (from, end) = (windows[0].span.start.max(loss.start), windows[windows.len() - 1].span.end);
+        let served = measures.next_success(from).filter(|&at| at < end);
+        let judged = from..served.map_or(end, |at| at.max(loss.end).min(end)).min(from + self.rto);
         let hit = || measures.interruptions().iter().filter(|it| !overlap(&it.span, &judged).is_empty());
-        let missed = hit().any(|it| length(&it.within(&window.span)) > self.rto);
-        let served = measures.next_success(from).is_some_and(|at| at < window.span.end);
-        missed || served && hit().all(|it| it.recovered && it.span.end <= window.span.end)
+        let missed = hit().any(|it| waits(it, windows).iter().any(|wait| length(wait) > self.rto));
+        missed || served.is_some() && hit().all(|it| it.recovered && it.span.end <= end)
     }
 
     /// A sample of `RTO` for each recovery, with the objective as its bound. If time was excused, the longest wait that was judged follows.

@@ -31,13 +31,22 @@ type Outcome = Result<(), String>;
 fn generated_drills_keep_their_properties() {
     let seeds = std::env::var("STORMGLASS_DRILLS").unwrap_or("0..7".to_owned());
     let (first, end) = seeds.split_once("..").expect("STORMGLASS_DRILLS is a range such as 0..2000");
-    let seeds = first.parse().unwrap()..end.parse().unwrap();
-    let failures: Vec<(u64, String)> =
-        seeds.filter_map(|seed| Some((seed, properties(&Drill::draw(seed), seed).err()?))).collect();
-    for (seed, why) in &failures {
-        eprintln!("drill {seed}: {why}\n    {:?}", Drill::draw(*seed));
-    }
-    if let Some((seed, _)) = failures.first() {
+    all_keep_their_properties(first.parse().unwrap()..end.parse().unwrap());
+}
+
+#[test]
+fn stale_addresses_and_the_writes_of_a_returning_region_change_no_figure() {
+    all_keep_their_properties([36, 57, 178].into_iter());
+}
+
+fn all_keep_their_properties(seeds: impl Iterator<Item = u64>) {
+    let failure = |seed| {
+        let why = properties(&Drill::draw(seed), seed).err()?;
+        eprintln!("drill {seed}: {why}\n    {:?}", Drill::draw(seed));
+        Some(seed)
+    };
+    let failures: Vec<u64> = seeds.filter_map(failure).collect();
+    if let Some(seed) = failures.first() {
         panic!("{} drills fail. The first one is:\n{}", failures.len(), Drill::draw(*seed).scenario());
     }
 }

@@ -145,3 +145,21 @@ fn a_client_that_pauses_while_others_are_served_has_no_outage() {
         stormglass(&["replay", "deployment/storm-active-active", "--seed", "8100002983"]).unwrap();
     assert_eq!(status, ExitStatus::Ok, "{text}");
 }
+
+#[test]
+fn a_slow_leader_does_not_make_regions_overtake_each_other() {
+    passes(include_str!("../../../snapshots/mended/slow-takeover.plan"));
+    let (text, status) = stormglass(&["replay", "deployment/storm", "--seed", "8100002155"]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
+}
+
+#[test]
+fn a_name_server_that_keeps_restarting_does_not_hand_out_a_lost_region() {
+    passes(include_str!("../../../snapshots/mended/restarting-name-server.plan"));
+}
+
+#[test]
+fn no_client_waits_for_a_lock_that_the_workload_never_releases() {
+    let (text, status) = stormglass(&["replay", "lock/single-node-storm", "--seed", "8100000662"]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
+}

@@ -100,10 +100,10 @@ impl Gateway {
     }
 
     /// Whether another node of the region should try to reach the other regions.
-    pub(crate) fn should_resign(&self, step: &Step<'_>) -> bool {
+    pub(crate) fn should_resign(&self, has_resigned: bool, step: &Step<'_>) -> bool {
         !self.is_serving()
             && step.regions.nodes(step.state.region).len() > 1
-            && self.contact.is_lost(&self.links, step)
+            && self.contact.is_lost(&self.links, has_resigned, step)
     }
 
     pub(crate) const fn is_serving(&self) -> bool {

@@ -28,6 +28,8 @@ pub struct Store {
     gateway: Option<Gateway>,
     /// Whether the leader of an active primary also resigns without contact. Its successor measures the lag from zero, which hides it from alerts.
     pub(crate) resigns_while_active: bool,
+    /// Whether this node has resigned, and has not served since.
+    has_resigned: bool,
     /// See [`Store::trimming`].
     trims: bool,
     /// The number of applied commands that the gateway has seen.
@@ -68,6 +70,7 @@ impl Store {
             term: None,
             gateway: None,
             resigns_while_active: false,
+            has_resigned: false,
             trims: false,
             applied: 0,
         }
@@ -259,7 +262,8 @@ impl Store {
         };
         let resigns = matches!(input, Input::Heartbeat)
             && (self.resigns_while_active || !state.is_active())
-            && gateway.should_resign(&step);
+            && gateway.should_resign(self.has_resigned, &step);
+        self.has_resigned = resigns || self.has_resigned && !gateway.is_serving();
         if self.trims && matches!(input, Input::Heartbeat) {
             gateway.trim(&mut step);
         }

@@ -12,7 +12,7 @@ use super::{Numbers, OperationSlot, Operations, Schedule, Workload};
 use crate::count::Count;
 use crate::problem::Problem;
 
-/// Clients acquire, use and release locks.
+/// Clients acquire, use and release locks. At the end, each one releases the lock that it holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Lock {
@@ -63,6 +63,8 @@ impl Operations for LockOp {
         let mut held = HeldLocks::new();
         let locks = schedule.size("locks", lock.locks);
         schedule.traffic(lock.rate, |slot, draws| lock.draw_op(locks, slot, draws, &mut held));
+        // Otherwise, those who wait for a lock would wait until the end of the run.
+        schedule.last(held.into_iter().map(|(client, (lock, _))| (client, LockOp::Release { lock })));
         Ok(())
     }
 

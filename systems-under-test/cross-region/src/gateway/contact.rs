@@ -34,7 +34,10 @@ impl Contact {
     }
 
     /// Whether no majority answers this primary, or the primary keeps asking what this standby has answered.
-    pub(super) fn is_lost(&self, links: &[Link], step: &Step<'_>) -> bool {
+    ///
+    /// A takeover needs several answers before its controller gives up, so it has half the patience. A node that `has_resigned` in vain
+    /// has all of it, because the links of all nodes may be slow.
+    pub(super) fn is_lost(&self, links: &[Link], has_resigned: bool, step: &Step<'_>) -> bool {
         let settings = &step.setup.settings;
         let patience = settings.link_timeout * 2;
         // Such regions serve without contact.
@@ -46,7 +49,8 @@ impl Contact {
         }
         let answers =
             |link: &&Link| link.report.as_ref().is_some_and(|&(_, at)| step.now().since(at) <= patience);
-        step.elapsed.since(self.since) > patience
+        let first_answer = if step.state.is_active() || has_resigned { patience } else { patience / 2 };
+        step.elapsed.since(self.since) > first_answer
             && 1 + links.iter().filter(answers).count() < step.regions.majority()
     }
 }

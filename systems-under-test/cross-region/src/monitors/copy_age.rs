@@ -36,6 +36,8 @@ struct Exposure {
     /// The latest record of which there is a copy.
     copied: RecordId,
     answered: Time,
+    /// The region that a client has last left for this one, and when, while it is open whether that region is lost.
+    relieved: Option<(Region, Time)>,
     /// The writes before this time follow a failover to this region. If regions replicate, only a replica ends that time.
     survivor_until: Time,
     /// The times of the oldest write without a copy, and of the latest one after it.
@@ -93,8 +95,7 @@ impl CopyAge {
             }
             StoreEvent::Serving(appointment, _) if appointment.primary != self.primary => {
                 let replaced = std::mem::replace(&mut self.primary, appointment.primary);
-                self.regions.entry(replaced).or_default().copy(at, |_| true);
-                self.regions.entry(self.primary).or_default().survivor_until = Time::MAX;
+                self.fail_over(at, replaced, appointment.primary);
             }
             _ => {}
         }
@@ -124,16 +125,26 @@ impl CopyAge {
         [figure(0, Measures::COPY_AGE)].into_iter().chain(later).collect()
     }
 
+    /// What only the lost region has now counts as lost writes, so it does not age until that region returns.
+    fn fail_over(&mut self, at: Time, lost: Region, survivor: Region) {
+        self.regions.entry(lost).or_default().copy(at, |_| true);
+        self.regions.entry(survivor).or_default().survivor_until = Time::MAX;
+    }
+
     fn on_answer(&mut self, at: Time, ack: &Acknowledgement) -> Duration {
         let is_user = self.mode == Mode::ActiveActive && ack.request.client.0 < Request::FIRST_PROBE;
         let before = is_user.then(|| self.served_by.insert(ack.request.client, ack.region)).flatten();
-        let left = before.filter(|&region| region != ack.region).and_then(|region| self.regions.get(&region));
-        let is_failover = left.is_some_and(|left| at.since(left.answered) > self.silence);
-        let exposure = self.regions.entry(ack.region).or_default();
-        exposure.answered = at;
-        if is_failover {
-            exposure.survivor_until = Time::MAX;
+        let earlier = self.regions.get(&ack.region).and_then(|own| own.relieved);
+        let relieved = before.filter(|&left| left != ack.region).map(|left| (left, at)).or(earlier);
+        let answered = |region: Region| self.regions.get(&region).map_or(Time::ZERO, |it| it.answered);
+        // A client can move on before the region that it left has been silent for long.
+        let relieved = relieved.filter(|&(left, since)| answered(left) <= since);
+        let lost = relieved.filter(|&(left, _)| at.since(answered(left)) > self.silence);
+        if let Some((left, _)) = lost {
+            self.fail_over(at, left, ack.region);
         }
+        let exposure = self.regions.entry(ack.region).or_default();
+        (exposure.answered, exposure.relieved) = (at, relieved.filter(|_| lost.is_none()));
         if !ack.is_write() || ack.record <= exposure.copied {
             return Duration::ZERO;
         }

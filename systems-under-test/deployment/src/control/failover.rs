@@ -23,6 +23,8 @@ pub(super) struct Failover {
     home: Region,
     /// When this controller learned of the appointment.
     since: Time,
+    /// What the new primary has reported last, until it serves, and when that has changed.
+    takeover: Option<(Status, Time)>,
     /// When it learned of the appointments within the flap window.
     recent: Vec<Time>,
     /// A position of the primary that the home region must reach before a failback, and when it was reported.
@@ -39,6 +41,7 @@ impl Failover {
             appointment: Appointment::FIRST,
             home: Appointment::FIRST.primary,
             since: now,
+            takeover: None,
             recent: Vec::new(),
             goal: None,
             caught_up: None,
@@ -51,12 +54,19 @@ impl Failover {
         let is_new = appointment != self.appointment;
         if is_new {
             (self.appointment, self.since, self.goal, self.caught_up) = (appointment, now, None, None);
+            self.takeover = None;
             self.recent.push(now);
         }
         is_new
     }
 
     pub(super) fn on_status(&mut self, status: Status, layout: &Layout, now: Time) {
+        if (status.region, status.appointment) == (self.appointment.primary, self.appointment) {
+            let (known, changed) = self.takeover.get_or_insert((status, self.since));
+            if !known.serving && (status.serving || status.position > known.position) {
+                (*known, *changed) = (status, now);
+            }
+        }
         self.goal.take_if(|(_, at)| now.since(*at) > layout.settings().report_valid());
         match self.goal {
             _ if status.appointment != self.appointment => {}
@@ -98,6 +108,7 @@ impl Failover {
             return self.fail_back(votes, cx);
         }
         tell_store(primary, &StoreMessage::Appoint(self.appointment), layout, cx);
+        tell_store(primary, &StoreMessage::Query, layout, cx);
         votes.majority(&|report| report.verified == epoch).then_some(Change::Verify { epoch })
     }
 
@@ -137,8 +148,11 @@ impl Failover {
         if layout.has(DeploymentBug::CooldownHidesFailure) && !self.recent.is_empty() {
             return false;
         }
-        let overdue =
-            now.since(self.since) >= settings.takeover && !layout.has(DeploymentBug::TakeoverUnbounded);
+        // On slow links, each takeover would otherwise be overtaken just before it serves.
+        let advances = self.takeover.is_some_and(|(_, changed)| now.since(changed) < settings.takeover / 2);
+        let overdue = now.since(self.since) >= settings.takeover
+            && !advances
+            && !layout.has(DeploymentBug::TakeoverUnbounded);
         let patience = if self.is_flapping(layout) { settings.detection * 2 } else { settings.detection };
         (directory.is_verified() || overdue) && votes.failed(self.appointment.primary, patience)
     }

@@ -64,6 +64,8 @@ pub(super) struct Observer {
     /// The position among the controllers.
     number: usize,
     round: usize,
+    /// Whether it has started later than the deployment.
+    is_restarted: bool,
     targets: Vec<Target>,
     pub(super) nodes: Watcher,
     /// The nodes that were silent when it last looked.
@@ -117,6 +119,7 @@ impl Observer {
         Observer {
             number,
             round: 0,
+            is_restarted: now > Time::ZERO,
             targets: layout.stacks.iter().map(target).collect(),
             nodes: Watcher::new(&layout.cluster, probe_interval, detection, layout.system.detection_bug, now),
             silent: Vec::new(),
@@ -233,10 +236,13 @@ impl Observer {
         self.targets[region].suspected
     }
 
-    /// The regions that a name server may hand out.
+    /// The regions that a name server may hand out. After a restart, one round shows which regions answer. A longer grace would send
+    /// clients to a lost region for as long as the controller keeps restarting.
     pub(super) fn healthy(&self) -> Endpoints {
+        let knows_better = self.is_restarted && self.targets.iter().any(|target| target.streak.is_some());
+        let has_grace = self.round <= if knows_better { 1 } else { GRACE_ROUNDS };
         let healthy = (0..).zip(&self.targets).filter(|(_, target)| {
-            !target.dormant && !target.suspected && (target.streak.is_some() || self.round <= GRACE_ROUNDS)
+            !target.dormant && !target.suspected && (target.streak.is_some() || has_grace)
         });
         healthy.map(|(region, _)| Endpoint(region)).collect()
     }
