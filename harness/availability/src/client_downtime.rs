@@ -114,8 +114,8 @@ fn pooled(
         let before = before.filter(|&before| period(waits[before].due) == period(request.due));
         // A request that has only waited behind another one belongs to the wait of that one.
         let is_prompt =
-            request.served().zip(request.sent).is_some_and(|(at, sent)| at.since(sent) <= limits.prompt());
-        let ahead = before.filter(|_| gap.is_some() && is_prompt);
+            request.served().zip(request.sent).is_some_and(|(at, sent)| at.since(sent) < limits.long);
+        let ahead = before.filter(|&before| waits[before].own.is_some() && gap.is_some() && is_prompt);
         if ahead.is_none() {
             previous.insert(request.client, index);
             if let Some(before) = before {
@@ -154,7 +154,7 @@ fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
         .fold((0, 0), |(all, failed), wait| (all + 1, failed + u64::from(wait.has_failed)));
     // If first requests fail although the service is back, then only further requests show until when it was away.
     if later >= DENSE && failed * 2 > later {
-        let further = waits.iter().rfind(|wait| !wait.is_first && wait.own.is_some() && wait.due <= back);
+        let further = waits.iter().rfind(|wait| !wait.is_first && wait.has_failed && wait.due <= back);
         back = further.map_or(Time::ZERO, |wait| wait.due);
     }
     let (mut outage, mut stale) = (Duration::ZERO, Duration::ZERO);
