@@ -1,6 +1,6 @@
 //! Requests that a correct lock service cannot serve, so that their failure does not show that it is dead.
 //!
-//! A plan can end, or skip a release, while a client holds a lock. Requests for that lock then wait until the end of the run.
+//! A saved or minimized plan can end, or skip a release, while a client holds a lock. Requests for that lock then wait until the end of the run.
 
 use std::collections::BTreeMap;
 
@@ -26,8 +26,11 @@ pub(crate) fn owed<'r>(requests: Vec<Request<'r>>, outline: &Outline) -> [Vec<Re
     let mut is_waiting: BTreeMap<ClientId, bool> = BTreeMap::new();
     let (owed, others) = requests.into_iter().partition(|&(planned, sent)| {
         let waits = is_waiting.entry(planned.client).or_default();
-        let (Some(op), Some(id)) = (planned.op.downcast::<LockOp>(), sent) else { return !*waits };
-        let operation = outline.operation(id);
+        let Some(operation) = sent.map(|id| outline.operation(id)) else { return !*waits };
+        // The operations of programs have another type. Their clients answer by themselves too.
+        let Some(op) = planned.op.downcast::<LockOp>() else {
+            return operation.outcome.ok().is_none() || served_at(operation).is_some();
+        };
         *waits = waits_for_a_holder(*op, operation, &holders);
         !*waits && !is_refused_locally(*op, operation, &holders)
     });

@@ -42,7 +42,7 @@ pub(crate) fn revealed(
 }
 
 /// What a bound on losses cannot see, if the system reports none: the keys that were written again after a fault, before anybody read them.
-/// Returns their count, and a doubt if their writes since the first `lost` one would exceed the bound.
+/// Returns their count, and a doubt if some writes are `lost`, and the loss of those keys' writes would exceed a bound.
 pub(crate) fn hidden(
     subject: &dyn AnySystem,
     plan: &Plan,
@@ -71,16 +71,22 @@ pub(crate) fn hidden(
         let times = lost.iter().filter_map(|&id| Some(history.operation(id).completed?.at));
         let seen: Vec<Time> = times.filter(|&at| at <= from).collect();
         let Some(&first) = seen.iter().min() else { continue };
-        let writes = succeeded().filter(|&(_, ret, at)| is_write(ret) && (first..=from).contains(&at));
-        let unseen = writes.filter(|(it, ..)| is_read.get(&it.op.key()) != Some(&true)).count();
-        if let Some(most) =
-            bounds.lost_writes.filter(|&most| (seen.len() + unseen) as u64 > most && unseen > 0)
-        {
+        let writes = || succeeded().filter(|&(_, ret, at)| is_write(ret) && at <= from);
+        let is_shown = |key| is_read.get(&key) == Some(&true);
+        // The loss began after the latest write that reads show to be kept.
+        let kept = writes().filter(|&(it, _, at)| at < first && is_shown(it.op.key())).map(|it| it.2).max();
+        let unseen = writes().filter(|&(it, _, at)| Some(at) > kept && !is_shown(it.op.key()));
+        let all: Vec<Time> = unseen.map(|it| it.2).chain(seen.iter().copied()).collect();
+        let period = all.iter().max()?.since(*all.iter().min()?);
+        let most = bounds.lost_writes.filter(|&most| all.len() as u64 > most).map(|most| most.to_string());
+        let longest = bounds.rpo.filter(|&most| period > most).map(|most| format!("{most} of writes"));
+        if let Some(bound) = most.or(longest).filter(|_| all.len() > seen.len()) {
             let why = format!(
-                "reads reveal {} lost writes before the {} at {from}, and show nothing about {unseen} later ones, so more than {most} may be lost; \
+                "reads reveal {} lost writes before the {} at {from}, and show nothing about {} others, so more than {bound} may be lost; \
                  read more often, or use more keys",
                 seen.len(),
-                absence.fault.kind
+                absence.fault.kind,
+                all.len() - seen.len()
             );
             verdict = Verdict::unknown(AVAILABILITY.name, why);
         }

@@ -148,11 +148,20 @@ fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
         format!(
             "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nseeds = 1\nbudget = 'unlimited'\n\
              workload.kv = {{ keys = {keys}, rate = 50, mix = {{ read = {reads}, write = 50, cas = 0 }} }}\n\
-             fault = [{{ at = '5s', lasts = '1s', inject.wipe.target = 'all' }}]\navailability.lost-writes = {most}"
+             fault = [{{ at = '5s', lasts = '1s', inject.wipe.target = 'all' }}]\navailability.{most}"
         )
     };
-    assert_has(&written("run FILE", &drill(1, 1, 0), Ok), &["NOT CHECKED: availability"]);
-    assert_has(&written("run FILE", &drill(40, 50, 100), Undecided), &["more than 100 may be lost"]);
+    assert_has(&written("run FILE", &drill(1, 1, "lost-writes = 0"), Ok), &["NOT CHECKED: availability"]);
+    assert_has(
+        &written("run FILE", &drill(40, 50, "lost-writes = 100"), Undecided),
+        &["more than 100 may be lost"],
+    );
+    // Five seconds of writes are lost, and reads reveal less.
+    assert_has(
+        &written("run FILE", &drill(40, 3, "rpo = '4800ms'"), Undecided),
+        &["more than 4.8s of writes"],
+    );
+    written("run FILE", &drill(40, 3, "rpo = '5s'"), Ok);
 }
 
 #[test]

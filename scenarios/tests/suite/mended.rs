@@ -163,3 +163,8 @@ fn no_client_waits_for_a_lock_that_the_workload_never_releases() {
     let (text, status) = stormglass(&["replay", "lock/single-node-storm", "--seed", "8100000662"]).unwrap();
     assert_eq!(status, ExitStatus::Ok, "{text}");
 }
+
+#[test]
+fn an_appointment_that_has_not_reached_its_primary_is_repeated() {
+    passes(include_str!("../../../snapshots/mended/lost-appointment.plan"));
+}

@@ -109,7 +109,9 @@ impl Failover {
         }
         tell_store(primary, &StoreMessage::Appoint(self.appointment), layout, cx);
         tell_store(primary, &StoreMessage::Query, layout, cx);
-        votes.majority(&|report| report.verified == epoch).then_some(Change::Verify { epoch })
+        // A region that was primary before also passes its probes if the appointment has not reached it.
+        let is_verified = self.takeover.is_some() && votes.majority(&|report| report.verified == epoch);
+        is_verified.then_some(Change::Verify { epoch })
     }
 
     /// Starts the machines that are off, when another region is needed. This needs no agreement, so it does not wait for the commit.
