@@ -12,6 +12,11 @@ fn passes(plan: &str) {
     assert_eq!(status, ExitStatus::Ok, "{text}");
 }
 
+fn replays(storm: &str, seed: &str) {
+    let (text, status) = stormglass(&["replay", storm, "--seed", seed]).unwrap();
+    assert_eq!(status, ExitStatus::Ok, "{text}");
+}
+
 #[test]
 fn a_client_that_alternates_between_regions_tries_all_their_balancers() {
     passes(include_str!("../../../snapshots/mended/same-balancer.plan"));
@@ -96,8 +101,7 @@ fn a_region_that_catches_up_does_not_take_over() {
 
 #[test]
 fn some_administrative_operation_meets_no_fault() {
-    let (text, status) = stormglass(&["replay", "multi-paxos-admin/storm", "--seed", "940004875"]).unwrap();
-    assert_eq!(status, ExitStatus::Ok, "{text}");
+    replays("multi-paxos-admin/storm", "940004875");
 }
 
 /// The writes of each epoch alone are within the bound.
@@ -141,16 +145,13 @@ fn a_client_tries_every_region_although_its_answers_expire() {
 
 #[test]
 fn a_client_that_pauses_while_others_are_served_has_no_outage() {
-    let (text, status) =
-        stormglass(&["replay", "deployment/storm-active-active", "--seed", "8100002983"]).unwrap();
-    assert_eq!(status, ExitStatus::Ok, "{text}");
+    replays("deployment/storm-active-active", "8100002983");
 }
 
 #[test]
 fn a_slow_leader_does_not_make_regions_overtake_each_other() {
     passes(include_str!("../../../snapshots/mended/slow-takeover.plan"));
-    let (text, status) = stormglass(&["replay", "deployment/storm", "--seed", "8100002155"]).unwrap();
-    assert_eq!(status, ExitStatus::Ok, "{text}");
+    replays("deployment/storm", "8100002155");
 }
 
 #[test]
@@ -160,11 +161,15 @@ fn a_name_server_that_keeps_restarting_does_not_hand_out_a_lost_region() {
 
 #[test]
 fn no_client_waits_for_a_lock_that_the_workload_never_releases() {
-    let (text, status) = stormglass(&["replay", "lock/single-node-storm", "--seed", "8100000662"]).unwrap();
-    assert_eq!(status, ExitStatus::Ok, "{text}");
+    replays("lock/single-node-storm", "8100000662");
 }
 
 #[test]
 fn an_appointment_that_has_not_reached_its_primary_is_repeated() {
     passes(include_str!("../../../snapshots/mended/lost-appointment.plan"));
+}
+
+#[test]
+fn a_client_that_searches_all_regions_finds_the_last_balancer_within_the_rto() {
+    replays("deployment/storm-active-active", "8200002228");
 }

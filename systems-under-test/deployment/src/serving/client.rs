@@ -28,6 +28,8 @@ pub(crate) struct DeploymentClient {
     open: Option<KvOp>,
     /// Whether the open operation waits for DNS.
     resolving: bool,
+    /// Whether an operation has timed out since the last success.
+    is_searching: bool,
 }
 
 impl DeploymentClient {
@@ -45,6 +47,7 @@ impl DeploymentClient {
             sequence: Sequence(0),
             open: None,
             resolving: false,
+            is_searching: false,
         }
     }
 
@@ -60,10 +63,13 @@ impl DeploymentClient {
         let Route::Use(Endpoint(region)) = route else {
             return cx.set_timer(Timer::Attempt, self.layout.settings().dns().query_timeout);
         };
-        self.region = region.into();
+        // One balancer after the other, a round through all regions could take longer than the RTO.
+        let asks_all = std::mem::replace(&mut self.region, region.into()) != self.region && self.is_searching;
         let balancers = &self.layout.stacks[self.region].balancers;
         let request = Request { client: self.id, sequence: self.sequence, op };
-        cx.send(balancers[self.turns[self.region] % balancers.len()], Message::Request(request));
+        for turn in (self.turns[self.region]..).take(if asks_all { balancers.len() } else { 1 }) {
+            cx.send(balancers[turn % balancers.len()], Message::Request(request));
+        }
         cx.set_timer(Timer::Attempt, self.layout.settings().attempt_timeout);
     }
 
@@ -79,6 +85,7 @@ impl DeploymentClient {
 
     fn complete(&mut self, outcome: Outcome<KvRet>, cx: &mut Cx<'_>) {
         if self.open.take().is_some() {
+            self.is_searching = outcome.ok().is_none();
             cx.cancel_timer(Timer::Attempt);
             cx.cancel_timer(Timer::Deadline);
             cx.complete(outcome);
