@@ -1,6 +1,7 @@
 //! Lag: the true time from the commit of a record in one region to its commit in another. Without faults it must be bounded.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
@@ -37,6 +38,18 @@ impl Convergence {
         }
     }
 
+    /// A node reports fewer records of its own region than were added. Those that a wipe destroyed before they were copied are due nowhere.
+    fn forget_wiped(&mut self, source: (Epoch, Region), has: u64, node: NodeId, nodes: Nodes<'_>) {
+        let Some(added) = self.added.get_mut(&source) else { return };
+        let received = self.received.iter().filter(|((_, of), _)| *of == source);
+        let copied = received.map(|(_, &count)| count).max().unwrap_or(0);
+        let is_wiped =
+            |at| nodes.disturbances().iter().any(|it| it.does(Harm::Wipes) && it.explains_loss(node, at));
+        while added.len() > copied
+            && added.pop_if(|&mut (position, at)| position > has && is_wiped(at)).is_some()
+        {}
+    }
+
     /// The record that each stream should have brought to all regions. Records of earlier epochs precede it, or are lost.
     fn due(&self, at: Time) -> impl Iterator<Item = (Region, RecordId, Time)> {
         let latest = self.added.last_key_value().map(|(&(epoch, _), _)| epoch);
@@ -60,10 +73,13 @@ impl PartMonitor<Store> for Convergence {
         !matches!(event, StoreEvent::Raft(_))
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, _nodes: Nodes<'_>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
         self.copy_age.observe(at, event);
         let StoreEvent::Stored { region, epoch, origin, last } = *event else { return Verdict::Ok };
         let source = (last.epoch, origin);
+        if region == origin && last.epoch == Epoch(0) {
+            self.forget_wiped(source, last.position, node, nodes);
+        }
         if region == origin && last.position > 0 && [epoch, Epoch(0)].contains(&last.epoch) {
             let added = self.added.entry(source).or_default();
             let first = added.last().map_or(last.position, |&(position, _)| position + 1);
