@@ -173,3 +173,8 @@ fn an_appointment_that_has_not_reached_its_primary_is_repeated() {
 fn a_client_that_searches_all_regions_finds_the_last_balancer_within_the_rto() {
     replays("deployment/storm-active-active", "8200002228");
 }
+
+#[test]
+fn a_flapping_leader_resigns_when_its_region_is_replaced() {
+    replays("deployment/storm-synchronous", "8200001048");
+}

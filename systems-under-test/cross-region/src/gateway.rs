@@ -15,7 +15,7 @@ use stormglass_core::time::Time;
 
 use crate::{
     Appointment, CrossRegionBug, Epoch, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
-    StoreEvent, StoreMessage, StoreSetup, conditions,
+    StoreEvent, StoreMessage, StoreSetup, Takeover, conditions,
 };
 use contact::Contact;
 use link::Link;
@@ -70,6 +70,8 @@ pub(crate) struct Gateway {
     takeover: Progress,
     service: Service,
     contact: Contact,
+    /// Whether a failover has replaced its region while it served. Others then found it too slow or unsteady.
+    is_suspect: bool,
     rejoining: Rejoining,
 }
 
@@ -103,7 +105,7 @@ impl Gateway {
     pub(crate) fn should_resign(&self, has_resigned: bool, step: &Step<'_>) -> bool {
         !self.is_serving()
             && step.regions.nodes(step.state.region).len() > 1
-            && self.contact.is_lost(&self.links, has_resigned, step)
+            && (self.is_suspect || self.contact.is_lost(&self.links, has_resigned, step))
     }
 
     pub(crate) const fn is_serving(&self) -> bool {
@@ -155,6 +157,8 @@ impl Gateway {
         self.takeover = Progress::new(step.now());
         self.contact = Contact::new(step.elapsed);
         self.rejoining = Rejoining::new(step.elapsed);
+        let is_switchover = matches!(step.state.appointment.takeover, Takeover::Switchover { .. });
+        self.is_suspect = self.is_serving() && !is_switchover && !step.state.is_appointed();
         std::mem::take(&mut self.service).refuse_all(step);
         if step.setup.settings.mode != Mode::ActiveActive {
             step.events.push(StoreEvent::Entered(step.state.region, step.state.appointment));
