@@ -157,10 +157,15 @@ fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
         let further = waits.iter().rfind(|wait| !wait.is_first && wait.has_failed && wait.due <= back);
         back = further.map_or(Time::ZERO, |wait| wait.due);
     }
-    let (mut outage, mut stale) = (Duration::ZERO, Duration::ZERO);
+    let (mut outage, mut stale, mut is_away_again) = (Duration::ZERO, Duration::ZERO, false);
     for wait in waits {
+        let is_later = wait.due > back;
+        // A client that has found the service since the change has no stale address.
+        is_away_again = if wait.is_first { is_away_again } else { is_later && wait.own.is_some() };
         match wait.own {
-            Some(own) if wait.is_first && !wait.continues && wait.due > back => stale += own / clients,
+            Some(own) if wait.is_first && is_later && !wait.continues && !is_away_again => {
+                stale += own / clients
+            }
             _ => outage += wait.latest,
         }
     }
@@ -180,4 +185,35 @@ fn outage_of<'d>(
     let has_waited =
         !request.ok || gap.until.since(request.due) > if resumes { limits.long } else { limits.prompt() };
     (gap.is_outage && request.due <= gap.until && has_waited).then_some(gap)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One request a second, of 1,000 clients. A failure takes a second. Every fifth request is not the first of its client.
+    fn downtime(fails: impl Fn(u64, bool) -> bool) -> u64 {
+        let wait = |second: u64| {
+            let (due, is_first) = (Time::ZERO + Duration::from_secs(second), second % 5 != 4);
+            let own = fails(second, is_first).then_some(Duration::from_secs(1));
+            let served = own.map(|_| due + Duration::from_secs(10));
+            Wait {
+                due,
+                latest: own.unwrap_or_default(),
+                own,
+                has_failed: own.is_some(),
+                is_first,
+                continues: false,
+                served,
+            }
+        };
+        after_one_change(&(0..300).map(wait).collect::<Vec<_>>(), 1_000).as_millis() / 1_000
+    }
+
+    #[test]
+    fn an_outage_counts_also_after_a_short_one_and_among_stale_addresses() {
+        assert_eq!(downtime(|_, is_first| is_first), 0);
+        assert!((95..=105).contains(&downtime(|second, _| second == 0 || (100..200).contains(&second))));
+        assert!((95..=105).contains(&downtime(|second, is_first| is_first || second < 100)));
+    }
 }

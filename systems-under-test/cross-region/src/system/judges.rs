@@ -45,6 +45,6 @@ fn objective<'a>(run: &'a Run<'a>) -> RecoveryObjective<'a> {
             if store.force_failover || store.mode == Mode::ActiveActive { 1 } else { regions.majority() };
         (regions.count() - lost.len() >= needed).then_some(lost)
     });
-    let tolerance = Tolerance::new(Ratio::from_percent(20), store.heartbeat * 2);
+    let tolerance = Tolerance::new(Ratio::from_percent(5), store.raft.heartbeat_interval);
     RecoveryObjective::new(run.system.settings.rto, model.tolerating(tolerance))
 }
