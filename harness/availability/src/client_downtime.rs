@@ -91,6 +91,8 @@ struct Wait {
     has_failed: bool,
     /// Whether it is the first request of its client since the latest change.
     is_first: bool,
+    /// Whether its client has been served since that change, so that its address is not stale.
+    has_found: bool,
     /// Whether the next request of its client has met an outage too.
     continues: bool,
     /// When its client was served again.
@@ -136,6 +138,8 @@ fn pooled(
             own: gap.map(|gap| if ahead.is_some() { Duration::ZERO } else { end(gap).since(request.due) }),
             has_failed: gap.is_some() && !request.ok,
             is_first: ahead.map_or(before.is_none(), |ahead| waits[ahead].is_first),
+            has_found: before
+                .is_some_and(|it| waits[it].has_found || ahead.is_none() && !waits[it].has_failed),
             continues: false,
             served: gap.filter(|gap| gap.ended == GapEnd::Served).map(|gap| gap.until),
         });
@@ -160,12 +164,10 @@ fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
     let (mut outage, mut stale, mut is_away_again) = (Duration::ZERO, Duration::ZERO, false);
     for wait in waits {
         let is_later = wait.due > back;
-        // A client that has found the service since the change has no stale address.
-        is_away_again = if wait.is_first { is_away_again } else { is_later && wait.own.is_some() };
+        is_away_again = if wait.has_found { is_later && wait.own.is_some() } else { is_away_again };
+        let is_once = !wait.has_found && !wait.continues && (wait.is_first || !wait.has_failed);
         match wait.own {
-            Some(own) if wait.is_first && is_later && !wait.continues && !is_away_again => {
-                stale += own / clients
-            }
+            Some(own) if is_once && is_later && !is_away_again => stale += own / clients,
             _ => outage += wait.latest,
         }
     }
@@ -203,17 +205,18 @@ mod tests {
                 own,
                 has_failed: own.is_some(),
                 is_first,
+                has_found: !is_first,
                 continues: false,
                 served,
             }
         };
-        after_one_change(&(0..300).map(wait).collect::<Vec<_>>(), 1_000).as_millis() / 1_000
+        after_one_change(&(1..300).map(wait).collect::<Vec<_>>(), 1_000).as_millis() / 1_000
     }
 
     #[test]
     fn an_outage_counts_also_after_a_short_one_and_among_stale_addresses() {
         assert_eq!(downtime(|_, is_first| is_first), 0);
-        assert!((95..=105).contains(&downtime(|second, _| second == 0 || (100..200).contains(&second))));
+        assert!((95..=105).contains(&downtime(|second, _| second == 1 || (100..200).contains(&second))));
         assert!((95..=105).contains(&downtime(|second, is_first| is_first || second < 100)));
     }
 }

@@ -40,14 +40,16 @@ fn stale_addresses_and_the_writes_of_a_returning_region_mislead_no_check() {
 }
 
 fn all_keep_their_properties(seeds: impl Iterator<Item = u64>) {
-    let failure = |seed| {
-        let why = properties(&Drill::draw(seed), seed).err()?;
-        eprintln!("drill {seed}: {why}\n    {:?}", Drill::draw(seed));
-        Some(seed)
-    };
-    let failures: Vec<u64> = seeds.filter_map(failure).collect();
-    if let Some(seed) = failures.first() {
-        panic!("{} drills fail. The first one is:\n{}", failures.len(), Drill::draw(*seed).scenario());
+    let failure = |seed| Some((seed, properties(&Drill::draw(seed), seed).err()?));
+    let failures: Vec<(u64, String)> = seeds.filter_map(failure).collect();
+    if let Some(&(first, _)) = failures.first() {
+        let all =
+            failures.iter().map(|(seed, why)| format!("drill {seed}: {why}\n    {:?}", Drill::draw(*seed)));
+        panic!(
+            "\n{}\nThe first one is:\n{}",
+            all.collect::<Vec<_>>().join("\n"),
+            Drill::draw(first).scenario()
+        );
     }
 }
 
