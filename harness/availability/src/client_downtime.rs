@@ -37,9 +37,6 @@ impl ClientDowntime {
         limits: &Limits,
     ) -> ClientDowntime {
         let mut sums = ClientDowntime::default();
-        let spans = measured.events.causes().map(|cause| measured.events.span(cause));
-        let mut changes: Vec<Time> = spans.flat_map(<[Time; 2]>::from).collect();
-        stormglass_core::numbered::sort_nearly_sorted(&mut changes);
         for region in &measured.services {
             let Scope::Region(name) = &region.scope else { continue };
             let own: Vec<&Sample> =
@@ -56,7 +53,7 @@ impl ClientDowntime {
             } else {
                 sums.add(
                     region,
-                    pooled(&own, clients.len() as u64, demands, &changes, limits),
+                    pooled(&own, clients.len() as u64, demands, &changes(measured, region), limits),
                     clients.len() as u64,
                 );
             }
@@ -81,6 +78,17 @@ impl ClientDowntime {
     }
 }
 
+/// The times at which addresses may go stale, in order: a fault begins or ends, or the leader changes while the region is served.
+fn changes(measured: &Measured, region: &Service) -> Vec<Time> {
+    let spans = measured.events.causes().map(|cause| measured.events.span(cause));
+    let is_served = |at: &Time| !region.unavailable.iter().any(|it| (it.from..=it.until).contains(at));
+    let planned =
+        measured.failovers.iter().filter(|it| it.cause.is_none()).map(|it| it.lost).filter(is_served);
+    let mut changes: Vec<Time> = spans.flat_map(<[Time; 2]>::from).chain(planned).collect();
+    stormglass_core::numbered::sort_nearly_sorted(&mut changes);
+    changes
+}
+
 /// A request, and what it shows of an outage.
 struct Wait {
     due: Time,
@@ -99,7 +107,7 @@ struct Wait {
     served: Option<Time>,
 }
 
-/// The time for which the latest of these requests had met an outage. `changes` are the times at which a fault began or ended.
+/// The time for which the latest of these requests had met an outage.
 fn pooled(
     requests: &[&Sample],
     clients: u64,
