@@ -3,6 +3,8 @@
 //! A client that sends rarely sees only the end of an outage, or misses it. The requests of all clients of its region then stand in for its
 //! own: each one shows the state of the service until the next one is due.
 
+mod changes;
+
 use std::collections::BTreeMap;
 
 use stormglass_core::id::ClientId;
@@ -13,6 +15,7 @@ use super::limits::Limits;
 use super::measure::Measured;
 use super::sample::Sample;
 use super::service::{Scope, Service};
+use changes::Answer;
 
 /// Clients measure an outage by themselves if each sends this many requests in it.
 const DENSE: u64 = 20;
@@ -51,11 +54,8 @@ impl ClientDowntime {
                 let is_own = |it: &&Service| matches!(it.scope, Scope::Client(id) if clients.binary_search(&id).is_ok());
                 measured.services.iter().filter(is_own).for_each(|client| sums.add(client, client.down(), 1));
             } else {
-                sums.add(
-                    region,
-                    pooled(&own, clients.len() as u64, demands, &changes(measured, region), limits),
-                    clients.len() as u64,
-                );
+                let (known, clients) = (changes::known(measured, region), clients.len() as u64);
+                sums.add(region, pooled(&own, clients, demands, known, limits), clients);
             }
         }
         sums
@@ -78,17 +78,6 @@ impl ClientDowntime {
     }
 }
 
-/// The times at which addresses may go stale, in order: a fault begins or ends, or the leader changes while the region is served.
-fn changes(measured: &Measured, region: &Service) -> Vec<Time> {
-    let spans = measured.events.causes().map(|cause| measured.events.span(cause));
-    let is_served = |at: &Time| !region.unavailable.iter().any(|it| (it.from..=it.until).contains(at));
-    let planned =
-        measured.failovers.iter().filter(|it| it.cause.is_none()).map(|it| it.lost).filter(is_served);
-    let mut changes: Vec<Time> = spans.flat_map(<[Time; 2]>::from).chain(planned).collect();
-    stormglass_core::numbered::sort_nearly_sorted(&mut changes);
-    changes
-}
-
 /// A request, and what it shows of an outage.
 struct Wait {
     due: Time,
@@ -97,11 +86,13 @@ struct Wait {
     /// For how long it has waited, if it has met an outage.
     own: Option<Duration>,
     has_failed: bool,
+    /// Whether it, or the request behind which it has waited, has failed or has taken long in an outage.
+    is_bad: bool,
     /// Whether it is the first request of its client since the latest change.
     is_first: bool,
     /// Whether its client has been served since that change, so that its address is not stale.
     has_found: bool,
-    /// Whether the next request of its client has met an outage too.
+    /// Whether the next request of its client is bad too.
     continues: bool,
     /// When its client was served again.
     served: Option<Time>,
@@ -112,24 +103,36 @@ fn pooled(
     requests: &[&Sample],
     clients: u64,
     demands: &BTreeMap<ClientId, Demand>,
-    changes: &[Time],
+    known_changes: Vec<Time>,
     limits: &Limits,
 ) -> Duration {
     let (quiet, mut waits) = (limits.quiet(requests), Vec::<Wait>::with_capacity(requests.len()));
+    let gaps: Vec<Option<&Gap>> = requests.iter().map(|it| outage_of(it, demands, limits)).collect();
+    let is_prompt =
+        |it: &Sample| it.served().zip(it.sent).is_some_and(|(at, sent)| at.since(sent) < limits.long);
+    let answers = requests.iter().zip(&gaps).filter(|(request, gap)| gap.is_none() || !is_prompt(request));
+    let changes = changes::with_unannounced(
+        known_changes,
+        answers.map(|(it, gap)| Answer {
+            due: it.due,
+            client: it.client,
+            is_ok: it.ok,
+            is_bad: gap.is_some(),
+        }),
+    );
     let period = |at: Time| changes.partition_point(|&change| change <= at);
     let mut previous: BTreeMap<ClientId, usize> = BTreeMap::new();
-    for (index, request) in requests.iter().enumerate() {
-        let gap = outage_of(request, demands, limits);
+    for (index, (request, gap)) in requests.iter().zip(gaps).enumerate() {
         let before = previous.get(&request.client).copied();
         let before = before.filter(|&before| period(waits[before].due) == period(request.due));
         // A request that has only waited behind another one belongs to the wait of that one.
-        let is_prompt =
-            request.served().zip(request.sent).is_some_and(|(at, sent)| at.since(sent) < limits.long);
-        let ahead = before.filter(|&before| waits[before].own.is_some() && gap.is_some() && is_prompt);
+        let ahead =
+            before.filter(|&before| waits[before].own.is_some() && gap.is_some() && is_prompt(request));
+        let is_bad = ahead.map_or(gap.is_some() && !is_prompt(request), |ahead| waits[ahead].is_bad);
         if ahead.is_none() {
             previous.insert(request.client, index);
             if let Some(before) = before {
-                waits[before].continues = gap.is_some();
+                waits[before].continues = is_bad;
             }
         }
         let follows =
@@ -145,6 +148,7 @@ fn pooled(
             latest: until.unwrap_or(request.due).since(request.due),
             own: gap.map(|gap| if ahead.is_some() { Duration::ZERO } else { end(gap).since(request.due) }),
             has_failed: gap.is_some() && !request.ok,
+            is_bad,
             is_first: ahead.map_or(before.is_none(), |ahead| waits[ahead].is_first),
             has_found: before
                 .is_some_and(|it| waits[it].has_found || ahead.is_none() && !waits[it].has_failed),
@@ -172,7 +176,7 @@ fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
     let (mut outage, mut stale, mut is_away_again) = (Duration::ZERO, Duration::ZERO, false);
     for wait in waits {
         let is_later = wait.due > back;
-        is_away_again = if wait.has_found { is_later && wait.own.is_some() } else { is_away_again };
+        is_away_again = if wait.has_found { is_later && wait.is_bad } else { is_away_again };
         let is_once = !wait.has_found && !wait.continues && (wait.is_first || !wait.has_failed);
         match wait.own {
             Some(own) if is_once && is_later && !is_away_again => stale += own / clients,
@@ -212,6 +216,7 @@ mod tests {
                 latest: own.unwrap_or_default(),
                 own,
                 has_failed: own.is_some(),
+                is_bad: own.is_some(),
                 is_first,
                 has_found: !is_first,
                 continues: false,

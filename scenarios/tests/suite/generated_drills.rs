@@ -36,7 +36,7 @@ fn generated_drills_keep_their_properties() {
 
 #[test]
 fn stale_addresses_and_the_writes_of_a_returning_region_mislead_no_check() {
-    all_keep_their_properties([36, 57, 178, 414].into_iter());
+    all_keep_their_properties([36, 57, 178, 414, 1296].into_iter());
 }
 
 fn all_keep_their_properties(seeds: impl Iterator<Item = u64>) {
