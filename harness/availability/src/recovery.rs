@@ -43,6 +43,8 @@ pub struct Interruption {
     is_rest: bool,
     /// The times in which the client was cut off, if its wait continued after them.
     cuts: Vec<Range<Time>>,
+    /// The length of the whole wait, without the times in which the client was cut off.
+    pub(super) reachable: Duration,
 }
 
 impl Interruption {
@@ -138,6 +140,7 @@ pub(super) fn interruptions(
             let whole = Interruption {
                 client,
                 cause,
+                reachable: span.end.since(span.start),
                 span,
                 served,
                 recovered: is_back || gap.ended != GapEnd::Never,
@@ -228,7 +231,7 @@ fn latest_before(measured: &Measured, at: Time) -> Option<Cause> {
 fn reachable_parts(whole: &Interruption, away: &[&Range<Time>], limits: &Limits) -> Vec<Interruption> {
     let (mut parts, mut rest) = (Vec::new(), whole.clone());
     // Until when the client's time is accounted for.
-    let mut counted = whole.span.start;
+    let (mut counted, mut reachable) = (whole.span.start, whole.length());
     for away in away.iter().filter(|away| away.start < whole.span.end && away.end > whole.span.start) {
         let (from, until) = (away.start.max(counted), away.end.max(counted).min(whole.span.end));
         let (waited, cut) = (from.since(rest.span.start), until.since(from));
@@ -244,9 +247,10 @@ fn reachable_parts(whole: &Interruption, away: &[&Range<Time>], limits: &Limits)
             rest.span.start += cut * 2;
             rest.cuts.push(from..until);
         }
-        counted = until;
+        (counted, reachable) = (until, reachable.saturating_sub(cut));
     }
     parts.push(rest);
+    parts.iter_mut().for_each(|part| part.reachable = reachable);
     parts.retain(|part| part == whole || part.length() >= limits.long);
     parts
 }
@@ -321,6 +325,7 @@ mod tests {
             operation: None,
             is_rest: false,
             cuts,
+            reachable: Duration::from_secs(20),
         };
         let within = |from| wait.within(&(at(from)..at(40)));
         assert_eq!([0, 10, 20, 29].map(within), [23, 28, 33, 33].map(|from| at(from)..at(34)));

@@ -13,9 +13,10 @@ use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
 
 use crate::bounded::{self, Excess};
 use crate::minimized::PANIC;
+use crate::missing_writes::MissingWrites;
 use crate::prepared::{Outline, PreparedCase};
 use crate::sweep::HANG;
-use crate::{expected_loss, figures, missing_writes, outside, recovery};
+use crate::{expected_loss, figures, outside, recovery};
 
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
@@ -49,9 +50,13 @@ impl PreparedCase {
         }
         verdicts.extend(self.subject.judge(&*run.history, &|name| self.is_enabled(name)));
         let measures = (self.measures || plan.availability.is_some()).then(|| {
-            let lost = missing_writes::revealed(&*self.subject, plan, &run, &outline);
+            let is_meant = || self.system.holds_after_loss(plan, &run, AVAILABILITY.name);
+            let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
+            let missing =
+                MissingWrites { subject: &*self.subject, plan, run: &run, outline: &outline, destroyed };
+            let lost = missing.revealed();
             if self.is_drill
-                && let Some((keys, doubt)) = missing_writes::hidden(&*self.subject, plan, &run, &lost)
+                && let Some((keys, doubt)) = missing.hidden(&lost)
             {
                 keys.add_to(AVAILABILITY.name, &mut run.figures);
                 verdicts.push(doubt);

@@ -151,7 +151,10 @@ fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
              fault = [{{ at = '5s', lasts = '1s', inject.wipe.target = 'all' }}]\navailability.{most}"
         )
     };
-    assert_has(&written("run FILE", &drill(1, 1, "lost-writes = 0"), Ok), &["NOT CHECKED: availability"]);
+    assert_has(
+        &written("run FILE", &drill(1, 1, "lost-writes = 0"), Undecided),
+        &["more than 0 may be lost"],
+    );
     assert_has(
         &written("run FILE", &drill(40, 50, "lost-writes = 100"), Undecided),
         &["more than 100 may be lost"],
@@ -162,6 +165,40 @@ fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
         &["more than 4.65s of writes"],
     );
     written("run FILE", &drill(40, 3, "rpo = '5s'"), Ok);
+}
+
+/// About 290 writes are acknowledged before the wipe, and half of the keys are written again before they are read.
+#[test]
+fn reads_reveal_the_losses_that_a_system_does_not_report() {
+    assert!(most(&json("wiped-replicas", Violated), "lost writes") > 50.0);
+    output("run wiped-replicas --set availability.lost-writes=280", Undecided);
+}
+
+/// Clients write once a second.
+#[test]
+fn destroyed_writes_are_one_loss_whatever_has_destroyed_them() {
+    for (drill, writes, seconds) in [("lying-disks", 400.0, 415.0), ("two-wiped-regions", 700.0, 830.0)] {
+        let result = json(drill, Violated);
+        for (figure, least) in [("lost writes", writes), ("RPO", seconds)] {
+            assert!((least..least * 1.1).contains(&most(&result, figure)), "{result}");
+        }
+    }
+}
+
+#[test]
+fn a_bound_on_lost_writes_does_not_lift_that_on_the_rpo() {
+    assert_has(&output("run active-active-lost-writes", Undecided), &["RPO was 4min"]);
+}
+
+/// The data is restored after 2min 48s, and the first client is served 20 s later.
+#[test]
+fn a_class_of_data_is_away_until_the_standby_serves() {
+    assert!((185.0..190.0).contains(&most(&json("first-class-rto", Violated), "RTO of priority 1")));
+}
+
+#[test]
+fn a_cut_does_not_turn_a_missed_rto_into_a_pass() {
+    assert_has(&output("run cut-during-outage", Undecided), &["waited for 7min", "cut off"]);
 }
 
 #[test]

@@ -130,7 +130,18 @@ fn lost_writes_are_those_that_reads_miss(drill: &Drill, seed: u64) -> Outcome {
         reported == missed.len() as f64,
         format!("{reported} lost writes are reported, and reads miss {}", missed.len()),
     )?;
-    require(drill.lag == 0 || !missed.is_empty(), "the broken replication has lost no write".to_owned())
+    // Clients may have left the region for good during a slow first election.
+    let cluster = plan.placed_cluster();
+    let mut servers = history
+        .operations()
+        .iter()
+        .filter(|it| it.invoked.at < lost_at)
+        .filter_map(|it| it.outcome.ok().map(|_| it.server));
+    let is_used = servers.any(|node| node.is_none_or(|node| cluster.place_of(node.into()).region == 0));
+    require(
+        drill.lag == 0 || !is_used || !missed.is_empty(),
+        "the broken replication has lost no write".to_owned(),
+    )
 }
 
 fn downtime_does_not_depend_on_the_number_of_clients(drill: &Drill, report: &Report, seed: u64) -> Outcome {

@@ -30,15 +30,14 @@ impl Mode {
 
 impl StoreSettings {
     /// The figures of losses in active–active mode, unless a monitor has reported them. Active regions never stop for their lag, so `rpo` is only
-    /// an objective, and a bound of the scenario on losses replaces it.
+    /// an objective, and the scenario's own `rpo` replaces it.
     #[doc(hidden)]
     #[must_use]
     pub fn active_loss_figures<S: System>(&self, run: &WholeRun<'_, S>, measures: &Measures) -> Vec<Figure> {
         if self.mode != Mode::ActiveActive || run.figures.iter().any(|figure| figure.name == Measures::RPO) {
             return Vec::new();
         }
-        let is_bounded =
-            run.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
+        let is_bounded = run.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some());
         let [rpo, writes] = measures.loss_figures();
         vec![if is_bounded { rpo } else { rpo.at_most(self.rpo) }, writes]
     }

@@ -123,6 +123,13 @@ impl Bounds {
                 measures.describe(open)
             ));
         }
+        if let Some(it) = measures.interruptions().iter().find(|it| it.reachable > bound.max(it.length())) {
+            findings.unknowns.push(format!(
+                "{} waited for {} before and after it was cut off, longer than {bound}, but the cut may have undone a recovery",
+                it.client,
+                it.reachable.rounded()
+            ));
+        }
     }
 
     fn judge_losses(&self, measures: &Measures, findings: &mut Findings) {

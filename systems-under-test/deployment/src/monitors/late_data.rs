@@ -3,7 +3,7 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_cross_region::{Appointment, StoreEvent};
+use stormglass_cross_region::{Appointment, Request, StoreEvent};
 use stormglass_subject::Measures;
 
 use crate::event::Event;
@@ -19,6 +19,8 @@ pub(super) struct LateData {
     loading: Option<Vec<u32>>,
     /// Whether that standby has become primary. Until then, no client misses its data.
     has_taken_over: bool,
+    /// When its first client was served, or else when clients could find it.
+    opened: Option<Time>,
     /// For each priority, how long the standby took, and the longest restore of an operator.
     took: [SortedMap<u32, Duration>; 2],
 }
@@ -31,6 +33,7 @@ impl LateData {
             answered: Time::ZERO,
             loading: None,
             has_taken_over: false,
+            opened: None,
             took,
         }
     }
@@ -39,6 +42,7 @@ impl LateData {
     fn times(&self) -> impl Iterator<Item = (u32, Duration, Option<Duration>)> {
         self.settings.data.objectives().filter_map(|(priority, rto)| {
             let [loaded, restored] = self.took.each_ref().map(|took| took.get(&priority).copied());
+            let loaded = loaded.map(|took| took.max(self.opened.unwrap_or(Time::ZERO).since(self.answered)));
             Some((priority, loaded.filter(|_| self.has_taken_over).max(restored)?, rto))
         })
     }
@@ -62,6 +66,17 @@ impl Monitor<Deployment> for LateData {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
         match *event {
             Event::Store(StoreEvent::Acknowledged(_)) if self.loading.is_none() => self.answered = at,
+            Event::Store(StoreEvent::Acknowledged(ref ack))
+                if ack.region != Appointment::FIRST.primary
+                    && ack.request.client.0 < Request::FIRST_PROBE =>
+            {
+                self.opened = self.opened.map(|opened| opened.min(at));
+            }
+            Event::Store(StoreEvent::Serving(it, _))
+                if self.loading.is_some() && it.primary != Appointment::FIRST.primary =>
+            {
+                self.opened.get_or_insert(at + self.settings.ttl);
+            }
             Event::StartingStandby if self.settings.standby == Standby::Backup => {
                 self.loading.get_or_insert_with(|| self.settings.data.objectives().map(|it| it.0).collect());
             }

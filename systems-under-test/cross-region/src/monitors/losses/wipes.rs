@@ -1,7 +1,8 @@
-//! The writes that a region loses with its disks. It may serve again in the same epoch, so no takeover shows what it lacks.
+//! The writes that a region loses with its disks, or with data on them. It may serve again in the same epoch, so no takeover shows what it lacks.
 
 use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::prelude::*;
+use stormglass_core::tolerance::Impact;
 use stormglass_kit::PartMonitor;
 
 use super::{Loss, Losses, Nodes, Write, regions_of, state_of, violation};
@@ -16,8 +17,12 @@ impl Losses {
         (epoch, lineage): (Epoch, Lineage),
         nodes: Nodes<'_>,
     ) -> Verdict {
-        let Some((first, verdict)) = self.lose_to_wipe(at, node, &|ack| !lineage.contains(ack.record), nodes)
-        else {
+        // A leader with damaged disks may also be one that has been replaced without knowing it.
+        let is_wiped = nodes.disturbances().iter().any(|it| it.does_to(Harm::Wipes, node));
+        let is_gone = |ack: &Acknowledgement| {
+            !lineage.contains(ack.record) && (is_wiped || ack.appointment.epoch <= epoch)
+        };
+        let Some((first, verdict)) = self.lose_to_wipe(at, node, &is_gone, nodes) else {
             return Verdict::Ok;
         };
         self.records.keep(0, &lineage);
@@ -47,7 +52,7 @@ impl Losses {
         verdict
     }
 
-    /// Files the writes that are gone since a wipe of this node. If there are any, returns the first one and the verdict on all.
+    /// Files the writes that are gone since this node lost its data. If there are any, returns the first one and the verdict on all.
     fn lose_to_wipe(
         &mut self,
         at: Time,
@@ -55,7 +60,7 @@ impl Losses {
         is_gone: &dyn Fn(&Acknowledgement) -> bool,
         nodes: Nodes<'_>,
     ) -> Option<(Write, Verdict)> {
-        let wipe = nodes.disturbances().into_iter().rfind(|it| it.does_to(Harm::Wipes, node))?;
+        let wipe = destruction(node, nodes)?;
         let lost: Vec<Write> = self.kept.extract(|write| write.at <= wipe.fault.at && is_gone(&write.ack));
         let &first = lost.iter().min_by_key(|write| write.ack.record)?;
         self.superseded.take_back(at, is_gone);
@@ -91,4 +96,20 @@ impl Losses {
                 && !regions.nodes(other).iter().all(|node| wipe.fault.nodes.contains(node))
         })
     }
+}
+
+/// The fault that has destroyed what this node lacks: its last wipe, or its last crash with a damaged disk. Another region may have had a
+/// copy after that, so a later wipe of a whole region counts instead.
+fn destruction(node: NodeId, nodes: Nodes<'_>) -> Option<Disturbance> {
+    let (faults, regions) = (nodes.disturbances(), regions_of(nodes)?);
+    let damage = faults.iter().position(|it| it.does_to(Harm::Damages, node))?;
+    let is_whole =
+        |it: &Disturbance, region| regions.nodes(region).iter().all(|&node| it.does_to(Harm::Wipes, node));
+    let wipes_region = |it: &Disturbance| (0..regions.count()).any(|region| is_whole(it, region));
+    let is_damaged =
+        faults[damage..].iter().any(|it| it.does_to(Harm::Damages, node) && !it.does(Harm::Wipes));
+    faults.into_iter().skip(damage).rfind(|it| {
+        let goes_down = it.impact == Impact::Down && it.fault.nodes.contains(&node);
+        it.does_to(Harm::Wipes, node) || is_damaged && goes_down || wipes_region(it)
+    })
 }
