@@ -187,7 +187,7 @@ fn destroyed_writes_are_one_loss_whatever_has_destroyed_them() {
 
 #[test]
 fn a_bound_on_lost_writes_does_not_lift_that_on_the_rpo() {
-    assert_has(&output("run active-active-lost-writes", Undecided), &["RPO was 4min"]);
+    assert_has(&output("run active-active-lost-writes", Undecided), &["RPO was 294"]);
 }
 
 /// The data is restored after 2min 48s, and the first client is served 20 s later.
@@ -198,7 +198,7 @@ fn a_class_of_data_is_away_until_the_standby_serves() {
 
 #[test]
 fn a_cut_does_not_turn_a_missed_rto_into_a_pass() {
-    assert_has(&output("run cut-during-outage", Undecided), &["waited for 7min", "cut off"]);
+    assert_has(&output("run cut-during-outage", Undecided), &["waited for 423", "cut off"]);
 }
 
 #[test]

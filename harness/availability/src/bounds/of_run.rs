@@ -7,7 +7,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 
 use super::{BoundScope, Bounds, Findings, judge_detection, judge_rto};
 use crate::measures::{availability_figure, errors_figure};
-use crate::{CHECK, Cause, ClusterEvents, Failover, LeadershipChange, Loss, Measures, Service};
+use crate::{CHECK, Cause, ClusterEvents, Failover, Interruption, LeadershipChange, Loss, Measures, Service};
 
 impl Bounds {
     /// The verdict on a run. Unlike [`Bounds::judge`], it knows each client's recovery time and the losses that the system reports, and needs no
@@ -123,7 +123,9 @@ impl Bounds {
                 measures.describe(open)
             ));
         }
-        if let Some(it) = measures.interruptions().iter().find(|it| it.reachable > bound.max(it.length())) {
+        let is_shortened = |it: &&Interruption| it.reachable > it.length() + self.measured.shortest;
+        if let Some(it) = measures.interruptions().iter().filter(is_shortened).find(|it| it.reachable > bound)
+        {
             findings.unknowns.push(format!(
                 "{} waited for {} before and after it was cut off, longer than {bound}, but the cut may have undone a recovery",
                 it.client,
