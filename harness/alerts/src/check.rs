@@ -9,7 +9,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::Case;
 use stormglass_explore::report::{ALERTS, Line};
-use stormglass_plan::alerts::{Alerts, Exceptions};
+use stormglass_plan::alerts::OpenAlerts;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -29,8 +29,7 @@ const FIRES: &str = "fires";
 /// Alerting rules, and what a scenario asserts about them.
 #[derive(Clone)]
 pub struct AlertCheck {
-    alerts: Alerts,
-    exceptions: Exceptions,
+    alerts: OpenAlerts,
     fixed_labels: Vec<&'static str>,
     interval: Duration,
     file: PathBuf,
@@ -64,7 +63,7 @@ impl AlertCheck {
         folder: &Path,
         read: impl FnOnce(&Path) -> std::io::Result<String>,
     ) -> Result<Option<AlertCheck>, Problem> {
-        let Some(alerts) = scenario.alerts.clone() else { return Ok(None) };
+        let Some(alerts) = scenario.open()?.alerts else { return Ok(None) };
         let interval = alerts.interval.unwrap_or(DEFAULT_INTERVAL);
         validate(&alerts, interval, scenario)?;
         let file = folder.join(&alerts.rules);
@@ -74,11 +73,9 @@ impl AlertCheck {
         let schedule = Rules::read(&text)
             .and_then(|rules| Schedule::new(rules, interval))
             .map_err(|error| in_rules(format!("the rules `{}` are invalid: {error}", file.display())))?;
-        let exceptions = scenario.alert_exceptions();
-        validate_alerts(&alerts, &exceptions, &schedule.rules, None)?;
+        validate_alerts(&alerts, &schedule.rules, None)?;
         Ok(Some(AlertCheck {
             alerts,
-            exceptions,
             fixed_labels: fixed_labels(scenario),
             interval,
             file,
@@ -116,12 +113,11 @@ impl AlertCheck {
 
         let exposed = series.labels.iter().chain(&calm_series.labels).collect();
         let labels = Exposed { series: &exposed, fixed: &self.fixed_labels };
-        let warnings = validate_alerts(&self.alerts, &self.exceptions, rules, Some(labels))?;
+        let warnings = validate_alerts(&self.alerts, rules, Some(labels))?;
         let coverage = Coverage::new(rules, &exposed, &self.alerts.fires);
         let tested = firing_except(coverage.exempt());
         let phases = self.schedule.phases(incidents.first().map_or(Time::ZERO, |incident| incident.at));
-        let expectations =
-            expectation::of_run(&self.alerts, &self.exceptions, &tested, &incidents, step, end)?;
+        let expectations = expectation::of_run(&self.alerts, &tested, &incidents, step, end)?;
         let with_faults = ScrapedRun { name: name.clone(), series, incidents, expectations };
         let always = Window::between(Time::ZERO, end, step).expect("the first evaluation is at time zero");
         let calm = ScrapedRun {

@@ -8,7 +8,7 @@
 
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::alerts::{Alerts, Exceptions, ExpectedAlert, Resolution};
+use stormglass_plan::alerts::{OpenAlerts, OpenExpectedAlert, Resolution};
 use stormglass_plan::problem::Problem;
 
 use crate::scrape::Incident;
@@ -81,8 +81,7 @@ impl Window {
 /// # Errors
 /// If the run cannot test something that `alerts` asserts.
 pub(crate) fn of_run(
-    alerts: &Alerts,
-    exceptions: &Exceptions,
+    alerts: &OpenAlerts,
     tested: &str,
     incidents: &[Incident],
     interval: Duration,
@@ -92,7 +91,7 @@ pub(crate) fn of_run(
     for (index, expected) in alerts.fires.iter().enumerate() {
         let firing = firing(expected, incidents, interval);
         if firing.is_empty() {
-            let ExpectedAlert { alert, during, within } = expected;
+            let OpenExpectedAlert { alert, during, within, .. } = expected;
             let message = format!("{alert} cannot be tested: no {during} hits a node for {within} or longer");
             return Err(
                 Problem::new(format!("alerts.fires[{index}].during"), message).help("add such a [[fault]]")
@@ -100,20 +99,20 @@ pub(crate) fn of_run(
         }
         all.extend(firing);
     }
-    let own: Vec<String> = exceptions.resolves.iter().map(|one| selector(one.alert.trim())).collect();
+    let own: Vec<String> = alerts.resolves.iter().map(|one| selector(one.alert.trim())).collect();
     for (window, when) in
         calm_times(incidents, alerts.resolve_within, interval, end, "alerts.resolve-within")?
     {
         all.push(Expectation::quiet(tested, &window, &when).except(&own, &window));
     }
-    for (index, Resolution { alert, within, .. }) in exceptions.resolves.iter().enumerate() {
+    for (index, Resolution { alert, within, .. }) in alerts.resolves.iter().enumerate() {
         let times =
             calm_times(incidents, *within, interval, end, &format!("alerts.resolves[{index}].within"))?;
         all.extend(times.iter().map(|(window, when)| Expectation::one_quiet(alert, window, when)));
     }
     let always = Window::between(Time::ZERO, end, interval).expect("the first evaluation is at time zero");
     all.extend(
-        exceptions.quiet.iter().map(|alert| Expectation::one_quiet(alert, &always, "even during a fault")),
+        alerts.quiet.iter().map(|alert| Expectation::one_quiet(alert, &always, "even during a fault")),
     );
     sort_by_key(&mut all, |expectation| expectation.at);
     Ok(all)
@@ -147,8 +146,8 @@ fn calm_times(
 }
 
 /// The alert fires for each fault of its kind, unless the fault ends before the alert is due.
-fn firing(expected: &ExpectedAlert, incidents: &[Incident], interval: Duration) -> Vec<Expectation> {
-    let &ExpectedAlert { during, within, .. } = expected;
+fn firing(expected: &OpenExpectedAlert, incidents: &[Incident], interval: Duration) -> Vec<Expectation> {
+    let &OpenExpectedAlert { during, within, .. } = expected;
     let mut all = Vec::new();
     for (at, until, targets) in
         incidents.iter().filter(|incident| incident.kind == during).flat_map(Incident::hits)
@@ -186,7 +185,8 @@ fn selector(alert: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use stormglass_plan::kind::Kind;
+    use stormglass_plan::alerts::Alerts;
+    use stormglass_plan::kind::OpenKind;
 
     use super::*;
 
@@ -194,20 +194,17 @@ mod tests {
     fn queries(crashes: &[(u64, u64)]) -> Result<Vec<String>, String> {
         let (ms, time) = (Duration::from_millis, |millis| Time::ZERO + Duration::from_millis(millis));
         let alert = r#"Down{instance="$instance"}"#.to_owned();
-        let fires = vec![ExpectedAlert { alert, during: Kind::Crash, within: ms(3_000) }];
-        let alerts = Alerts { rules: String::new(), interval: None, resolve_within: ms(2_000), fires };
+        let fires = vec![OpenExpectedAlert::new(alert, OpenKind::Crash, ms(3_000))];
+        let alerts =
+            Alerts { rules: String::new(), interval: None, resolve_within: ms(2_000), fires: Vec::new() };
+        let mut alerts = OpenAlerts::from(alerts);
+        alerts.fires = fires;
         let incidents = crashes.iter().map(|&(at, until)| {
             let targets = vec![vec![("instance", "n1".to_owned())]];
-            Incident { turns: None, kind: Kind::Crash, at: time(at), until: time(until), targets }
+            Incident { turns: None, kind: OpenKind::Crash, at: time(at), until: time(until), targets }
         });
-        let all = of_run(
-            &alerts,
-            &Exceptions::default(),
-            &firing_except([]),
-            &incidents.collect::<Vec<_>>(),
-            ms(1_000),
-            time(30_000),
-        );
+        let all =
+            of_run(&alerts, &firing_except([]), &incidents.collect::<Vec<_>>(), ms(1_000), time(30_000));
         Ok(all
             .map_err(|problem| problem.path)?
             .iter()
@@ -240,9 +237,9 @@ mod tests {
         let (at, until, targets) =
             (Time::ZERO + secs(10), Time::ZERO + secs(40), ["n1", "n2", "n3"].map(node).to_vec());
         let restart =
-            Incident { kind: Kind::RollingRestart, at, until, targets, turns: Some((secs(10), secs(5))) };
+            Incident { kind: OpenKind::RollingRestart, at, until, targets, turns: Some((secs(10), secs(5))) };
         let alert = r#"Down{instance="$instance"}"#.to_owned();
-        let expected = ExpectedAlert { alert, during: Kind::RollingRestart, within: secs(3) };
+        let expected = OpenExpectedAlert::new(alert, OpenKind::RollingRestart, secs(3));
         let due: Vec<Time> =
             firing(&expected, &[restart], secs(1)).iter().map(|expectation| expectation.at).collect();
         assert_eq!(due, [13, 28].map(|due| Time::ZERO + secs(due)));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use stormglass_core::time::Duration;
-use stormglass_plan::alerts::{Alerts, Exceptions};
+use stormglass_plan::alerts::OpenAlerts;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Ids, Members, Scenario};
 
@@ -13,7 +13,7 @@ use crate::rules::{Rule, Rules};
 
 const MIN_INTERVAL: Duration = Duration::from_millis(10);
 
-pub(crate) fn validate(alerts: &Alerts, interval: Duration, scenario: &Scenario) -> Result<(), Problem> {
+pub(crate) fn validate(alerts: &OpenAlerts, interval: Duration, scenario: &Scenario) -> Result<(), Problem> {
     if interval < MIN_INTERVAL || interval != Duration::from_millis(interval.as_millis()) {
         let problem = Problem::new("alerts.interval", format!("nodes cannot be scraped every {interval}"));
         return Err(problem.expected(format!("whole milliseconds, at least {MIN_INTERVAL}")));
@@ -38,21 +38,19 @@ pub(crate) fn validate(alerts: &Alerts, interval: Duration, scenario: &Scenario)
 ///
 /// Some labels are only known with the `exposed` series of a run. Returns warnings about doubtful labels.
 pub(crate) fn validate_alerts(
-    alerts: &Alerts,
-    exceptions: &Exceptions,
+    alerts: &OpenAlerts,
     rules: &Rules,
     exposed: Option<Exposed<'_>>,
 ) -> Result<Vec<String>, Problem> {
     let known = Vec::from_iter(rules.all().filter_map(Rule::alert).collect::<BTreeSet<_>>());
     let fires =
         alerts.fires.iter().zip(0..).map(|(one, index)| (&one.alert, format!("alerts.fires[{index}].alert")));
-    let resolves = exceptions
+    let resolves = alerts
         .resolves
         .iter()
         .zip(0..)
         .map(|(one, index)| (&one.alert, format!("alerts.resolves[{index}].alert")));
-    let quiet =
-        exceptions.quiet.iter().zip(0..).map(|(alert, index)| (alert, format!("alerts.quiet[{index}]")));
+    let quiet = alerts.quiet.iter().zip(0..).map(|(alert, index)| (alert, format!("alerts.quiet[{index}]")));
     let mut warnings = Vec::new();
     for (index, (alert, path)) in fires.chain(resolves).chain(quiet).enumerate() {
         let name = name_of(alert.trim(), &path)?;

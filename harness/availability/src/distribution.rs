@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use stormglass_core::figure::Figure;
+use stormglass_core::figure::{Figure, Key};
 use stormglass_core::time::Duration;
 
 /// Durations that agree in this many leading bits share a bucket, so they differ by less than 0.4 %.
 const BITS: u32 = 9;
-/// The beginning of the name of a figure that carries a distribution.
-const PREFIX: &str = "distribution of ";
 
 /// A histogram of durations. It does not depend on the order in which they are added.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -53,7 +51,7 @@ impl Distribution {
     /// The name of the distribution that a figure with this name carries. Such a figure is no measurement of its own.
     #[must_use]
     pub fn name_in(figure: &str) -> Option<&str> {
-        figure.strip_prefix(PREFIX)
+        if let Key::Distribution(name) = Key::of(figure) { Some(name) } else { None }
     }
 
     /// The distribution that a figure carries, and its name.
@@ -73,7 +71,7 @@ impl Distribution {
     pub(crate) fn figure(&self, name: &str) -> Figure {
         let buckets = self.buckets.values().map(|(largest, count)| format!("{}:{count}", largest.as_nanos()));
         let words: Vec<String> = [self.sum.to_string()].into_iter().chain(buckets).collect();
-        Figure::time(&format!("{PREFIX}{name}"), self.mean()).about(words.join(" "))
+        Figure::time(&Key::Distribution(name).name(), self.mean()).about(words.join(" "))
     }
 
     fn count(&mut self, value: Duration, count: u64) {

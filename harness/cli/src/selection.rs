@@ -4,8 +4,10 @@ use std::path::{Path, absolute};
 
 use glob::Pattern;
 use stormglass_core::bug::Bug;
+use stormglass_core::facts::Facts;
 use stormglass_explore::Subject;
 use stormglass_plan::problem::nearest;
+use stormglass_plan::scenario::Scenario;
 
 use crate::app::App;
 use crate::exit::UsageError;
@@ -13,6 +15,11 @@ use crate::library::{LeftOut, is_pattern, is_toml, no_scenario};
 use crate::output::notice;
 
 impl App {
+    /// What the system of a scenario states about itself.
+    pub(crate) fn facts_of(&self, scenario: &Scenario) -> Facts {
+        self.registry.get(&scenario.system).map(Subject::facts).unwrap_or_default()
+    }
+
     /// The system with this name.
     ///
     /// # Errors

@@ -194,7 +194,7 @@ impl SweepReport<'_> {
     ) -> Result<(), UsageError> {
         match self.rows {
             Rows::Systems => summary::print_systems(results, out)?,
-            Rows::Scenarios { faults } => summary::print_scenarios(results, faults, out)?,
+            Rows::Scenarios { faults } => summary::print_scenarios(results, pages.app, faults, out)?,
         }
         if let [result] = results {
             summary::print_replay(result, self.app, out)?;

@@ -3,6 +3,7 @@
 //! Both are computed from true time. Faults can make each clock run fast or slow, and can move the wall clock forward or
 //! backward. The monotonic clock never goes back. Timers use the monotonic clock.
 
+use crate::behaviours::Behaviours;
 use crate::time::{Skew, Time};
 
 pub use crate::compat::clock::*;
@@ -19,8 +20,8 @@ pub struct LocalClock {
     wall_offset: Skew,
     /// What the wall clock shows while it is frozen.
     frozen: Option<Time>,
-    /// Whether periodic timers start in step, as in plans of format 1.
-    pub(crate) format_1: bool,
+    /// As in [`Behaviours`].
+    pub(crate) timers_start_in_step: bool,
 }
 
 /// The pace of a clock since the last change.
@@ -55,6 +56,13 @@ impl Pace {
 pub const STOPPED_PPM: i32 = -999_999;
 
 impl LocalClock {
+    /// Correct clocks of an older model.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn behaving(behaviours: Behaviours) -> LocalClock {
+        LocalClock { timers_start_in_step: behaviours.timers_start_in_step, ..LocalClock::new() }
+    }
+
     /// Clocks without any error.
     #[must_use]
     pub const fn new() -> LocalClock {
@@ -63,7 +71,7 @@ impl LocalClock {
             wall: Pace::TRUE,
             wall_offset: Skew::ZERO,
             frozen: None,
-            format_1: false,
+            timers_start_in_step: false,
         }
     }
 

@@ -2,6 +2,8 @@
 
 #![allow(missing_docs, deprecated, reason = "each deprecation names the item that has the documentation")]
 
+use crate::figure::Key;
+
 use crate::disk::DiskFault;
 use crate::random::Draws;
 
@@ -44,9 +46,7 @@ impl crate::clock::LocalClock {
     #[doc(hidden)]
     #[must_use]
     pub const fn of_format_1() -> Self {
-        let mut clock = Self::new();
-        clock.format_1 = true;
-        clock
+        Self::behaving(crate::behaviours::Behaviours::of_format(1))
     }
 }
 
@@ -55,9 +55,7 @@ impl crate::disk::Disk {
     #[doc(hidden)]
     #[must_use]
     pub fn of_format_1() -> Self {
-        let mut disk = Self::new();
-        disk.format_1 = true;
-        disk
+        Self::behaving(crate::behaviours::Behaviours::of_format(1))
     }
 
     #[deprecated(note = "use `add_fault`")]
@@ -80,4 +78,20 @@ impl crate::random::Purpose {
     #[deprecated(note = "use `Settings`")]
     #[expect(non_upper_case_globals, reason = "it was a variant")]
     pub const Knobs: Self = Self::Settings;
+}
+
+impl crate::coverage::Coverage {
+    /// The parts of [`Key::Cases`], if this is the name of such a figure.
+    #[must_use]
+    pub fn in_figure(name: &str) -> Option<(&str, &str, crate::coverage::Counted)> {
+        if let Key::Cases { check, of, counted } = Key::of(name) { Some((check, of, counted)) } else { None }
+    }
+}
+
+impl crate::reach::Reach {
+    /// The parts of [`Key::Reached`], if this is the name of such a figure.
+    #[must_use]
+    pub fn in_figure(figure: &str) -> Option<(crate::reach::Subject, &str)> {
+        if let Key::Reached(subject, name) = Key::of(figure) { Some((subject, name)) } else { None }
+    }
 }

@@ -115,7 +115,7 @@ impl<'a, S: System> Context<'a, S> {
     /// All nodes start together. A timer that begins with a whole period fires at the same times in every seed, so the time to notice
     /// a fault depends on when the scenario injects it. In plans of format 1, the result is the whole period.
     pub fn first_period(&mut self, period: Duration) -> Duration {
-        if self.clock.format_1 || period.is_zero() {
+        if self.clock.timers_start_in_step || period.is_zero() {
             return period;
         }
         Duration::from_nanos(self.draws.between(1, period.as_nanos()))

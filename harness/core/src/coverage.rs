@@ -2,10 +2,7 @@
 //!
 //! A check that passes may have had nothing to judge. Reports show these counts, and never show such a check as passed.
 
-use crate::figure::Figure;
-
-const JUDGED: &str = " judged";
-const EXCUSED: &str = " excused";
+use crate::figure::{Figure, Key};
 
 /// The cases of one check in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,20 +64,10 @@ impl Coverage {
 
     /// Adds the counts of a check to the figures of a run: `recovers: requests judged`, and `recovers: requests excused` unless it is zero.
     pub fn add_to(self, check: &str, figures: &mut Vec<Figure>) {
-        let figure = |suffix, count: u64| Figure {
-            name: [check, ": ", self.of, suffix].concat(),
-            ..Figure::count("", count as f64)
-        };
-        figures.push(figure(JUDGED, self.judged));
-        figures.extend((self.excused > 0).then(|| figure(EXCUSED, self.excused)));
-    }
-
-    /// The check, its kind of cases, and what is counted, if this is the name of such a figure.
-    #[must_use]
-    pub fn in_figure(name: &str) -> Option<(&str, &str, Counted)> {
-        let judged = name.strip_suffix(JUDGED).map(|rest| (rest, Counted::Judged));
-        let (rest, counted) = judged.or_else(|| Some((name.strip_suffix(EXCUSED)?, Counted::Excused)))?;
-        rest.rsplit_once(": ").map(|(check, of)| (check, of, counted))
+        let figure =
+            |counted, count: u64| Figure::keyed(Key::Cases { check, of: self.of, counted }, count as f64);
+        figures.push(figure(Counted::Judged, self.judged));
+        figures.extend((self.excused > 0).then(|| figure(Counted::Excused, self.excused)));
     }
 }
 

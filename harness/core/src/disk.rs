@@ -44,6 +44,8 @@ mod power_loss;
 mod sparse;
 mod syncs;
 
+use crate::behaviours::Behaviours;
+
 pub use crate::compat::disk::*;
 #[cfg(test)]
 mod model_tests;
@@ -131,8 +133,7 @@ pub struct Disk {
     /// What the changes of the current step replaced, newest last. `None` if no crash can happen within the step.
     undo: Option<Vec<Undo>>,
     drives: Option<Box<Drives>>,
-    /// Whether faults behave as in plans of format 1.
-    pub(crate) format_1: bool,
+    behaviours: Behaviours,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -144,6 +145,13 @@ struct Sync {
 }
 
 impl Disk {
+    /// An empty disk of an older model.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn behaving(behaviours: Behaviours) -> Disk {
+        Disk { behaviours, ..Disk::new() }
+    }
+
     /// Whether the disk has never been used. Unused disks are equal.
     #[inline]
     pub(crate) fn is_pristine(&self) -> bool {
@@ -153,7 +161,7 @@ impl Disk {
             && self.names.is_empty()
             && self.disk_faults.is_empty()
             && self.undo.is_none()
-            && !self.format_1
+            && self.behaviours == Behaviours::default()
     }
 
     /// An empty disk.
@@ -245,11 +253,13 @@ impl Disk {
             return Ok(offset);
         }
         let content = &self.files[file.0 as usize];
-        let fills_hole = || !self.format_1 && content.lacks_space(units(&(offset..offset + len), SECTOR));
+        let fills_hole = || {
+            !self.behaviours.holes_have_space && content.lacks_space(units(&(offset..offset + len), SECTOR))
+        };
         if (offset + len > content.cached.len() || fills_hole()) && self.is_full() {
             return Err(DiskError::Full);
         }
-        let has_data = self.format_1 || (len > 0 && self.is_live(file));
+        let has_data = self.behaviours.misdirects_any_write || (len > 0 && self.is_live(file));
         if !has_data || !self.is_exposed(file) {
             return Ok(offset);
         }

@@ -4,6 +4,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::time::Duration;
 
+pub use key::Key;
+
+mod key;
+
 /// One measurement. A run can report several with the same name.
 #[must_use]
 #[derive(Clone, Debug, PartialEq)]
@@ -69,6 +73,17 @@ impl Figure {
     pub fn count(name: &str, value: f64) -> Figure {
         let (name, about) = (name.to_owned(), String::new());
         Figure { name, unit: Unit::Count, value, at_least: None, at_most: None, predicted: None, about }
+    }
+
+    /// A count that is no measurement.
+    pub fn keyed(key: Key<'_>, value: f64) -> Figure {
+        Figure { name: key.name(), ..Figure::count("", value) }
+    }
+
+    /// What it is about.
+    #[must_use]
+    pub fn key(&self) -> Key<'_> {
+        Key::of(&self.name)
     }
 
     /// Sets the smallest value that the system promises.

@@ -119,6 +119,9 @@
 //! This crate does not depend on engines, scenarios or checkers, and it does not read or write files.
 
 pub mod system;
+pub mod facts;
+#[doc(hidden)]
+pub mod behaviours;
 pub mod context;
 pub mod change;
 pub mod cost;

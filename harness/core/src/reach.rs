@@ -4,7 +4,7 @@
 //! [`Context::sometimes`](crate::context::Context::sometimes), and a sweep counts the runs that reached each of them. Counting has no effect
 //! on the run, so adding a condition changes no digest and no saved plan.
 
-use crate::figure::Figure;
+use crate::figure::{Figure, Key};
 use crate::random::{Draws, Ratio, mix};
 use crate::time::Time;
 
@@ -48,18 +48,8 @@ pub enum Subject {
 }
 
 impl Subject {
-    /// The words around the name in a figure.
-    const fn affixes(self) -> (&'static str, &'static str) {
-        match self {
-            Subject::Condition => ("sometimes: ", " reached"),
-            Subject::Point => ("buggify: ", " fired"),
-            Subject::UnlistedPoint => ("buggify: ", " unlisted"),
-        }
-    }
-
     fn figure(self, name: &str, is_reached: bool) -> Figure {
-        let (prefix, suffix) = self.affixes();
-        Figure { name: [prefix, name, suffix].concat(), ..Figure::count("", f64::from(u8::from(is_reached))) }
+        Figure::keyed(Key::Reached(self, name), f64::from(u8::from(is_reached)))
     }
 }
 
@@ -81,15 +71,6 @@ impl Reach {
             false => Subject::UnlistedPoint.figure(&point.name, false),
         });
         conditions.chain(points).collect()
-    }
-
-    /// The subject and the name of a condition or point, if this is the name of its figure.
-    #[must_use]
-    pub fn in_figure(figure: &str) -> Option<(Subject, &str)> {
-        [Subject::Condition, Subject::Point, Subject::UnlistedPoint].into_iter().find_map(|subject| {
-            let (prefix, suffix) = subject.affixes();
-            Some((subject, figure.strip_prefix(prefix)?.strip_suffix(suffix)?))
-        })
     }
 
     /// Adds a point that the system lists. For engines.

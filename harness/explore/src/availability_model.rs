@@ -29,14 +29,14 @@ use stormglass_subject::CheckInfo;
 use stormglass_subject::Simulation;
 use stormglass_subject::engines::unknown_engine;
 
-use crate::blame::{Blame, Forks};
 use crate::case::Case;
-use crate::minimized::Minimized;
-use crate::recording::Recording;
+use crate::explain::blame::{Blame, Forks};
+use crate::explain::minimized::Minimized;
+use crate::explain::recording::Recording;
+use crate::explain::shrink::Options;
 use crate::report::Report;
-use crate::shrink::Options;
+use crate::run::walk::Walk;
 use crate::subject::{Regression, Subject};
-use crate::walk::Walk;
 use stormglass_regions::simulate;
 
 /// The name in scenarios.

@@ -11,14 +11,14 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
 
-use crate::blame::{Blame, Forks};
-use crate::incident::{Incident, Messages};
-use crate::minimized::Minimized;
-use crate::recording::Recording;
+use crate::explain::blame::{Blame, Forks};
+use crate::explain::incident::{Incident, Messages};
+use crate::explain::minimized::Minimized;
+use crate::explain::recording::Recording;
+use crate::explain::shrink::Options;
+use crate::explain::timeline::LastSteps;
 use crate::report::Report;
-use crate::shrink::Options;
-use crate::timeline::LastSteps;
-use crate::walk::Walk;
+use crate::run::walk::Walk;
 
 /// A scenario that can run any seed, or a saved plan, which ignores the seed.
 pub trait Case: Send + Sync {

@@ -8,8 +8,8 @@
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 
+use crate::explain::shrink::Signature;
 use crate::report::Report;
-use crate::shrink::Signature;
 
 /// At most this many groups are kept.
 pub const MAX_GROUPS: usize = 1000;

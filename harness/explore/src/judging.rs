@@ -1,22 +1,28 @@
 //! Combines the verdicts of all checks on a finished run, and counts what each of them has judged.
 
+mod bounded;
+mod expected_loss;
+pub(crate) mod figures;
+pub(crate) mod outside;
+pub(crate) mod written_faults;
+
 use std::sync::Arc;
 
 use stormglass_availability::Measures;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Operation;
-use stormglass_core::verdict::{Undecided, Verdict};
+use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Tracing};
-use stormglass_plan::plan::Plan;
-use stormglass_subject::FinishedRun;
+use stormglass_plan::probe::Probe;
+use stormglass_subject::history::Outline;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
+use stormglass_subject::missing_writes::MissingWrites;
+use stormglass_subject::{FinishedRun, recovers};
 
-use crate::bounded::{self, Excess};
-use crate::minimized::PANIC;
-use crate::missing_writes::MissingWrites;
-use crate::prepared::{Outline, PreparedCase};
-use crate::sweep::HANG;
-use crate::{expected_loss, figures, outside, recovery};
+use crate::names::{HANG, PANIC};
+use crate::prepare::Trial;
+use crate::run;
+use bounded::Excess;
 
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
@@ -29,33 +35,51 @@ pub(crate) struct JudgedRun {
     pub(crate) expected_loss: Option<String>,
 }
 
-impl PreparedCase {
-    /// Judges a run of a plan.
-    pub(crate) fn judge_run(&self, plan: &Plan, mut run: FinishedRun) -> JudgedRun {
+impl JudgedRun {
+    /// The first violation of the check of this name.
+    pub(crate) fn violation(&self, check: &str) -> Option<&Violation> {
+        self.verdicts.iter().filter_map(Verdict::violation).find(|violation| violation.check == check)
+    }
+}
+
+impl Trial {
+    /// Runs the plan and judges it.
+    pub(crate) fn run_and_judge(&self, tracing: Tracing, probe: Probe) -> JudgedRun {
+        self.judge(run::run(self, tracing, probe))
+    }
+
+    /// Judges a run of the plan.
+    pub(crate) fn judge(&self, mut run: FinishedRun) -> JudgedRun {
+        let plan = &*self.closed;
         if let Some(limit) = reported_limit(run.digest, &run.verdicts) {
             // Other checks would accuse the system for the missing rest of the run.
-            let measures = self.measures.then(|| Err(limit.clone()));
+            let measures = self.setup.measures.then(|| Err(limit.clone()));
             let mut verdicts = std::mem::take(&mut run.verdicts);
             verdicts.retain(|verdict| self.is_enabled(verdict.check()));
-            let (expected_loss, _) = self.remove_expected_losses(plan, &run, &mut verdicts);
+            let (expected_loss, _) = self.remove_expected_losses(&run, &mut verdicts);
             return JudgedRun { outline: run.history.outline(), run, verdicts, measures, expected_loss };
         }
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
         let outline = run.history.outline();
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
-            let judgement = recovery::judge(&*self.system, plan, &run, &outline);
+            let judgement = recovers::judge(&*self.system, plan, &run, &outline);
             judgement.coverage.add_to(RECOVERS.name, &mut run.figures);
             verdicts.push(judgement.verdict);
         }
-        verdicts.extend(self.subject.judge(&*run.history, &|name| self.is_enabled(name)));
-        let measures = (self.measures || plan.availability.is_some()).then(|| {
+        verdicts.extend(self.setup.subject.judge(&*run.history, &|name| self.is_enabled(name)));
+        let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
             let is_meant = || self.system.holds_after_loss(plan, &run, AVAILABILITY.name);
             let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
-            let missing =
-                MissingWrites { subject: &*self.subject, plan, run: &run, outline: &outline, destroyed };
+            let missing = MissingWrites {
+                subject: &*self.setup.subject,
+                plan,
+                run: &run,
+                outline: &outline,
+                destroyed,
+            };
             let lost = missing.revealed();
-            if self.is_drill
+            if self.setup.is_drill
                 && let Some((keys, doubt)) = missing.hidden(&lost)
             {
                 keys.add_to(AVAILABILITY.name, &mut run.figures);
@@ -76,9 +100,9 @@ impl PreparedCase {
         }
         verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
         outside::prefer_refusal(&mut verdicts);
-        let (expected_loss, excused) = self.remove_expected_losses(plan, &run, &mut verdicts);
+        let (expected_loss, excused) = self.remove_expected_losses(&run, &mut verdicts);
         self.count_judged_operations(&mut run, &outline, &excused);
-        let is_strict = self.is_drill && self.is_enabled(WITHIN_BOUNDS.name);
+        let is_strict = self.setup.is_drill && self.is_enabled(WITHIN_BOUNDS.name);
         bounded::judge(
             plan,
             &mut run,
@@ -91,14 +115,17 @@ impl PreparedCase {
     /// Removes the violations that a loss of data beyond the budget explains. Returns a description of the first one, and all of them.
     fn remove_expected_losses(
         &self,
-        plan: &Plan,
         run: &FinishedRun,
         verdicts: &mut Vec<Verdict>,
     ) -> (Option<String>, Vec<Verdict>) {
         let Some(beyond) = &run.beyond_budget else { return (None, Vec::new()) };
-        let is_promised = |check: &str| self.system.holds_after_loss(plan, run, check);
-        let when_intact =
-            || self.run_and_judge(&Arc::new(expected_loss::intact(plan)), Tracing::Off).verdicts;
+        let is_promised = |check: &str| self.system.holds_after_loss(&self.closed, run, check);
+        let when_intact = || {
+            let intact = self
+                .with_plan(Arc::new(expected_loss::intact(&self.plan)))
+                .expect("the settings are the same");
+            intact.run_and_judge(Tracing::Off, Probe::default()).verdicts
+        };
         let removed = expected_loss::remove(beyond, verdicts, &is_promised, &when_intact);
         let first = removed.first().and_then(Verdict::violation);
         (first.map(|it| format!("{}: {}; {}", it.check, it.summary, beyond.why)), removed)
@@ -117,7 +144,7 @@ impl PreparedCase {
             Coverage::NEMESIS,
         ]
         .contains(&check)
-            || self.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
+            || self.setup.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
     }
 
     /// A judge of histories has judged the successful operations. If its violation was `excused`, it has judged those before the loss of data.
@@ -129,7 +156,7 @@ impl PreparedCase {
             all.count(true);
             until_loss.count(run.beyond_budget.as_ref().is_none_or(|beyond| completed.at < beyond.at));
         }
-        let judges = self.subject.judges();
+        let judges = self.setup.subject.judges();
         for judge in judges.iter().filter(|judge| self.is_enabled(judge)) {
             let is_excused = excused.iter().any(|verdict| verdict.check() == *judge);
             if is_excused { until_loss } else { all }.add_to(judge, &mut run.figures);

@@ -4,55 +4,41 @@
 //! seed and returns a [`Report`]. A [`Sweep`] runs many seeds of a case on all cores and reports them in order.
 //! [`shrink`](mod@shrink) minimizes failing plans, and [`blame`] finds the event after which a failure was inevitable.
 //!
+//! A seed passes four folders, each of which uses only those before it: `prepare` draws its plan and configures its system, `run` runs it,
+//! `judging` combines the verdicts of all checks, and `explain` reports, minimizes, blames and records it.
+//!
 //! This crate prints nothing, and accesses no files and no terminal.
 
-pub mod registry;
-pub mod subject;
-pub mod case;
-mod prepared;
-mod probing;
-mod single_check;
-pub mod sweep;
+mod names;
 pub mod report;
-pub mod failure_groups;
-pub mod blame;
-pub mod shrink;
-pub mod minimized;
-pub mod walk;
-pub mod recording;
-pub mod incident;
-pub mod availability_model;
-pub mod watchdog;
-mod cause;
-mod figures;
+mod prepare;
+mod run;
 mod judging;
-mod bounded;
-mod expected_loss;
-mod missing_writes;
-mod silence;
-mod held_locks;
-mod written_faults;
-mod modes;
-mod no_effect;
-mod panics;
-mod outside;
-mod fresh_thread;
-mod recovery;
-mod timeline;
+mod explain;
+pub mod case;
+mod system_case;
+pub mod subject;
+pub mod registry;
+pub mod sweep;
+pub mod failure_groups;
+pub mod availability_model;
+mod unreached_points;
 mod compat;
 
 pub use availability_model::AvailabilityModel;
 pub use case::Case;
 pub use compat::{clusters, judge, renewals, root::*, shrunk, vigil};
+pub use explain::minimized::Minimized;
+pub use explain::recording::Recording;
+pub use explain::timeline::{LastSteps, milestones};
+pub use explain::{blame, incident, minimized, recording, shrink};
 pub use failure_groups::FailureGroups;
-pub use minimized::Minimized;
-pub use no_effect::unreached_points;
-pub use outside::is_refusal;
-pub use recording::Recording;
+pub use judging::outside::is_refusal;
 pub use registry::Registry;
 pub use report::Report;
+pub use run::walk::Walk;
+pub use run::{walk, watchdog};
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
 pub use subject::{Regression, Subject};
 pub use sweep::{Sweep, audited, traced, with_timeline};
-pub use timeline::{LastSteps, milestones};
-pub use walk::Walk;
+pub use unreached_points::unreached_points;

@@ -8,6 +8,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
+use stormglass_plan::effect::{Effects, from_closed};
 use stormglass_plan::engine::{Digest, Effect, Stats};
 use stormglass_plan::kind::Kind;
 
@@ -39,7 +40,7 @@ pub struct Report {
     pub invoked: usize,
     /// How many of them completed ok.
     pub succeeded: usize,
-    /// What faults did, by kind: how many began, and their total effect.
+    /// What faults did, by kind: how many began, and their total effect. [`Report::all_effects`] also has the newer kinds.
     pub effects: BTreeMap<Kind, (u64, Effect)>,
     /// The availability, or why it could not be measured. Only for a case that [measures](crate::Case::measuring) it.
     pub availability: Option<Box<Result<Measured, Undecided>>>,
@@ -60,6 +61,12 @@ pub struct Report {
 }
 
 impl Report {
+    /// What faults did, by kind.
+    #[must_use]
+    pub fn all_effects(&self) -> Effects {
+        from_closed(&self.effects, &mut self.figures.iter().map(|figure| (&figure.name[..], figure.value)))
+    }
+
     /// The report of a run that ended without a result, such as one that panicked.
     pub fn without_result(seed: Seed, violation: Violation) -> Report {
         let verdict = Verdict::from(violation);

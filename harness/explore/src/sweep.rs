@@ -6,34 +6,21 @@
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::thread;
 
 use stormglass_core::random::Seed;
-use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
+use stormglass_subject::Simulation;
 
 use crate::case::Case;
-use crate::judging::reported_limit;
-use crate::minimized::PANIC;
-use crate::outside::OUTSIDE;
-use crate::panics::catch_panic;
+use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
+use crate::explain::timeline::LastSteps;
 use crate::report::Report;
-use crate::timeline;
 
-/// One in this many passing seeds runs twice.
-const SAMPLE_INTERVAL: u64 = 32;
-
-/// The name of the threads that run seeds. Their panics become verdicts, so panic hooks need not print them.
-pub const WORKER: &str = "stormglass-seed";
-
-/// The check that a run violates if it ends its process: by an abort, a stack overflow, or too much memory. Only the process that
-/// started that process can report it, and the run must not be repeated in another one that should survive.
-pub const ABORT: &str = "abort";
-
-/// The check that an engine reports when it stops a run that took too much real time.
-pub(crate) const HANG: &str = "hang";
+pub use crate::names::{ABORT, WORKER};
 
 /// The seeds to run, and how many at once.
 #[derive(Clone, Debug)]
@@ -70,7 +57,7 @@ impl Sweep {
                             break;
                         }
                         let seed = self.seeds.start + index;
-                        if sender.send((seed, audited_briefly(case, Seed(seed)))).is_err() {
+                        if sender.send((seed, audited_briefly(&SeedOf(case, Seed(seed))))).is_err() {
                             break;
                         }
                     }
@@ -110,15 +97,7 @@ impl Sweep {
 /// # Errors
 /// If no plan can be drawn for the seed.
 pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
-    audited_with(case, seed, |report, violation| timeline::tracing(report.stats.events, violation.at))
-}
-
-/// As [`audited`], but only panics have a timeline. Most failures of a sweep are counted, not shown, and traces take time.
-fn audited_briefly(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
-    audited_with(case, seed, |report, violation| match &violation.check[..] {
-        PANIC | OUTSIDE => timeline::tracing(report.stats.events, violation.at),
-        _ => Tracing::Off,
-    })
+    audit::audited(&SeedOf(case, seed))
 }
 
 /// The report with the timeline of its violation. Reports of a sweep have none.
@@ -133,85 +112,36 @@ pub fn with_timeline(case: &dyn Case, report: Report) -> Report {
     }
 }
 
-fn audited_with(
-    case: &dyn Case,
-    seed: Seed,
-    tracing: fn(&Report, &Violation) -> Tracing,
-) -> Result<Report, Problem> {
-    let report = run_catching_panics(case, seed, Tracing::Off)?;
-    let violated = report.verdict.violation().is_some();
-    if !case.repeats() {
-        return Ok(report);
-    }
-    if !violated && !seed.0.is_multiple_of(SAMPLE_INTERVAL) {
-        return Ok(report);
-    }
-    let tracing = match report.verdict.violation() {
-        Some(violation) => tracing(&report, violation),
-        None => Tracing::Off,
-    };
-    let again = run_catching_panics(case, seed, tracing)?;
-    // A run that was stopped after too much real time cannot be compared with another one.
-    let hung = |report: &Report| report.verdicts.iter().any(|verdict| verdict.check() == HANG);
-    if hung(&report) || hung(&again) {
-        return Ok(report);
-    }
-    // Neither can a run that a monitor has stopped at a limit. The second run only adds its timeline.
-    let is_at_limit = |report: &Report| reported_limit(report.digest, &report.verdicts).is_some();
-    if is_at_limit(&report) || is_at_limit(&again) {
-        return Ok(if again.verdict == report.verdict { Report { trace: None, ..again } } else { report });
-    }
-    if again.digest != report.digest {
-        return nondeterministic(case, seed, &report);
-    }
-    Ok(Report { trace: None, ..again })
-}
-
-/// Reports that two runs of one seed differ, with the first difference between their traces.
-fn nondeterministic(case: &dyn Case, seed: Seed, report: &Report) -> Result<Report, Problem> {
-    let one = run_catching_panics(case, seed, Tracing::On)?;
-    let two = run_catching_panics(case, seed, Tracing::On)?;
-    let mut violation = Violation::new("determinism", "two runs of the same seed differ");
-    let traces = one.trace.as_ref().zip(two.trace.as_ref());
-    match traces.and_then(|(one, two)| one.first_difference(two)) {
-        Some((one, two)) => {
-            let shown = |record: Option<&stormglass_core::trace::Record>| {
-                record.map_or("no further event".to_owned(), |record| {
-                    record.to_string().trim_start().to_owned()
-                })
-            };
-            violation.at = one.or(two).map(|record| record.at);
-            violation.evidence = vec![
-                format!("first difference: {}", shown(one)),
-                format!("in the second run: {}", shown(two)),
-            ];
-        }
-        None => {
-            let rare = "two further runs had equal traces: the difference is rare";
-            violation.evidence = vec![rare.to_owned()];
-        }
-    }
-    violation.evidence.push(
-        match stormglass_threads::outside::CONFINES {
-true => "a node, client or monitor uses something that does not depend on the seed: a global, an address in memory, a hash map of a crate such as ahash or hashbrown, or what the system allows to be real",
-false => "a node, client or monitor uses something that does not depend on the seed: the order of a hash map, a random number generator, a real clock, a global, an address in memory" }
-            .to_owned(),
-    );
-    let verdict = Verdict::from(violation);
-    Ok(Report { verdicts: vec![verdict.clone()], verdict, ..report.clone() })
-}
-
 /// Runs a seed with a trace. If the run panics, the trace ends there.
 ///
 /// # Errors
 /// If no plan can be drawn for the seed.
 pub fn traced(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
-    let mut report = run_catching_panics(case, seed, tracing)?;
+    let mut report = run_catching_panics(&SeedOf(case, seed), tracing)?;
     report.trace = report.trace.or_else(|| case.trace_until_panic(seed, tracing));
     Ok(report)
 }
 
-/// Runs a seed and reports a panic of the system's code as a violation.
-pub(crate) fn run_catching_panics(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
-    catch_panic(|| case.run(seed, tracing)).unwrap_or_else(|panic| Ok(panic.report(case, seed, tracing)))
+struct SeedOf<'c>(&'c dyn Case, Seed);
+
+impl Repeatable for SeedOf<'_> {
+    fn seed(&self) -> Seed {
+        self.1
+    }
+
+    fn repeats(&self) -> bool {
+        self.0.repeats()
+    }
+
+    fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
+        self.0.run(self.1, tracing)
+    }
+
+    fn last_steps(&self) -> Option<LastSteps> {
+        self.0.last_steps(self.1)
+    }
+
+    fn start(&self) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        self.0.start(self.1)
+    }
 }

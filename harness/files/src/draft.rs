@@ -48,11 +48,11 @@ impl Draft<'_> {
         writeln!(text, "# See the plan of a seed: {command} explain {name} --seed 0")?;
         writeln!(text, "name = {}", quoted(name))?;
         writeln!(text, "# What must hold, in one sentence.")?;
-        let subject = if system == programs::SYSTEM { "The server" } else { system };
+        let subject = if programs::is_named(system) { "The server" } else { system };
         writeln!(text, "about = {}", quoted(&format!("{subject} keeps its promises under all faults.")))?;
         writeln!(text, "system = {}", quoted(system))?;
         writeln!(text, "# The number of seeds that `run` tries. Each seed is a different run.")?;
-        if system == programs::SYSTEM {
+        if programs::is_named(system) {
             writeln!(text, "seeds = 10")?;
             write_params(settings, text)?;
             return text.write_str(include_str!("programs/draft.toml"));

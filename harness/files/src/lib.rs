@@ -53,9 +53,9 @@ pub mod parameters;
 pub mod settings;
 pub mod draft;
 pub mod memory;
+mod document;
 mod conflicts;
 mod size;
-mod reserved_keys;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use overrides::Override;

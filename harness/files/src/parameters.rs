@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use stormglass_plan::kind::Kind;
+use stormglass_plan::kind::{Kind, OpenKind};
 
 use crate::schema;
 
@@ -37,9 +37,15 @@ pub struct Unit {
     pub examples: Vec<String>,
 }
 
-/// The parameters of a kind of fault, ordered by name.
+/// As [`of_kind`], for the closed enum.
 #[must_use]
 pub fn of_fault(kind: Kind) -> Vec<Parameter> {
+    of_kind(kind.open())
+}
+
+/// The parameters of a kind of fault, ordered by name.
+#[must_use]
+pub fn of_kind(kind: OpenKind) -> Vec<Parameter> {
     of_variant(&schema::scenario(), "Fault", kind.name())
 }
 
@@ -58,7 +64,7 @@ pub fn units() -> Vec<Unit> {
         Unit { name: name.to_owned(), meaning: text_of(definition), examples }
     };
     let mut names: Vec<String> =
-        Kind::ALL.iter().flat_map(|&kind| of_fault(kind)).map(|parameter| parameter.unit).collect();
+        OpenKind::ALL.iter().flat_map(|&kind| of_kind(kind)).map(|parameter| parameter.unit).collect();
     names.sort();
     names.dedup();
     names.iter().filter(|name| root["definitions"].get(name).is_some()).map(|name| named(name)).collect()

@@ -8,13 +8,13 @@ use std::fmt::Write;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stormglass_plan::operation::Op;
-use stormglass_plan::plan::{FORMAT, Plan};
+use stormglass_plan::plan::{FORMAT, OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
-use crate::reserved_keys::FaultLine;
+use crate::document::PlanDocument;
 use crate::source::Source;
 use crate::{memory, programs};
 
@@ -42,15 +42,18 @@ impl std::error::Error for SavePlanError {}
 /// # Errors
 /// If TOML cannot represent an operation, such as a unit struct.
 pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
-    // All fields are named here, so that a new field that is not saved does not compile.
-    let Plan {
+    let plan = plan.open().map_err(|problem| SavePlanError(problem.to_string()))?;
+    let OpenPlan {
         format,
         scenario,
         system,
         bug,
         engine,
         seed,
-        params: _,
+        params,
+        buggify,
+        quiet_end,
+        changes,
         cluster,
         topology,
         timeline,
@@ -65,8 +68,8 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         limits,
         faults,
         operations,
-    } = plan;
-    let params = &*plan.settings();
+        ..
+    } = &plan;
     let mut text = HEADER.to_owned();
     line(&mut text, "format", format)?;
     line(&mut text, "scenario", scenario)?;
@@ -78,19 +81,17 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "engine", engine)?;
     }
     line(&mut text, "seed", seed)?;
-    if system == programs::SYSTEM {
+    if programs::is_named(system) {
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {
         line(&mut text, "params", params)?;
     }
-    let points = plan.buggify();
-    if !points.is_empty() {
-        line(&mut text, "buggify", &points)?;
+    if !buggify.is_empty() {
+        line(&mut text, "buggify", buggify)?;
     }
-    if plan.has_quiet_end() {
+    if *quiet_end {
         line(&mut text, "quiet-end", &true)?;
     }
-    let changes = stormglass_plan::change::Changes::of(&plan.params);
     if !changes.steps.is_empty() {
         line(&mut text, "change", &changes.steps)?;
     }
@@ -123,7 +124,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "expect", expect)?;
     }
     line(&mut text, "limits", limits)?;
-    list(&mut text, "faults", &Vec::from_iter(faults.iter().map(|fault| FaultLine::new(plan, fault))))?;
+    list(&mut text, "faults", faults)?;
     list(&mut text, "operations", operations)?;
     Ok(text)
 }
@@ -230,7 +231,8 @@ impl Source {
     /// As [`Source::plan`].
     pub fn plan_with(&self, systems: &[&str], typed: &ReadOp<'_>) -> Result<Plan, Diagnostics> {
         self.plan_head(systems)?;
-        let mut plan = self.parse_plan()?;
+        let plan = self.parse::<PlanDocument>()?.into_plan();
+        let mut plan = Plan::from(plan.map_err(|problem| self.diagnose(&problem))?);
         for (index, planned) in plan.operations.iter_mut().enumerate() {
             let op = typed(&planned.op, &format!("operations[{index}].op"));
             planned.op = op.map_err(|problem| self.diagnose(&problem))?;

@@ -33,14 +33,15 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
-use stormglass_plan::configure::settings;
+use stormglass_plan::configure::system_settings;
 use stormglass_plan::problem::Problem;
 
 pub use change::{Change, Version, last_change};
 pub use client::{Answer, Choice, Client, Meaning, Neighbors, Protocol, Request, Sentinel};
 pub use forms::{Nodes, TextOr};
 pub use outline::outline;
-pub(crate) use tables::{TABLES, complete, is_named_in, move_to_params};
+pub(crate) use tables::{TABLES, add_tables, complete, is_named};
+pub(crate) use workload::unknown as unknown_workload;
 pub use workload::{AddsAndReads, Calls, ListAppend, ProgramWorkload, workload_name};
 
 /// The name of the system in scenarios.
@@ -87,7 +88,7 @@ impl Settings {
     /// # Errors
     /// The first setting that is unknown, invalid or without effect.
     pub fn read(params: &toml::Table) -> Result<Settings, Problem> {
-        let read: Settings = settings("params", params)?;
+        let read: Settings = system_settings(params)?;
         tables::check_groups(&read.program)?;
         if let Some((client, written)) = read.client.as_ref().zip(params.get("client")) {
             client.check(written, &read.program)?;

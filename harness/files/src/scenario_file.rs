@@ -4,13 +4,14 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use stormglass_plan::parser_messages;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{Members, Scenario};
+use stormglass_plan::scenario::{Members, OpenScenario, Scenario};
 use stormglass_plan::validate::other_than_regions;
 use toml::de::{DeTable, Deserializer};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
+use crate::document::Document;
 use crate::source::Source;
-use crate::{memory, programs, reserved_keys};
+use crate::{memory, programs};
 
 impl Source {
     /// Reads the scenario in this text. Its system must be one of `systems`.
@@ -18,35 +19,34 @@ impl Source {
     /// # Errors
     /// The first value that cannot be read; if all can be read, everything that is wrong with the scenario.
     pub fn scenario(&self, systems: &[&str]) -> Result<Scenario, Diagnostics> {
-        let mut document = DeTable::parse(&self.text).map_err(|error| self.parse_error(&error))?;
+        let document = DeTable::parse(&self.text).map_err(|error| self.parse_error(&error))?;
         // The system decides which tables exist, so a wrong name would make right tables look wrong.
         if let Some(system) = document.get_ref().get("system").and_then(|system| system.get_ref().as_str()) {
             self.check_system(system, systems)?;
         }
-        let has_programs = programs::is_named_in(document.get_ref());
-        if has_programs {
-            programs::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
-        }
-        reserved_keys::move_to_params(document.get_mut()).map_err(|problem| self.diagnose(&problem))?;
         let cluster = document.get_ref().get("cluster");
         let counts_nodes = cluster.is_some_and(|cluster| cluster.get_ref().get("nodes").is_some());
-        let mut scenario =
-            Scenario::deserialize(Deserializer::from(document)).map_err(|error| self.parse_error(&error))?;
-        self.check_system(&scenario.system, systems)?;
+        let document =
+            Document::deserialize(Deserializer::from(document)).map_err(|error| self.parse_error(&error))?;
+        // A closed scenario that was serialized has some settings in `params`, which this round trip moves to their fields.
+        let scenario = document.into_scenario().and_then(|scenario| Scenario::from(scenario).open());
+        let mut scenario = scenario.map_err(|problem| self.diagnose(&problem))?;
         // Without these tables, the name can be that of a user's own system.
-        if has_programs && programs::TABLES.iter().any(|&table| scenario.params.contains_key(table)) {
+        if programs::is_named(&scenario.system)
+            && programs::TABLES.iter().any(|&table| scenario.params.contains_key(table))
+        {
             programs::complete(&mut scenario, counts_nodes).map_err(|problem| self.diagnose(&problem))?;
         }
         let mut problems = scenario.problems();
         problems.extend(self.redundant_members(&scenario)?);
         self.check(&problems)?;
         self.check(memory::available().and_then(|memory| scenario.exceeds_memory(memory)).as_slice())?;
-        Ok(scenario)
+        Ok(scenario.into())
     }
 
     /// Numbers of nodes and clients that contradict the topology although they are the default numbers. The scenario does not show whether the
     /// file contains them, so [`Scenario::problems`] ignores them.
-    fn redundant_members(&self, scenario: &Scenario) -> Result<Vec<Problem>, Diagnostics> {
+    fn redundant_members(&self, scenario: &OpenScenario) -> Result<Vec<Problem>, Diagnostics> {
         let Some(topology) = &scenario.topology else { return Ok(Vec::new()) };
         let table: toml::Table = self.parse()?;
         let (nodes, clients) = topology.members();
@@ -86,18 +86,10 @@ impl Source {
             message if message.starts_with("string values must be quoted") && nothing_follows => {
                 Problem::new("", "the value is missing").expected("a value")
             }
-            message if ["program", "client"].contains(&here) && message.contains("`about`, `system`") => {
-                Problem::new("", format!("only the system `programs` has the table [{here}]"))
-                    .help("set `system = \"programs\"`")
-            }
             message if message.starts_with("invalid type: floating point `0.") && message.ends_with("u32") && follows_rate => {
                 Problem::new("", "the rate is below one operation per second")
                     .expected("a whole number, at least 1")
                     .help("the rate is that of all clients together: with `rate = 1` and 10 clients, each sends a request every 10s")
-            }
-            // The parser does not know the keys of `[alerts]` that were moved to `params`.
-            message if message.ends_with("`resolve-within`, `fires`") => {
-                parser_messages::problem("", &format!("{message}, `resolves`, `quiet`"))
             }
             message => parser_messages::problem("", message),
         };

@@ -6,20 +6,12 @@
 mod inheritance;
 mod params;
 
-use std::collections::BTreeMap;
-
 use schemars::generate::SchemaSettings;
 use schemars::transform::{Transform, transform_subschemas};
 use schemars::{JsonSchema, Schema};
 use serde_json::Value;
 
-use stormglass_plan::alerts::Exceptions;
-use stormglass_plan::change::{Change, Version};
-use stormglass_plan::modes::Modes;
-use stormglass_plan::nemesis::Variety;
-use stormglass_plan::scenario::Scenario;
-
-use crate::programs::{Client, Program, ProgramWorkload};
+use crate::document::Document;
 
 pub(crate) use params::of_settings;
 pub use params::text_with_params;
@@ -30,59 +22,9 @@ pub const FILE: &str = "scenario.schema.json";
 /// The schema of a complete scenario file.
 #[must_use]
 pub fn scenario() -> Value {
-    let mut value = of::<Scenario>();
-    let mut programs = of::<ProgramTables>();
-    for part in ["properties", "definitions"] {
-        if let (Some(all), Some(more)) = (value[part].as_object_mut(), programs[part].as_object_mut()) {
-            all.append(more);
-        }
-    }
-    add_keys(&mut value, "Nemesis", of::<Variety>());
-    add_keys(&mut value, "Alerts", of::<Exceptions>());
-    let mut workloads = of::<ProgramWorkload>();
-    for pointer in ["/definitions", "/definitions/Workload/oneOf"] {
-        let more = workloads.pointer_mut(pointer.trim_start_matches("/definitions/Workload"));
-        match (value.pointer_mut(pointer), more) {
-            (Some(Value::Object(all)), Some(Value::Object(more))) => all.append(more),
-            (Some(Value::Array(all)), Some(Value::Array(more))) => all.append(more),
-            _ => unreachable!("both schemas have definitions and a choice of workloads"),
-        }
-    }
+    let mut value = of::<Document>();
     value["title"] = "A Stormglass scenario".into();
     value
-}
-
-/// Adds the keys of another schema to the table with this name.
-fn add_keys(schema: &mut Value, table: &str, mut other: Value) {
-    let properties = format!("/definitions/{table}/properties");
-    for (to, from) in [(&properties[..], "/properties"), ("/definitions", "/definitions")] {
-        if let (Some(Value::Object(all)), Some(Value::Object(more))) =
-            (schema.pointer_mut(to), other.pointer_mut(from))
-        {
-            all.append(more);
-        }
-    }
-}
-
-/// The keys that files have in addition to the fields of [`Scenario`].
-#[derive(JsonSchema)]
-#[expect(dead_code, reason = "only its schema is used")]
-struct ProgramTables {
-    /// A scenario file in the same folder, from which this one takes all keys that it lacks, except `name`, `about` and `expect`. Tables are
-    /// merged key by key. All other values, also lists, are replaced.
-    extends: Option<String>,
-    /// Keys of the base that this scenario does not take: `["nemesis", "program.etcd.never"]`.
-    without: Option<Vec<String>>,
-    /// Groups of modes, by name: features of the system that only some seeds turn on. Each seed draws one mode of each group.
-    modes: Modes,
-    /// For the system `programs`: the groups of nodes, by name.
-    program: BTreeMap<String, Program>,
-    /// For the system `programs`: how clients execute operations.
-    client: Client,
-    /// What an operator does during the run.
-    change: Vec<Change>,
-    /// For systems in Rust: the versions in which a change can restart nodes, by name.
-    versions: BTreeMap<String, Version>,
 }
 
 /// The schema of scenario files as text, with a newline at the end. In it, a file with `extends` may leave required keys to its base.

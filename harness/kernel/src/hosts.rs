@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::LocalClock;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
@@ -12,7 +13,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::reach::Reach;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 
 use crate::compiled_once::CompiledOnce;
 use crate::confinement::Confinement;
@@ -95,10 +96,10 @@ struct Machine<S: System> {
 }
 
 impl<S: System> Hosts<S> {
-    pub(crate) fn new(system: &S, plan: &Arc<Plan>, has_triggers: bool) -> Hosts<S> {
+    pub(crate) fn new(system: &S, plan: &Arc<OpenPlan>, has_triggers: bool) -> Hosts<S> {
         let confinement = Confinement::new(plan, &|real| system.allows(real));
         let cluster = &plan.cluster;
-        let clock = if plan.format == 1 { LocalClock::of_format_1() } else { LocalClock::new() };
+        let clock = LocalClock::behaving(Behaviours::of_format(plan.format));
         let hosts = cluster.len();
         let machine = || Machine {
             clock: CompiledOnce(HostClock::new(clock)),
@@ -366,16 +367,18 @@ impl<S: System> Hosts<S> {
     }
 }
 
-/// The conditions and points of a system before its first step. Points fire only while faults can be active.
-fn nothing_reached(conditions: &[&str], points: &[&str], plan: &Plan) -> Reach {
+/// The conditions and points of a system before its first step.
+fn nothing_reached(conditions: &[&str], points: &[&str], plan: &OpenPlan) -> Reach {
     let mut reach = Reach::default();
     conditions.iter().for_each(|condition| reach.sometimes(condition, false));
-    let rates = plan.buggify();
-    for &point in points {
-        reach.list_point(point);
-        if let Some(&rate) = rates.get(point) {
-            reach.turn_on(point, rate, plan.timeline.warm_up, plan.timeline.heal);
-        }
-    }
+    points.iter().for_each(|point| reach.list_point(point));
+    turn_on_points(&mut reach, points, plan);
     reach
+}
+
+/// Points fire only while faults can be active.
+pub(crate) fn turn_on_points(reach: &mut Reach, listed: &[&str], plan: &OpenPlan) {
+    for (point, &rate) in plan.buggify.iter().filter(|(point, _)| listed.contains(&&point[..])) {
+        reach.turn_on(point, rate, plan.timeline.warm_up, plan.timeline.heal);
+    }
 }

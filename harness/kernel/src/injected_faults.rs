@@ -6,7 +6,7 @@ use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 
 use crate::network::Network;
 
@@ -38,12 +38,17 @@ impl InjectedFaults {
         }
     }
 
+    /// The plan now contains this number of faults. Those that have begun have kept their indexes.
+    pub(crate) fn resize(&mut self, faults: usize) {
+        self.active.resize(faults, None);
+    }
+
     pub(crate) fn all(&self) -> &[InjectedFault] {
         &self.injected
     }
 
     /// The faults that had a target, as monitors see them. The network has not reported the effects of active faults yet.
-    pub(crate) fn known(&self, plan: &Plan, network: &Network) -> Vec<Disturbance> {
+    pub(crate) fn known(&self, plan: &OpenPlan, network: &Network) -> Vec<Disturbance> {
         let known = self.injected.iter().filter(|injected| !injected.on.is_empty()).map(|injected| {
             if injected.until.is_some() {
                 return plan.disturbance(injected);
@@ -67,7 +72,7 @@ impl InjectedFaults {
     }
 
     /// Adds a fault that begins now.
-    pub(crate) fn begin(&mut self, plan: &Plan, fault: usize, at: Time, id: CausalId, on: &[usize]) {
+    pub(crate) fn begin(&mut self, plan: &OpenPlan, fault: usize, at: Time, id: CausalId, on: &[usize]) {
         // If a fault ends when it begins, its end may already have been processed: both events have the same time.
         let until = (plan.faults[fault].until <= plan.faults[fault].at).then_some(at);
         self.active[fault] = Some(self.injected.len());
@@ -134,7 +139,7 @@ impl InjectedFaults {
     /// budget is limited, this first removes the other nodes from the list. Otherwise it records when and why the budget was exceeded.
     pub(crate) fn damage(
         &mut self,
-        plan: &Plan,
+        plan: &OpenPlan,
         fault: usize,
         at: Time,
         on: &mut Vec<usize>,

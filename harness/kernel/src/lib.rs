@@ -91,6 +91,7 @@ mod monitors;
 mod external_world;
 mod world;
 mod schedule;
+mod planned_events;
 mod confinement;
 mod queue;
 mod hosts;

@@ -3,22 +3,26 @@
 use std::sync::Arc;
 
 use stormglass_core::system::System;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, Recovery, Run, Tracing};
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::{Plan, Timeline};
+use stormglass_plan::problem::Problem;
 use stormglass_threads::StepCounter;
 use stormglass_threads::outside::{Real, seeded};
 
 use crate::confinement::NO_HOST;
 use crate::monitors::{LIMITS, Monitors};
-use crate::world::{Observation, World};
+use crate::world::{Observation, World, placed};
 
 /// A run with its monitors. A copy continues exactly like the original.
 #[derive(Clone)]
 pub struct MonitoredRun<S: System> {
     world: World<S>,
     monitors: Monitors<S>,
+    has_all_monitors: bool,
+    /// The time in which the system promises to recover.
+    within: Option<Duration>,
     /// When the system must have recovered. `None` after this was checked.
     recovers_by: Option<Time>,
     recovery: Option<Recovery>,
@@ -30,13 +34,28 @@ impl<S: System> MonitoredRun<S> {
     /// A run of the plan, before its first event. Monitors that the plan disables report no verdict.
     #[must_use]
     pub fn new(system: &S, plan: &Arc<Plan>, tracing: Tracing) -> MonitoredRun<S> {
+        MonitoredRun::with_monitors(system, plan, tracing, false)
+    }
+
+    /// As [`MonitoredRun::new`]. With `has_all_monitors`, also those that the plan disables run, and report their verdicts.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_monitors(
+        system: &S,
+        plan: &Plan,
+        tracing: Tracing,
+        has_all_monitors: bool,
+    ) -> MonitoredRun<S> {
         // A `HashMap` of a monitor decides the order of all others on this thread.
         seeded((!system.allows(Real::Randomness)).then_some(plan.seed), || {
             let within = system.recovers_within(plan.cluster.nodes().len(), 0);
+            let world = World::of(system.clone(), plan, placed(plan, has_all_monitors), tracing);
             MonitoredRun {
-                world: World::new(system.clone(), plan.clone(), tracing),
-                monitors: Monitors::new(system, plan),
-                recovers_by: within.map(|within| (plan.timeline.heal + within).min(plan.timeline.end)),
+                monitors: Monitors::new(system, world.plan()),
+                world,
+                has_all_monitors,
+                within,
+                recovers_by: within.map(|within| recovery_time(plan.timeline, within)),
                 recovery: None,
                 stopped: false,
             }
@@ -76,6 +95,34 @@ impl<S: System> MonitoredRun<S> {
         let known = self.monitors.verdicts().len();
         self.run(Time::MAX, known + 1);
         self.monitors.verdicts().get(known)
+    }
+
+    /// The verdicts of the monitors so far.
+    #[must_use]
+    pub fn verdicts(&self) -> &[Verdict] {
+        self.monitors.verdicts()
+    }
+
+    /// Continues with another plan. The result equals that of the other plan from the start.
+    ///
+    /// # Errors
+    /// If the plans do not [agree](stormglass_plan::plan::OpenPlan::agrees_until) until after the present time, or the run was forked. It
+    /// is then unchanged.
+    ///
+    /// # Panics
+    /// If the plan is invalid.
+    pub fn continue_with(&mut self, plan: &Plan) -> Result<(), Problem> {
+        // The state of the nodes is recorded when the run is asked to pass this time, also if no event moves the clock there.
+        if self.recovery.as_ref().is_some_and(|recovery| recovery.by > self.world.now()) {
+            return Err(Problem::new(
+                "",
+                "the run has passed the time by which the system must have recovered",
+            ));
+        }
+        self.world.continue_with(placed(plan, self.has_all_monitors))?;
+        self.recovers_by =
+            self.recovers_by.and(self.within).map(|within| recovery_time(plan.timeline, within));
+        Ok(())
     }
 
     /// Ends the run now, without the monitors' final checks.
@@ -211,4 +258,8 @@ impl<S: System> MonitoredRun<S> {
         self.recovery = Some(self.world.recovery(by));
         self.recovers_by = None;
     }
+}
+
+fn recovery_time(timeline: Timeline, within: Duration) -> Time {
+    (timeline.heal + within).min(timeline.end)
 }

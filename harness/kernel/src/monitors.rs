@@ -6,7 +6,7 @@ use stormglass_core::history::Retractions;
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 
 use crate::user_values::UserValues;
 
@@ -39,7 +39,7 @@ struct Findings {
 }
 
 impl<S: System> Monitors<S> {
-    pub(crate) fn new(system: &S, plan: &Plan) -> Monitors<S> {
+    pub(crate) fn new(system: &S, plan: &OpenPlan) -> Monitors<S> {
         let (mut running, mut findings) = (UserValues(system.monitors()), Findings::default());
         running.retain(|monitor| {
             let counts = plan.counts(monitor.name());
@@ -161,7 +161,7 @@ impl<S: System> Monitors<S> {
     /// The verdicts, the figures and the retractions. Monitors that still run have figures only if the run has ended.
     pub(crate) fn finish(
         mut self,
-        plan: &Plan,
+        plan: &OpenPlan,
         has_ended: bool,
     ) -> (Vec<Verdict>, Vec<Figure>, Vec<Retractions>) {
         let (mut figures, mut retractions) = (Vec::new(), Vec::new());
@@ -192,7 +192,7 @@ impl Findings {
         }
     }
 
-    fn add_figures(&self, checks: Vec<(&'static str, Coverage)>, plan: &Plan, figures: &mut Vec<Figure>) {
+    fn add_figures(&self, checks: Vec<(&'static str, Coverage)>, plan: &OpenPlan, figures: &mut Vec<Figure>) {
         for (name, coverage) in checks.into_iter().filter(|(name, _)| plan.counts(name)) {
             let limit = self.within_budget.iter().flatten().find(|(known, _)| *known == name);
             let limit = limit.filter(|_| self.verdicts.iter().any(|verdict| verdict.check() == name));

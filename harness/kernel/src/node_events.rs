@@ -1,7 +1,7 @@
 //! The faults that wait for an [event of a node](NodeEvent), and what the kernel must remember to notice such events.
 
 use stormglass_core::random::CausalId;
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 /// A message is unusual if none of this many earlier messages of its sender was of its kind.
@@ -37,12 +37,13 @@ struct SentKinds {
 
 impl NodeEvents {
     /// `None` if no fault of the plan waits for an event of a node.
-    pub(crate) fn of(plan: &Plan) -> Option<NodeEvents> {
-        let event = |id| match plan.trigger(id)? {
+    pub(crate) fn of(plan: &OpenPlan) -> Option<NodeEvents> {
+        let event = |trigger: &Trigger| match *trigger {
             Trigger::Event { kind, .. } => Some(kind),
             _ => None,
         };
-        let events: Vec<NodeEvent> = plan.faults.iter().filter_map(|fault| event(fault.id)).collect();
+        let events: Vec<NodeEvent> =
+            plan.faults.iter().filter_map(|fault| event(fault.after.as_ref()?)).collect();
         let senders =
             if events.contains(&NodeEvent::UnusualMessage) { plan.cluster.nodes().len() } else { 0 };
         let sent = vec![SentKinds::default(); senders];

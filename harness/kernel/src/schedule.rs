@@ -119,6 +119,21 @@ impl<S: System> Schedule<S> {
         self.salt = salt;
     }
 
+    pub(crate) const fn is_forked(&self) -> bool {
+        self.salt != 0
+    }
+
+    /// Removes the control events for which `is_removed` returns `true`. No trace of them stays, so they do not move the clock.
+    pub(crate) fn remove_controls(&mut self, hosts: usize, is_removed: &mut dyn FnMut(ControlEvent) -> bool) {
+        let mut old =
+            std::mem::replace(self, Schedule { now: self.now, salt: self.salt, ..Schedule::new(hosts) });
+        while let Some((key, event)) = old.take() {
+            if !matches!(event, Event::Control(control) if is_removed(control)) {
+                self.push_rare(key, event);
+            }
+        }
+    }
+
     /// Calls `visit` for each message in flight to a host, in an arbitrary order.
     pub(crate) fn messages_to(&self, host: u32, mut visit: impl FnMut(Key, Address, &S::Message)) {
         for (key, event) in self.queue.iter() {

@@ -17,13 +17,13 @@ use stormglass_core::context::Effect;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::milestone::Milestone;
-use stormglass_core::random::{CausalId, Purpose};
+use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
 
 use crate::causes::Causes;
 use crate::compiled_once::CompiledOnce;
@@ -33,6 +33,7 @@ use crate::ledger::Ledger;
 use crate::network::{HeldMessages, Network, Reset};
 use crate::node_events::NodeEvents;
 use crate::operator::Operator;
+use crate::planned_events::planned_events;
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event, Schedule};
 use crate::trace_buffer::TraceBuffer;
@@ -48,6 +49,7 @@ mod noticing;
 mod host_events;
 mod roles;
 mod records;
+mod other_plan;
 mod snapshot;
 mod view;
 mod external;
@@ -61,7 +63,7 @@ pub use snapshot::{FileSnapshot, HostSnapshot, HostStatus};
 #[derive(Clone)]
 pub struct World<S: System> {
     system: S,
-    plan: Arc<Plan>,
+    plan: Arc<OpenPlan>,
     schedule: Schedule<S>,
     hosts: Hosts<S>,
     network: CompiledOnce<Network>,
@@ -103,15 +105,19 @@ impl<S: System> World<S> {
     /// The world before the first event of a plan.
     ///
     /// # Panics
-    /// If the plan is invalid. `Plan::validate` reports the reason without a panic.
+    /// If the plan is invalid. [`Plan::problems`] reports the reason without a panic.
     #[must_use]
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
-        let plan = plan.placed();
+        World::of(system, &plan, placed(&plan, false), tracing)
+    }
+
+    /// `plan` is the [placed] form of `closed`.
+    pub(crate) fn of(system: S, closed: &Plan, plan: Arc<OpenPlan>, tracing: Tracing) -> World<S> {
         let cluster = &plan.cluster;
         let has_triggers = S::COSTLY || waits_for_answers(&plan);
         let node_events = NodeEvents::of(&plan).map(CompiledOnce);
         let mut world = World {
-            schedule: first_events(&plan),
+            schedule: Schedule::new(cluster.len()),
             hosts: Hosts::new(&system, &plan, has_triggers || node_events.is_some()),
             network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
@@ -128,8 +134,9 @@ impl<S: System> World<S> {
             system,
             plan,
         };
+        planned_events(&world.plan, None, &mut |at, id, event| world.schedule.push_control(at, id, event));
         world.schedule_operation(0);
-        world.schedule_changes();
+        world.schedule_changes(closed);
         world
     }
 
@@ -307,7 +314,7 @@ impl<S: System> World<S> {
         self.faults.is_beyond_budget()
     }
 
-    pub(crate) fn plan(&self) -> &Plan {
+    pub(crate) fn plan(&self) -> &OpenPlan {
         &self.plan
     }
 
@@ -331,32 +338,18 @@ impl<S: System> World<S> {
     }
 }
 
-fn waits_for_answers(plan: &Plan) -> bool {
-    plan.faults
-        .iter()
-        .any(|fault| plan.trigger(fault.id).is_some_and(|trigger| trigger.operation().is_some()))
+/// The open plan, with the cluster as systems see it.
+pub(crate) fn placed(plan: &Plan, has_all_checks: bool) -> Arc<OpenPlan> {
+    let mut plan = plan.open().unwrap_or_else(|problem| panic!("the plan is invalid: {problem}"));
+    plan.cluster = plan.placed_cluster();
+    plan.checks.take_if(|_| has_all_checks);
+    Arc::new(plan)
 }
 
-/// The events that the plan determines: boots, faults and the heal phase. Operations are added one after another.
-fn first_events<S: System>(plan: &Plan) -> Schedule<S> {
-    let hosts = plan.cluster.len();
-    let mut schedule = Schedule::new(hosts);
-    let lifecycle = CausalId::root(plan.seed, Purpose::Lifecycle);
-    for host in 0..hosts as u32 {
-        let id = lifecycle.child(key_of(plan.cluster.address_at(host as usize)));
-        schedule.push_control(Time::ZERO, id, ControlEvent::Boot { host });
-    }
-    schedule.push_control(plan.timeline.heal, lifecycle.child(u64::MAX - 1), ControlEvent::Heal);
-    let nemesis = CausalId::root(plan.seed, Purpose::Nemesis);
-    for (fault, planned) in (0..).zip(&plan.faults) {
-        let id = nemesis.child(planned.id);
-        schedule.push_control(planned.at, id, ControlEvent::BeginFault { fault });
-        // The end of a fault that waits for a leader or a trigger depends on when it begins.
-        if !planned.inject.waits_for_leader() && plan.trigger(planned.id).is_none() {
-            schedule.push_control(planned.until, id.child(0), ControlEvent::EndFault { fault });
-        }
-    }
-    schedule
+fn waits_for_answers(plan: &OpenPlan) -> bool {
+    let waits =
+        |fault: &OpenPlannedFault| fault.after.as_ref().is_some_and(|trigger| trigger.operation().is_some());
+    plan.faults.iter().any(waits)
 }
 
 /// A number that identifies a member. It does not depend on the other members, so random draws that use it do not change if one of

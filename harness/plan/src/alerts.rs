@@ -4,18 +4,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 
-use crate::configure::{settings, to_table};
-use crate::kind::Kind;
-use crate::reserved;
-use crate::scenario::Scenario;
+use crate::kind::OpenKind;
 
-/// The name of the table of [`Exceptions`] in the reserved entry of `params`.
-pub(crate) const ALERTS: &str = "alerts";
+pub use crate::compat::storm::{Alerts, Exceptions, ExpectedAlert};
 
 /// What alerting rules must do with the metrics of a run. No alert may fire without a fault. `promtool` checks this.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Alerts {
+#[schemars(rename = "Alerts")]
+#[non_exhaustive]
+pub struct OpenAlerts {
     /// The file with the rules, relative to the file of the scenario.
     pub rules: String,
     /// How often nodes are scraped, and groups of rules without their own interval are evaluated. Default: every second.
@@ -25,33 +23,36 @@ pub struct Alerts {
     pub resolve_within: Duration,
     /// The alerts that must fire; in files `[[alerts.fires]]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub fires: Vec<ExpectedAlert>,
+    pub fires: Vec<OpenExpectedAlert>,
+    /// The alerts that have their own time to resolve, instead of `resolve-within`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub resolves: Vec<Resolution>,
+    /// The alerts that must not fire even during a fault, each with optional labels: `BudgetBurn{severity="page"}`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub quiet: Vec<String>,
 }
 
 /// An alert that a kind of fault must cause.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct ExpectedAlert {
+#[schemars(rename = "ExpectedAlert")]
+#[non_exhaustive]
+pub struct OpenExpectedAlert {
     /// The name of the alert, and optionally labels that it must have: `RegionDown{region="$region"}`.
     /// `$region`, `$zone` and `$instance` stand for each one that the fault hits.
     pub alert: String,
     /// The kind of fault: `region-outage`.
-    pub during: Kind,
+    pub during: OpenKind,
     /// How soon after the fault begins the alert must fire.
     pub within: Duration,
 }
 
-/// The alerts for which `resolve-within` does not decide when they may fire. Files have these keys in `[alerts]`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[non_exhaustive]
-pub struct Exceptions {
-    /// The alerts that have their own time to resolve, instead of `resolve-within`.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub resolves: Vec<Resolution>,
-    /// The alerts that must not fire even during a fault, each with optional labels: `BudgetBurn{severity="page"}`.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub quiet: Vec<String>,
+impl OpenExpectedAlert {
+    /// An alert that must fire `within` this time after a fault of this kind begins.
+    #[must_use]
+    pub fn new(alert: impl Into<String>, during: OpenKind, within: Duration) -> OpenExpectedAlert {
+        OpenExpectedAlert { alert: alert.into(), during, within }
+    }
 }
 
 /// The time in which one alert must resolve.
@@ -65,31 +66,10 @@ pub struct Resolution {
     pub within: Duration,
 }
 
-impl Scenario {
-    /// Gives an alert its own time to resolve after the end of a fault.
+impl Resolution {
+    /// An alert that may fire for this long after the end of a fault.
     #[must_use]
-    pub fn alert_resolves(self, alert: impl Into<String>, within: Duration) -> Scenario {
-        self.with_exceptions(|all| all.resolves.push(Resolution { alert: alert.into(), within }))
-    }
-
-    /// Asserts that an alert does not fire even during a fault.
-    #[must_use]
-    pub fn alert_is_quiet(self, alert: impl Into<String>) -> Scenario {
-        self.with_exceptions(|all| all.quiet.push(alert.into()))
-    }
-
-    /// The alerts that have their own time to resolve, or must be quiet. Empty if the scenario is invalid.
-    #[must_use]
-    pub fn alert_exceptions(&self) -> Exceptions {
-        reserved::table(&self.params, ALERTS)
-            .and_then(|table| settings(ALERTS, table).ok())
-            .unwrap_or_default()
-    }
-
-    fn with_exceptions(mut self, change: impl FnOnce(&mut Exceptions)) -> Scenario {
-        let mut exceptions = self.alert_exceptions();
-        change(&mut exceptions);
-        reserved::change(&mut self.params, ALERTS, |table| *table = to_table(&exceptions));
-        self
+    pub fn new(alert: impl Into<String>, within: Duration) -> Resolution {
+        Resolution { alert: alert.into(), within }
     }
 }

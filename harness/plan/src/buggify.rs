@@ -1,46 +1,22 @@
 //! The [`buggify`](stormglass_core::context::Context::buggify) points that a plan turns on.
-//!
-//! A file has them in one line, each with the share of its visits at which it fires: `buggify = { small-batch = 0.25 }`. A plan without
-//! this line turns none on, so a point that is added to a system later does not change it.
-
-use std::collections::BTreeMap;
 
 use stormglass_core::random::{Purpose, Ratio, Seed};
-use toml::Value;
 
-use crate::plan::Plan;
+use crate::plan::OpenPlan;
 use crate::problem::{Part, Problem};
 use crate::random::{self, weighted};
-use crate::reserved;
 
-/// The table in the reserved entry, and the key in a file.
+/// The key in a file.
 const BUGGIFY: &str = "buggify";
 
-impl Plan {
-    /// The points that are turned on, each with the share of its visits at which it fires.
-    #[must_use]
-    pub fn buggify(&self) -> BTreeMap<String, Ratio> {
-        let points = reserved::table(&self.params, BUGGIFY).into_iter().flatten();
-        points.filter_map(|(name, rate)| Some((name.clone(), rate.clone().try_into().ok()?))).collect()
-    }
-
-    /// Turns a point on with this share of its visits, or turns it off.
-    #[expect(clippy::missing_panics_doc, reason = "every ratio is a number in TOML")]
-    pub fn set_buggify(&mut self, point: &str, rate: Option<Ratio>) {
-        let rate = rate.map(|rate| Value::try_from(rate).expect("a ratio is a number"));
-        reserved::change(&mut self.params, BUGGIFY, |points| match rate {
-            Some(rate) => drop(points.insert(point.to_owned(), rate)),
-            None => drop(points.remove(point)),
-        });
-    }
-
+impl OpenPlan {
     /// Checks that the plan turns on only these points.
     ///
     /// # Errors
     /// The first other point, which could never fire.
     pub fn check_buggify(&self, listed: &[&str]) -> Result<(), Problem> {
-        self.buggify().into_keys().find(|point| !listed.contains(&&point[..])).map_or(Ok(()), |point| {
-            let problem = Problem::unknown(format!("{BUGGIFY}.\"{point}\""), "buggify point", &point, listed);
+        self.buggify.keys().find(|point| !listed.contains(&&point[..])).map_or(Ok(()), |point| {
+            let problem = Problem::unknown(format!("{BUGGIFY}.\"{point}\""), "buggify point", point, listed);
             Err(Problem { part: Part::Key, ..problem })
         })
     }

@@ -33,7 +33,7 @@ use crate::scenario::{Budget, DiskSettings, Expect, Ids, Members, Phases, Repeat
 use crate::topology::Topology;
 use crate::workload::{Bank, Kv, Lock, Requests, Workload};
 
-pub use crate::compat::builder::*;
+pub use crate::compat::names::builder::*;
 
 impl Scenario {
     /// A scenario with this name and default settings. Set its system with [`system`](Scenario::system).

@@ -1,6 +1,6 @@
 //! What an operator does during a run of a system in Rust: the tables `[[change]]` and `[versions.NAME]`.
 //!
-//! Scenarios and plans keep them in the reserved entry of `params`. The system `programs` has the same tables among its own settings.
+//! The system `programs` has the same tables among its own settings.
 
 mod check;
 mod stages;
@@ -16,15 +16,10 @@ use toml::Table;
 
 use crate::modes::merge;
 use crate::problem::Problem;
-use crate::reserved;
-use crate::scenario::Scenario;
-use crate::trigger::without_reserved;
 use crate::value_reader::read_value;
 
 pub use stages::{Addressees, Nodes};
 
-/// The table in the reserved entry.
-pub(crate) const CHANGES: &str = "changes";
 /// The version that has the settings of `[params]`.
 pub const DEFAULT_VERSION: &str = "default";
 /// The check that all changes of a run have finished.
@@ -103,12 +98,6 @@ pub struct Version {
 }
 
 impl Changes {
-    /// The changes in the `params` of a valid scenario or plan.
-    #[must_use]
-    pub fn of(params: &Table) -> Changes {
-        reserved::table(params, CHANGES).and_then(|table| Changes::read(table).ok()).unwrap_or_default()
-    }
-
     /// Reads the keys `change` and `versions` of a file.
     ///
     /// # Errors
@@ -117,13 +106,6 @@ impl Changes {
         let steps = table.get("change").map(|steps| read_value("change", steps)).transpose()?;
         let versions = table.get("versions").map(|versions| read_value("versions", versions)).transpose()?;
         Ok(Changes { steps: steps.unwrap_or_default(), versions: versions.unwrap_or_default() })
-    }
-
-    /// Replaces the changes in the `params` of a scenario or plan.
-    #[expect(clippy::missing_panics_doc, reason = "all fields are values of TOML")]
-    pub fn store_in(&self, params: &mut Table) {
-        let table = Table::try_from(self).expect("all fields are values of TOML");
-        reserved::change(params, CHANGES, |stored| *stored = table);
     }
 }
 
@@ -173,38 +155,8 @@ impl Version {
     /// All its settings, in a scenario or plan with these `params`.
     #[must_use]
     pub fn settings(&self, params: &Table) -> Table {
-        let mut settings = without_reserved(params).into_owned();
+        let mut settings = crate::configure::own_settings(params).into_owned();
         merge(&mut settings, &self.params);
         settings
-    }
-}
-
-impl Scenario {
-    /// Adds a step of the operator.
-    #[must_use]
-    pub fn change(mut self, change: Change) -> Scenario {
-        let mut changes = Changes::of(&self.params);
-        changes.steps.push(change);
-        changes.store_in(&mut self.params);
-        self
-    }
-
-    /// Adds a version that has these settings instead of those of the scenario.
-    #[must_use]
-    pub fn version<N: Into<String>, V: Into<toml::Value>>(
-        mut self,
-        name: &str,
-        params: impl IntoIterator<Item = (N, V)>,
-    ) -> Scenario {
-        let mut changes = Changes::of(&self.params);
-        let params = params.into_iter().map(|(name, value)| (name.into(), value.into())).collect();
-        changes.versions.insert(name.to_owned(), Version { params, bug: None });
-        changes.store_in(&mut self.params);
-        self
-    }
-
-    /// Whether faults or changes have fixed times, which a storm must not cut off.
-    pub(crate) fn has_fixed_times(&self) -> bool {
-        !self.faults.is_empty() || reserved::table(&self.params, CHANGES).is_some()
     }
 }

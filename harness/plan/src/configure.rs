@@ -6,8 +6,11 @@ use stormglass_core::system::{Role, System};
 
 use crate::fault::{Fault, Target};
 use crate::problem::Problem;
-use crate::trigger::without_reserved;
 use crate::value_reader::read_value;
+
+pub(crate) use crate::compat::reserved::{
+    check_unreserved as check_settings, without_reserved as own_settings,
+};
 
 /// The types and doc comments of the settings of a system.
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +38,7 @@ pub fn configure<S: System + DeserializeOwned>(
     params: &toml::Table,
     bug: Option<&str>,
 ) -> Result<S, Problem> {
-    let mut system: S = settings("params", &without_reserved(params))?;
+    let mut system: S = system_settings(params)?;
     if let Some(bug) = bug
         && !system.plant(bug)
     {
@@ -44,6 +47,14 @@ pub fn configure<S: System + DeserializeOwned>(
         return Err(Problem::unknown("bug", &what, bug, &bugs));
     }
     Ok(system)
+}
+
+/// Reads the settings of a system from the `params` of a scenario or plan, whether that is open or closed.
+///
+/// # Errors
+/// The first setting that is unknown or invalid.
+pub fn system_settings<T: DeserializeOwned>(params: &toml::Table) -> Result<T, Problem> {
+    settings("params", &own_settings(params))
 }
 
 /// Checks that the system has the roles that the faults target. `path` returns the path of a fault from its index.
@@ -57,7 +68,7 @@ pub fn known_roles<'f>(
     path: impl Fn(usize) -> String,
 ) -> Result<(), Problem> {
     let roles: Vec<&str> = roles.iter().map(|role| role.0).collect();
-    for (index, fault) in faults.enumerate() {
+    for (index, fault) in faults.map(Fault::open).enumerate() {
         for (field, target) in fault.fields() {
             let path = || format!("{}.{}.{field}", path(index), fault.name());
             match &target {

@@ -1,18 +1,18 @@
 //! Draws a plan from a scenario and a seed. All choices that are made before a run are made here.
 
+use stormglass_core::facts::Facts;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
-use crate::change::CHANGES;
-use crate::nemesis::{DrawnFault, FaultSource, Features, Participants, Storm, end_of};
-use crate::plan::{FORMAT, Plan, PlannedFault, TIMED, Timeline};
+use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of};
+use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
-use crate::scenario::{Repeat, Scenario, TimedFault};
+use crate::scenario::{OpenScenario, OpenTimedFault, Repeat, Scenario};
 use crate::workload::{DrawnOperations, Operations, Schedule};
-use crate::{buggify, environment, reserved};
+use crate::{buggify, environment};
 
 /// What a system declares that influences plans.
 struct Declared<'s> {
@@ -22,9 +22,7 @@ struct Declared<'s> {
     /// Whether its messages have checksums.
     checksums: bool,
     buggify_points: Vec<&'static str>,
-    is_costly: bool,
-    /// Whether its code can have crash points.
-    points: bool,
+    facts: Facts,
     /// For a number of nodes, how many copies it survives losing, and its recovery time.
     survives: &'s dyn Fn(usize) -> usize,
     recovers_within: &'s dyn Fn(usize) -> Option<Duration>,
@@ -40,8 +38,7 @@ pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Prob
         leaders: true,
         checksums: false,
         buggify_points: Vec::new(),
-        is_costly: false,
-        points: true,
+        facts: Facts::default(),
         survives: &|_| 1,
         recovers_within: &|_| None,
     };
@@ -64,8 +61,7 @@ where
         leaders,
         checksums: system.checksum().is_some(),
         buggify_points: system.buggify_points(),
-        is_costly: S::COSTLY,
-        points: !S::OPERATING_SYSTEM,
+        facts: Facts::of::<S>(),
         survives: &|nodes| system.survives(nodes),
         recovers_within: &|nodes| system.recovers_within(nodes, 0),
     };
@@ -73,14 +69,15 @@ where
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
-type DrawOperations = fn(&Scenario, Seed, &Storm, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
+type DrawOperations =
+    fn(&OpenScenario, Seed, &Storm, u32, &[OpenPlannedFault]) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
-    scenario: &Scenario,
+    scenario: &OpenScenario,
     seed: Seed,
     storm: &Storm,
     clients: u32,
-    faults: &[PlannedFault],
+    faults: &[OpenPlannedFault],
 ) -> Result<DrawnOperations, Problem> {
     let timeline = storm.phases.timeline();
     let mut schedule = Schedule::<O>::new(seed, &timeline, storm, clients, faults);
@@ -96,11 +93,13 @@ fn draw(
     system: &Declared<'_>,
     draw_operations: DrawOperations,
 ) -> Result<Plan, Problem> {
+    let mut scenario = scenario.open()?;
     if let Some(problem) = scenario.problems().into_iter().next() {
         return Err(problem);
     }
-    let scenario = &*scenario.with_drawn_modes(seed, system.is_costly).0;
-    let storm = &mut Storm::draw(scenario, seed, system.is_costly);
+    scenario.draw_modes(seed, system.facts);
+    let scenario = &scenario;
+    let storm = &mut Storm::draw(scenario, seed, system.facts);
     let cluster = environment::cluster(&storm.members, seed);
     let recovery = (system.recovers_within)(cluster.nodes().len());
     storm.outlast(recovery);
@@ -108,20 +107,16 @@ fn draw(
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
-    let mut triggers = Vec::new();
     if let Some(nemesis) = &scenario.nemesis {
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
         let features = Features { wire: scenario.wire && system.checksums, ..scenario.features() };
-        let Declared { leaders, points, survives, .. } = *system;
+        let Declared { leaders, facts, survives, .. } = *system;
         let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
-        let participants = Participants { nodes, clients, leaders, points, may_lose_a_copy, features };
-        for DrawnFault { planned, trigger } in
-            (FaultSource { nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }).draw()
-        {
-            triggers.extend(trigger.map(|trigger| (planned.id, trigger)));
-            faults.push(planned);
-        }
+        let participants = Participants { nodes, clients, leaders, facts, may_lose_a_copy, features };
+        faults.extend(
+            FaultSource { nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }.draw(),
+        );
     }
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
         faults.extend(outages.draw(topology, seed, &timeline));
@@ -131,7 +126,11 @@ fn draw(
     for (fault, count) in changed {
         faults[fault].operations = count;
     }
-    let mut plan = Plan {
+    let network = environment::network(scenario, seed);
+    let has_storm =
+        scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty());
+    let points = if has_storm { buggify::draw(&system.buggify_points, seed) } else { Vec::new() };
+    let plan = OpenPlan {
         format: FORMAT,
         scenario: scenario.name.clone(),
         system: scenario.system.clone(),
@@ -139,7 +138,10 @@ fn draw(
         engine: scenario.engine.clone(),
         seed,
         params: environment::settings(scenario, &system.settings, storm.drawn_thirds(seed), seed),
-        network: environment::network(scenario, seed),
+        buggify: points.into_iter().map(|(point, rate)| (point.to_owned(), rate)).collect(),
+        quiet_end: scenario.network.is_none() && !network.link.loss.is_zero(),
+        changes: scenario.changes.clone(),
+        network,
         disk: environment::disk(scenario, seed),
         wire: scenario.wire,
         budget: scenario.budget,
@@ -154,23 +156,11 @@ fn draw(
         faults,
         operations,
     };
-    if let Some(changes) = reserved::table(&scenario.params, CHANGES) {
-        reserved::change(&mut plan.params, CHANGES, |own| own.clone_from(changes));
-    }
-    plan.set_quiet_end(scenario.network.is_none() && !plan.network.link.loss.is_zero());
-    for (fault, trigger) in triggers {
-        plan.set_trigger(fault, Some(&trigger));
-    }
-    if scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty()) {
-        for (point, rate) in buggify::draw(&system.buggify_points, seed) {
-            plan.set_buggify(point, Some(rate));
-        }
-    }
-    Ok(plan)
+    Ok(plan.into())
 }
 
 /// The faults at fixed times. A repeated fault becomes several.
-fn timed_faults(faults: &[TimedFault], seed: Seed, timeline: &Timeline) -> Vec<PlannedFault> {
+fn timed_faults(faults: &[OpenTimedFault], seed: Seed, timeline: &Timeline) -> Vec<OpenPlannedFault> {
     let mut planned = Vec::new();
     for (index, fault) in faults.iter().enumerate() {
         let begins = match fault.repeat {
@@ -178,9 +168,10 @@ fn timed_faults(faults: &[TimedFault], seed: Seed, timeline: &Timeline) -> Vec<P
             _ => fault.begins().collect(),
         };
         for (repetition, at) in begins.into_iter().enumerate() {
-            planned.push(PlannedFault {
+            planned.push(OpenPlannedFault {
                 id: TIMED * (index as u64 + 1) + repetition as u64,
                 at,
+                after: None,
                 operations: 0,
                 until: end_of(at, fault.lasts, fault.inject.kind(), timeline.heal),
                 inject: fault.inject.clone(),

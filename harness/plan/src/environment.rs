@@ -10,8 +10,7 @@ use crate::count::Count;
 use crate::latency::Latency;
 use crate::plan::{Disks, Link, Network, SECTOR};
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
-use crate::scenario::{DiskSettings, Ids, Members, Scenario};
-use crate::trigger::without_reserved;
+use crate::scenario::{DiskSettings, Ids, Members, OpenScenario};
 
 /// A cluster of up to this size has no majority without one of its nodes.
 const SMALL: u32 = 2;
@@ -21,8 +20,13 @@ fn draws(seed: Seed, name: &str) -> Draws {
 }
 
 /// The settings of the system. If there is a nemesis, about `thirds` of three settings that the scenario leaves open are drawn.
-pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], thirds: u64, seed: Seed) -> toml::Table {
-    let mut settings = without_reserved(&scenario.params).into_owned();
+pub(crate) fn settings(
+    scenario: &OpenScenario,
+    open: &[DrawnSetting],
+    thirds: u64,
+    seed: Seed,
+) -> toml::Table {
+    let mut settings = scenario.params.clone();
     if scenario.nemesis.is_none() {
         return settings;
     }
@@ -98,7 +102,7 @@ fn sparse_ids(nodes: u32, seed: Seed) -> impl Iterator<Item = NodeId> {
 }
 
 /// The network without faults.
-pub(crate) fn network(scenario: &Scenario, seed: Seed) -> Network {
+pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
     match (&scenario.network, &scenario.nemesis) {
         (Some(network), _) => network.clone(),
         (None, None) => Network::default(),
@@ -115,7 +119,7 @@ pub(crate) fn network(scenario: &Scenario, seed: Seed) -> Network {
 }
 
 /// The disks without faults.
-pub(crate) fn disk(scenario: &Scenario, seed: Seed) -> Disks {
+pub(crate) fn disk(scenario: &OpenScenario, seed: Seed) -> Disks {
     let default = match scenario.nemesis {
         None => Disks::default(),
         Some(_) => Disks {

@@ -3,25 +3,32 @@
 //! A fault is data. Its parameters are set when the plan is drawn. A target such as `leader` is resolved when the fault begins.
 //! Each kind has its own file with parameters, checks, drawing, weaker variants and text (the trait `Definition`). The engine
 //! implements the effect. To add a kind, write its file and register it below with a new number.
+//!
+//! [`OpenFault`] has every kind. [`Fault`] is a closed enum, and converts to and from it without a loss.
 
 use std::fmt;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use stormglass_core::excuse::Harm;
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Duration;
+use stormglass_core::tolerance::Impact;
 
+use crate::effect::Effect;
 use crate::kind::Family;
+use crate::nemesis::Participants;
 use crate::problem::Problem;
 
 use check::Checker;
-use definition::Definition;
 
-pub use crate::compat::fault::*;
+pub use crate::compat::fault::{Fault, Kind};
+pub use crate::compat::names::fault::*;
 pub use options::{Clients, Clock, Direction, Release};
 pub use target::Target;
 
 pub(crate) use defaults::{is_default, power_loss};
+pub(crate) use definition::Definition;
 pub(crate) use draw::{DrawContext, Strength};
 
 mod check;
@@ -79,150 +86,183 @@ mod zone_outage;
 
 /// Generates everything that dispatches on the kind of a fault.
 macro_rules! faults {
-    ($($module:ident::$Kind:ident = $number:literal,)+) => {
-        $( pub use $module::$Kind; )+
+    ($($module:ident::$Type:ident = $number:literal,)+) => {
+        $( pub use $module::$Type; )+
 
         /// Something that goes wrong. In files: `isolate = { target = "leader" }`.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-        #[serde(rename_all = "kebab-case")]
+        #[serde(rename = "Fault", rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-        pub enum Fault {
-            $( $Kind($Kind), )+
+        #[non_exhaustive]
+        pub enum OpenFault {
+            $( $Type($Type), )+
         }
 
         /// A kind of fault, without parameters. Its number is part of the ids of drawn faults, and never changes.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        #[serde(rename_all = "kebab-case")]
+        #[serde(rename = "Kind", rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-        pub enum Kind {
-            $( $Kind = $number, )+
+        #[non_exhaustive]
+        pub enum OpenKind {
+            $( $Type = $number, )+
         }
 
         $(
-            impl From<$Kind> for Fault {
-                fn from(fault: $Kind) -> Fault {
-                    Fault::$Kind(fault)
+            impl From<$Type> for OpenFault {
+                fn from(fault: $Type) -> OpenFault {
+                    OpenFault::$Type(fault)
+                }
+            }
+
+            impl From<$Type> for Fault {
+                fn from(fault: $Type) -> Fault {
+                    OpenFault::$Type(fault).into()
                 }
             }
         )+
 
-        impl Kind {
+        impl OpenKind {
             /// Every kind.
-            pub const ALL: &'static [Kind] = &[$( Kind::$Kind, )+];
+            pub const ALL: &'static [OpenKind] = &[$( OpenKind::$Type, )+];
 
             /// The name, as in files.
             #[must_use]
             pub const fn name(self) -> &'static str {
-                match self { $( Kind::$Kind => $Kind::NAME, )+ }
+                match self { $( OpenKind::$Type => $Type::NAME, )+ }
             }
 
             /// What it affects.
             #[must_use]
             pub const fn family(self) -> Family {
-                match self { $( Kind::$Kind => $Kind::FAMILY, )+ }
+                match self { $( OpenKind::$Type => $Type::FAMILY, )+ }
             }
 
             /// What it does, in one line.
             #[must_use]
             pub const fn about(self) -> &'static str {
-                match self { $( Kind::$Kind => $Kind::ABOUT, )+ }
+                match self { $( OpenKind::$Type => $Type::ABOUT, )+ }
             }
 
             /// An example for `inject = …` with all parameters.
             #[must_use]
             pub const fn example(self) -> &'static str {
-                match self { $( Kind::$Kind => $Kind::EXAMPLE, )+ }
+                match self { $( OpenKind::$Type => $Type::EXAMPLE, )+ }
             }
 
             /// What a fault of this kind needs to have an effect, if that is easy to overlook.
             #[must_use]
             pub const fn needs(self) -> Option<&'static str> {
-                match self { $( Kind::$Kind => $Kind::NEEDS, )+ }
+                match self { $( OpenKind::$Type => $Type::NEEDS, )+ }
             }
 
             /// Whether it can destroy durable data of a node. The fault budget limits such faults.
             #[must_use]
             pub const fn destroys(self) -> bool {
-                match self { $( Kind::$Kind => $Kind::DESTROYS, )+ }
+                match self { $( OpenKind::$Type => $Type::DESTROYS, )+ }
             }
 
             /// Whether it can target clients.
             pub(crate) const fn reaches_clients(self) -> bool {
-                match self { $( Kind::$Kind => $Kind::ON_CLIENTS, )+ }
+                match self { $( OpenKind::$Type => $Type::ON_CLIENTS, )+ }
             }
 
             /// The shortest and the longest time that drawn faults last; `None` if they happen at one moment.
             #[must_use]
             pub const fn lasts(self) -> Option<(Duration, Duration)> {
-                match self { $( Kind::$Kind => $Kind::LASTS, )+ }
+                match self { $( OpenKind::$Type => $Type::LASTS, )+ }
+            }
+
+            /// Whether the profile `gray` has it.
+            pub(crate) const fn is_gray(self) -> bool {
+                match self { $( OpenKind::$Type => $Type::IS_GRAY, )+ }
+            }
+
+            /// Whether it can have an effect on these members.
+            pub(crate) fn applies_to(self, participants: &Participants) -> bool {
+                match self { $( OpenKind::$Type => $Type::applies_to(participants), )+ }
             }
 
             /// Draws a fault of this kind.
-            pub(crate) fn draw(self, cx: &DrawContext, draws: &mut Draws) -> Fault {
-                match self { $( Kind::$Kind => $Kind::draw(cx, draws).into(), )+ }
+            pub(crate) fn draw(self, cx: &DrawContext, draws: &mut Draws) -> OpenFault {
+                match self { $( OpenKind::$Type => $Type::draw(cx, draws).into(), )+ }
             }
         }
 
-        impl Fault {
+        impl OpenFault {
             /// Its kind.
             #[must_use]
-            pub const fn kind(&self) -> Kind {
-                match self { $( Fault::$Kind(_) => Kind::$Kind, )+ }
+            pub const fn kind(&self) -> OpenKind {
+                match self { $( OpenFault::$Type(_) => OpenKind::$Type, )+ }
             }
 
             /// Faults that are simpler than this one by one step, the simplest first.
             #[must_use]
-            pub fn simpler(&self) -> Vec<Fault> {
-                match self { $( Fault::$Kind(fault) => fault.simpler(), )+ }
+            pub fn simpler(&self) -> Vec<OpenFault> {
+                match self { $( OpenFault::$Type(fault) => fault.simpler(), )+ }
             }
 
             /// Faults that are half as strong in one respect.
             #[must_use]
-            pub fn halved(&self) -> Vec<Fault> {
-                match self { $( Fault::$Kind(fault) => fault.halved(), )+ }
+            pub fn halved(&self) -> Vec<OpenFault> {
+                match self { $( OpenFault::$Type(fault) => fault.halved(), )+ }
             }
 
             /// How often it has an effect, if that is random.
             #[must_use]
             pub fn rate_mut(&mut self) -> Option<&mut Ratio> {
-                match self { $( Fault::$Kind(fault) => fault.rate(), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.rate(), )+ }
+            }
+
+            /// What it does to its nodes, in a network whose messages take at most `latency`.
+            pub(crate) fn impact(&self, latency: Duration) -> Impact {
+                match self { $( OpenFault::$Type(fault) => fault.impact(latency), )+ }
+            }
+
+            /// Its impact as long as it has lost no message, if that is milder.
+            pub(crate) fn impact_without_losses(&self, effect: &Effect) -> Option<Impact> {
+                match self { $( OpenFault::$Type(fault) => fault.impact_without_losses(effect), )+ }
+            }
+
+            /// What it does beyond its impact.
+            pub(crate) fn harms(&self) -> &'static [Harm] {
+                match self { $( OpenFault::$Type(fault) => fault.harms(), )+ }
             }
 
             /// The region in its parameters, apart from its targets.
             pub(crate) fn region(&self) -> Option<&str> {
-                match self { $( Fault::$Kind(fault) => fault.region(), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.region(), )+ }
             }
 
             /// The zone in its parameters, apart from its targets.
             pub(crate) fn zone(&self) -> Option<&str> {
-                match self { $( Fault::$Kind(fault) => fault.zone(), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.zone(), )+ }
             }
 
             /// All targets of the fault with the names of their parameters.
             #[must_use]
             pub fn fields(&self) -> Vec<(&'static str, Target)> {
                 let owned = |(name, target): (&'static str, &mut Target)| (name, target.clone());
-                match self.clone() { $( Fault::$Kind(mut fault) => fault.targets().into_iter().map(owned).collect(), )+ }
+                match self.clone() { $( OpenFault::$Type(mut fault) => fault.targets().into_iter().map(owned).collect(), )+ }
             }
 
             /// All targets of the fault, mutable.
             #[must_use]
             pub fn targets_mut(&mut self) -> Vec<&mut Target> {
-                match self { $( Fault::$Kind(fault) => fault.targets().into_iter().map(|(_, target)| target).collect(), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.targets().into_iter().map(|(_, target)| target).collect(), )+ }
             }
 
             /// Adds the problems of its parameters to `problems`. `path` is the path of the fault, such as `fault[2].inject`.
             pub(crate) fn check(&self, path: &str, problems: &mut Vec<Problem>) {
                 let mut check = Checker::new(path, self, problems);
-                match self { $( Fault::$Kind(fault) => fault.check(&mut check), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.check(&mut check), )+ }
             }
         }
 
         /// The fault with its parameters: `isolate leader, clients too`.
-        impl fmt::Display for Fault {
+        impl fmt::Display for OpenFault {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(self.name())?;
-                match self { $( Fault::$Kind(fault) => fault.describe(f), )+ }
+                match self { $( OpenFault::$Type(fault) => fault.describe(f), )+ }
             }
         }
     };
@@ -273,7 +313,7 @@ faults! {
     stale_client::StaleClient = 42,
 }
 
-impl Fault {
+impl OpenFault {
     /// The name of its kind, as in files.
     #[must_use]
     pub const fn name(&self) -> &'static str {

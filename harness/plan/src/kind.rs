@@ -5,7 +5,7 @@ use std::fmt;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-pub use crate::fault::Kind;
+pub use crate::fault::{Kind, OpenKind};
 
 /// What a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,22 +43,24 @@ impl fmt::Display for Family {
     }
 }
 
-impl fmt::Display for Kind {
+impl fmt::Display for OpenKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.name())
     }
 }
 
 /// The schema contains a description of each kind, which editors show.
-impl JsonSchema for Kind {
+impl JsonSchema for OpenKind {
     fn schema_name() -> Cow<'static, str> {
         "Kind".into()
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let kinds = Kind::ALL.iter();
-        let kinds =
-            kinds.map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
-        json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })
+        schema(&mut OpenKind::ALL.iter().copied())
     }
+}
+
+pub(crate) fn schema(kinds: &mut dyn Iterator<Item = OpenKind>) -> Schema {
+    let kinds = kinds.map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
+    json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })
 }

@@ -4,21 +4,22 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use stormglass_core::facts::Facts;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
 use crate::fault::{DrawContext, Strength};
-use crate::kind::{Family, Kind};
-use crate::plan::{PlannedFault, Timeline};
+use crate::kind::{Family, OpenKind};
+use crate::plan::{OpenPlannedFault, Timeline};
 use crate::random;
-use crate::trigger::Trigger;
+use crate::topology::Topology;
+use crate::workload::Workload;
 
+pub use crate::compat::storm::{Nemesis, Variety};
 pub use profile::Profile;
 pub use shape::Shape;
 pub(crate) use shape::Storm;
-pub(crate) use variety::NEMESIS;
-pub use variety::Variety;
 
 mod dense;
 mod follow_up;
@@ -29,25 +30,39 @@ mod profile;
 mod shape;
 mod spread;
 mod targets;
-mod variety;
+mod timers;
 
 /// The faults that can be drawn, and how many. In files `[nemesis]`; all settings have defaults.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Nemesis {
+#[schemars(rename = "Nemesis")]
+#[non_exhaustive]
+pub struct OpenNemesis {
     /// The kinds of faults. Each seed uses about half of them. Default: the kinds of the profile. Of the profile `everything`, each seed
     /// uses about a sixth.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub faults: Option<Vec<Kind>>,
+    pub faults: Option<Vec<OpenKind>>,
     /// A named set of kinds of faults.
     pub profile: Profile,
     /// Kinds of the profile that are left out, such as those that cannot affect the system.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub except: Vec<Kind>,
+    pub except: Vec<OpenKind>,
     /// How many faults, how long and how strong.
     pub intensity: Intensity,
     /// The largest errors of clocks.
     pub clocks: ClockBounds,
+    /// The shapes of which each seed draws one. Default: all, but no `dense` if the intensity is light, and only `spread` for programs and
+    /// for scenarios with `[availability]` or `[alerts]`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shapes: Option<Vec<Shape>>,
+    /// The timeouts and periods of the system, which the durations of faults follow in dense and long storms. Default: all durations among
+    /// its settings.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timers: Option<Vec<Duration>>,
+    /// Whether the workload keeps its rate and its mix in all shapes. Default: only if a check measures how long clients wait, because
+    /// clients notice the end of an outage only by their requests.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep_rate: Option<bool>,
 }
 
 /// How many faults are drawn, how long they last and how strong they are.
@@ -83,15 +98,15 @@ impl Default for ClockBounds {
 /// The maximum number of faults of one kind in a run.
 const FAULTS_MAX: u64 = 1_000;
 
-impl Nemesis {
+impl OpenNemesis {
     /// The kinds that can be drawn for a scenario with these features.
     #[must_use]
-    pub fn kinds(&self, features: Features) -> Vec<Kind> {
+    pub fn kinds(&self, features: Features) -> Vec<OpenKind> {
         match &self.faults {
             Some(kinds) => kinds.clone(),
             None => {
-                let wanted = |kind: &Kind| features.allow(*kind) && !self.except.contains(kind);
-                self.profile.kinds().filter(wanted).collect()
+                let wanted = |kind: &OpenKind| features.permit(*kind) && !self.except.contains(kind);
+                self.profile.all_kinds().filter(wanted).collect()
             }
         }
     }
@@ -109,13 +124,20 @@ pub struct Features {
 }
 
 impl Features {
+    pub(crate) fn of(wire: bool, topology: Option<&Topology>, workload: Option<&Workload>) -> Features {
+        Features {
+            wire,
+            regions: topology.is_some_and(|it| it.regions.len() > 1),
+            clients: workload.is_some(),
+        }
+    }
+
     /// Whether a fault of this kind can have an effect.
-    #[must_use]
-    pub const fn allow(self, kind: Kind) -> bool {
+    pub(crate) const fn permit(self, kind: OpenKind) -> bool {
         match kind.family() {
             Family::Region => self.regions,
             Family::Load => self.clients,
-            _ => self.wire || !matches!(kind, Kind::Corrupt),
+            _ => self.wire || !matches!(kind, OpenKind::Corrupt),
         }
     }
 }
@@ -127,41 +149,16 @@ pub(crate) struct Participants {
     pub(crate) clients: u32,
     /// Whether a node of the system can be a leader.
     pub(crate) leaders: bool,
-    /// Whether the code of nodes can have crash points.
-    pub(crate) points: bool,
+    pub(crate) facts: Facts,
     /// Whether faults may destroy the data of a node.
     pub(crate) may_lose_a_copy: bool,
     pub(crate) features: Features,
 }
 
-impl Participants {
-    /// Whether a fault of this kind can have an effect on them.
-    const fn feel(self, kind: Kind) -> bool {
-        match kind {
-            Kind::Ring => self.nodes >= 4,
-            Kind::Sever | Kind::StaleClient => self.nodes >= 2,
-            Kind::CrashAtPoint => self.points,
-            _ => true,
-        }
-    }
-}
-
-/// A fault, and the event for which it waits.
-pub(crate) struct DrawnFault {
-    pub(crate) planned: PlannedFault,
-    pub(crate) trigger: Option<Trigger>,
-}
-
-impl From<PlannedFault> for DrawnFault {
-    fn from(planned: PlannedFault) -> DrawnFault {
-        DrawnFault { planned, trigger: None }
-    }
-}
-
 /// All that the faults of one seed depend on.
 #[derive(Clone, Copy)]
 pub(crate) struct FaultSource<'s> {
-    pub(crate) nemesis: &'s Nemesis,
+    pub(crate) nemesis: &'s OpenNemesis,
     pub(crate) seed: Seed,
     pub(crate) storm: &'s Storm,
     pub(crate) timeline: Timeline,
@@ -171,17 +168,17 @@ pub(crate) struct FaultSource<'s> {
 
 impl FaultSource<'_> {
     /// The faults, ordered by time.
-    pub(crate) fn draw(&self) -> Vec<DrawnFault> {
+    pub(crate) fn draw(&self) -> Vec<OpenPlannedFault> {
         let mut kinds = self.nemesis.kinds(self.participants.features);
         kinds.sort_unstable();
         kinds.dedup();
         // A scenario that names only faults without effect gets them, and a warning.
-        if kinds.iter().any(|&kind| self.participants.feel(kind)) {
-            kinds.retain(|&kind| self.participants.feel(kind));
+        if kinds.iter().any(|&kind| kind.applies_to(&self.participants)) {
+            kinds.retain(|&kind| kind.applies_to(&self.participants));
         }
         // Spread storms have the kinds that the budget spares, so that a report can say so.
-        let is_felt = |kind: &Kind| self.participants.may_lose_a_copy || !kind.destroys();
-        let felt: Vec<Kind> = kinds.iter().copied().filter(is_felt).collect();
+        let is_felt = |kind: &OpenKind| self.participants.may_lose_a_copy || !kind.destroys();
+        let felt: Vec<OpenKind> = kinds.iter().copied().filter(is_felt).collect();
         let mut faults = match self.storm.shape {
             Shape::Spread => Vec::new(),
             Shape::Dense => dense::draw(self, &felt),
@@ -193,7 +190,7 @@ impl FaultSource<'_> {
         if faults.is_empty() || is_mixed {
             faults.extend(spread::draw(self, &kinds));
         }
-        faults.sort_by_key(|fault| (fault.planned.at, fault.planned.id));
+        faults.sort_by_key(|fault| (fault.at, fault.id));
         faults
     }
 
@@ -204,12 +201,12 @@ impl FaultSource<'_> {
 }
 
 /// The id of a drawn fault, from its number among those of its kind.
-const fn fault_id(kind: Kind, number: u64) -> u64 {
+const fn fault_id(kind: OpenKind, number: u64) -> u64 {
     kind as u64 * 10_000 + number
 }
 
 /// When a fault at a fixed time ends. `lasts` is its duration in the scenario, if it has one.
-pub(crate) fn end_of(at: Time, lasts: Option<Duration>, kind: Kind, heal: Time) -> Time {
+pub(crate) fn end_of(at: Time, lasts: Option<Duration>, kind: OpenKind, heal: Time) -> Time {
     match (lasts, kind) {
         (Some(lasts), _) => (at + lasts).min(heal),
         (None, kind) if kind.lasts().is_none() => at,

@@ -6,7 +6,7 @@ use std::fmt::{self, Display};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::sorted::SortedMap;
 
-use crate::plan::{Plan, PlannedFault, Timeline};
+use crate::plan::{OpenPlan, OpenPlannedFault, Plan, Timeline};
 use crate::topology::Topology;
 
 /// The page shows the first faults, operations and special links, and counts the rest.
@@ -29,7 +29,10 @@ impl Plan {
 
 impl Display for Page<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let plan = self.0;
+        let mut plan = self.0.packed();
+        // The page of an invalid plan shows what can be read.
+        _ = plan.unpack();
+        let plan = &plan;
         write!(f, "{}   seed {}   {}", plan.scenario, plan.seed, plan.system)?;
         match &plan.bug {
             Some(bug) => writeln!(f, " with bug {bug}\n")?,
@@ -37,11 +40,11 @@ impl Display for Page<'_> {
         }
         write!(f, "cluster   ")?;
         members(&plan.cluster, f)?;
-        for (index, (name, value)) in plan.settings().iter().enumerate() {
+        for (index, (name, value)) in plan.params.iter().enumerate() {
             let heading = if index == 0 { "params" } else { "" };
             writeln!(f, "{heading:<9} {name} = {value}")?;
         }
-        for (index, (point, rate)) in plan.buggify().iter().enumerate() {
+        for (index, (point, rate)) in plan.buggify.iter().enumerate() {
             let heading = if index == 0 { "buggify" } else { "" };
             writeln!(f, "{heading:<9} {point} at {rate} of its visits")?;
         }
@@ -51,7 +54,7 @@ impl Display for Page<'_> {
         self.network_and_disk(f)?;
         phases(&plan.timeline, f)?;
         faults(plan, f)?;
-        for (index, change) in crate::change::Changes::of(&plan.params).steps.iter().enumerate() {
+        for (index, change) in plan.changes.steps.iter().enumerate() {
             let heading = if index == 0 { "changes" } else { "" };
             writeln!(f, "{heading:<9} at {} {change}", change.at)?;
         }
@@ -155,20 +158,20 @@ fn phases(timeline: &Timeline, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     )
 }
 
-fn faults(plan: &Plan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn faults(plan: &OpenPlan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let faults = &plan.faults;
     match faults.len() {
         0 => writeln!(f, "faults    none")?,
         count => writeln!(f, "faults    {count}")?,
     }
     let mut lines = 0;
-    let has_room = |fault: &&PlannedFault| {
-        lines += 1 + usize::from(plan.trigger(fault.id).is_some());
+    let has_room = |fault: &&OpenPlannedFault| {
+        lines += 1 + usize::from(fault.after.is_some());
         lines <= FAULT_LINES
     };
     let shown = faults.iter().take_while(has_room).count();
-    for PlannedFault { id, at, until, inject, .. } in &faults[..shown] {
-        if let Some(trigger) = plan.trigger(*id) {
+    for OpenPlannedFault { at, until, after, inject, .. } in &faults[..shown] {
+        if let Some(trigger) = after {
             let lasts =
                 if until > at { format!("for {}, ", until.since(*at).rounded()) } else { String::new() };
             writeln!(f, "{at:>10} …          {inject}\n{:24}{lasts}{trigger}", "")?;

@@ -4,8 +4,7 @@
 //! the run remains: latencies, losses, and the nodes that targets such as `leader` match. It is keyed by the seed. A plan can be printed,
 //! saved, edited, minimized, and run on every engine.
 
-use std::sync::Arc;
-
+use std::collections::BTreeMap;
 use std::fmt;
 
 use schemars::JsonSchema;
@@ -16,14 +15,17 @@ use stormglass_core::id::{Address, ClientId};
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::{Duration, Time};
 
-use crate::fault::Fault;
+use crate::change::Changes;
+use crate::fault::OpenFault;
 use crate::latency::Latency;
 use crate::operation::Op;
 use crate::outages::Outages;
-use crate::scenario::{Budget, Expect, is_false};
+use crate::scenario::{Budget, Expect};
 use crate::topology::Topology;
+use crate::trigger::Trigger;
 
-pub use crate::compat::plan::*;
+pub use crate::compat::names::plan::*;
+pub use crate::compat::plan::{Plan, PlannedFault};
 
 /// The format of new plans. It increases when older plans could not be read or would have another meaning.
 ///
@@ -31,10 +33,10 @@ pub use crate::compat::plan::*;
 /// step.
 pub const FORMAT: u32 = 2;
 
-/// Exactly what happens in one run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Plan {
+/// Exactly what happens in one run. [`Plan`] is the closed form of this type.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct OpenPlan {
     /// The [`FORMAT`] in which the plan was made.
     pub format: u32,
     /// The name of the scenario: `raft/storm`.
@@ -42,21 +44,24 @@ pub struct Plan {
     /// The system under test.
     pub system: String,
     /// The planted bug, if there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bug: Option<String>,
     /// The engine that runs the plan. Default: the kernel, or the own engine of a program that cannot run in the kernel.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub engine: Option<String>,
     /// Keys all random choices during the run.
     pub seed: Seed,
-    /// The settings of the system, and a reserved entry with the [triggers](crate::trigger) of faults and the
-    /// [points that are turned on](Plan::buggify). [`Plan::settings`] leaves that out.
-    #[serde(default, skip_serializing_if = "toml::Table::is_empty")]
+    /// The settings of the system.
     pub params: toml::Table,
+    /// The [`buggify`](stormglass_core::context::Context::buggify) points that are turned on, each with the share of its visits at which it
+    /// fires. A point that is added to a system later is not among them, so it does not change the run.
+    pub buggify: BTreeMap<String, Ratio>,
+    /// Whether the steady loss of the network ends with the faults. No system can promise that every request succeeds in time while
+    /// messages are still lost.
+    pub quiet_end: bool,
+    /// What an operator does.
+    pub changes: Changes,
     /// The nodes and clients.
     pub cluster: Cluster,
     /// The regions and zones of nodes and clients. Default: all are in one place.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topology: Option<Topology>,
     /// When each phase ends.
     pub timeline: Timeline,
@@ -65,78 +70,30 @@ pub struct Plan {
     /// The disks without faults.
     pub disk: Disks,
     /// Whether messages are encoded to bytes and decoded again.
-    #[serde(default, skip_serializing_if = "is_false")]
     pub wire: bool,
     /// Whether faults may destroy more copies of data than the system promises to survive.
-    #[serde(default, skip_serializing_if = "Budget::is_declared")]
     pub budget: Budget,
     /// Bounds of the availability that clients measure.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub availability: Option<Bounds>,
     /// The mean times from which outages of regions were drawn. Formulas predict availability from them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outages: Option<Outages>,
     /// The checks that count. Default: all checks of the system.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<String>>,
     /// The expected result of a kept plan: the violation that it was kept for, or no violation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Expect>,
     /// Limits that stop the run.
     pub limits: Limits,
     /// The faults, ordered by time.
-    pub faults: Vec<PlannedFault>,
+    pub faults: Vec<OpenPlannedFault>,
     /// The operations of the clients, ordered by time.
     pub operations: Vec<PlannedOperation>,
 }
 
-impl Plan {
-    /// A plan for a run of length `span` without faults and operations. Add them with `Plan { faults, ..Plan::quiet(…) }`.
-    #[must_use]
-    pub fn quiet(system: &str, cluster: Cluster, span: Duration, seed: Seed) -> Plan {
-        let end = Time::ZERO + span;
-        Plan {
-            format: FORMAT,
-            scenario: system.to_owned(),
-            system: system.to_owned(),
-            bug: None,
-            engine: None,
-            seed,
-            params: toml::Table::new(),
-            cluster,
-            topology: None,
-            timeline: Timeline { warm_up: end, chaos: end, heal: end, settle: end, end },
-            network: Network::default(),
-            disk: Disks::default(),
-            wire: false,
-            budget: Budget::Declared,
-            availability: None,
-            outages: None,
-            checks: None,
-            expect: None,
-            limits: Limits::default(),
-            faults: Vec::new(),
-            operations: Vec::new(),
-        }
-    }
-
+impl OpenPlan {
     /// The cluster as systems see it: with the regions of the topology.
     #[must_use]
     pub fn placed_cluster(&self) -> Cluster {
-        let Some(topology) = &self.topology else { return self.cluster.clone() };
-        let names: Vec<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
-        let count = names.len();
-        let latency = |pair: usize| topology.between(pair / count, pair % count).unwrap_or_default();
-        self.cluster.in_regions(names, topology.places(), (0..count * count).map(latency).collect())
-    }
-
-    /// The same plan with its [placed cluster](Plan::placed_cluster).
-    #[must_use]
-    pub fn placed(self: Arc<Plan>) -> Arc<Plan> {
-        match self.topology {
-            Some(_) => Arc::new(Plan { cluster: self.placed_cluster(), ..Arc::unwrap_or_clone(self) }),
-            None => self,
-        }
+        placed(&self.cluster, self.topology.as_ref())
     }
 
     /// Whether the check with this name counts.
@@ -144,13 +101,14 @@ impl Plan {
     pub fn counts(&self, check: &str) -> bool {
         self.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
     }
+}
 
-    /// The name of a client's region; `everywhere` if the plan has no regions.
-    #[must_use]
-    pub fn region_of(&self, client: ClientId) -> &str {
-        let topology = self.topology.as_ref();
-        topology.and_then(|topology| topology.region_of(&self.cluster, client.into())).unwrap_or("everywhere")
-    }
+pub(crate) fn placed(cluster: &Cluster, topology: Option<&Topology>) -> Cluster {
+    let Some(topology) = topology else { return cluster.clone() };
+    let names: Vec<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
+    let count = names.len();
+    let latency = |pair: usize| topology.between(pair / count, pair % count).unwrap_or_default();
+    cluster.in_regions(names, topology.places(), (0..count * count).map(latency).collect())
 }
 
 /// One operation. It is invoked at `at`, or later when its client has completed the one before.
@@ -170,29 +128,43 @@ pub struct PlannedOperation {
 /// The ids of faults at fixed times. Fault number `n` of the scenario has the ids from `(n + 1) * TIMED`. The ids of drawn faults are smaller.
 pub(crate) const TIMED: u64 = 1_000_000;
 
-impl PlannedFault {
-    /// Its index in the scenario's list of faults at fixed times; `None` if the nemesis drew it.
-    #[must_use]
-    pub const fn timed(&self) -> Option<u64> {
-        (self.id / TIMED).checked_sub(1)
-    }
-}
-
 /// One fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct PlannedFault {
+#[non_exhaustive]
+pub struct OpenPlannedFault {
     /// Keys the random choices of this fault. Ids are unique and never reused.
     pub id: u64,
-    /// When it begins, or from when it waits for its [trigger](Plan::trigger).
+    /// When it begins, or from when it waits for its trigger.
     pub at: Time,
     /// When it ends. All faults end at the end of the idle phase.
     pub until: Time,
+    /// The event for which it waits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<Trigger>,
     /// The number of operations that a surge added or a hot key moved. They are in the plan's list of operations.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub operations: u64,
     /// The fault.
-    pub inject: Fault,
+    pub inject: OpenFault,
+}
+
+impl OpenPlannedFault {
+    /// A fault that waits for no event.
+    #[must_use]
+    pub const fn new(id: u64, at: Time, until: Time, inject: OpenFault) -> OpenPlannedFault {
+        OpenPlannedFault { id, at, until, after: None, operations: 0, inject }
+    }
+
+    /// Its index in the scenario's list of faults at fixed times; `None` if the nemesis drew it.
+    #[must_use]
+    pub const fn timed(&self) -> Option<u64> {
+        timed_index(self.id)
+    }
+}
+
+pub(crate) const fn timed_index(id: u64) -> Option<u64> {
+    (id / TIMED).checked_sub(1)
 }
 
 pub(crate) const fn is_zero(count: &u64) -> bool {

@@ -4,25 +4,33 @@
 //! [`plan`](crate::draw::plan) draws them for each seed. A scenario is independent of engines and systems: only the named system knows the
 //! meaning of `[params]` and `bug`.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::time::{Duration, Time};
 
-use crate::alerts::Alerts;
+use crate::alerts::OpenAlerts;
+use crate::change::Changes;
 use crate::count::Count;
-use crate::fault::{Fault, is_default};
+use crate::fault::OpenFault;
 use crate::latency::Latency;
-use crate::nemesis::{Features, Nemesis};
+use crate::modes::OpenMode;
+use crate::nemesis::{Features, OpenNemesis};
 use crate::outages::Outages;
-use crate::plan::{Limits, Network, Timeline, is_zero};
+use crate::plan::{Limits, Network, Timeline};
 use crate::topology::Topology;
 use crate::workload::Workload;
 
-/// A test of one system, from which each seed draws a run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Scenario {
+pub use crate::compat::scenario::{Scenario, TimedFault};
+
+/// A test of one system, from which each seed draws a run. It has a field for every key of a file.
+///
+/// Start with the [builder](crate::builder) of [`Scenario`], which is the closed form of this type, and call [`Scenario::open`].
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct OpenScenario {
     /// The name of the scenario, as in commands: `raft/storm`.
     pub name: String,
     /// What must hold, in one sentence.
@@ -30,75 +38,52 @@ pub struct Scenario {
     /// The system under test: `raft`.
     pub system: String,
     /// A planted bug of the system.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bug: Option<String>,
     /// The engine that runs the scenario if the command names none: `madsim`. Default: the kernel, or the own engine of a program that
     /// cannot run in the kernel.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub engine: Option<String>,
     /// The expected result of the runs.
-    #[serde(default, skip_serializing_if = "Expect::is_ok")]
-    #[schemars(!skip_serializing_if)]
     pub expect: Expect,
     /// The number of seeds to run if the command names none.
-    #[serde(default = "Scenario::default_seeds")]
     pub seeds: u64,
     /// The first of these seeds. It saves time if a planted bug is rare and the seed that finds it is known.
-    #[serde(default, skip_serializing_if = "is_zero")]
-    #[schemars(!skip_serializing_if)]
     pub first_seed: u64,
     /// The checks that count, or with `-` before each name those that do not: `["-recovers"]`. Default: all checks of the system.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checks: Option<Vec<String>>,
     /// The settings of the system.
-    #[serde(default, skip_serializing_if = "toml::Table::is_empty")]
-    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
     pub params: toml::Table,
+    /// Features of the system that only some seeds turn on, by group and name. Each seed draws one mode of each group.
+    pub modes: BTreeMap<String, BTreeMap<String, OpenMode>>,
+    /// What an operator does.
+    pub changes: Changes,
     /// The nodes and clients.
-    #[serde(default)]
     pub cluster: Members,
     /// The regions and zones of nodes and clients, and how many there are in each. Default: all are in one place.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topology: Option<Topology>,
     /// The operations that clients invoke. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub workload: Option<Workload>,
     /// The network without faults. Default: drawn for each seed if there is a nemesis; otherwise 1 to 10 ms, and no losses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<Network>,
     /// The disks without faults. Settings that are left out are drawn for each seed if there is a nemesis.
-    #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
     pub disk: DiskSettings,
     /// Whether messages are encoded to bytes and decoded again. The fault `corrupt` needs this.
-    #[serde(default, skip_serializing_if = "is_false")]
-    #[schemars(!skip_serializing_if)]
     pub wire: bool,
     /// Whether faults may destroy more copies of data than the system promises to survive.
-    #[serde(default, skip_serializing_if = "Budget::is_declared")]
-    #[schemars(!skip_serializing_if)]
     pub budget: Budget,
     /// The length of each phase.
-    #[serde(default)]
     pub phases: Phases,
     /// Bounds of the availability that clients measure. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub availability: Option<Bounds>,
     /// Limits that stop a run.
-    #[serde(default)]
     pub limits: Limits,
     /// Faults at fixed times; in files `[[fault]]`.
-    #[serde(default, rename = "fault", skip_serializing_if = "Vec::is_empty")]
-    pub faults: Vec<TimedFault>,
+    pub faults: Vec<OpenTimedFault>,
     /// Draws more faults for each seed. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub nemesis: Option<Nemesis>,
+    pub nemesis: Option<OpenNemesis>,
     /// Random outages of regions. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outages: Option<Outages>,
     /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub alerts: Option<Alerts>,
+    pub alerts: Option<OpenAlerts>,
 }
 
 /// The settings of disks that a scenario can fix.
@@ -171,6 +156,13 @@ pub struct Members {
     pub ids: Ids,
 }
 
+impl Members {
+    pub(crate) fn within(self, topology: Option<&Topology>) -> Members {
+        let Some((nodes, clients)) = topology.map(Topology::members) else { return self };
+        Members { nodes: Count::from(nodes), clients: Count::from(clients), ..self }
+    }
+}
+
 impl Default for Members {
     /// Three nodes n1 to n3 and three clients.
     fn default() -> Members {
@@ -234,7 +226,9 @@ impl Phases {
 /// A fault at a fixed time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct TimedFault {
+#[schemars(rename = "TimedFault")]
+#[non_exhaustive]
+pub struct OpenTimedFault {
     /// When the fault begins, counted from the start of the run. It must be in the chaos or idle phase.
     pub at: Time,
     /// How long the fault lasts. Default: until the end of the idle phase.
@@ -244,7 +238,7 @@ pub struct TimedFault {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Repeat>,
     /// The fault.
-    pub inject: Fault,
+    pub inject: OpenFault,
 }
 
 /// How often a timed fault is injected.
@@ -260,51 +254,33 @@ pub struct Repeat {
     pub random: bool,
 }
 
-impl TimedFault {
+impl OpenTimedFault {
     /// The times at which the fault begins, unless they are random.
-    pub fn begins(&self) -> impl Iterator<Item = Time> + '_ {
-        let (every, times) = self.repeat.map_or((Duration::ZERO, 1), |repeat| (repeat.every, repeat.times));
-        (0..times).map(move |time| self.at + every * u64::from(time))
+    pub fn begins(&self) -> impl Iterator<Item = Time> + use<> {
+        begins(self.at, self.repeat)
     }
 }
 
-impl Scenario {
-    /// Whether the scenario plants a bug that the checks must find.
-    #[must_use]
-    pub fn must_find_bug(&self) -> bool {
-        self.bug.is_some() && !self.expect.is_ok()
-    }
+pub(crate) fn begins(at: Time, repeat: Option<Repeat>) -> impl Iterator<Item = Time> {
+    let (every, times) = repeat.map_or((Duration::ZERO, 1), |repeat| (repeat.every, repeat.times));
+    (0..times).map(move |time| at + every * u64::from(time))
+}
 
+impl OpenScenario {
     /// The number of nodes and clients: those of all regions if there is a topology.
     #[must_use]
     pub fn members(&self) -> Members {
-        match &self.topology {
-            Some(topology) => {
-                let (nodes, clients) = topology.members();
-                Members { nodes: Count::from(nodes), clients: Count::from(clients), ..self.cluster }
-            }
-            None => self.cluster,
-        }
+        self.cluster.within(self.topology.as_ref())
     }
 
     /// The parts of the scenario that some kinds of faults need.
     #[must_use]
     pub fn features(&self) -> Features {
-        Features {
-            wire: self.wire,
-            regions: self.topology.as_ref().is_some_and(|topology| topology.regions.len() > 1),
-            clients: self.workload.is_some(),
-        }
+        Features::of(self.wire, self.topology.as_ref(), self.workload.as_ref())
     }
 
-    /// The seeds to run if the command names none.
-    #[must_use]
-    pub const fn seed_range(&self) -> std::ops::Range<u64> {
-        self.first_seed..self.first_seed.saturating_add(self.seeds)
-    }
-
-    /// They run in a second or two.
-    pub(crate) const fn default_seeds() -> u64 {
-        100
+    /// Whether faults or changes have fixed times, which a storm must not cut off.
+    pub(crate) fn has_fixed_times(&self) -> bool {
+        !self.faults.is_empty() || self.changes != Changes::default()
     }
 }

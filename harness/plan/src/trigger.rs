@@ -3,22 +3,17 @@
 //! A fault with a trigger waits for the event from its time `at` on. Once it has begun, it lasts for `until - at`, but not beyond the
 //! beginning of the heal phase. If the event does not happen before that, the fault never begins.
 //!
-//! A file has the trigger in the line of its fault: `after = { answer = { operation = 17 } }`. A [`Plan`] keeps its triggers in the
-//! reserved entry of `params`, which systems never see.
+//! A file has the trigger in the line of its fault: `after = { answer = { operation = 17 } }`.
 
-use std::borrow::Cow;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use toml::{Table, Value};
 
-use crate::fault::Fault;
-use crate::plan::{Plan, PlannedFault};
+use crate::fault::OpenFault;
+use crate::plan::{OpenPlan, OpenPlannedFault};
 use crate::problem::Problem;
-use crate::reserved::{self, RESERVED};
 
-/// The table in the reserved entry that has the triggers, by the ids of their faults.
-const TRIGGERS: &str = "triggers";
+pub use crate::compat::reserved::{check_unreserved, without_reserved};
 
 /// The event for which a fault waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,35 +121,11 @@ impl fmt::Display for Trigger {
     }
 }
 
-impl Plan {
-    /// The trigger of the fault with this id. `None` if the fault begins at its own time.
-    #[must_use]
-    pub fn trigger(&self, fault: u64) -> Option<Trigger> {
-        reserved::table(&self.params, TRIGGERS)?.get(&fault.to_string())?.clone().try_into().ok()
-    }
-
-    /// Sets or removes the trigger of the fault with this id.
-    ///
-    /// # Panics
-    /// If the trigger contains a number that TOML cannot represent.
-    pub fn set_trigger(&mut self, fault: u64, trigger: Option<&Trigger>) {
-        let trigger = trigger.map(|trigger| Value::try_from(trigger).expect("ids are smaller than 2⁶³"));
-        reserved::change(&mut self.params, TRIGGERS, |triggers| match trigger {
-            Some(trigger) => drop(triggers.insert(fault.to_string(), trigger)),
-            None => drop(triggers.remove(&fault.to_string())),
-        });
-    }
-
-    /// The settings of the system: `params` without the reserved entry.
-    #[must_use]
-    pub fn settings(&self) -> Cow<'_, Table> {
-        without_reserved(&self.params)
-    }
-
+impl OpenPlan {
     /// What is wrong with the trigger of a fault, which has this path.
-    pub(crate) fn trigger_problem(&self, path: &str, fault: &PlannedFault) -> Option<Problem> {
-        let trigger = self.trigger(fault.id)?;
-        if matches!(fault.inject, Fault::Surge(_) | Fault::HotKey(_)) {
+    pub(crate) fn trigger_problem(&self, path: &str, fault: &OpenPlannedFault) -> Option<Problem> {
+        let trigger = fault.after.clone()?;
+        if matches!(fault.inject, OpenFault::Surge(_) | OpenFault::HotKey(_)) {
             let what =
                 format!("{} cannot wait, because its operations have fixed times", fault.inject.name());
             return Some(Problem::new(format!("{path}.after"), what).help("remove `after`"));
@@ -177,26 +148,4 @@ impl Plan {
                 .help("remove `after`, so that the fault begins at its own time")
         })
     }
-}
-
-/// Checks that the `params` of a file do not contain the reserved entry.
-///
-/// # Errors
-/// If they do.
-pub fn check_unreserved(params: &Table) -> Result<(), Problem> {
-    match params.contains_key(RESERVED) {
-        true => Err(Problem::new(format!("params.{RESERVED}"), format!("the name `{RESERVED}` is reserved"))
-            .expected("a setting of the system")),
-        false => Ok(()),
-    }
-}
-
-/// The settings of the system in the `params` of a plan.
-#[must_use]
-pub fn without_reserved(params: &Table) -> Cow<'_, Table> {
-    let mut settings = Cow::Borrowed(params);
-    if params.contains_key(RESERVED) {
-        settings.to_mut().remove(RESERVED);
-    }
-    settings
 }

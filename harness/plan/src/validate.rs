@@ -7,6 +7,6 @@ pub(crate) use size::{check_duration, operation_count, too_many_operations};
 mod network_and_disk;
 mod plan;
 mod references;
-mod reserved;
+mod modes;
 mod scenario;
 mod size;

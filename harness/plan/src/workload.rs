@@ -15,14 +15,14 @@ use stormglass_core::time::{Duration, Time};
 
 use crate::configure::settings;
 use crate::count::Count;
-use crate::fault::{Fault, HotKey, Surge};
+use crate::fault::{HotKey, OpenFault, Surge};
 use crate::nemesis::Storm;
-use crate::plan::{PlannedFault, PlannedOperation, Timeline};
+use crate::plan::{OpenPlannedFault, PlannedOperation, Timeline};
 use crate::problem::Problem;
 use crate::random::{self, exponential, log_uniform};
 use crate::validate::{operation_count, too_many_operations};
 
-pub use crate::compat::workload::*;
+pub use crate::compat::names::workload::*;
 pub use bank::{Bank, BankMix};
 pub use kv::{Keys, Kv, Mix};
 pub use lock::Lock;
@@ -210,12 +210,12 @@ impl<'p, O: Operations> Schedule<'p, O> {
         timeline: &'p Timeline,
         storm: &'p Storm,
         clients: u32,
-        faults: &[PlannedFault],
+        faults: &[OpenPlannedFault],
     ) -> Schedule<'p, O> {
-        let load_fault = |(index, fault): (usize, &PlannedFault)| {
+        let load_fault = |(index, fault): (usize, &OpenPlannedFault)| {
             let kind = match fault.inject {
-                Fault::Surge(Surge { factor }) => LoadFaultKind::Surge(factor),
-                Fault::HotKey(HotKey { share }) => LoadFaultKind::HotKey(share),
+                OpenFault::Surge(Surge { factor }) => LoadFaultKind::Surge(factor),
+                OpenFault::HotKey(HotKey { share }) => LoadFaultKind::HotKey(share),
                 _ => return None,
             };
             let (from, until) = (fault.at, fault.until);

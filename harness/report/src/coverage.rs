@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use stormglass_availability::Distribution;
 use stormglass_core::coverage::{Counted, Coverage};
-use stormglass_core::figure::Figure;
-use stormglass_core::reach::Reach;
+use stormglass_core::figure::{Figure, Key};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -38,9 +36,7 @@ struct Counts {
 /// Whether a figure is a measurement, and not a count of the cases of a check or of what a run has reached.
 #[must_use]
 pub fn is_measurement(name: &str) -> bool {
-    Coverage::in_figure(name).is_none()
-        && Reach::in_figure(name).is_none()
-        && Distribution::name_in(name).is_none()
+    matches!(Key::of(name), Key::Measurement(_))
 }
 
 impl Checked {
@@ -58,9 +54,8 @@ impl Checked {
 
     fn of(figures: &mut dyn Iterator<Item = (&str, f64)>) -> Checked {
         let mut checked = Checked::default();
-        for ((check, of, counted), value) in
-            figures.filter_map(|(name, value)| Some((Coverage::in_figure(name)?, value)))
-        {
+        for (name, value) in figures {
+            let Key::Cases { check, of, counted } = Key::of(name) else { continue };
             let counts = match of {
                 TARGETS => checked.faults.entry(check.to_owned()).or_default(),
                 Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use stormglass_core::figure::Figure;
-use stormglass_core::reach::{Reach, Subject};
+use stormglass_core::figure::{Figure, Key};
+use stormglass_core::reach::Subject;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::scenario::Scenario;
 
@@ -34,12 +34,14 @@ impl Reached {
         let mut reached = Reached { uncounted_runs, ..Reached::default() };
         for (figure, statistics) in &tally.figures.0 {
             let runs = statistics.total().round() as u64;
-            match Reach::in_figure(figure) {
-                Some((Subject::Condition, name)) => drop(reached.conditions.insert(name.to_owned(), runs)),
+            match Key::of(figure) {
+                Key::Reached(Subject::Condition, name) => {
+                    reached.conditions.insert(name.to_owned(), runs);
+                }
                 _ if scenario.nemesis.is_none() => {}
-                Some((Subject::Point, name)) => drop(reached.points.insert(name.to_owned(), runs)),
-                Some((_, name)) => reached.unlisted_points.push(name.to_owned()),
-                None => {}
+                Key::Reached(Subject::Point, name) => _ = reached.points.insert(name.to_owned(), runs),
+                Key::Reached(_, name) => reached.unlisted_points.push(name.to_owned()),
+                _ => {}
             }
         }
         reached
@@ -97,7 +99,7 @@ impl Reached {
 pub(crate) fn merge_conditions(figures: &mut Vec<Figure>) {
     for index in (1..figures.len()).rev() {
         let (earlier, rest) = figures.split_at_mut(index);
-        if Reach::in_figure(&rest[0].name).is_some()
+        if matches!(rest[0].key(), Key::Reached(..))
             && let Some(same) = earlier.iter_mut().find(|figure| figure.name == rest[0].name)
         {
             same.value = same.value.max(rest[0].value);

@@ -9,8 +9,8 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::FailureGroups;
 use stormglass_explore::report::Report;
-use stormglass_plan::effect::Effect;
-use stormglass_plan::kind::{Family, Kind};
+use stormglass_plan::effect::{Effect, Effects, from_closed};
+use stormglass_plan::kind::{Family, Kind, OpenKind};
 use stormglass_plan::outages::Outages;
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -42,7 +42,7 @@ pub struct Tally {
     pub operations: u64,
     /// The number of faults in all runs that had a target.
     pub faults: u64,
-    /// For each kind of fault, how often it was injected and its total effect.
+    /// For each kind of fault, how often it was injected and its total effect. [`Tally::all_effects`] also has the newer kinds.
     pub effects: BTreeMap<Kind, (u64, Effect)>,
     /// The availability over all runs, if the sweep measures it.
     pub availability: Option<AvailabilitySummary>,
@@ -134,6 +134,12 @@ impl Tally {
         self.found.is_some()
     }
 
+    /// For each kind of fault, how often it was injected and its total effect.
+    #[must_use]
+    pub fn all_effects(&self) -> Effects {
+        from_closed(&self.effects, &mut self.figures.0.iter().map(|(name, one)| (&name[..], one.total())))
+    }
+
     /// Kinds of faults that were injected but never had an effect, with their number. They tested nothing.
     pub fn without_effect(&self) -> impl Iterator<Item = (Kind, u64)> + '_ {
         let ineffective = self.effects.iter().filter(|(_, (_, effect))| effect.is_none());
@@ -157,13 +163,14 @@ impl Tally {
         if !spared.is_empty() {
             warnings.push(format!("the `budget` spared every node from {}", spared.join(", ")));
         }
-        for (kind, faults) in self.without_effect() {
+        let effects = self.all_effects();
+        for (kind, &(faults, _)) in effects.iter().filter(|(_, (_, effect))| effect.is_none()) {
             let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
             let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
             warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));
         }
         for (kind, (_, effect)) in
-            self.effects.iter().filter(|_| scenario.nemesis.is_none() && self.operations > 0)
+            effects.iter().filter(|_| scenario.nemesis.is_none() && self.operations > 0)
         {
             if kind.family() == Family::Region && effect.overlapped == 0 {
                 warnings.push(format!("no request met the {kind}, so the figures say nothing about it"));
@@ -216,13 +223,13 @@ impl Tally {
     /// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
     /// network has happened even if no message tried to cross it.
     fn never_happened(&self) -> Option<String> {
+        let effects = self.all_effects();
         let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
-        let are_mild = self.effects.values().all(|(_, effect)| is_mild(effect));
-        let (kind, _) =
-            self.effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
-                matches!(kind, Kind::Crash | Kind::CrashAtPoint | Kind::CrashInRecovery)
-                    || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
-            })?;
+        let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
+        let (kind, _) = effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
+            matches!(kind, OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery)
+                || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
+        })?;
         Some(format!("the {kind} of this drill never had an effect"))
     }
 
@@ -230,8 +237,9 @@ impl Tally {
     #[doc(hidden)]
     #[must_use]
     pub fn faults_met_nothing(&self) -> bool {
+        let effects = self.all_effects();
         let has_met = |effect: &Effect| effect.overlapped > 0 && !effect.is_none();
-        !self.effects.is_empty() && !self.effects.values().any(|(_, effect)| has_met(effect))
+        !effects.is_empty() && !effects.values().any(|(_, effect)| has_met(effect))
     }
 
     /// The outcome of the sweep, compared with what the scenario expects.

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use stormglass_core::bug::Bug;
+use stormglass_core::facts::Facts;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::random::Seed;
@@ -31,6 +32,11 @@ use crate::simulation::{FinishedRun, Simulation};
 pub trait AnySystem: Send + Sync {
     /// The name in scenarios.
     fn name(&self) -> &'static str;
+
+    /// What it states about itself.
+    fn facts(&self) -> Facts {
+        Facts::default()
+    }
 
     /// Its planted bugs.
     fn bugs(&self) -> &'static [Bug];
@@ -115,6 +121,18 @@ pub trait AnySystem: Send + Sync {
         Detail::Usual
     }
 
+    /// The settings of a plan as its page shows them.
+    #[doc(hidden)]
+    fn shown_settings(&self, settings: &toml::Table) -> toml::Table {
+        settings.clone()
+    }
+
+    /// The last time that the settings of a plan name. The minimizer moves nothing before it.
+    #[doc(hidden)]
+    fn last_fixed_time(&self, _plan: &Plan) -> Option<Time> {
+        None
+    }
+
     /// Before a plan is saved, adds to its `params` what its run reads from outside the simulation. This may run the plan.
     ///
     /// # Errors
@@ -170,6 +188,13 @@ pub trait ConfiguredSystem: Send + Sync {
     /// Whether its runs are [costly](stormglass_core::system::System::COSTLY).
     fn is_costly(&self) -> bool {
         false
+    }
+
+    /// What its system states about itself.
+    fn facts(&self) -> Facts {
+        let mut facts = Facts::default();
+        (facts.is_costly, facts.can_be_copied) = (self.is_costly(), self.copies());
+        facts
     }
 
     /// Whether a check measures how long clients wait.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::facts::Facts;
 use stormglass_core::history::History;
 use stormglass_core::random::Seed;
 use stormglass_core::real::Real;
@@ -32,13 +33,14 @@ pub(crate) struct Configured<S: System> {
 }
 
 impl<S: System> Configured<S> {
-    /// The plan with all monitors on, if another check may read their figures. The verdicts of those that were off are dropped later.
-    fn monitored(&self, plan: &Arc<Plan>) -> Arc<Plan> {
-        match plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some()) {
-            true => Arc::new(Plan { checks: None, ..Plan::clone(plan) }),
-            false => plan.clone(),
-        }
+    /// Whether another check may read the figures of monitors, so that all must run. The verdicts of those that were off are dropped later.
+    fn needs_all_monitors(&self, plan: &Plan) -> bool {
+        plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some())
     }
+}
+
+fn with_all_checks(plan: &Arc<Plan>) -> Arc<Plan> {
+    Arc::new(Plan { checks: None, ..Plan::clone(plan) })
 }
 
 #[deny(clippy::missing_trait_methods)]
@@ -78,6 +80,10 @@ where
         S::COSTLY
     }
 
+    fn facts(&self) -> Facts {
+        Facts::of::<S>()
+    }
+
     fn judges_waits(&self) -> bool {
         self.evaluation.judges_waits()
     }
@@ -112,7 +118,7 @@ where
     }
 
     fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {
-        let mut run = MonitoredRun::new(&self.system, &self.monitored(plan), tracing);
+        let mut run = MonitoredRun::with_monitors(&self.system, plan, tracing, self.needs_all_monitors(plan));
         run.world_mut().set_versions(self.versions.clone());
         Box::new(run)
     }
@@ -126,6 +132,7 @@ where
     }
 
     fn run_probed_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> FinishedRun {
-        self.runners.run(engine, &self.system, &self.monitored(plan), tracing, probe).into()
+        let plan = if self.needs_all_monitors(plan) { &with_all_checks(plan) } else { plan };
+        self.runners.run(engine, &self.system, plan, tracing, probe).into()
     }
 }

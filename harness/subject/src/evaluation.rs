@@ -2,8 +2,7 @@
 
 use stormglass_availability::Measures;
 use stormglass_core::cluster::Cluster;
-use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
+use stormglass_core::figure::{Figure, Key};
 use stormglass_core::history::History;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
@@ -127,7 +126,7 @@ impl<S: System> Evaluation<S> {
             }
         }
         figures.append(&mut later);
-        figures.retain(|figure| Coverage::in_figure(&figure.name).is_none_or(|(check, ..)| wanted(check)));
+        figures.retain(|figure| !matches!(figure.key(), Key::Cases { check, .. } if !wanted(check)));
         run.figures = figures;
         run.verdicts.append(&mut verdicts);
     }

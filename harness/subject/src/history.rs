@@ -76,3 +76,6 @@ where
         self
     }
 }
+
+/// A history without the types of its system: it has the kinds of operations, and no results.
+pub type Outline = History<&'static str, ()>;

@@ -19,6 +19,10 @@ pub mod judge;
 pub mod whole_run;
 pub mod engines;
 pub mod system_under_test;
+#[doc(hidden)]
+pub mod recovers;
+#[doc(hidden)]
+pub mod missing_writes;
 mod evaluation;
 mod configured;
 mod fault_model;

@@ -16,6 +16,8 @@ use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 
 use crate::history::ClientHistory;
@@ -45,6 +47,20 @@ pub trait Simulation {
     /// # Panics
     /// If the system cannot be copied: see [`ConfiguredSystem::copies`](crate::ConfiguredSystem::copies).
     fn copy(&self) -> Box<dyn Simulation>;
+
+    /// Continues with another plan, which [agrees](stormglass_plan::plan::OpenPlan::agrees_until) with the present one until after the
+    /// present time. The result equals that of the other plan from the start.
+    ///
+    /// # Errors
+    /// If the plans do not agree that long, or the simulation cannot change its plan. It is then unchanged.
+    fn continue_with(&mut self, _plan: &Plan) -> Result<(), Problem> {
+        Err(Problem::new("", "this simulation cannot change its plan"))
+    }
+
+    /// The verdicts of monitors so far, if the simulation tells them.
+    fn verdicts(&self) -> &[Verdict] {
+        &[]
+    }
 
     /// Makes all later random choices different, depending on `salt`.
     fn fork(&mut self, salt: u64);
@@ -158,6 +174,14 @@ where
 
     fn copy(&self) -> Box<dyn Simulation> {
         Box::new(self.clone())
+    }
+
+    fn continue_with(&mut self, plan: &Plan) -> Result<(), Problem> {
+        MonitoredRun::continue_with(self, plan)
+    }
+
+    fn verdicts(&self) -> &[Verdict] {
+        MonitoredRun::verdicts(self)
     }
 
     fn fork(&mut self, salt: u64) {

@@ -8,6 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_availability::Measures;
 use stormglass_core::bug::Bug;
+use stormglass_core::facts::Facts;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -256,6 +257,10 @@ where
 {
     fn name(&self) -> &'static str {
         S::NAME
+    }
+
+    fn facts(&self) -> Facts {
+        Facts::of::<S>()
     }
 
     fn bugs(&self) -> &'static [Bug] {

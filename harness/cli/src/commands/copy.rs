@@ -5,7 +5,7 @@ use std::path::Path;
 
 use clap::Args;
 use stormglass_files::composed::sibling;
-use stormglass_files::{programs, schema};
+use stormglass_files::schema;
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
@@ -27,7 +27,7 @@ impl Copy {
         let name = match self.name.as_ref().unwrap_or(&self.scenario) {
             name if name.contains('/') => name.clone(),
             // All servers have the same system, and a folder each.
-            name if loaded.scenario.system == programs::SYSTEM => sibling(&self.scenario, name),
+            name if app.facts_of(&loaded.scenario).has_operating_system => sibling(&self.scenario, name),
             name => format!("{}/{name}", loaded.scenario.system),
         };
         let file = new_scenario::file(app, &name)?;

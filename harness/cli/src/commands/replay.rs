@@ -15,7 +15,6 @@ use stormglass_explore::incident::Messages;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Minimized, Report, traced};
-use stormglass_files::programs;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_report::figures::{all_figures, figures_table};
@@ -110,7 +109,7 @@ impl Replay {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
         let mut run = SingleRun::find(app, &self.run)?.on(self.engine.as_deref())?;
-        if self.save_files.is_some() && run.scenario.system != programs::SYSTEM {
+        if self.save_files.is_some() && !app.facts_of(&run.scenario).has_operating_system {
             let system = &run.scenario.system;
             return Err(UsageError::new(format!(
                 "only programs have files to save; for `{system}`, --node shows what is on a disk"

@@ -79,7 +79,7 @@ impl SweepReport<'_> {
             notice(&origin);
             return out.write_all(write(&scenarios).as_bytes()).map_err(|error| not_printed(&error));
         }
-        summary::print_scenarios(results, false, out)?;
+        summary::print_scenarios(results, self.app, false, out)?;
         for failure in scenarios.iter().flat_map(|scenario| &scenario.failures) {
             print(out, &format!("\n{}", failure.page))?;
         }

@@ -57,6 +57,7 @@ pub(super) fn print_systems(results: &[SweepResult], out: &mut dyn Write) -> Res
 /// Prints a row for each scenario, and details below the table. `faults` adds the effects of all faults.
 pub(super) fn print_scenarios(
     results: &[SweepResult],
+    app: &App,
     faults: bool,
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
@@ -85,9 +86,11 @@ pub(super) fn print_scenarios(
         } else if !checked.idle().is_empty() {
             print(out, &format!("judged nothing in {name}: {}", checked.idle().join(", ")))?;
         }
+        // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
+        let expects_conditions = scenario.nemesis.is_some() || app.facts_of(scenario).has_operating_system;
         if results.len() == 1 && !reached.is_empty() {
             print(out, &format!("\nreach of {name}\n{}", reached.table()))?;
-        } else if expects_conditions(scenario) && !reached.never().is_empty() {
+        } else if expects_conditions && !reached.never().is_empty() {
             print(out, &format!("never reached in {name}: {}", reached.never().join("; ")))?;
         }
         for warning in tally.warnings(scenario) {
@@ -95,11 +98,6 @@ pub(super) fn print_scenarios(
         }
     }
     Ok(())
-}
-
-/// A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
-fn expects_conditions(scenario: &Scenario) -> bool {
-    scenario.nemesis.is_some() || scenario.system == stormglass_files::programs::SYSTEM
 }
 
 /// An expected violation has no page. This prints the command that shows it.

@@ -15,7 +15,7 @@ impl Disk {
             None => (0..self.files.len() as u32).map(FileId).collect(),
         };
         let size = |file: FileId| match &self.files[file.0 as usize].durable {
-            durable if self.format_1 => durable.stored(durable.len()) as u64 * 8,
+            durable if self.behaviours.bit_rot_is_blind => durable.stored(durable.len()) as u64 * 8,
             _ => self.live_bits(file),
         };
         let sizes: Vec<u64> = files.iter().map(|&file| size(file)).collect();
@@ -23,7 +23,7 @@ impl Disk {
         if whole == 0 {
             return 0;
         }
-        let drawn: Vec<u64> = match self.format_1 {
+        let drawn: Vec<u64> = match self.behaviours.bit_rot_is_blind {
             true => (0..bits).map(|_| draws.below(whole)).collect(),
             false => distinct(bits.into(), whole, draws).into_iter().collect(),
         };

@@ -51,9 +51,9 @@ impl Disk {
         mark
     }
 
-    /// In format 1, bit rot also hits deleted files, so they must keep their content.
+    /// If bit rot also hits deleted files, they must keep their content.
     pub(crate) fn close(&mut self, file: FileId) {
-        self.files[file.0 as usize].is_closed = !self.format_1;
+        self.files[file.0 as usize].is_closed = !self.behaviours.bit_rot_is_blind;
     }
 
     /// Makes the first `count` entries of the journal durable.

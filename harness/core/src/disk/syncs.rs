@@ -94,14 +94,16 @@ impl Disk {
                     self.damage_drive();
                 }
                 SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
-                SyncFate::Failed if self.format_1 => self.files[file.0 as usize].drop_writes(before),
+                SyncFate::Failed if self.behaviours.failed_sync_loses_all => {
+                    self.files[file.0 as usize].drop_writes(before)
+                }
                 SyncFate::Failed => self.files[file.0 as usize].fail_sync(before, atomic, draws),
             },
             SyncTarget::Directory => {
                 let covered = self.pending_names.partition_point(|(mark, _)| *mark < before);
                 let written = match (fate, draws) {
                     (SyncFate::Durable, _) => covered,
-                    (SyncFate::Failed, Some(draws)) if !self.format_1 => {
+                    (SyncFate::Failed, Some(draws)) if !self.behaviours.failed_sync_loses_all => {
                         draws.between(0, covered as u64) as usize
                     }
                     _ => 0,

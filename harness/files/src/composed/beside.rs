@@ -23,7 +23,7 @@ pub(super) fn rebase(scenario: &mut Table, path: &str) -> Vec<String> {
 /// Replaces each name by the text of its file, and returns their number.
 pub(super) fn insert(scenario: &mut Table, read: Reader<'_>) -> Result<usize, Problem> {
     // The settings of other systems can have any keys.
-    if scenario.get("system").and_then(Value::as_str) != Some(programs::SYSTEM) {
+    if !scenario.get("system").and_then(Value::as_str).is_some_and(programs::is_named) {
         return Ok(0);
     }
     let mut count = 0;

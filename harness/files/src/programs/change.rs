@@ -47,7 +47,7 @@ pub struct Version {
 /// When the last change of a plan begins at the latest. Changes have fixed times, so nothing before that can be moved.
 #[must_use]
 pub fn last_change(plan: &Plan) -> Option<Time> {
-    let settings = (plan.system == SYSTEM).then(|| Settings::read(&plan.settings()).ok())??;
+    let settings = (plan.system == SYSTEM).then(|| Settings::read(&plan.params).ok())??;
     let turns = plan.cluster.nodes().len().saturating_sub(1) as u64;
     let last = |change: &Change| Time::ZERO + change.at + change.every.unwrap_or_default() * turns;
     settings.change.iter().map(last).max()

@@ -6,64 +6,36 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::count::Count;
 use stormglass_plan::problem::{Part, Problem};
-use stormglass_plan::scenario::{Ids, Scenario};
+use stormglass_plan::scenario::{Ids, OpenScenario};
 use stormglass_plan::workload::Workload;
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 
-use super::{Nodes, Program, Protocol, SYSTEM, Settings, workload, workload_name};
+use super::{Nodes, Program, Protocol, SYSTEM, Settings, workload_name};
 
 /// The settings that a file has at its top level.
 pub(crate) const TABLES: [&str; 3] = ["program", "client", "change"];
 
-/// Whether the document names the system `programs`.
-pub(crate) fn is_named_in(document: &DeTable<'_>) -> bool {
-    document.get("system").and_then(|system| system.get_ref().as_str()) == Some(SYSTEM)
+/// Whether this is the name of the system whose settings are these tables.
+pub(crate) fn is_named(system: &str) -> bool {
+    system == SYSTEM
 }
 
-/// Moves the tables into `params`. They keep their places in the text.
-pub(crate) fn move_to_params(document: &mut DeTable<'_>) -> Result<(), Problem> {
-    if document.contains_key("versions") {
-        return Err(Problem::new("versions", "each group of programs has its own versions")
-            .expected("[program.NAME.versions.NAME]"));
-    }
-    for name in TABLES {
-        let Some((key, table)) = document.remove_entry(name) else { continue };
-        let empty = Spanned::new(key.span(), DeValue::Table(DeTable::new()));
-        let params = document.entry(Spanned::new(key.span(), "params".into())).or_insert(empty);
-        // If `params` is not a table, reading it fails later.
-        if let DeValue::Table(params) = params.get_mut()
-            && params.insert(key, table).is_some()
-        {
+/// Adds the tables at the top level of a file to its `params`.
+pub(crate) fn add_tables(params: &mut toml::Table, tables: toml::Table) -> Result<(), Problem> {
+    for (name, table) in tables {
+        if name == "versions" {
+            return Err(Problem::new(name, "each group of programs has its own versions")
+                .expected("[program.NAME.versions.NAME]"));
+        }
+        if params.insert(name.clone(), table).is_some() {
             let message = format!("`{name}` is set twice, here and in [params]");
             return Err(Problem::new(name, message).expected("each table once"));
         }
-    }
-    make_workload_custom(document)
-}
-
-/// Turns `[workload.set]` into `[workload.custom.set]`.
-fn make_workload_custom(document: &mut DeTable<'_>) -> Result<(), Problem> {
-    let Some(DeValue::Table(table)) = document.get_mut("workload").map(Spanned::get_mut) else {
-        return Ok(());
-    };
-    let Some(name) = table.keys().next().filter(|_| table.len() == 1) else { return Ok(()) };
-    match &name.get_ref()[..] {
-        "kv" | "lock" | "custom" => {}
-        own if workload::NAMES.contains(&own) => {
-            let (span, inner) = (name.span(), std::mem::take(table));
-            table.insert(
-                Spanned::new(span.clone(), "custom".into()),
-                Spanned::new(span, DeValue::Table(inner)),
-            );
-        }
-        other => return Err(workload::unknown(other)),
     }
     Ok(())
 }
 
 /// Checks the settings of a scenario, and gives it the nodes of all groups unless it `counts_nodes` itself.
-pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<(), Problem> {
+pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Result<(), Problem> {
     let settings = Settings::read(&scenario.params)?;
     if let Some(key) = ["inputs", "workload"].into_iter().find(|&key| scenario.params.contains_key(key)) {
         return Err(
@@ -97,7 +69,7 @@ pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<()
 }
 
 /// Checks that every change begins before the run ends.
-fn check_times(scenario: &Scenario, settings: &Settings) -> Result<(), Problem> {
+fn check_times(scenario: &OpenScenario, settings: &Settings) -> Result<(), Problem> {
     let end = scenario.phases.timeline().end;
     match settings.change.iter().position(|change| Time::ZERO + change.at >= end) {
         Some(index) => {
@@ -123,7 +95,7 @@ fn check_names(groups: &BTreeMap<String, Program>, size: u32) -> Result<(), Prob
 }
 
 /// Checks that the client can execute every kind of operation.
-fn check_workload(scenario: &Scenario, settings: &Settings) -> Result<(), Problem> {
+fn check_workload(scenario: &OpenScenario, settings: &Settings) -> Result<(), Problem> {
     let Some(workload) = &scenario.workload else { return Ok(()) };
     let name = workload_name(workload)?;
     let Some(client) = &settings.client else {

@@ -151,6 +151,6 @@ pub fn workload_name(workload: &Workload) -> Result<&'static str, Problem> {
     }
 }
 
-pub(super) fn unknown(name: &str) -> Problem {
+pub(crate) fn unknown(name: &str) -> Problem {
     Problem::unknown(format!("workload.{name}"), "workload", name, &[&["kv", "lock"], &NAMES[..]].concat())
 }

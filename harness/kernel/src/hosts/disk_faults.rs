@@ -1,18 +1,19 @@
 //! The active faults of a disk that change its syncs.
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{FailSync, FailSyncOnce, Fault, LyingSync, ReorderSyncs, SlowDisk};
+use stormglass_plan::fault::{FailSync, FailSyncOnce, LyingSync, OpenFault, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 
 use crate::injected_faults::InjectedFaults;
 use crate::queue::FOLLOW_UP;
 
 /// A new disk with the model of faults that the format of the plan has.
-pub(crate) fn empty_disk(plan: &Plan) -> Disk {
-    if plan.format == 1 { Disk::of_format_1() } else { Disk::new() }
+pub(crate) fn empty_disk(plan: &OpenPlan) -> Disk {
+    Disk::behaving(Behaviours::of_format(plan.format))
 }
 
 #[derive(Clone, Debug)]
@@ -51,14 +52,14 @@ impl DiskFaults {
     }
 
     /// Begins a fault of syncs. `index` is its index in the plan.
-    pub(crate) fn begin(&mut self, index: usize, fault: &PlannedFault) {
+    pub(crate) fn begin(&mut self, index: usize, fault: &OpenPlannedFault) {
         let kind = match &fault.inject {
-            Fault::SlowDisk(SlowDisk { sync, .. }) => SyncFault::Slow(sync.clone()),
-            Fault::FailSync(FailSync { rate, .. }) => SyncFault::Fail(*rate),
-            Fault::FailSyncOnce(FailSyncOnce { times, .. }) => SyncFault::FailNext(*times),
-            Fault::ReorderSyncs(ReorderSyncs { within, .. }) => SyncFault::Reorder(*within),
-            Fault::StallDisk(_) => SyncFault::Stall,
-            Fault::LyingSync(LyingSync { rate, .. }) => SyncFault::Lie(*rate),
+            OpenFault::SlowDisk(SlowDisk { sync, .. }) => SyncFault::Slow(sync.clone()),
+            OpenFault::FailSync(FailSync { rate, .. }) => SyncFault::Fail(*rate),
+            OpenFault::FailSyncOnce(FailSyncOnce { times, .. }) => SyncFault::FailNext(*times),
+            OpenFault::ReorderSyncs(ReorderSyncs { within, .. }) => SyncFault::Reorder(*within),
+            OpenFault::StallDisk(_) => SyncFault::Stall,
+            OpenFault::LyingSync(LyingSync { rate, .. }) => SyncFault::Lie(*rate),
             other => unreachable!("{} is not a fault of syncs", other.name()),
         };
         self.active.push(ActiveDiskFault { fault: index, id: fault.id, kind });

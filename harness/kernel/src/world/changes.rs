@@ -8,7 +8,9 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::{Node as _, System};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
-use stormglass_plan::change::{Addressees, Changes, DEFAULT_VERSION, Rollback};
+use stormglass_plan::change::{Addressees, DEFAULT_VERSION, Rollback};
+
+use stormglass_plan::plan::Plan;
 
 use super::{Observation, World};
 
@@ -22,7 +24,7 @@ pub(super) const BY_OPERATOR: usize = usize::MAX;
 const DEFERRED: u32 = u32::MAX;
 
 impl<S: System> World<S> {
-    /// Provides the versions in which the changes of the plan restart nodes: see [`Changes::configure`]. Without them, such a change fails.
+    /// Provides the versions in which the changes of the plan restart nodes: see [`Changes::configure`](stormglass_plan::change::Changes::configure). Without them, such a change fails.
     pub fn set_versions(&mut self, versions: Vec<(String, S)>) {
         self.versions = versions;
     }
@@ -31,8 +33,8 @@ impl<S: System> World<S> {
         self.operator.as_deref()
     }
 
-    pub(super) fn schedule_changes(&mut self) {
-        let changes = Changes::of(&self.plan.params);
+    pub(super) fn schedule_changes(&mut self, closed: &Plan) {
+        let changes = &self.plan.changes;
         if changes.steps.is_empty() {
             return;
         }
@@ -42,7 +44,7 @@ impl<S: System> World<S> {
             let at = step.at.max(Time::from_nanos(1));
             self.schedule.push_control(at, root.child(u64::from(change)), ControlEvent::Change { change });
         }
-        self.operator = Some(Box::new(Operator::new(changes, &Addressees::of(&self.system, &self.plan))));
+        self.operator = Some(Box::new(Operator::new(changes.clone(), &Addressees::of(&self.system, closed))));
     }
 
     /// The system in the version that a node has now.

@@ -7,9 +7,9 @@ use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::{HostEvent, Node as _, System};
 use stormglass_core::trace::Kind;
-use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
+use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
 use stormglass_plan::kind::Family;
-use stormglass_plan::plan::PlannedFault;
+use stormglass_plan::plan::OpenPlannedFault;
 use stormglass_plan::trigger::Trigger;
 
 use super::{World, key_of};
@@ -35,9 +35,9 @@ impl<S: System> World<S> {
         if self.faults.are_cancelled() {
             return;
         }
-        let PlannedFault { at, until, ref inject, .. } = self.plan.faults[index];
+        let OpenPlannedFault { at, until, ref inject, .. } = self.plan.faults[index];
         let healing = at >= self.plan.timeline.heal;
-        if let Some(trigger) = self.plan.trigger(self.plan.faults[index].id) {
+        if let Some(trigger) = self.plan.faults[index].after.clone() {
             match (trigger, &mut self.node_events, &mut self.triggers) {
                 _ if healing => {}
                 (Trigger::Event { kind, nth, .. }, Some(events), _) => events.wait(kind, nth, index, id),
@@ -73,7 +73,7 @@ impl<S: System> World<S> {
         if self.faults.are_cancelled() {
             return;
         }
-        let PlannedFault { at, until, .. } = self.plan.faults[index];
+        let OpenPlannedFault { at, until, .. } = self.plan.faults[index];
         let until = (self.now() + until.since(at)).min(self.plan.timeline.heal);
         if let Some(events) = &mut self.node_events {
             events.preferred = events.node_of(index);
@@ -117,7 +117,7 @@ impl<S: System> World<S> {
     }
 
     /// Begins a fault on one of its hosts.
-    fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &PlannedFault, host: u32) {
+    fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
         match fault.inject.kind().family() {
             Family::Process => self.begin_process_fault(index, id, &fault.inject, host),
             Family::Disk => self.begin_disk_fault(index, id, fault, host),
@@ -151,7 +151,7 @@ impl<S: System> World<S> {
                         Family::Process => self.end_process_fault(index, id, fault, host),
                         Family::Disk => self.end_disk_fault(index, host),
                         // The effect of a jump is permanent.
-                        _ if matches!(fault, Fault::ClockJump(_)) => {}
+                        _ if matches!(fault, OpenFault::ClockJump(_)) => {}
                         _ => self.change_clock(host, id, |clock| clock.end_fault(index, fault, now)),
                     }
                 }
@@ -164,7 +164,7 @@ impl<S: System> World<S> {
     #[cold]
     pub(super) fn heal(&mut self, id: CausalId) {
         self.record(|world| world.general_record(Kind::Phase, id, "heal".to_owned()));
-        if self.plan.has_quiet_end() {
+        if self.plan.quiet_end {
             self.network.end_steady_loss();
         }
         self.faults.take_waiting();
@@ -189,17 +189,17 @@ impl<S: System> World<S> {
         }
     }
 
-    fn begin_disk_fault(&mut self, index: usize, id: CausalId, fault: &PlannedFault, host: u32) {
+    fn begin_disk_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
         let kind = match &fault.inject {
-            Fault::BitRot(BitRot { bits, .. }) => {
+            OpenFault::BitRot(BitRot { bits, .. }) => {
                 let flipped = disk.flip_bits(*bits, &mut Draws::new(id, Purpose::Disk));
                 self.faults.effect(index).bytes += flipped;
                 return;
             }
-            Fault::ReadError(ReadError { rate, .. }) => DiskFaultKind::Unreadable(*rate),
-            Fault::FullDisk(_) => DiskFaultKind::Full,
-            Fault::MisdirectedWrite(MisdirectedWrite { rate, .. }) => DiskFaultKind::Misdirected(*rate),
+            OpenFault::ReadError(ReadError { rate, .. }) => DiskFaultKind::Unreadable(*rate),
+            OpenFault::FullDisk(_) => DiskFaultKind::Full,
+            OpenFault::MisdirectedWrite(MisdirectedWrite { rate, .. }) => DiskFaultKind::Misdirected(*rate),
             _ => return disk_faults.begin(index, fault),
         };
         disk.add_fault(DiskFault::new(index as u64, id, kind));

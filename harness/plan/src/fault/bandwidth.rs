@@ -29,6 +29,7 @@ impl Definition for Bandwidth {
     const EXAMPLE: &str =
         r#"{ bandwidth = { bytes-per-second = 100000, queue-bytes = 65536, from = "all", to = "all" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
+    const IS_GRAY: bool = true;
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
@@ -46,6 +47,14 @@ impl Definition for Bandwidth {
                     .help("`sever` and `isolate` cut links")
             });
         }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
+    }
+
+    fn impact_without_losses(&self, effect: &Effect) -> Option<Impact> {
+        Some(late(effect.delay))
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

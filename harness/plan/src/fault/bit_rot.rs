@@ -18,6 +18,7 @@ impl Definition for BitRot {
     const ABOUT: &str = "bits of durable data flip";
     const EXAMPLE: &str = r#"{ bit-rot = { target = "one", bits = 1 } }"#;
     const DESTROYS: bool = true;
+    const HARMS: &[Harm] = &[Harm::Damages];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         BitRot { target: draw::one_copy(draws), bits: draws.between(1, 8) as u32 }
@@ -27,8 +28,12 @@ impl Definition for BitRot {
         check.bits(self.bits);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -3,7 +3,7 @@
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Skew};
 
-use super::Fault;
+use super::OpenFault;
 use crate::latency::Latency;
 use crate::problem::Problem;
 use crate::validate::{check_duration, check_latency};
@@ -21,7 +21,7 @@ pub(crate) struct Checker<'p> {
 
 impl<'p> Checker<'p> {
     /// Starts with a fault at `path`, such as `fault[2].inject`.
-    pub(crate) fn new(path: &str, fault: &Fault, problems: &'p mut Vec<Problem>) -> Checker<'p> {
+    pub(crate) fn new(path: &str, fault: &OpenFault, problems: &'p mut Vec<Problem>) -> Checker<'p> {
         Checker { path: format!("{path}.{}", fault.name()), problems }
     }
 

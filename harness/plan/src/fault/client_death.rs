@@ -18,6 +18,7 @@ impl Definition for ClientDeath {
     const ABOUT: &str = "clients die during an operation and return as new ones";
     const EXAMPLE: &str = "{ client-death = { clients = 1 } }";
     const LASTS: Option<(Duration, Duration)> = Some((ms(10), ms(3_000)));
+    const HARMS: &[Harm] = &[Harm::StopsClient, Harm::KillsClient, Harm::CostsTime];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         ClientDeath { clients: draw::some_clients(cx, draws) }
@@ -27,8 +28,12 @@ impl Definition for ClientDeath {
         check.clients(self.clients);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.clients = half_count(it.clients, 1)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

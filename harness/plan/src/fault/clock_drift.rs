@@ -22,6 +22,8 @@ impl Definition for ClockDrift {
     const ABOUT: &str = "clocks, and so timers, run faster or slower";
     const EXAMPLE: &str = r#"{ clock-drift = { target = "one", ppm = 200, clock = "both" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(1_000), ms(10_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::HoldsUp, Harm::CostsTime, Harm::Unnoticed];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let target = draw::any_node(draws);
@@ -46,12 +48,16 @@ impl Definition for ClockDrift {
         }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(self, &[|it| only_wall(&mut it.clock)])
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.ppm = if it.ppm.unsigned_abs() >= 200 { it.ppm / 2 } else { it.ppm }])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

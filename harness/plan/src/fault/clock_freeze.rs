@@ -19,14 +19,19 @@ impl Definition for ClockFreeze {
     const ABOUT: &str = "a clock stops until the fault ends";
     const EXAMPLE: &str = r#"{ clock-freeze = { target = "one", clock = "wall" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const HARMS: &[Harm] = &[Harm::StopsClock, Harm::HoldsUp, Harm::CostsTime];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         // The wall clock alone: a monotonic clock that stops is a broken machine, and only injected by name.
         ClockFreeze { target: draw::any_node(draws), clock: Clock::Wall }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(self, &[|it| only_wall(&mut it.clock)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        if self.clock == Clock::Wall { Impact::Harmless } else { Impact::Other }
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -26,8 +26,12 @@ impl Definition for ClockOffset {
         check.skew(self.by);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.by = half_skew(it.by)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

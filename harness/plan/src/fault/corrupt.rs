@@ -47,8 +47,12 @@ impl Definition for Corrupt {
         Some(&mut self.rate)
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        lossy(self.rate)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -24,6 +24,7 @@ impl Definition for Crash {
     const EXAMPLE: &str =
         r#"{ crash = { target = "one", after-effects = 2, unsynced = { sectors = 0.5 } } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(10), ms(3_000)));
+    const HARMS: &[Harm] = &[Harm::StaysDown];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         let target = weighted(
@@ -46,7 +47,7 @@ impl Definition for Crash {
         Crash { target, after_effects, unsynced: draw::unsynced(draws) }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(
             self,
             &[
@@ -55,6 +56,10 @@ impl Definition for Crash {
                 |it| lose(&mut it.unsynced, CrashLoss::Everything),
             ],
         )
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -29,6 +29,10 @@ impl Definition for CrashAtPoint {
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(3_000)));
     const NEEDS: Option<&str> = Some("it needs code that calls `point(\"…\")`");
 
+    fn applies_to(participants: &Participants) -> bool {
+        !participants.facts.has_operating_system
+    }
+
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         CrashAtPoint {
             target: draw::any_node(draws),
@@ -44,7 +48,7 @@ impl Definition for CrashAtPoint {
         }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         let CrashAtPoint { target, unsynced, .. } = self.clone();
         let mut found = vec![Crash { target, after_effects: None, unsynced }.into()];
         found.extend(steps(
@@ -55,6 +59,10 @@ impl Definition for CrashAtPoint {
             ],
         ));
         found
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

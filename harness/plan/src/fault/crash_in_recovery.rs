@@ -78,7 +78,7 @@ impl Definition for CrashInRecovery {
         check.span("down", self.down);
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         let CrashInRecovery { target, unsynced, .. } = self.clone();
         let mut found = vec![Crash { target, after_effects: None, unsynced }.into()];
         found.extend(steps(
@@ -92,8 +92,12 @@ impl Definition for CrashInRecovery {
         found
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.times = it.times.map(|times| half_count(times, 2))])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -2,13 +2,17 @@
 
 use std::fmt;
 
+use stormglass_core::excuse::Harm;
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Duration;
+use stormglass_core::tolerance::Impact;
 
 use super::check::Checker;
 use super::draw::DrawContext;
-use super::{Fault, Target};
+use super::{OpenFault, Target};
+use crate::effect::Effect;
 use crate::kind::Family;
+use crate::nemesis::Participants;
 
 /// Everything about one kind of fault except its effect, which the engine implements.
 pub(crate) trait Definition: Sized {
@@ -28,6 +32,15 @@ pub(crate) trait Definition: Sized {
     const DESTROYS: bool = false;
     /// Whether it can target clients.
     const ON_CLIENTS: bool = matches!(Self::FAMILY, Family::Network | Family::Clock);
+    /// Whether all parts keep running under it, but slowly or unreliably. The profile `gray` has these kinds.
+    const IS_GRAY: bool = false;
+    /// What it does beyond its [impact](Definition::impact). Checks excuse by these.
+    const HARMS: &[Harm] = &[];
+
+    /// Whether it can have an effect on these members. Storms draw only such kinds.
+    fn applies_to(_: &Participants) -> bool {
+        true
+    }
 
     /// Draws a fault for the nemesis.
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self;
@@ -36,12 +49,12 @@ pub(crate) trait Definition: Sized {
     fn check(&self, _: &mut Checker<'_>) {}
 
     /// Faults that are simpler by one step, the simplest first: without a detail, or of a simpler kind. For minimizing.
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         Vec::new()
     }
 
     /// The fault with one parameter halved. For minimizing.
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         Vec::new()
     }
 
@@ -65,10 +78,38 @@ pub(crate) trait Definition: Sized {
         Vec::new()
     }
 
+    /// What it does to the nodes that it affects. `latency` is the longest time that a message takes without faults.
+    fn impact(&self, latency: Duration) -> Impact;
+
+    /// Its impact as long as it has lost no message, if that is milder.
+    fn impact_without_losses(&self, _: &Effect) -> Option<Impact> {
+        None
+    }
+
+    /// [`Definition::HARMS`], unless they depend on its parameters.
+    fn harms(&self) -> &'static [Harm] {
+        Self::HARMS
+    }
+
     /// Prints its parameters for plans and timelines.
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 
 pub(super) const fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
+}
+
+/// The impact of a fault that loses this share of messages.
+pub(super) const fn lossy(rate: Ratio) -> Impact {
+    Impact::Degraded(rate, Duration::ZERO)
+}
+
+/// The impact of a fault that makes messages or steps this late.
+pub(super) const fn late(delay: Duration) -> Impact {
+    Impact::Degraded(Ratio::ZERO, delay)
+}
+
+/// What a factor adds to a duration.
+pub(super) fn added(span: Duration, factor: u32) -> Duration {
+    span * u64::from(factor.saturating_sub(1))
 }

@@ -28,6 +28,7 @@ impl Definition for Delay {
     const EXAMPLE: &str =
         r#"{ delay = { add = { constant = "100ms" }, rate = 0.5, from = "all", to = "all" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
@@ -47,8 +48,14 @@ impl Definition for Delay {
         Some(&mut self.rate)
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.add = half_latency(&it.add)])
+    }
+
+    fn impact(&self, latency: Duration) -> Impact {
+        // A few messages that come very late do no more harm than lost ones.
+        let are_few = self.rate <= Ratio::from_percent(5);
+        if are_few && self.add.longest() > latency { lossy(self.rate) } else { late(self.add.longest()) }
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

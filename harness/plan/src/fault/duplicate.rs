@@ -23,6 +23,7 @@ impl Definition for Duplicate {
     const ABOUT: &str = "messages arrive twice";
     const EXAMPLE: &str = r#"{ duplicate = { rate = 0.05, from = "all", to = "all" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const HARMS: &[Harm] = &[Harm::Unnoticed];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
@@ -35,6 +36,10 @@ impl Definition for Duplicate {
 
     fn rate(&mut self) -> Option<&mut Ratio> {
         Some(&mut self.rate)
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

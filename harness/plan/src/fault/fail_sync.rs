@@ -33,6 +33,10 @@ impl Definition for FailSync {
         Some(&mut self.rate)
     }
 
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::DiskFails
+    }
+
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " {}, {} of syncs", self.target, self.rate)
     }

@@ -33,8 +33,12 @@ impl Definition for FailSyncOnce {
         }
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.times = half_count(it.times, 1)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::DiskFails
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

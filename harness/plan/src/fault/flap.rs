@@ -31,6 +31,7 @@ impl Definition for Flap {
     const EXAMPLE: &str = r#"{ flap = { target = "one", period = "500ms", share = 0.5, direction = "both", clients = "reach" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
     const NEEDS: Option<&str> = Some("it needs two nodes that talk to each other");
+    const IS_GRAY: bool = true;
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         Flap {
@@ -59,11 +60,15 @@ impl Definition for Flap {
         }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         let Flap { target, direction, clients, .. } = self.clone();
         let mut found = vec![Isolate { target, direction, clients }.into()];
         found.extend(steps(self, &[|it| it.clients = Clients::Reach]));
         found
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Unreachable
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

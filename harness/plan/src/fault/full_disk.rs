@@ -20,6 +20,10 @@ impl Definition for FullDisk {
         FullDisk { target: draw::any_node(draws) }
     }
 
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::DiskFails
+    }
+
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " {}", self.target)
     }

@@ -44,6 +44,10 @@ impl Definition for Hold {
         Some(&mut self.rate)
     }
 
+    fn impact(&self, _: Duration) -> Impact {
+        lossy(self.rate)
+    }
+
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " {} of messages{}", self.rate, Route(&self.from, &self.to))?;
         match &self.until {

@@ -15,6 +15,8 @@ impl Definition for HotKey {
     const ABOUT: &str = "operations concentrate on one key";
     const EXAMPLE: &str = "{ hot-key = { share = 0.8 } }";
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::Unnoticed];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         HotKey { share: Ratio::from_percent(draws.between(5, 10) as u32 * 10) }
@@ -24,6 +26,10 @@ impl Definition for HotKey {
         if self.share.is_zero() {
             check.no_effect("share", "a share of 0 has no effect", super::check::SMALLEST_SHARE);
         }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

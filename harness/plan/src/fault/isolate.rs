@@ -32,8 +32,17 @@ impl Definition for Isolate {
         }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.clients = Clients::Reach])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Unreachable
+    }
+
+    /// A node that others still hear, or that still hears them, can disturb them. That is worse than its absence.
+    fn harms(&self) -> &'static [Harm] {
+        if self.direction == Direction::Both { &[Harm::Silences] } else { &[] }
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -23,6 +23,7 @@ impl Definition for Loss {
     const ABOUT: &str = "messages are lost at random";
     const EXAMPLE: &str = r#"{ loss = { rate = 0.05, from = "all", to = "all" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
@@ -35,6 +36,10 @@ impl Definition for Loss {
 
     fn rate(&mut self) -> Option<&mut Ratio> {
         Some(&mut self.rate)
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        lossy(self.rate)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

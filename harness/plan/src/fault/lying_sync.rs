@@ -20,6 +20,7 @@ impl Definition for LyingSync {
     const EXAMPLE: &str = r#"{ lying-sync = { target = "one", rate = 0.5 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
     const DESTROYS: bool = true;
+    const HARMS: &[Harm] = &[Harm::Damages, Harm::Unnoticed];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         LyingSync { target: draw::one_copy(draws), rate: draw::rate(draws, 10_000, 1_000_000) }
@@ -31,6 +32,10 @@ impl Definition for LyingSync {
 
     fn rate(&mut self) -> Option<&mut Ratio> {
         Some(&mut self.rate)
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -20,6 +20,7 @@ impl Definition for MisdirectedWrite {
     const EXAMPLE: &str = r#"{ misdirected-write = { target = "one", rate = 0.01 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(3_000)));
     const DESTROYS: bool = true;
+    const HARMS: &[Harm] = &[Harm::Damages];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         MisdirectedWrite { target: draw::one_copy(draws), rate: draw::rate(draws, 1_000, 100_000) }
@@ -31,6 +32,10 @@ impl Definition for MisdirectedWrite {
 
     fn rate(&mut self) -> Option<&mut Ratio> {
         Some(&mut self.rate)
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

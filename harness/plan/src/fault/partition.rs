@@ -35,8 +35,16 @@ impl Definition for Partition {
         Partition { side, direction: draw::direction(draws), clients: draw::clients(draws) }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.clients = Clients::Reach])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
+    }
+
+    fn impact_without_losses(&self, _: &Effect) -> Option<Impact> {
+        Some(Impact::Harmless)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -16,9 +16,14 @@ impl Definition for Pause {
     const EXAMPLE: &str = r#"{ pause = { target = "leader" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(3_000)));
     const ON_CLIENTS: bool = true;
+    const HARMS: &[Harm] = &[Harm::Silences, Harm::HoldsUp];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         Pause { target: draw::any_node(draws) }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Unreachable
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

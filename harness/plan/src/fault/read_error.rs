@@ -34,6 +34,10 @@ impl Definition for ReadError {
         Some(&mut self.rate)
     }
 
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::DiskFails
+    }
+
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, " {}, {} of reads", self.target, self.rate)
     }

@@ -19,12 +19,13 @@ impl Definition for RegionOutage {
     const ABOUT: &str = "all nodes of a region go down together";
     const EXAMPLE: &str = r#"{ region-outage = { region = "eu-west", unsynced = { sectors = 0.5 } } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(10), ms(3_000)));
+    const HARMS: &[Harm] = &[Harm::StaysDown, Harm::TakesRegion];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         RegionOutage { region: None, unsynced: draw::unsynced(draws) }
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(
             self,
             &[
@@ -36,6 +37,10 @@ impl Definition for RegionOutage {
 
     fn region(&self) -> Option<&str> {
         self.region.as_deref()
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

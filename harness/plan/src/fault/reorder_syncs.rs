@@ -17,6 +17,8 @@ impl Definition for ReorderSyncs {
     const ABOUT: &str = "syncs complete in another order";
     const EXAMPLE: &str = r#"{ reorder-syncs = { target = "one", within = "50ms" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::Unnoticed];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         ReorderSyncs {
@@ -29,8 +31,12 @@ impl Definition for ReorderSyncs {
         check.span("within", self.within);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.within = half_span(it.within)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        late(self.within)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -21,10 +21,15 @@ impl Definition for Reset {
     const ABOUT: &str = "all messages that are on these links at this moment are lost";
     const EXAMPLE: &str = r#"{ reset = { from = "one", to = "all" } }"#;
     const NEEDS: Option<&str> = Some("it needs messages that are on their way at that moment");
+    const HARMS: &[Harm] = &[Harm::CostsTime];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
         Reset { from, to }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -14,8 +14,20 @@ impl Definition for Ring {
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
     const NEEDS: Option<&str> = Some("a ring of fewer than four nodes cuts nothing");
 
+    fn applies_to(participants: &Participants) -> bool {
+        participants.nodes >= 4
+    }
+
     fn draw(_: &DrawContext, _: &mut Draws) -> Self {
         Ring {}
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
+    }
+
+    fn impact_without_losses(&self, _: &Effect) -> Option<Impact> {
+        Some(Impact::Harmless)
     }
 
     fn describe(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {

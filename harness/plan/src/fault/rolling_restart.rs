@@ -38,7 +38,7 @@ impl Definition for RollingRestart {
         check.span("gap", self.gap);
     }
 
-    fn simpler(&self) -> Vec<Fault> {
+    fn simpler(&self) -> Vec<OpenFault> {
         steps(
             self,
             &[
@@ -48,8 +48,12 @@ impl Definition for RollingRestart {
         )
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.down = half_span(it.down)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -22,9 +22,22 @@ impl Definition for Sever {
     const EXAMPLE: &str = r#"{ sever = { from = "n1", to = "n2", direction = "both" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
     const NEEDS: Option<&str> = Some("it needs two nodes that talk to each other");
+    const IS_GRAY: bool = true;
+
+    fn applies_to(participants: &Participants) -> bool {
+        participants.nodes >= 2
+    }
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         Sever { from: draw::cut_off(draws), to: Target::Minority, direction: draw::direction(draws) }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
+    }
+
+    fn impact_without_losses(&self, _: &Effect) -> Option<Impact> {
+        Some(Impact::Harmless)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

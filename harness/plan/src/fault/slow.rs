@@ -1,5 +1,8 @@
 use super::prelude::*;
 
+/// A slow node queues its inputs. An input is assumed to wait for this many others.
+const QUEUED_STEPS: u64 = 100;
+
 /// The node works slower: every step occupies it for longer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -25,6 +28,8 @@ impl Definition for Slow {
     const EXAMPLE: &str = r#"{ slow = { target = "one", factor = 5, step = "1ms" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
     const ON_CLIENTS: bool = true;
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::HoldsUp];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         Slow {
@@ -43,8 +48,12 @@ impl Definition for Slow {
         }
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2), |it| it.step = half_span(it.step)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        late((self.step + added(stormglass_core::cost::MESSAGE, self.factor)) * QUEUED_STEPS)
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -17,6 +17,8 @@ impl Definition for SlowDisk {
     const ABOUT: &str = "syncs take longer";
     const EXAMPLE: &str = r#"{ slow-disk = { target = "one", sync = { constant = "200ms" } } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::HoldsUp];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let sync = log_uniform_span(draws, ms(10), cx.strength.of_span(ms(10), ms(500)));
@@ -30,8 +32,12 @@ impl Definition for SlowDisk {
         check.latency("sync", &self.sync);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.sync = half_latency(&it.sync)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        late(self.sync.longest())
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -24,6 +24,7 @@ impl Definition for SlowLink {
     const ABOUT: &str = "messages take several times as long";
     const EXAMPLE: &str = r#"{ slow-link = { factor = 10, from = "one", to = "all" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let (from, to) = draw::route(draws);
@@ -34,8 +35,12 @@ impl Definition for SlowLink {
         check.factor(self.factor, self.factor == 1);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
+    }
+
+    fn impact(&self, latency: Duration) -> Impact {
+        late(added(latency, self.factor))
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

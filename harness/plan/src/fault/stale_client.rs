@@ -23,6 +23,11 @@ impl Definition for StaleClient {
     const EXAMPLE: &str = r#"{ stale-client = { clients = 1, node = "leader" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
     const NEEDS: Option<&str> = Some("it needs nodes besides the one that its clients still reach");
+    const HARMS: &[Harm] = &[Harm::StopsClient, Harm::CostsTime];
+
+    fn applies_to(participants: &Participants) -> bool {
+        participants.nodes >= 2
+    }
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         StaleClient { clients: draw::some_clients(cx, draws), node: draw::any_node(draws) }
@@ -32,8 +37,12 @@ impl Definition for StaleClient {
         check.clients(self.clients);
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.clients = half_count(it.clients, 1)])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

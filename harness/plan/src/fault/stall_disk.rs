@@ -15,9 +15,15 @@ impl Definition for StallDisk {
     const ABOUT: &str = "syncs do not complete until the fault ends";
     const EXAMPLE: &str = r#"{ stall-disk = { target = "one" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(3_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::HoldsUp];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         StallDisk { target: draw::any_node(draws) }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::DiskFails
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -16,6 +16,8 @@ impl Definition for Surge {
     const ABOUT: &str = "clients invoke more operations";
     const EXAMPLE: &str = "{ surge = { factor = 5 } }";
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
+    const IS_GRAY: bool = true;
+    const HARMS: &[Harm] = &[Harm::CostsTime];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         Surge { factor: log_uniform(draws, 2, cx.strength.of(3, 10)) as u32 }
@@ -23,6 +25,10 @@ impl Definition for Surge {
 
     fn check(&self, check: &mut Checker<'_>) {
         check.factor(self.factor, self.factor == 1);
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Harmless
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

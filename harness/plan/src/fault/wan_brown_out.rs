@@ -20,6 +20,7 @@ impl Definition for WanBrownOut {
     const ABOUT: &str = "messages between regions take several times as long, and some are lost";
     const EXAMPLE: &str = "{ wan-brown-out = { factor = 5, loss = 0.05 } }";
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
+    const IS_GRAY: bool = true;
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         WanBrownOut {
@@ -35,8 +36,12 @@ impl Definition for WanBrownOut {
         check.factor(self.factor, self.factor == 1 && self.loss.is_zero());
     }
 
-    fn halved(&self) -> Vec<Fault> {
+    fn halved(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
+    }
+
+    fn impact(&self, latency: Duration) -> Impact {
+        Impact::Degraded(self.loss, added(latency, self.factor))
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

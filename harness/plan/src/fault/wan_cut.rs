@@ -20,6 +20,7 @@ impl Definition for WanCut {
     const ABOUT: &str = "a region is cut off from all others";
     const EXAMPLE: &str = r#"{ wan-cut = { region = "eu-west", direction = "both" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
+    const HARMS: &[Harm] = &[Harm::TakesRegion];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         WanCut { region: None, direction: draw::direction(draws) }
@@ -27,6 +28,10 @@ impl Definition for WanCut {
 
     fn region(&self) -> Option<&str> {
         self.region.as_deref()
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Unreachable
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

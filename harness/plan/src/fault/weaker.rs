@@ -3,14 +3,17 @@
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::time::{Duration, Skew};
 
-use super::{Clock, Fault};
+use super::{Clock, OpenFault};
 use crate::latency::Latency;
 
 /// The minimum of halved durations.
 const SPAN: Duration = Duration::from_millis(1);
 
 /// The fault after each of these changes. Changes without an effect are left out.
-pub(super) fn steps<F: Clone + PartialEq + Into<Fault>>(fault: &F, changes: &[fn(&mut F)]) -> Vec<Fault> {
+pub(super) fn steps<F: Clone + PartialEq + Into<OpenFault>>(
+    fault: &F,
+    changes: &[fn(&mut F)],
+) -> Vec<OpenFault> {
     let changed = changes.iter().map(|change| {
         let mut changed = fault.clone();
         change(&mut changed);

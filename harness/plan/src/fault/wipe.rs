@@ -16,9 +16,14 @@ impl Definition for Wipe {
     const EXAMPLE: &str = r#"{ wipe = { target = "one" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(10), ms(3_000)));
     const DESTROYS: bool = true;
+    const HARMS: &[Harm] = &[Harm::Damages, Harm::Wipes, Harm::StaysDown];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         Wipe { target: draw::one_copy(draws) }
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Down
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

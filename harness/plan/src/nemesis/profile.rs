@@ -5,7 +5,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::kind::{Family, Kind};
+use crate::kind::{Family, OpenKind};
 
 /// A named set of kinds of faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
@@ -44,38 +44,22 @@ impl Profile {
     ];
 
     /// The kinds of the profile, ordered by number.
-    pub fn kinds(self) -> impl Iterator<Item = Kind> {
-        Kind::ALL.iter().copied().filter(move |&kind| self.has(kind))
+    pub fn all_kinds(self) -> impl Iterator<Item = OpenKind> {
+        OpenKind::ALL.iter().copied().filter(move |&kind| self.has(kind))
     }
 
-    fn has(self, kind: Kind) -> bool {
+    fn has(self, kind: OpenKind) -> bool {
         let family = kind.family();
         match self {
             Profile::Calm => false,
-            Profile::Network => family == Family::Network || kind == Kind::StaleClient,
-            Profile::Process => family == Family::Process || kind == Kind::ClientDeath,
+            Profile::Network => family == Family::Network || kind == OpenKind::StaleClient,
+            Profile::Process => family == Family::Process || kind == OpenKind::ClientDeath,
             // A node notices lost data when it reads its disk after a crash.
-            Profile::Disk => family == Family::Disk || kind == Kind::Crash,
+            Profile::Disk => family == Family::Disk || kind == OpenKind::Crash,
             // A lease that is too long only matters if its leader is cut off or paused.
-            Profile::Clock => family == Family::Clock || matches!(kind, Kind::Pause | Kind::Isolate),
-            Profile::Region => family == Family::Region || kind == Kind::Partition,
-            Profile::Gray => matches!(
-                kind,
-                Kind::Loss
-                    | Kind::Delay
-                    | Kind::SlowLink
-                    | Kind::Bandwidth
-                    | Kind::Sever
-                    | Kind::Flap
-                    | Kind::Slow
-                    | Kind::SlowDisk
-                    | Kind::StallDisk
-                    | Kind::ReorderSyncs
-                    | Kind::ClockDrift
-                    | Kind::WanBrownOut
-                    | Kind::Surge
-                    | Kind::HotKey
-            ),
+            Profile::Clock => family == Family::Clock || matches!(kind, OpenKind::Pause | OpenKind::Isolate),
+            Profile::Region => family == Family::Region || kind == OpenKind::Partition,
+            Profile::Gray => kind.is_gray(),
             Profile::Everything => true,
         }
     }

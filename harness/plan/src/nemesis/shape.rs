@@ -4,13 +4,14 @@ use std::ops::RangeInclusive;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use stormglass_core::facts::Facts;
 use stormglass_core::random::{Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
 
-use super::{Intensity, Variety};
+use super::{Intensity, OpenNemesis};
 use crate::count::Count;
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
-use crate::scenario::{Members, Phases, Scenario};
+use crate::scenario::{Members, OpenScenario, Phases};
 
 /// How long a storm lasts, and how close together its faults are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
@@ -57,8 +58,8 @@ pub(crate) struct Storm {
 }
 
 impl Storm {
-    /// The storm of a seed. `is_costly` says whether a run of the system takes seconds.
-    pub(crate) fn draw(scenario: &Scenario, seed: Seed, is_costly: bool) -> Storm {
+    /// The storm of a seed.
+    pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts) -> Storm {
         let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
         let (phases, members) = (scenario.phases, scenario.members());
         let spread = Storm {
@@ -71,9 +72,9 @@ impl Storm {
             prelude: Duration::ZERO,
             has_reading_spells: false,
         };
-        let Variety { shapes, timers, keep_rate } = scenario.variety();
-        let shapes = shapes.unwrap_or_else(|| default_shapes(scenario, is_costly));
-        let timers = timers.unwrap_or_default();
+        let Some(nemesis) = &scenario.nemesis else { return spread };
+        let shapes = nemesis.shapes.clone().unwrap_or_else(|| default_shapes(scenario, nemesis, facts));
+        let timers = nemesis.timers.as_deref().unwrap_or_default();
         let weights = [(2, Shape::Spread), (6, Shape::Dense), (1, Shape::Long), (1, Shape::Lasting)];
         let weights: Vec<_> = weights.into_iter().filter(|(_, shape)| shapes.contains(shape)).collect();
         if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
@@ -81,11 +82,11 @@ impl Storm {
         }
         let storm = match weighted(&mut draws, &weights) {
             Shape::Spread => spread,
-            Shape::Dense => spread.dense(&timers, !scenario.has_fixed_times(), &mut draws),
-            Shape::Long => spread.long(&timers, &mut draws),
-            Shape::Lasting => spread.lasting(scenario, &timers, &mut draws),
+            Shape::Dense => spread.dense(timers, !scenario.has_fixed_times(), &mut draws),
+            Shape::Long => spread.long(timers, &mut draws),
+            Shape::Lasting => spread.lasting(scenario, timers, &mut draws),
         };
-        if keep_rate.unwrap_or_else(|| has_bounds(scenario)) {
+        if nemesis.keep_rate.unwrap_or_else(|| has_bounds(scenario)) {
             Storm { thinning: 1, has_reading_spells: false, ..storm }
         } else {
             storm
@@ -120,7 +121,7 @@ impl Storm {
         Storm { shape: Shape::Dense, ..self }
     }
 
-    fn lasting(self, scenario: &Scenario, timers: &[Duration], draws: &mut Draws) -> Storm {
+    fn lasting(self, scenario: &OpenScenario, timers: &[Duration], draws: &mut Draws) -> Storm {
         let is_light = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.intensity == Intensity::Light);
         let mut storm = self.clone().dense(timers, !scenario.has_fixed_times(), draws);
         if is_light || draws.below(2) == 0 {
@@ -144,7 +145,7 @@ impl Storm {
     }
 
     /// Only requests show whether a system has recovered, so a third of the seeds end the default settle phase at the promised time. The run keeps its length.
-    pub(crate) fn test_promise(&mut self, scenario: &Scenario, seed: Seed, recovery: Option<Duration>) {
+    pub(crate) fn test_promise(&mut self, scenario: &OpenScenario, seed: Seed, recovery: Option<Duration>) {
         let Phases { settle, finish, .. } = self.phases;
         let has_faults = scenario.nemesis.is_some() || !scenario.faults.is_empty();
         let is_free = settle == Phases::default().settle && !finish.is_zero() && !has_bounds(scenario);
@@ -180,30 +181,22 @@ impl Storm {
     }
 }
 
-impl Scenario {
-    /// The timers of the nemesis that are too short or too long for the chaos phase, so that no storm follows them.
-    #[must_use]
-    pub fn unfollowed_timers(&self) -> Vec<Duration> {
-        let chaos = self.phases.chaos.min(*CHAOS.end());
-        let mut timers = self.variety().timers.unwrap_or_default();
-        timers.retain(|timer| !(chaos / FINEST..=chaos * STRETCH_MAX / TIMERS_PER_STORM).contains(timer));
-        timers
-    }
-}
-
 /// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
 /// has too few seeds to share.
-fn default_shapes(scenario: &Scenario, is_costly: bool) -> Vec<Shape> {
-    match &scenario.nemesis {
-        None => Vec::new(),
-        Some(_) if has_bounds(scenario) || is_costly => vec![Shape::Spread],
-        Some(nemesis) if nemesis.intensity == Intensity::Light => {
-            vec![Shape::Spread, Shape::Long, Shape::Lasting]
-        }
-        Some(_) => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting],
+fn default_shapes(scenario: &OpenScenario, nemesis: &OpenNemesis, facts: Facts) -> Vec<Shape> {
+    match nemesis.intensity {
+        _ if has_bounds(scenario) || facts.is_costly => vec![Shape::Spread],
+        Intensity::Light => vec![Shape::Spread, Shape::Long, Shape::Lasting],
+        _ => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting],
     }
 }
 
-const fn has_bounds(scenario: &Scenario) -> bool {
+/// Whether a storm with a chaos phase of this length can follow a timer.
+pub(super) fn can_follow(chaos: Duration, timer: Duration) -> bool {
+    let chaos = chaos.min(*CHAOS.end());
+    (chaos / FINEST..=chaos * STRETCH_MAX / TIMERS_PER_STORM).contains(&timer)
+}
+
+const fn has_bounds(scenario: &OpenScenario) -> bool {
     scenario.availability.is_some() || scenario.alerts.is_some()
 }

@@ -10,30 +10,30 @@ use stormglass_core::time::Duration;
 use super::follow_up::follow_up;
 use super::late_messages::late_messages;
 use super::targets::adapt_targets;
-use super::{DrawnFault, FAULTS_MAX, FaultSource, Intensity, Nemesis, Profile, fault_id};
+use super::{FAULTS_MAX, FaultSource, Intensity, OpenNemesis, Profile, fault_id};
 use crate::fault::Strength;
-use crate::kind::Kind;
-use crate::plan::{PlannedFault, Timeline};
+use crate::kind::OpenKind;
+use crate::plan::{OpenPlannedFault, Timeline};
 use crate::random;
 
-pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<DrawnFault> {
+pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
     let FaultSource { nemesis, seed, ref timeline, .. } = *source;
     let mut faults = Vec::new();
     for kind in draw_kinds(nemesis, kinds, seed) {
         FaultSchedule::draw(nemesis, seed, kind, timeline).add_faults(source, &mut faults);
     }
     faults.extend(late_messages(kinds, seed, timeline));
-    faults.into_iter().map(DrawnFault::from).collect()
+    faults
 }
 
 /// About half of the kinds, and at least one. The profile `everything` is so large that a sixth is enough.
-fn draw_kinds(nemesis: &Nemesis, kinds: &[Kind], seed: Seed) -> Vec<Kind> {
+fn draw_kinds(nemesis: &OpenNemesis, kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
     let share = match (&nemesis.faults, nemesis.profile) {
         (None, Profile::Everything) => u64::MAX / 6,
         _ => u64::MAX / 2,
     };
     let mut kinds = kinds.to_vec();
-    let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
+    let number = |kind: OpenKind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
     let fallback = kinds.iter().copied().min_by_key(|&kind| number(kind));
     kinds.retain(|&kind| number(kind) < share);
     if kinds.is_empty() {
@@ -44,7 +44,7 @@ fn draw_kinds(nemesis: &Nemesis, kinds: &[Kind], seed: Seed) -> Vec<Kind> {
 
 /// How the faults of one kind are drawn in one run.
 struct FaultSchedule<'t> {
-    kind: Kind,
+    kind: OpenKind,
     seed: Seed,
     timeline: &'t Timeline,
     /// The mean time between two faults.
@@ -53,7 +53,7 @@ struct FaultSchedule<'t> {
 }
 
 impl<'t> FaultSchedule<'t> {
-    fn draw(nemesis: &Nemesis, seed: Seed, kind: Kind, timeline: &'t Timeline) -> FaultSchedule<'t> {
+    fn draw(nemesis: &OpenNemesis, seed: Seed, kind: OpenKind, timeline: &'t Timeline) -> FaultSchedule<'t> {
         let cause = random::cause(seed, Purpose::Nemesis, kind.name());
         let mut draws = Draws::new(cause.child(0), Purpose::Nemesis);
         let span = timeline.heal.since(timeline.warm_up);
@@ -71,7 +71,7 @@ impl<'t> FaultSchedule<'t> {
         }
     }
 
-    fn add_faults(&self, source: &FaultSource<'_>, faults: &mut Vec<PlannedFault>) {
+    fn add_faults(&self, source: &FaultSource<'_>, faults: &mut Vec<OpenPlannedFault>) {
         let (cx, participants) = (source.context(self.strength), source.participants);
         let Timeline { warm_up, heal, .. } = *self.timeline;
         let span = heal.since(warm_up);
@@ -92,7 +92,7 @@ impl<'t> FaultSchedule<'t> {
             let mut inject = self.kind.draw(&cx, &mut draws);
             adapt_targets(&mut inject, participants, &mut draws);
             let id = fault_id(self.kind, number);
-            let planned = PlannedFault { id, at, until, operations: 0, inject };
+            let planned = OpenPlannedFault::new(id, at, until, inject);
             faults.extend(follow_up(&planned, cause.child(number), self.timeline));
             faults.push(planned);
             from = until;
@@ -115,36 +115,40 @@ pub(super) mod tests {
     use super::*;
     use crate::nemesis::{Features, Participants, Storm, late_messages};
     use crate::scenario::{Phases, Scenario};
+    use stormglass_core::facts::Facts;
 
-    const PARTICIPANTS: Participants = Participants {
-        nodes: 5,
-        clients: 3,
-        leaders: true,
-        points: true,
-        may_lose_a_copy: true,
-        features: Features { wire: false, regions: false, clients: true },
-    };
+    fn participants() -> Participants {
+        Participants {
+            nodes: 5,
+            clients: 3,
+            leaders: true,
+            facts: Facts::default(),
+            may_lose_a_copy: true,
+            features: Features { wire: false, regions: false, clients: true },
+        }
+    }
 
     fn draw_faults(
-        nemesis: &Nemesis,
+        nemesis: &OpenNemesis,
         seed: Seed,
         timeline: &Timeline,
         participants: Participants,
-    ) -> Vec<PlannedFault> {
-        let storm = &Storm::draw(&Scenario::named("test"), seed, false);
-        let faults =
-            FaultSource { nemesis, seed, storm, timeline: *timeline, participants, nodes: &[] }.draw();
-        faults.into_iter().map(|fault| fault.planned).collect()
+    ) -> Vec<OpenPlannedFault> {
+        let storm = &Storm::draw(&Scenario::named("test").open().unwrap(), seed, Facts::default());
+        FaultSource { nemesis, seed, storm, timeline: *timeline, participants, nodes: &[] }.draw()
     }
 
     /// The most common kinds of faults.
-    fn common() -> Nemesis {
-        Nemesis { faults: Some(Kind::ALL.iter().copied().take(11).collect()), ..Nemesis::default() }
+    fn common() -> OpenNemesis {
+        OpenNemesis {
+            faults: Some(OpenKind::ALL.iter().copied().take(11).collect()),
+            ..OpenNemesis::default()
+        }
     }
 
     /// The drawn faults of a seed without [`late_messages`].
-    pub(in crate::nemesis) fn drawn(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
-        let mut faults = draw_faults(nemesis, Seed(seed), &Phases::default().timeline(), PARTICIPANTS);
+    pub(in crate::nemesis) fn drawn(nemesis: &OpenNemesis, seed: u64) -> Vec<OpenPlannedFault> {
+        let mut faults = draw_faults(nemesis, Seed(seed), &Phases::default().timeline(), participants());
         faults.retain(|fault| fault.id != late_messages::ID);
         faults
     }
@@ -154,12 +158,12 @@ pub(super) mod tests {
     fn every_seed_draws_about_half_of_the_kinds() {
         let nemesis = common();
         let timeline = Phases::default().timeline();
-        let mut seeds_with = vec![0; Kind::ALL.len() + 1];
+        let mut seeds_with = vec![0; OpenKind::ALL.len() + 1];
         for seed in 0..2_000 {
             let faults = drawn(&nemesis, seed);
             assert!(!faults.is_empty(), "seed {seed} has no faults");
             assert!(faults.is_sorted_by_key(|fault| fault.at));
-            for &kind in Kind::ALL {
+            for &kind in OpenKind::ALL {
                 let has = faults.iter().any(|fault| fault.inject.kind() == kind);
                 seeds_with[kind as usize] += usize::from(has);
             }
@@ -169,7 +173,7 @@ pub(super) mod tests {
                 );
             }
         }
-        for kind in nemesis.kinds(PARTICIPANTS.features) {
+        for kind in nemesis.kinds(participants().features) {
             let seeds = seeds_with[kind as usize];
             assert!((900..=1_100).contains(&seeds), "{kind} in {seeds} of 2,000 seeds");
         }
@@ -178,16 +182,16 @@ pub(super) mod tests {
     #[test]
     fn a_profile_draws_all_of_its_kinds_and_no_others() {
         let features = Features { wire: true, regions: true, clients: true };
-        let participants = Participants { features, ..PARTICIPANTS };
+        let participants = Participants { features, ..participants() };
         for profile in Profile::ALL {
-            let nemesis = Nemesis { profile, ..Nemesis::default() };
+            let nemesis = OpenNemesis { profile, ..OpenNemesis::default() };
             let mut drawn = std::collections::BTreeMap::new();
             for seed in 0..10_000 {
                 for fault in draw_faults(&nemesis, Seed(seed), &Phases::default().timeline(), participants) {
                     *drawn.entry(fault.inject.kind()).or_insert(0u64) += 1;
                 }
             }
-            let kinds: Vec<Kind> = profile.kinds().collect();
+            let kinds: Vec<OpenKind> = profile.all_kinds().collect();
             assert_eq!(drawn.keys().copied().collect::<Vec<_>>(), kinds, "{profile}");
             assert!(drawn.values().all(|&faults| faults >= 5_000), "{profile}: {drawn:?}");
         }
@@ -197,11 +201,11 @@ pub(super) mod tests {
     #[test]
     fn removing_a_kind_does_not_change_faults_of_other_kinds() {
         let all = common();
-        for removed in [Kind::Partition, Kind::Crash, Kind::ClockDrift] {
-            let mut kinds = all.kinds(PARTICIPANTS.features);
+        for removed in [OpenKind::Partition, OpenKind::Crash, OpenKind::ClockDrift] {
+            let mut kinds = all.kinds(participants().features);
             kinds.retain(|&kind| kind != removed);
             kinds.reverse();
-            let fewer = Nemesis { faults: Some(kinds), ..all.clone() };
+            let fewer = OpenNemesis { faults: Some(kinds), ..all.clone() };
             for seed in 0..200 {
                 let mut expected = drawn(&all, seed);
                 expected.retain(|fault| fault.inject.kind() != removed);
@@ -216,7 +220,7 @@ pub(super) mod tests {
     #[test]
     fn intensity_sets_the_number_of_simultaneous_faults() {
         let simultaneous = |intensity| {
-            let nemesis = Nemesis { intensity, ..common() };
+            let nemesis = OpenNemesis { intensity, ..common() };
             let lengths = (0..500).flat_map(|seed| drawn(&nemesis, seed));
             let total: f64 = lengths.map(|fault| fault.until.since(fault.at).as_secs_f64()).sum();
             total / (500.0 * 22.0)

@@ -8,13 +8,13 @@ use stormglass_core::time::Time;
 use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::size::{too_many_clients, too_many_nodes};
 use crate::fault::Target;
-use crate::plan::{FORMAT, Plan, PlannedFault, Timeline};
+use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
 
 /// More problems than this are not reported.
 const PROBLEMS_MAX: usize = 20;
 
-impl Plan {
+impl OpenPlan {
     /// Everything that is wrong with the plan, up to 20 problems: operations of absent clients, times out of order, faults on absent nodes. A
     /// drawn plan has none.
     #[must_use]
@@ -45,6 +45,7 @@ impl Plan {
                 problems.extend(self.absent(format!("network.links[{index}].{end}"), address));
             }
         }
+        problems.extend(self.changes.problems());
         self.check_topology(&mut problems);
         self.check_faults(&mut problems);
         self.check_operations(&mut problems);
@@ -107,7 +108,7 @@ impl Plan {
         }
     }
 
-    fn check_fault_times(&self, path: &str, fault: &PlannedFault, problems: &mut Vec<Problem>) {
+    fn check_fault_times(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
         let heal = self.timeline.heal;
         if fault.until < fault.at {
             problems.push(
@@ -125,7 +126,7 @@ impl Plan {
         }
     }
 
-    fn check_targets(&self, path: &str, fault: &PlannedFault, problems: &mut Vec<Problem>) {
+    fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.inject.fields() {
             let path = format!("{path}.{field}");
             let nodes = match target {

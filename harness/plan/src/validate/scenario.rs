@@ -6,11 +6,11 @@ use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::size::RUN_MAX;
 use crate::count::Count;
 use crate::fault::Target;
-use crate::kind::{Family, Kind};
+use crate::kind::{Family, OpenKind};
 use crate::nemesis::{self, ClockBounds, Profile};
 use crate::plan::Timeline;
 use crate::problem::Problem;
-use crate::scenario::{Expect, Scenario, TimedFault};
+use crate::scenario::{Expect, OpenScenario, OpenTimedFault};
 use crate::workload::Workload;
 
 /// Numbers in TOML files are smaller than 2⁶³.
@@ -18,7 +18,7 @@ const KEYS_MAX: u64 = 1 << 62;
 /// Each lock has a record on disk. Its offset must not overflow.
 const LOCKS_MAX: u64 = 1 << 32;
 
-impl Scenario {
+impl OpenScenario {
     /// Everything that is wrong with the scenario: contradictory times, absent nodes, values out of range. `params`, `bug` and `checks` depend on the
     /// system and are not checked here.
     #[must_use]
@@ -30,7 +30,8 @@ impl Scenario {
             return problems;
         }
         self.check_expectations(&mut problems);
-        self.check_reserved(&mut problems);
+        self.check_modes(&mut problems);
+        problems.extend(self.changes.problems());
         self.check_members(&mut problems);
         self.check_topology(&mut problems);
         self.check_workload(&mut problems);
@@ -176,7 +177,7 @@ impl Scenario {
 
     fn check_corrupt(&self, problems: &mut Vec<Problem>) {
         for (index, fault) in self.faults.iter().enumerate() {
-            if fault.inject.kind() == Kind::Corrupt && !self.wire {
+            if fault.inject.kind() == OpenKind::Corrupt && !self.wire {
                 problems.push(
                     Problem::new(format!("fault[{index}].inject"), "`corrupt` needs encoded messages")
                         .expected("`wire = true` at the top of the file"),
@@ -225,7 +226,7 @@ impl Scenario {
                     "`except` only applies to profiles".to_owned(),
                     format!("remove {kind} from `faults` instead"),
                 )
-            } else if !nemesis.profile.kinds().any(|other| other == *kind) {
+            } else if !nemesis.profile.all_kinds().any(|other| other == *kind) {
                 let what = format!("the profile `{}` does not contain {kind}", nemesis.profile);
                 (what, "remove it from this list".to_owned())
             } else {
@@ -241,7 +242,7 @@ impl Scenario {
             );
         }
         for (index, &kind) in nemesis.faults.iter().flatten().enumerate() {
-            if !features.allow(kind) {
+            if !features.permit(kind) {
                 let needs = match kind.family() {
                     Family::Region => "a [topology] with at least two regions",
                     Family::Load => "a workload",
@@ -250,6 +251,15 @@ impl Scenario {
                 let what = format!("{kind} cannot have an effect in this scenario");
                 problems.push(Problem::new(format!("nemesis.faults[{index}]"), what).expected(needs));
             }
+        }
+        if nemesis.shapes.as_ref().is_some_and(Vec::is_empty) {
+            let problem = Problem::new("nemesis.shapes", "the list of shapes is empty");
+            problems
+                .push(problem.expected("at least one of \"spread\", \"dense\", \"long\" and \"lasting\""));
+        }
+        if let Some(index) = nemesis.timers.iter().flatten().position(|timer| timer.is_zero()) {
+            let problem = Problem::new(format!("nemesis.timers[{index}]"), "a timer takes some time");
+            problems.push(problem.expected("more than 0, such as 30s"));
         }
         check_clocks("nemesis.clocks", nemesis.clocks, problems);
     }
@@ -278,8 +288,8 @@ fn empty_range(path: &str, Count { min, max }: Count) -> Option<Problem> {
 }
 
 /// Whether both faults are active at some time.
-fn overlap(one: &TimedFault, other: &TimedFault, heal: Time) -> bool {
-    let end = |fault: &TimedFault, at| nemesis::end_of(at, fault.lasts, fault.inject.kind(), heal);
+fn overlap(one: &OpenTimedFault, other: &OpenTimedFault, heal: Time) -> bool {
+    let end = |fault: &OpenTimedFault, at| nemesis::end_of(at, fault.lasts, fault.inject.kind(), heal);
     let (mut ones, mut others) = (one.begins().peekable(), other.begins().peekable());
     while let (Some(&at), Some(&other_at)) = (ones.peek(), others.peek()) {
         // The times are ordered. If one has ended before the other begins, it cannot overlap with later ones either.
@@ -295,7 +305,7 @@ fn overlap(one: &TimedFault, other: &TimedFault, heal: Time) -> bool {
 }
 
 /// A timed fault begins in the chaos or idle phase, and ends by the end of the idle phase.
-fn check_times(path: &str, fault: &TimedFault, timeline: &Timeline, problems: &mut Vec<Problem>) {
+fn check_times(path: &str, fault: &OpenTimedFault, timeline: &Timeline, problems: &mut Vec<Problem>) {
     let Timeline { warm_up, heal, .. } = *timeline;
     if fault.at < warm_up {
         problems.push(

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use serde_json::{Value, json};
+use stormglass_plan::effect::Effects;
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
@@ -29,6 +30,12 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
                 .chain(result.has_unchecked_alerts().then_some("alerts"))
                 .collect(),
             summary: Summary { figures: result.tally.figures.measurements(), ..Summary::of(result.tally) },
+            more_effects: result
+                .tally
+                .all_effects()
+                .into_iter()
+                .filter(|(kind, _)| kind.closed().is_none())
+                .collect(),
             measures: is_measured.then(|| result.tally.common_figures.json()),
             distributions: is_measured.then(|| distributions::json(result.tally)),
             checks: &checks,
@@ -59,6 +66,9 @@ struct Line<'r> {
     not_checked: Vec<&'r str>,
     #[serde(flatten)]
     summary: Summary,
+    /// The kinds that `effects` cannot have, because programs read it as a `Summary`.
+    #[serde(rename = "more-effects", skip_serializing_if = "Effects::is_empty")]
+    more_effects: Effects,
     /// The figures that every system has, if the sweep measured them.
     #[serde(skip_serializing_if = "Option::is_none")]
     measures: Option<Value>,

@@ -6,15 +6,16 @@ use std::sync::Arc;
 
 use crate::any_system::Detail;
 use crate::migrations::Migrations;
+use stormglass_core::facts::Facts;
 use stormglass_core::history::OperationId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::trace::Record;
 use stormglass_plan::configure::SettingsSchema;
+use stormglass_plan::configure::system_settings;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::trigger::without_reserved;
 use stormglass_plan::workload::Operations;
 
 use super::SystemUnderTest;
@@ -39,6 +40,10 @@ impl<S: System<Op: Operations>> SystemUnderTest<S> {
 impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
     fn name(&self) -> &'static str {
         S::NAME
+    }
+
+    fn facts(&self) -> Facts {
+        Facts::of::<S>()
     }
 
     fn bugs(&self) -> &'static [Bug] {
@@ -74,7 +79,7 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         params: &toml::Table,
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        if bug.is_some() || !without_reserved(params).is_empty() {
+        if bug.is_some() || !system_settings::<toml::Table>(params)?.is_empty() {
             let problem = Problem::new(
                 bug.map_or("params", |_| "bug"),
                 "this system has no settings and no planted bugs",

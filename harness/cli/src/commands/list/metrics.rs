@@ -3,7 +3,7 @@
 use stormglass_alerts::MetricInfo;
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, Subject, audited};
-use stormglass_files::{Source, programs};
+use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_report::columns;
 
@@ -39,7 +39,7 @@ pub(super) fn table(app: &App, names: &[String]) -> Result<String, UsageError> {
 /// With its default settings, and without faults.
 fn of_system(subject: &dyn Subject) -> Result<Vec<MetricInfo>, UsageError> {
     let system = subject.name();
-    let Some(workload) = subject.workload().filter(|_| system != programs::SYSTEM) else {
+    let Some(workload) = subject.workload().filter(|_| !subject.facts().has_operating_system) else {
         return Ok(Vec::new());
     };
     let text = format!(

@@ -3,17 +3,17 @@
 use fixedbitset::FixedBitSet;
 use stormglass_core::random::Draws;
 use stormglass_plan::fault::{
-    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Fault, Flap, Hold, Isolate, Loss, Partition,
-    Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
+    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Flap, Hold, Isolate, Loss, OpenFault,
+    Partition, Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
 };
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 
 use super::target::Targets;
 use crate::network::{self, ActiveLinkFault, LinkFaultKind, Meter, Network};
 
 /// The links, while one fault changes them.
 pub(super) struct Links<'w> {
-    pub(super) plan: &'w Plan,
+    pub(super) plan: &'w OpenPlan,
     pub(super) network: &'w mut Network,
     pub(super) targets: &'w Targets,
     /// The index of the fault in the plan.
@@ -27,20 +27,20 @@ impl Links<'_> {
     pub(super) fn begin(&mut self, draws: &mut Draws) -> Vec<usize> {
         let fault = &self.plan.faults[self.fault].inject;
         let (from, to, kind) = match fault {
-            Fault::Loss(Loss { rate, from, to }) => (from, to, LinkFaultKind::Loss(*rate)),
-            Fault::Duplicate(Duplicate { rate, from, to }) => (from, to, LinkFaultKind::Duplicate(*rate)),
-            Fault::Delay(Delay { add, rate, from, to }) => {
+            OpenFault::Loss(Loss { rate, from, to }) => (from, to, LinkFaultKind::Loss(*rate)),
+            OpenFault::Duplicate(Duplicate { rate, from, to }) => (from, to, LinkFaultKind::Duplicate(*rate)),
+            OpenFault::Delay(Delay { add, rate, from, to }) => {
                 (from, to, LinkFaultKind::Delay(*rate, add.clone()))
             }
-            Fault::SlowLink(SlowLink { factor, from, to }) => (from, to, LinkFaultKind::Slow(*factor)),
-            Fault::Hold(Hold { rate, from, to, .. }) => (from, to, LinkFaultKind::Hold(*rate)),
-            Fault::Corrupt(Corrupt { rate, bits, from, to }) => {
+            OpenFault::SlowLink(SlowLink { factor, from, to }) => (from, to, LinkFaultKind::Slow(*factor)),
+            OpenFault::Hold(Hold { rate, from, to, .. }) => (from, to, LinkFaultKind::Hold(*rate)),
+            OpenFault::Corrupt(Corrupt { rate, bits, from, to }) => {
                 (from, to, LinkFaultKind::Corrupt(*rate, *bits))
             }
-            Fault::Bandwidth(Bandwidth { bytes_per_second, queue_bytes, from, to }) => {
+            OpenFault::Bandwidth(Bandwidth { bytes_per_second, queue_bytes, from, to }) => {
                 (from, to, LinkFaultKind::Bandwidth(Meter::new(*bytes_per_second, *queue_bytes)))
             }
-            Fault::WanBrownOut(brown_out) => return self.brown_out(brown_out),
+            OpenFault::WanBrownOut(brown_out) => return self.brown_out(brown_out),
             cut => return self.begin_cut(cut, draws),
         };
         let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
@@ -49,37 +49,37 @@ impl Links<'_> {
         on
     }
 
-    fn begin_cut(&mut self, fault: &Fault, draws: &mut Draws) -> Vec<usize> {
+    fn begin_cut(&mut self, fault: &OpenFault, draws: &mut Draws) -> Vec<usize> {
         match fault {
-            Fault::Partition(Partition { side, direction, clients }) => {
+            OpenFault::Partition(Partition { side, direction, clients }) => {
                 let side = self.targets.resolve(side, draws);
                 self.isolate(&side, *direction, *clients);
                 side
             }
-            Fault::Isolate(Isolate { target, direction, clients }) => {
+            OpenFault::Isolate(Isolate { target, direction, clients }) => {
                 let on = self.targets.resolve(target, draws);
                 self.isolate_each(&on, *direction, *clients);
                 on
             }
-            Fault::Sever(Sever { from, to, direction }) => {
+            OpenFault::Sever(Sever { from, to, direction }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
                 let on = self.nodes_in(&from);
                 self.cut(from, to, *direction);
                 on
             }
-            Fault::Ring(Ring {}) => {
+            OpenFault::Ring(Ring {}) => {
                 self.cut_to_ring();
                 (0..self.plan.cluster.nodes().len()).collect()
             }
-            Fault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
-            Fault::Reset(Reset { from, to }) => {
+            OpenFault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
+            OpenFault::Reset(Reset { from, to }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
                 let on = self.nodes_in(&from);
                 self.reset = Some(network::Reset::new(self.fault, from, to));
                 on
             }
-            Fault::WanCut(cut) => self.cut_region(cut, draws),
-            Fault::StaleClient(StaleClient { clients, node }) => {
+            OpenFault::WanCut(cut) => self.cut_region(cut, draws),
+            OpenFault::StaleClient(StaleClient { clients, node }) => {
                 let mut on = self.targets.resolve(&Target::Clients(*clients), draws);
                 let known = self.targets.resolve(node, draws);
                 if known.is_empty() {

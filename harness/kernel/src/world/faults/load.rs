@@ -5,7 +5,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
 use stormglass_core::trace::Kind;
-use stormglass_plan::fault::{ClientDeath, Fault, Target};
+use stormglass_plan::fault::{ClientDeath, OpenFault, Target};
 use stormglass_threads::panics;
 
 use crate::hosts::{Input, empty_disk};
@@ -14,33 +14,39 @@ use crate::schedule::ControlEvent;
 use crate::world::World;
 
 impl<S: System> World<S> {
-    pub(super) fn begin_load_fault(&mut self, index: usize, id: CausalId, fault: &Fault, draws: &mut Draws) {
+    pub(super) fn begin_load_fault(
+        &mut self,
+        index: usize,
+        id: CausalId,
+        fault: &OpenFault,
+        draws: &mut Draws,
+    ) {
         match fault {
             // The plan already contains the changed operations. Here they are only counted.
-            Fault::Surge(_) | Fault::HotKey(_) => {
+            OpenFault::Surge(_) | OpenFault::HotKey(_) => {
                 self.record_begin(index, id, &self.targets().clients());
                 self.faults.effect(index).operations = self.plan.faults[index].operations;
             }
-            Fault::ClientDeath(ClientDeath { clients }) => {
+            OpenFault::ClientDeath(ClientDeath { clients }) => {
                 let on = self.resolve(&Target::Clients(*clients), draws);
                 self.record_begin(index, id, &on);
                 for &host in &on {
                     self.kill_client(index, host as u32, self.child_for(id, host));
                 }
             }
-            Fault::StaleClient(_) => self.begin_link_fault(index, id, fault, draws),
+            OpenFault::StaleClient(_) => self.begin_link_fault(index, id, fault, draws),
             other => unreachable!("{} is not a fault of the load", other.name()),
         }
     }
 
-    pub(super) fn end_load_fault(&mut self, index: usize, id: CausalId, fault: &Fault, on: &[usize]) {
+    pub(super) fn end_load_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, on: &[usize]) {
         match fault {
-            Fault::ClientDeath(_) => {
+            OpenFault::ClientDeath(_) => {
                 for &host in on {
                     self.replace_client(index, host as u32, self.child_for(id, host));
                 }
             }
-            Fault::StaleClient(_) => self.restore_links(index),
+            OpenFault::StaleClient(_) => self.restore_links(index),
             _ => {}
         }
     }

@@ -3,7 +3,7 @@
 use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{Fault, Flap};
+use stormglass_plan::fault::{Flap, OpenFault};
 
 use super::links::Links;
 use super::target::Targets;
@@ -13,7 +13,13 @@ use crate::schedule::ControlEvent;
 use crate::world::{Observation, World};
 
 impl<S: System> World<S> {
-    pub(super) fn begin_link_fault(&mut self, index: usize, id: CausalId, fault: &Fault, draws: &mut Draws) {
+    pub(super) fn begin_link_fault(
+        &mut self,
+        index: usize,
+        id: CausalId,
+        fault: &OpenFault,
+        draws: &mut Draws,
+    ) {
         let targets = self.targets();
         let mut links = self.links(index, &targets);
         let (on, reset) = (links.begin(draws), links.reset);
@@ -21,7 +27,7 @@ impl<S: System> World<S> {
         if let Some(reset) = reset {
             self.reset(reset, id);
         }
-        if let Fault::Flap(_) = fault {
+        if let OpenFault::Flap(_) = fault {
             self.flap(index, 0);
         }
     }
@@ -30,9 +36,9 @@ impl<S: System> World<S> {
         Links { plan: &self.plan, network: &mut self.network, targets, fault, reset: None }
     }
 
-    pub(super) fn end_link_fault(&mut self, index: usize, fault: &Fault) {
+    pub(super) fn end_link_fault(&mut self, index: usize, fault: &OpenFault) {
         self.restore_links(index);
-        if let Fault::Hold(_) = fault {
+        if let OpenFault::Hold(_) = fault {
             self.release(&|fault, _| fault == index);
         }
     }
@@ -49,7 +55,8 @@ impl<S: System> World<S> {
         let Some(active) = self.faults.active(index) else { return };
         let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));
         let plan = self.plan.clone();
-        let Fault::Flap(Flap { period, share, direction, clients, .. }) = &plan.faults[index].inject else {
+        let OpenFault::Flap(Flap { period, share, direction, clients, .. }) = &plan.faults[index].inject
+        else {
             unreachable!("only the fault flap has turns")
         };
         let cut = Duration::from_nanos(share.of(period.as_nanos()));

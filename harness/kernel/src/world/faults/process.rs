@@ -5,7 +5,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Kind;
-use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, Fault, RollingRestart, Slow};
+use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, OpenFault, RollingRestart, Slow};
 use stormglass_plan::trigger::NodeEvent;
 
 use crate::hosts::{CrashTrigger, Input, PendingCrash, RecoveryPosition, RepeatedCrash};
@@ -15,29 +15,29 @@ use crate::world::changes::BY_OPERATOR;
 use crate::world::{Observation, World};
 
 impl<S: System> World<S> {
-    pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
+    pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
         match fault {
-            Fault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
+            OpenFault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
                 if self.hosts.pause_process(host, index) {
                     self.notify(host, id, HostEvent::Paused);
                 }
             }
-            Fault::Pause(_) => self.hosts.begin_pause(host, index),
-            Fault::Slow(Slow { factor, step, .. }) => {
+            OpenFault::Pause(_) => self.hosts.begin_pause(host, index),
+            OpenFault::Slow(Slow { factor, step, .. }) => {
                 self.hosts.begin_slowdown(host, index, *factor, *step);
             }
             // Clients have their own fault.
             _ if !self.hosts.is_node(host) => {}
-            Fault::Crash(Crash { after_effects: None, unsynced, .. }) => {
+            OpenFault::Crash(Crash { after_effects: None, unsynced, .. }) => {
                 self.crash_node(index, host, *unsynced, id);
             }
-            Fault::Crash(Crash { after_effects: Some(effects), unsynced, .. }) => {
+            OpenFault::Crash(Crash { after_effects: Some(effects), unsynced, .. }) => {
                 self.arm_crash(index, host, CrashTrigger::StepEffects(*effects), *unsynced);
             }
-            Fault::CrashAtPoint(CrashAtPoint { point, nth, unsynced, .. }) => {
+            OpenFault::CrashAtPoint(CrashAtPoint { point, nth, unsynced, .. }) => {
                 self.arm_crash(index, host, CrashTrigger::Point(point.clone(), *nth), *unsynced);
             }
-            Fault::CrashInRecovery(CrashInRecovery {
+            OpenFault::CrashInRecovery(CrashInRecovery {
                 after_effects,
                 down,
                 times,
@@ -56,7 +56,7 @@ impl<S: System> World<S> {
                 self.crash_node(index, host, first_unsynced.unwrap_or(unsynced), id);
                 self.end_downtime_after(down, index, host, id);
             }
-            Fault::RollingRestart(RollingRestart { down, gap, .. }) => {
+            OpenFault::RollingRestart(RollingRestart { down, gap, .. }) => {
                 let on = self.faults.active(index).map_or(&[][..], |active| &active.on);
                 let turn = on.iter().position(|&other| other == host as usize).unwrap_or(0);
                 let at = self.now() + (*down + *gap) * turn as u64;
@@ -66,7 +66,7 @@ impl<S: System> World<S> {
                     ControlEvent::RollingRestart { fault: index as u32, host },
                 );
             }
-            Fault::Wipe(_) => {
+            OpenFault::Wipe(_) => {
                 self.crash_node(index, host, CrashLoss::Everything, id);
                 let bytes = self.hosts.disk_mut(host).wipe();
                 self.faults.effect(index).bytes += bytes;
@@ -76,20 +76,20 @@ impl<S: System> World<S> {
         }
     }
 
-    pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
+    pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
         match fault {
-            Fault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
+            OpenFault::Pause(_) if S::OPERATING_SYSTEM && self.hosts.is_node(host) => {
                 if self.hosts.resume_process(host, index) {
                     self.notify(host, id, HostEvent::Resumed);
                 }
             }
-            Fault::Pause(_) => {
+            OpenFault::Pause(_) => {
                 let now = self.now();
                 let began = self.faults.began_at(index);
                 self.faults.effect(index).delay += self.hosts.end_pause(host, index, began, now);
                 self.schedule.push_control(now, id, ControlEvent::Wake { host });
             }
-            Fault::Slow(_) => self.hosts.end_slowdown(host, index),
+            OpenFault::Slow(_) => self.hosts.end_slowdown(host, index),
             _ => {
                 self.hosts.cancel_crashes(host, index);
                 self.end_downtime(index, host, id);
@@ -195,7 +195,7 @@ impl<S: System> World<S> {
         if self.faults.active(index).is_none() {
             return;
         }
-        let Fault::RollingRestart(RollingRestart { down, unsynced, .. }) = self.plan.faults[index].inject
+        let OpenFault::RollingRestart(RollingRestart { down, unsynced, .. }) = self.plan.faults[index].inject
         else {
             unreachable!("only the fault rolling-restart restarts hosts in turn")
         };

@@ -3,7 +3,7 @@
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::system::System;
-use stormglass_plan::fault::{Fault, RegionOutage, Target, ZoneOutage};
+use stormglass_plan::fault::{OpenFault, RegionOutage, Target, ZoneOutage};
 
 use crate::world::World;
 
@@ -12,15 +12,15 @@ impl<S: System> World<S> {
         &mut self,
         index: usize,
         id: CausalId,
-        fault: &Fault,
+        fault: &OpenFault,
         draws: &mut Draws,
     ) {
         let region = |name: &Option<String>| name.clone().map_or(Target::OneRegion, Target::Region);
         match fault {
-            Fault::RegionOutage(RegionOutage { region: name, unsynced }) => {
+            OpenFault::RegionOutage(RegionOutage { region: name, unsynced }) => {
                 self.outage(index, id, &region(name), *unsynced, draws);
             }
-            Fault::ZoneOutage(ZoneOutage { zone, unsynced }) => {
+            OpenFault::ZoneOutage(ZoneOutage { zone, unsynced }) => {
                 let target = zone.clone().map_or(Target::OneZone, Target::Zone);
                 self.outage(index, id, &target, *unsynced, draws);
             }
@@ -28,9 +28,9 @@ impl<S: System> World<S> {
         }
     }
 
-    pub(super) fn end_region_fault(&mut self, index: usize, id: CausalId, fault: &Fault, on: &[usize]) {
+    pub(super) fn end_region_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, on: &[usize]) {
         match fault {
-            Fault::RegionOutage(_) | Fault::ZoneOutage(_) => {
+            OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_) => {
                 for &host in on {
                     self.end_downtime(index, host as u32, self.child_for(id, host));
                 }

@@ -9,12 +9,12 @@ use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
 use stormglass_core::system::Role;
 use stormglass_plan::fault::Target;
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::topology::{Place, Topology};
 
 /// What the meaning of targets depends on at one moment.
 pub(super) struct Targets {
-    pub(super) plan: Arc<Plan>,
+    pub(super) plan: Arc<OpenPlan>,
     /// The role of each node, or `None` if it is down.
     pub(super) roles: Vec<Option<Role>>,
     /// The node that became leader last.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use stormglass_core::bug::Bug;
 use stormglass_core::disk::Disk;
+use stormglass_core::facts::Facts;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::settings::DrawnSetting;
@@ -16,14 +17,13 @@ use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::{Case, Regression, Subject};
-use stormglass_files::programs::{SYSTEM, Settings, workload_name};
+use stormglass_files::programs::{SYSTEM, Settings, last_change, outline, workload_name};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
-use stormglass_plan::trigger::without_reserved;
 use stormglass_plan::workload::Workload;
 use stormglass_subject::{
     AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations,
@@ -69,8 +69,7 @@ impl AnyWorkload {
 
     /// Invalid settings are reported when the system is configured.
     fn with_settings(params: &toml::Table) -> Box<dyn Subject> {
-        let promises =
-            Settings::read(&without_reserved(params)).and_then(|settings| Promises::new(&settings));
+        let promises = Settings::read(params).and_then(|settings| Promises::new(&settings));
         AnyWorkload::with(&promises.unwrap_or_default())
     }
 
@@ -84,6 +83,10 @@ impl AnyWorkload {
 impl Subject for AnyWorkload {
     fn name(&self) -> &'static str {
         SYSTEM
+    }
+
+    fn facts(&self) -> Facts {
+        Facts::of::<Programs>()
     }
 
     fn bugs(&self) -> &'static [Bug] {
@@ -163,7 +166,7 @@ impl AnySystem for WithRealFiles {
         params: &toml::Table,
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        let with_place = |problem| Programs::read(&without_reserved(params)).err().unwrap_or(problem);
+        let with_place = |problem| Programs::read(params).err().unwrap_or(problem);
         self.0.configure(params, bug).map_err(with_place)
     }
 
@@ -171,13 +174,21 @@ impl AnySystem for WithRealFiles {
         event::detail(record)
     }
 
+    fn shown_settings(&self, settings: &toml::Table) -> toml::Table {
+        outline(settings)
+    }
+
+    fn last_fixed_time(&self, plan: &Plan) -> Option<Time> {
+        last_change(plan)
+    }
+
     fn record_inputs(&self, plan: &mut Plan) -> Result<(), Problem> {
-        inputs::record(Programs::read(&plan.settings())?, plan);
+        inputs::record(Programs::read(&plan.params)?, plan);
         Ok(())
     }
 
     fn changed_inputs(&self, plan: &Plan) -> Option<String> {
-        inputs::differences(&Programs::read(&plan.settings()).ok()?, plan)
+        inputs::differences(&Programs::read(&plan.params).ok()?, plan)
     }
 
     /// Every run has limits, so their monitor is no check of this system.
@@ -187,6 +198,10 @@ impl AnySystem for WithRealFiles {
 
     fn name(&self) -> &'static str {
         self.0.name()
+    }
+
+    fn facts(&self) -> Facts {
+        Facts::of::<Programs>()
     }
 
     fn bugs(&self) -> &'static [Bug] {

@@ -1,0 +1,106 @@
+//! What a figure is about.
+//!
+//! Monitors, reports and the result files of a sweep can carry only figures with names. So the counts that are no measurements have names
+//! of fixed forms. Only this file knows those forms: all other code writes and reads a [`Key`].
+
+use crate::coverage::Counted;
+use crate::reach::Subject;
+
+/// What a figure is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Key<'n> {
+    /// A measurement with this name, such as `RTO`.
+    Measurement(&'n str),
+    /// The number of [cases](crate::coverage) of a check.
+    Cases {
+        /// The check.
+        check: &'n str,
+        /// What a case is, in the plural.
+        of: &'n str,
+        /// Which of them are counted.
+        counted: Counted,
+    },
+    /// Whether the run has [reached](crate::reach) the condition or point with this name.
+    Reached(Subject, &'n str),
+    /// The distribution of durations with this name.
+    Distribution(&'n str),
+    /// One counter of what the faults of one kind have done.
+    Effect {
+        /// The name of the kind.
+        kind: &'n str,
+        /// The name of the counter.
+        counter: &'n str,
+    },
+}
+
+const COUNTED: [(Counted, &str); 2] = [(Counted::Judged, " judged"), (Counted::Excused, " excused")];
+const REACHED: [(Subject, &str, &str); 3] = [
+    (Subject::Condition, "sometimes: ", " reached"),
+    (Subject::Point, "buggify: ", " fired"),
+    (Subject::UnlistedPoint, "buggify: ", " unlisted"),
+];
+const DISTRIBUTION: &str = "distribution of ";
+const EFFECT: &str = "effect of faults: ";
+
+impl<'n> Key<'n> {
+    /// The key of the figure with this name.
+    #[must_use]
+    pub fn of(name: &'n str) -> Key<'n> {
+        let cases = |(counted, suffix): (Counted, &str)| {
+            let (check, of) = name.strip_suffix(suffix)?.rsplit_once(": ")?;
+            Some(Key::Cases { check, of, counted })
+        };
+        let reached = |(subject, prefix, suffix): (Subject, &str, &str)| {
+            Some(Key::Reached(subject, name.strip_prefix(prefix)?.strip_suffix(suffix)?))
+        };
+        let effect = || {
+            name.strip_prefix(EFFECT)?.split_once(' ').map(|(kind, counter)| Key::Effect { kind, counter })
+        };
+        (COUNTED.into_iter().find_map(cases).or_else(|| REACHED.into_iter().find_map(reached)))
+            .or_else(|| name.strip_prefix(DISTRIBUTION).map(Key::Distribution))
+            .or_else(effect)
+            .unwrap_or(Key::Measurement(name))
+    }
+
+    /// The name of a figure with this key.
+    #[must_use]
+    pub fn name(self) -> String {
+        match self {
+            Key::Measurement(name) => name.to_owned(),
+            Key::Cases { check, of, counted } => [check, ": ", of, COUNTED[counted as usize].1].concat(),
+            Key::Reached(subject, name) => {
+                let (_, prefix, suffix) = REACHED[subject as usize];
+                [prefix, name, suffix].concat()
+            }
+            Key::Distribution(name) => [DISTRIBUTION, name].concat(),
+            Key::Effect { kind, counter } => [EFFECT, kind, " ", counter].concat(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_key_is_read_from_its_name() {
+        let mut keys = vec![
+            Key::Measurement("RTO"),
+            Key::Distribution("latency"),
+            Key::Effect { kind: "only", counter: "dropped" },
+        ];
+        keys.extend([Counted::Judged, Counted::Excused].map(|counted| Key::Cases {
+            check: "a: b",
+            of: "runs",
+            counted,
+        }));
+        keys.extend(
+            [Subject::Condition, Subject::Point, Subject::UnlistedPoint]
+                .map(|subject| Key::Reached(subject, "a: b")),
+        );
+        for key in keys {
+            assert_eq!(Key::of(&key.name()), key);
+        }
+    }
+}

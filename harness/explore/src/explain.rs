@@ -1,0 +1,14 @@
+//! Turns a judged run into a report, and explains a failure: its timeline, its smallest plan, its decisive event, its recording.
+
+pub(crate) mod audit;
+pub mod blame;
+mod candidates;
+mod cause;
+mod checkpoints;
+pub mod incident;
+pub mod minimized;
+pub mod recording;
+mod reporting;
+pub mod shrink;
+mod single_check;
+pub(crate) mod timeline;

@@ -1,0 +1,163 @@
+//! Runs the candidates of the minimizer on a real system, and judges them by the violated check only.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use stormglass_core::history::OperationId;
+use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Violation;
+use stormglass_plan::plan::{OpenPlan, PlannedOperation};
+use stormglass_subject::history::Outline;
+use stormglass_subject::{ClientHistory, FinishedRun};
+
+use super::cause::OutageCause;
+use super::checkpoints::Checkpoints;
+use super::shrink::costly::Observed;
+use super::shrink::effort::RUN_COST;
+use super::shrink::{Attempt, Finding, Signature};
+use super::single_check::{SingleCheckRun, continue_single_check, run_single_check};
+use crate::names::PANIC;
+use crate::prepare::Trial;
+use crate::run::fresh_thread;
+use crate::run::panics::Panic;
+
+/// Runs candidates, and accepts those that violate the same check in the same way.
+pub(super) struct Candidates<'c> {
+    pub(super) trial: &'c Trial,
+    /// The same without its planted bug, if it has one.
+    pub(super) correct_version: Option<Trial>,
+    pub(super) original: &'c Signature,
+    pub(super) cause: OutageCause,
+    /// Whether candidates may continue copies of earlier runs.
+    pub(super) uses_copies: bool,
+}
+
+/// The result of one run for one check.
+pub(super) struct CheckResult {
+    pub(super) finding: Option<Finding>,
+    /// The cause of the outage, if the violation is one.
+    pub(super) cause: OutageCause,
+    /// The cost in simulated events.
+    pub(super) work: u64,
+    /// Only for costly systems.
+    pub(super) observed: Option<Observed>,
+}
+
+impl Candidates<'_> {
+    /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
+    /// settings are invalid.
+    pub(super) fn run(
+        &self,
+        plan: &Arc<OpenPlan>,
+        checkpoints: &mut Checkpoints,
+    ) -> (Attempt, Option<Observed>) {
+        let check = &self.original.check;
+        let Ok(trial) = self.trial.with_plan(plan.clone()) else {
+            return (Attempt { finding: None, work: RUN_COST }, None);
+        };
+        if self.trial.system.check_cluster(&trial.closed).is_err() {
+            return (Attempt { finding: None, work: 0 }, None);
+        }
+        let CheckResult { finding, cause, mut work, observed } =
+            match self.uses_copies.then(|| checkpoints.resume(&trial)).flatten() {
+                Some(simulation) => {
+                    let skipped = simulation.stats().events;
+                    let run = continue_single_check(&trial, check, || simulation);
+                    result(&trial, check, SingleCheckRun { work: run.work + skipped, ..run })
+                }
+                None => run_check(&trial, check),
+            };
+        let mut finding =
+            finding.filter(|found| found.signature == *self.original && cause.preserves(&self.cause));
+        if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
+            let mut plan = OpenPlan::clone(plan);
+            plan.bug = None;
+            let correct = correct.with_plan(Arc::new(plan)).map(|correct| run_check(&correct, check));
+            work += correct.as_ref().map_or(RUN_COST, |correct| correct.work);
+            finding = finding.filter(|_| !correct.is_ok_and(|correct| correct.finding.is_some()));
+        }
+        (Attempt { finding, work }, observed)
+    }
+}
+
+/// Runs the plan, and returns its violation of the check of this name, or its panic if `check` is [`PANIC`].
+pub(super) fn run_check(trial: &Trial, check: &str) -> CheckResult {
+    fresh_thread::run(&*trial.system, || result(trial, check, run_single_check(trial, check)))
+}
+
+fn result(
+    trial: &Trial,
+    check: &str,
+    SingleCheckRun { judged, work, answers }: SingleCheckRun,
+) -> CheckResult {
+    let plan = &*trial.plan;
+    let observed = judged.as_ref().ok().filter(|_| trial.system.facts().is_costly).map(|judged| {
+        let ids = planned(plan, &*judged.run.history, &judged.outline);
+        Observed::new(plan, judged, &ids, &answers, judged.violation(check))
+    });
+    let (finding, cause) = match judged {
+        Ok(judged) => match judged.violation(check) {
+            Some(violation) => (
+                Some(finding(plan, &judged.run, &judged.outline, violation)),
+                OutageCause::of(plan, &judged, violation),
+            ),
+            None => (None, OutageCause::default()),
+        },
+        Err(Panic { text, .. }) => {
+            let finding = (check == PANIC).then(|| Finding {
+                signature: Signature::of(&Violation::new(PANIC, text)),
+                at: None,
+                conflicting: Vec::new(),
+                invoked: Vec::new(),
+                injected_faults: Vec::new(),
+            });
+            (finding, OutageCause::default())
+        }
+    };
+    let work = work + trial.setup.subject.extra_cost() + fresh_thread::cost(&*trial.system);
+    CheckResult { finding, cause, work, observed }
+}
+
+/// What minimization needs to know about a run and its violation.
+fn finding(plan: &OpenPlan, run: &FinishedRun, outline: &Outline, violation: &Violation) -> Finding {
+    let operations = violation.operations.iter().map(|&id| outline.operation(id));
+    let completed = operations.filter_map(|operation| operation.completed).map(|moment| moment.at);
+    let at: Option<Time> = completed.chain(violation.at).max();
+    let node = |&index: &usize| match plan.cluster.address_at(index) {
+        Address::Node(node) => Some(node),
+        Address::Client(_) => None,
+    };
+    let injected_faults = run.injected_faults.iter().map(|injected| {
+        let on: Vec<NodeId> = injected.on.iter().filter_map(node).collect();
+        (injected.fault, on)
+    });
+    let planned = planned(plan, &*run.history, outline);
+    let ids = outline.operations().iter().zip(&planned);
+    Finding {
+        signature: Signature::of(violation),
+        at,
+        conflicting: violation.operations.iter().filter_map(|id| planned[id.0]).collect(),
+        invoked: ids.filter_map(|(operation, id)| Some(((*id)?, operation.invoked.at))).collect(),
+        injected_faults: injected_faults.collect(),
+    }
+}
+
+/// The id in the plan of each operation in the history. Clients invoke operations in the plan's order but may skip
+/// some, so each operation is matched with the next equal one of its client.
+fn planned(plan: &OpenPlan, history: &dyn ClientHistory, outline: &Outline) -> Vec<Option<u64>> {
+    let mut next: BTreeMap<ClientId, usize> = BTreeMap::new();
+    let ids = outline.operations().iter().enumerate().map(|(index, operation)| {
+        let from = next.entry(operation.client).or_default();
+        let mut rest = plan.operations.iter().enumerate().skip(*from);
+        let same = |planned: &PlannedOperation| {
+            planned.client == operation.client
+                && history.matches(OperationId(index), &planned.op)
+                && planned.at <= operation.invoked.at
+        };
+        let (index, planned) = rest.find(|(_, planned)| same(planned))?;
+        *from = index + 1;
+        Some(planned.id)
+    });
+    ids.collect()
+}

@@ -1,0 +1,113 @@
+//! The report of one trial.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use stormglass_core::random::Seed;
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::effect::{Effects, to_closed};
+use stormglass_plan::engine::{Effect, Tracing};
+use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::probe::Probe;
+use stormglass_plan::problem::Problem;
+use stormglass_subject::history::Outline;
+use stormglass_subject::{FinishedRun, Simulation};
+
+use super::audit::Repeatable;
+use super::timeline::{self, LastSteps, TracedRun};
+use crate::judging::{JudgedRun, figures, written_faults};
+use crate::prepare::Trial;
+use crate::report::Report;
+use crate::run;
+
+impl Repeatable for Trial {
+    fn seed(&self) -> Seed {
+        self.plan.seed
+    }
+
+    fn repeats(&self) -> bool {
+        self.setup.repeats()
+    }
+
+    fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
+        let plan = &*self.plan;
+        let JudgedRun { mut run, outline, verdicts, measures, expected_loss } =
+            self.run_and_judge(tracing, Probe::default());
+        let effects = effects(plan, &run, &outline);
+        let verdict = verdicts.iter().cloned().fold(Verdict::Ok, Verdict::and);
+        let timeline = match (&run.trace, verdict.violation()) {
+            (Some(trace), Some(violation)) => {
+                let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
+                timeline::of_system(
+                    &*self.setup.subject,
+                    violation,
+                    &TracedRun { plan, history, outline: &outline, injected_faults, trace },
+                )
+            }
+            _ => Vec::new(),
+        };
+        for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
+            timeline::output_as_log(&*self.setup.subject, record);
+        }
+        run.figures.extend(stormglass_plan::outages::Outages::figure(&self.closed));
+        written_faults::count_targets(plan, &run.injected_faults, &mut run.figures);
+        run.figures.extend(self.modes.figures());
+        let (operations, measures) = (outline.operations(), measures.filter(|_| self.setup.measures));
+        Ok(Report {
+            seed: plan.seed,
+            digest: run.digest,
+            stats: run.stats,
+            invoked: operations.len(),
+            succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
+            effects: to_closed(effects, &mut run.figures),
+            common_figures: measures.as_ref().map_or(Vec::new(), |measures| {
+                figures::common(
+                    &self.closed,
+                    &outline,
+                    measures.as_ref().ok(),
+                    self.setup.subject.finds_losses(),
+                )
+            }),
+            alerts_checked: false,
+            availability: measures.map(|measures| Box::new(measures.map(|it| it.measured().clone()))),
+            expected_loss,
+            faults: run.injected_faults.iter().filter(|injected| !injected.on.is_empty()).count(),
+            verdict,
+            verdicts,
+            timeline,
+            trace: run.trace,
+            figures: run.figures,
+        })
+    }
+
+    fn last_steps(&self) -> Option<LastSteps> {
+        timeline::last_steps(self)
+    }
+
+    fn start(&self) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        self.setup.needs_kernel("scraped")?;
+        Ok((self.closed.clone(), run::start(self, Tracing::Off)))
+    }
+}
+
+/// The total effect of each kind of fault, with the number of operations that were in progress during these faults.
+fn effects(plan: &OpenPlan, run: &FinishedRun, outline: &Outline) -> Effects {
+    let mut effects: Effects = BTreeMap::new();
+    let operations = outline.operations();
+    let invoked: Vec<Time> = operations.iter().map(|operation| operation.invoked.at).collect();
+    let mut completed: Vec<Time> =
+        operations.iter().filter_map(|operation| Some(operation.completed?.at)).collect();
+    completed.sort_unstable();
+    for injected in &run.injected_faults {
+        let kind = plan.faults[injected.fault].inject.kind();
+        let until = injected.until.unwrap_or(run.stats.ended);
+        // Operations that were invoked before the fault ended, minus those that completed before it began.
+        let begun = invoked.partition_point(|&at| at <= until);
+        let overlapped = begun - completed.partition_point(|&at| at < injected.at);
+        let (count, sum) = effects.entry(kind).or_default();
+        *count += 1;
+        *sum += Effect { overlapped: overlapped as u64, ..injected.effect };
+    }
+    effects
+}

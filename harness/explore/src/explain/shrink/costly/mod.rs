@@ -1,0 +1,208 @@
+//! Minimizes a failure of a [costly](stormglass_core::system::System::COSTLY) system, with about a hundred runs.
+//!
+//! ```text
+//!  plan ─▶ cut ─▶ the witness with its nearest faults ─▶ remove what is least likely to be needed ─▶ polish
+//! ```
+//!
+//! Any removal changes the schedule of such a system, so a candidate that passes proves little. The search therefore builds up from the
+//! conflicting operations, keeps a probability for each element that it is needed ([`suspects`]), and writes candidates so that they
+//! depend little on the schedule ([`sketch`]).
+
+mod observed;
+mod polish;
+mod sketch;
+mod suspects;
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_core::random::Seed;
+use stormglass_core::time::{Duration, Time};
+use stormglass_plan::plan::OpenPlan;
+
+pub(crate) use observed::Observed;
+
+use super::pass::ending;
+use super::runners::with_runners;
+use super::search::Search;
+use super::{Attempt, EndReason, Options, Smallest};
+use sketch::{Selection, Sketch, Style};
+use suspects::Suspects;
+
+/// The default effort, in runs of the original plan.
+const RUNS: u64 = 40;
+/// The work of one such run. A shorter run counts less, but at least a quarter, because programs take time to start.
+const RUN: u64 = 1_000_000;
+/// The numbers of nearest faults with which the witness is tried.
+const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
+/// The same for the witness together with the operations that have connected its clients.
+const CONNECTED_FAULTS: usize = 2;
+/// How long a cut run continues after the violation.
+const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
+
+/// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
+pub(crate) type Observe<'o> = &'o (dyn Fn(&Arc<OpenPlan>) -> (Attempt, Option<Observed>) + Sync);
+
+/// Returns a small plan that shows the same violation as `plan`, whose run is `first`; `None` if that run has not failed. The result
+/// does not depend on the number of jobs, unless the search is stopped from outside.
+pub(crate) fn shrink(
+    observe: Observe<'_>,
+    plan: OpenPlan,
+    first: (Attempt, Option<Observed>),
+    last_fixed_time: Option<Time>,
+    options: &Options<'_>,
+) -> Option<Smallest> {
+    let (plan, (Attempt { finding, work }, observed)) = (Arc::new(plan), first);
+    let first_success = observed.as_ref().and_then(|observed| observed.first_success);
+    let ready = first_success.unwrap_or(plan.timeline.end).max(plan.timeline.warm_up);
+    let ready = ready.max(last_fixed_time.unwrap_or(Time::ZERO));
+    let runs = Mutex::new(Vec::from_iter(observed.map(|observed| (plan.clone(), observed))));
+    let trial = ObservingTrial { observe, original_work: work.max(1), runs };
+    with_runners(&|plan, _| trial.attempt(plan), options.jobs, |runners| {
+        let search = Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options);
+        let mut costly =
+            CostlySearch { search, trial: &trial, tried: vec![plan], ready, keeps_timeline: false };
+        costly.cut();
+        costly.remove();
+        let ended = costly.search.cut_short;
+        costly.polish();
+        let Search { best, finding, runs, cut_short, .. } = costly.search;
+        let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
+        Some(Smallest {
+            plan: OpenPlan::clone(&best).into(),
+            finding,
+            runs,
+            ended: ended.unwrap_or(EndReason::Minimal),
+        })
+    })
+}
+
+/// Remembers what has happened in each run, and counts its work as a share of the original run.
+struct ObservingTrial<'t> {
+    observe: Observe<'t>,
+    original_work: u64,
+    runs: Mutex<Vec<(Arc<OpenPlan>, Observed)>>,
+}
+
+impl ObservingTrial<'_> {
+    fn attempt(&self, plan: &Arc<OpenPlan>) -> Attempt {
+        let (Attempt { finding, work }, observed) = (self.observe)(plan);
+        let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        runs.extend(observed.map(|observed| (plan.clone(), observed)));
+        Attempt { finding, work: (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN) }
+    }
+
+    /// Ask only for plans that the search has counted. Whether another one has run depends on the number of jobs.
+    fn observed(&self, plan: &OpenPlan) -> Option<Observed> {
+        let runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        runs.iter().rfind(|(known, _)| **known == *plan).map(|(_, observed)| observed.clone())
+    }
+}
+
+struct CostlySearch<'s> {
+    search: Search<'s>,
+    trial: &'s ObservingTrial<'s>,
+    /// The candidates that have run.
+    tried: Vec<Arc<OpenPlan>>,
+    /// When the system had started in the original run, or its last change begins. Nothing moves to an earlier time.
+    ready: Time,
+    /// Whether the violation depends on the phases of the run, so that nothing may move in time.
+    keeps_timeline: bool,
+}
+
+impl CostlySearch<'_> {
+    /// Ends the run at the violation. A violation without a time is searched by halving.
+    fn cut(&mut self) {
+        let check = self.search.finding.signature.check.clone();
+        // Any system fails these checks if it gets no time.
+        self.keeps_timeline =
+            ["availability", "recovers", "vacuity", "converges", "every-kind-recovers", "weights"]
+                .contains(&&check[..]);
+        let (best, end) = (self.search.best.clone(), self.search.best.timeline.end);
+        match self.search.finding.at {
+            // The measured availability depends on the length of the run.
+            _ if check == "availability" || check == "vacuity" => {}
+            Some(at) => {
+                let ends = MARGINS.into_iter().map(|margin| at + margin).filter(|&earlier| earlier < end);
+                let candidates: Vec<OpenPlan> = ends.map(|end| ending(&best, end)).collect();
+                let is_last = candidates.len() < MARGINS.len();
+                self.keeps_timeline |= !self.first(candidates) && !is_last;
+            }
+            None => self.search.run(super::pass::cut, 0),
+        }
+    }
+
+    /// Removes operations and faults until each of the rest is very likely needed.
+    fn remove(&mut self) {
+        let mut sketch = self.sketch();
+        let mut suspects = Suspects::new(&sketch);
+        let mut first_guesses = NEAREST_FAULTS.map(|faults| suspects.witness_with(faults)).to_vec();
+        first_guesses.push(&suspects.witness_with(CONNECTED_FAULTS) | &sketch.connecting());
+        // A violation that depends on the phases needs more than its witness, unless a later read reveals it.
+        let has_witness =
+            !sketch.witness().is_empty() && (!self.keeps_timeline || !sketch.revealing().is_empty());
+        first_guesses.retain(|kept| has_witness && suspects.is_smaller(kept));
+        first_guesses.dedup();
+        first_guesses.reverse();
+        while !self.search.is_over() {
+            let Some(kept) = first_guesses.pop().or_else(|| suspects.next_selection()) else { return };
+            if self.try_selection(&sketch, &kept) {
+                first_guesses.clear();
+                sketch = self.sketch();
+                suspects.succeeded(&sketch);
+            } else {
+                suspects.failed(&kept);
+            }
+        }
+    }
+
+    /// Tries these elements of the best plan in both styles. Returns whether there is a new best plan.
+    fn try_selection(&mut self, sketch: &Sketch, kept: &Selection) -> bool {
+        let mut candidates: Vec<OpenPlan> = Vec::new();
+        for style in [Style::Robust, Style::Faithful] {
+            let plan = self.with_new_seed(sketch.plan(kept, style, self.ready), &candidates);
+            candidates.push(plan);
+        }
+        self.first_or_aimed_again(sketch, &candidates)
+    }
+
+    /// Runs the candidates. If all pass, corrects the trigger of the first one. Returns whether there is a new best plan.
+    fn first_or_aimed_again(&mut self, sketch: &Sketch, candidates: &[OpenPlan]) -> bool {
+        if self.first(candidates.to_vec()) {
+            return true;
+        }
+        if self.search.is_over() {
+            return false;
+        }
+        // The answer that a fault waits for may now be another message, or come from another node.
+        let runs: Vec<Observed> = candidates.iter().filter_map(|plan| self.trial.observed(plan)).collect();
+        self.first(Vec::from_iter(sketch.aimed_again(&candidates[0], &runs)))
+    }
+
+    /// The plan under its own seed if it has not run yet, or else under the first seed under which it has not.
+    fn with_new_seed(&self, mut plan: OpenPlan, others: &[OpenPlan]) -> OpenPlan {
+        let mut seeds = 0..;
+        while self.has_tried(&plan) || others.contains(&plan) {
+            plan.seed = Seed(seeds.next().expect("the range has no end"));
+        }
+        plan
+    }
+
+    /// Runs the candidates that are new, in order, until one fails. Returns whether there is a new best plan.
+    fn first(&mut self, mut candidates: Vec<OpenPlan>) -> bool {
+        candidates.dedup();
+        candidates.retain(|plan| !self.has_tried(plan));
+        let found = self.search.first(candidates.iter().cloned());
+        candidates.truncate(found.map_or(usize::MAX, |index| index + 1));
+        self.tried.extend(candidates.into_iter().map(Arc::new));
+        found.is_some()
+    }
+
+    fn has_tried(&self, plan: &OpenPlan) -> bool {
+        self.tried.iter().any(|tried| **tried == *plan)
+    }
+
+    fn sketch(&self) -> Sketch {
+        let Search { best, finding, .. } = &self.search;
+        Sketch::new(best, finding, self.trial.observed(best), self.keeps_timeline)
+    }
+}

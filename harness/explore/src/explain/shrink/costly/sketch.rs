@@ -1,0 +1,349 @@
+//! The best plan as it really happened, and candidates that consist of some of its operations and faults.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::disk::CrashLoss;
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::time::{Duration, Time};
+use stormglass_kernel::Answer;
+use stormglass_plan::fault::{Crash, CrashAtPoint, OpenFault, Target};
+use stormglass_plan::kind::Family;
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
+use stormglass_plan::trigger::Trigger;
+
+use super::observed::{Observed, ObservedFault};
+use crate::explain::shrink::Finding;
+use crate::explain::shrink::pass::{earlier, ending};
+
+/// The largest number of operations in the witness.
+const WITNESS: usize = 4;
+/// How long a candidate continues after the time of the violation, which may now come later.
+const SLACK: Duration = Duration::from_secs(2);
+/// How long a system runs before the first element of a robust candidate, after it has started.
+const LEAD: Duration = Duration::from_millis(500);
+/// A fault is anchored to an answer if it began at most this long after it: a fault that stops a node, and a fault of the network.
+const NODE_DELAY: Duration = Duration::from_secs(1);
+const NETWORK_DELAY: Duration = Duration::from_millis(20);
+
+/// An operation or a fault, by its id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Element {
+    Operation(u64),
+    Fault(u64),
+}
+
+pub(super) type Selection = BTreeSet<Element>;
+
+/// How a candidate is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Style {
+    /// It depends little on the schedule. The fault nearest to an answer waits for that answer, faults that hit the leader aim at the leader,
+    /// and the idle time at the beginning is left out.
+    Robust,
+    /// It has the times and the nodes of the best run, and crashes keep their positions in a step.
+    Faithful,
+}
+
+pub(super) struct Sketch {
+    /// The best plan with the real times of its operations and faults.
+    pinned: OpenPlan,
+    /// The crashes of the best plan that wait for a position in a step.
+    positioned: Vec<OpenPlannedFault>,
+    /// The number of operations and faults that had not begun at the violation. No candidate has them.
+    unused: usize,
+    conflicting: Vec<u64>,
+    /// When the violation was complete, or else the end of the run.
+    violated: Time,
+    /// When candidates end, if not with the best plan.
+    end: Option<Time>,
+    observed: Option<Observed>,
+    keeps_timeline: bool,
+}
+
+impl Sketch {
+    pub(super) fn new(
+        best: &OpenPlan,
+        finding: &Finding,
+        observed: Option<Observed>,
+        keeps_timeline: bool,
+    ) -> Sketch {
+        let violated = finding.at.unwrap_or(best.timeline.end);
+        let is_positioned = |fault: &&OpenPlannedFault| {
+            matches!(fault.inject, OpenFault::Crash(Crash { after_effects: Some(_), .. }))
+        };
+        let mut pinned = best.clone();
+        if let Some(observed) = &observed {
+            let last = if keeps_timeline { Time::MAX } else { violated };
+            pinned.operations.retain_mut(|operation| {
+                operation.at = observed.invoked.get(&operation.id).copied().unwrap_or(Time::MAX);
+                operation.at <= last.min(best.timeline.end)
+            });
+            pinned.faults.retain_mut(|fault| {
+                let begun = observed.faults.get(&fault.id).filter(|begun| begun.at <= last);
+                begun.map(|begun| pin(fault, begun, best.timeline.heal)).is_some()
+            });
+        }
+        let unused =
+            best.operations.len() + best.faults.len() - pinned.operations.len() - pinned.faults.len();
+        Sketch {
+            pinned,
+            positioned: best.faults.iter().filter(is_positioned).cloned().collect(),
+            unused,
+            conflicting: finding.conflicting.clone(),
+            violated,
+            end: finding.at.filter(|_| !keeps_timeline).map(|at| at + SLACK),
+            observed,
+            keeps_timeline,
+        }
+    }
+
+    pub(super) fn operations(&self) -> &[PlannedOperation] {
+        &self.pinned.operations
+    }
+
+    pub(super) fn faults(&self) -> &[OpenPlannedFault] {
+        &self.pinned.faults
+    }
+
+    pub(super) fn everything(&self) -> Selection {
+        let operations = self.operations().iter().map(|operation| Element::Operation(operation.id));
+        operations.chain(self.faults().iter().map(|fault| Element::Fault(fault.id))).collect()
+    }
+
+    /// Whether the best plan has operations or faults that had not begun at the violation.
+    pub(super) const fn has_unused(&self) -> bool {
+        self.unused > 0
+    }
+
+    /// The latest few of the conflicting operations. A checker may name many more than the violation needs.
+    pub(super) fn witness(&self) -> &[u64] {
+        &self.conflicting[self.conflicting.len().saturating_sub(WITNESS)..]
+    }
+
+    pub(super) fn is_conflicting(&self, operation: u64) -> bool {
+        self.conflicting.contains(&operation)
+    }
+
+    /// The operations that wrote what the witness returned.
+    pub(super) fn sources(&self) -> impl Iterator<Item = u64> {
+        let sources = self.observed.iter().flat_map(|observed| &observed.sources);
+        sources.filter(|(reader, _)| self.witness().contains(reader)).map(|&(_, writer)| writer)
+    }
+
+    /// A violation of the whole run, such as lost writes, does not name the read that reveals it. These are the operations that may: for
+    /// each key of the witness, the last success of each other kind.
+    pub(super) fn revealing(&self) -> Vec<u64> {
+        let in_witness = |operation: &&PlannedOperation| self.witness().contains(&operation.id);
+        let witness: Vec<&PlannedOperation> = self.operations().iter().filter(in_witness).collect();
+        let may_reveal = |PlannedOperation { id, op, .. }: &&PlannedOperation| {
+            self.keeps_timeline
+                && self.answer(*id).is_some()
+                && witness.iter().any(|other| other.op.key() == op.key() && other.op.kind() != op.kind())
+        };
+        let by_kind =
+            |operation: &PlannedOperation| ((operation.op.key(), operation.op.kind()), operation.id);
+        let last: BTreeMap<_, u64> = self.operations().iter().filter(may_reveal).map(by_kind).collect();
+        last.into_values().collect()
+    }
+
+    /// The first success of each client of the witness. It may have chosen the server to which that client is still connected.
+    pub(super) fn connecting(&self) -> Selection {
+        let in_witness = self.operations().iter().filter(|operation| self.witness().contains(&operation.id));
+        let successes = || self.operations().iter().filter(|operation| self.answer(operation.id).is_some());
+        let firsts = in_witness.filter_map(|one| successes().find(|first| first.client == one.client));
+        firsts.map(|first| Element::Operation(first.id)).collect()
+    }
+
+    pub(super) fn is_idle(&self, fault: u64) -> bool {
+        self.begun(fault).is_some_and(|begun| begun.was_idle)
+    }
+
+    /// When the operations of the witness were answered and when the violation was complete, in order.
+    pub(super) fn moments(&self) -> Vec<Time> {
+        let conflicting = self.operations().iter().filter(|operation| self.witness().contains(&operation.id));
+        let answered =
+            conflicting.map(|operation| self.answer(operation.id).map_or(operation.at, |answer| answer.sent));
+        let mut moments: Vec<Time> = answered.chain([self.violated]).collect();
+        moments.sort_unstable();
+        moments
+    }
+
+    /// A candidate with these elements. Before the time `ready`, the system may still be starting.
+    pub(super) fn plan(&self, kept: &Selection, style: Style, ready: Time) -> OpenPlan {
+        let mut plan = self.pinned.clone();
+        plan.operations.retain(|operation| kept.contains(&Element::Operation(operation.id)));
+        plan.faults.retain(|fault| kept.contains(&Element::Fault(fault.id)));
+        for fault in plan.faults.iter_mut().filter(|_| style == Style::Faithful) {
+            if let Some(planned) = self.positioned.iter().find(|planned| planned.id == fault.id) {
+                fault.clone_from(planned);
+            }
+        }
+        if let Some(end) = self.end {
+            plan = with_end(&plan, end);
+        }
+        let anchors = self.anchors(&plan, style);
+        for fault in &mut plan.faults {
+            fault.after = None;
+            self.aim(fault, style);
+        }
+        for (index, answer) in anchors {
+            anchor(&mut plan, index, answer, style);
+        }
+        sort_by_key(&mut plan.operations, |operation| operation.at);
+        sort_by_key(&mut plan.faults, |fault| fault.at);
+        let starts = plan
+            .operations
+            .iter()
+            .map(|operation| operation.at)
+            .chain(plan.faults.iter().map(|fault| fault.at));
+        match starts.min() {
+            Some(first) if style == Style::Robust && !self.keeps_timeline && first > ready + LEAD * 2 => {
+                earlier(&plan, ready + LEAD, first.since(ready + LEAD))
+            }
+            _ => plan,
+        }
+    }
+
+    /// A candidate whose trigger fits what these runs of it and of similar plans have shown. `None` if they have shown nothing new.
+    pub(super) fn aimed_again(&self, candidate: &OpenPlan, runs: &[Observed]) -> Option<OpenPlan> {
+        let mut plan = candidate.clone();
+        for (index, fault) in candidate.faults.iter().enumerate() {
+            let Some(Trigger::Answer { operation, message, .. }) = fault.after else {
+                continue;
+            };
+            let Some(answer) = runs.iter().find_map(|run| run.answers.get(&operation)) else {
+                // If the fault has begun and there is no answer, it has come too early.
+                if runs.first().is_some_and(|run| run.faults.contains_key(&fault.id)) {
+                    plan.faults[index].after = Some(Trigger::answer(operation, message + 1));
+                }
+                continue;
+            };
+            plan.faults[index].after = Some(Trigger::answer(operation, answer.message));
+            let hit_sender = |nodes: &[_], answer: &Answer| nodes == [answer.from];
+            let did = self
+                .begun(fault.id)
+                .zip(self.answer(operation))
+                .is_some_and(|(begun, old)| hit_sender(&begun.nodes, old));
+            let does = runs
+                .first()
+                .and_then(|run| run.faults.get(&fault.id))
+                .is_none_or(|begun| hit_sender(&begun.nodes, answer));
+            if did && !does {
+                set_target(&mut plan.faults[index].inject, Target::Nodes(vec![answer.from]));
+            }
+        }
+        (plan != *candidate).then_some(plan)
+    }
+
+    /// Replaces a target that is drawn at random by the nodes that it meant, or by the leader.
+    fn aim(&self, fault: &mut OpenPlannedFault, style: Style) {
+        let Some(begun) = self.begun(fault.id).filter(|begun| !begun.nodes.is_empty()) else { return };
+        let named = Target::Nodes(begun.nodes.clone());
+        let target = match (fault.inject.targets().first(), style) {
+            (None | Some(Target::All | Target::Clients(_)), _) => return,
+            _ if matches!(fault.inject, OpenFault::StaleClient(_)) => return,
+            (_, Style::Robust) if begun.hit_leader && self.pinned.cluster.nodes().len() > 1 => Target::Leader,
+            (Some(Target::Follower | Target::Role(_)), Style::Robust) => return,
+            _ => named,
+        };
+        set_target(&mut fault.inject, target);
+    }
+
+    /// The faults of a candidate that wait for an answer, by index: those that already did, or else the one that began soonest after
+    /// an answer.
+    fn anchors(&self, plan: &OpenPlan, style: Style) -> Vec<(usize, &Answer)> {
+        let answers = plan.operations.iter().filter_map(|operation| self.answer(operation.id));
+        let pairs = answers.flat_map(|answer| (0..plan.faults.len()).map(move |index| (index, answer)));
+        let (anchored, others): (Vec<_>, Vec<_>) = pairs.partition(|&(index, answer)| {
+            let pinned = self.pinned.faults.iter().find(|fault| fault.id == plan.faults[index].id);
+            pinned.and_then(|fault| fault.after.as_ref()?.operation()) == Some(answer.operation)
+        });
+        if !anchored.is_empty() || style == Style::Faithful {
+            return anchored;
+        }
+        let rank = |&(index, answer): &(usize, &Answer)| {
+            let OpenPlannedFault { at, inject, .. } = &plan.faults[index];
+            let longest = match inject.kind().family() {
+                _ if stops_nodes(inject) => NODE_DELAY,
+                Family::Network | Family::Region => NETWORK_DELAY,
+                _ => return None,
+            };
+            let is_conflicting = self.is_conflicting(answer.operation);
+            let longest = if is_conflicting { longest } else { NETWORK_DELAY };
+            (answer.sent <= *at && at.since(answer.sent) <= longest)
+                .then(|| (!is_conflicting, at.since(answer.sent)))
+        };
+        Vec::from_iter(others.into_iter().filter(|pair| rank(pair).is_some()).min_by_key(rank))
+    }
+
+    fn answer(&self, operation: u64) -> Option<&Answer> {
+        self.observed.as_ref()?.answers.get(&operation)
+    }
+
+    fn begun(&self, fault: u64) -> Option<&ObservedFault> {
+        self.observed.as_ref()?.faults.get(&fault)
+    }
+}
+
+/// Gives a fault the times that it really had. A crash that waited for a position of its only node happens just after that step.
+fn pin(fault: &mut OpenPlannedFault, begun: &ObservedFault, heal: Time) {
+    (fault.at, fault.until) = (begun.at, (begun.at + fault.until.since(fault.at)).min(heal));
+    if let OpenFault::Crash(Crash { after_effects: effects @ Some(_), .. }) = &mut fault.inject
+        && let (Some(crashed), [_]) = (begun.crashed, &begun.nodes[..])
+    {
+        fault.at = (crashed + Duration::from_nanos(1)).min(fault.until);
+        *effects = None;
+    }
+}
+
+/// Makes the fault with this index wait for an answer.
+fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
+    let Some(operation) = plan.operations.iter().find(|operation| operation.id == answer.operation) else {
+        return;
+    };
+    let fault = &mut plan.faults[index];
+    // A node is down for as long as before. Any other fault ends when it did before.
+    let begins = if stops_nodes(&fault.inject) { fault.at } else { answer.sent };
+    (fault.at, fault.until) = (operation.at, operation.at + fault.until.since(begins.min(fault.until)));
+    if let OpenFault::Crash(Crash { target, unsynced, .. })
+    | OpenFault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) = &fault.inject
+    {
+        // Which sectors survive would be a matter of chance.
+        let unsynced = if style == Style::Robust && unsynced.is_power_loss() {
+            CrashLoss::Everything
+        } else {
+            *unsynced
+        };
+        fault.inject = Crash { target: target.clone(), after_effects: None, unsynced }.into();
+    }
+    fault.after = Some(Trigger::answer(answer.operation, answer.message));
+}
+
+fn stops_nodes(fault: &OpenFault) -> bool {
+    matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
+        || (fault.kind().family() == Family::Process && !matches!(fault, OpenFault::Slow(_)))
+}
+
+fn set_target(fault: &mut OpenFault, target: Target) {
+    if let Some(first) = fault.targets_mut().into_iter().next() {
+        *first = target;
+    }
+}
+
+/// The same plan, but the run ends at `end`. The phases and faults that lasted until the old end last until the new one.
+pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
+    let mut plan = plan.clone();
+    let (old, timeline) = (plan.timeline.end, &mut plan.timeline);
+    let phases = [
+        &mut timeline.warm_up,
+        &mut timeline.chaos,
+        &mut timeline.heal,
+        &mut timeline.settle,
+        &mut timeline.end,
+    ];
+    let lasting = plan.faults.iter_mut().filter(|fault| fault.at < fault.until).map(|fault| &mut fault.until);
+    for time in phases.into_iter().chain(lasting).filter(|time| **time == old) {
+        *time = end.max(old);
+    }
+    ending(&plan, end)
+}

@@ -1,0 +1,118 @@
+//! Minimizes a failing plan: finds the smallest plan that fails in the same way.
+//!
+//! ```text
+//!  plan ─▶ cut · window · thin ─▶ passes, repeated until none finds a smaller plan ─▶ minimized plan
+//!            cut · window · points · faults · start times · operations · members · gaps · triggers · noise · narrow · values
+//!            each: candidates ─▶ run ─▶ same violation? ─▶ the first that shows it is the new best plan
+//! ```
+//!
+//! A candidate counts only if it ran and showed the same [`Signature`], so the result always fails. Random choices
+//! depend on their causes, so the remaining operations and messages meet the same delays and losses as before.
+//!
+//! The minimizer knows no system, engine or check: a [`Trial`] runs the plans. It reads no clock: an [`Effort`] is an
+//! amount of work, so the result depends only on the failure and the effort.
+//!
+//! These passes need thousands of runs. Systems whose runs are costly have a search of their own: see `costly/mod.rs`.
+
+pub mod effort;
+pub mod finding;
+pub mod search;
+pub mod size;
+pub(crate) mod costly;
+mod ddmin;
+mod pass;
+mod runners;
+
+use std::sync::Arc;
+
+use stormglass_plan::plan::{OpenPlan, Plan};
+
+pub use crate::compat::shrink::*;
+pub use effort::Effort;
+pub use finding::{Attempt, Finding, Signature, Trial};
+pub use search::{EndReason, Options, Progress};
+pub use size::{Change, Size};
+
+use pass::{OtherSeeds, Pass, REMOVING, SIMPLIFYING};
+use runners::{RunCandidate, with_runners};
+use search::Search;
+
+/// The largest number of rounds over all passes. Few plans need more than three.
+const ROUNDS: usize = 12;
+
+/// If the messages of a system depend on each other, many faults are needed only because a message arrived just in
+/// time. Under another seed they can often be removed. So each candidate also runs under other seeds, up to this many
+/// events.
+const OTHER_SEEDS: u64 = 64_000;
+
+/// A plan that has more faults or operations than this after the `window` pass depends strongly on its seed.
+const LARGE: (usize, usize) = (8, 60);
+/// Such a plan is thinned out and reduced under other seeds, up to this many events per candidate.
+const THINNING: u64 = 400_000;
+const REDUCING: u64 = 200_000;
+
+/// The smallest failing plan that was found.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Smallest {
+    /// The plan.
+    pub plan: Plan,
+    /// The violation that it shows.
+    pub finding: Finding,
+    /// How many candidates were run.
+    pub runs: u64,
+    /// Why the search ended.
+    pub ended: EndReason,
+}
+
+/// Returns the smallest plan that shows the same violation as `plan`, as far as the effort allows; `None` if `plan`
+/// does not fail. The result does not depend on the number of jobs, unless the search is stopped from outside.
+pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
+    shrink_open(&|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())), plan.open().ok()?, options)
+}
+
+/// As [`shrink`], with a function that may continue copies of earlier runs.
+pub(crate) fn shrink_open(run: RunCandidate<'_>, plan: OpenPlan, options: &Options<'_>) -> Option<Smallest> {
+    with_runners(run, options.jobs, |runners| Search::new(runners, plan, options).map(all_passes))
+}
+
+fn all_passes(mut search: Search<'_>) -> Smallest {
+    search.run(pass::cut, 0);
+    search.run(pass::window, OTHER_SEEDS);
+    let Size { faults, operations, .. } = Size::of_open(&search.best);
+    if faults > LARGE.0 || operations > LARGE.1 {
+        search.run(pass::thin, THINNING);
+        search.run(pass::start_times, 0);
+        for pass in [pass::faults, pass::operations, pass::cut] {
+            search.run(pass, REDUCING);
+        }
+    }
+    repeat(&mut search, &REMOVING, 0);
+    repeat(&mut search, &[&REMOVING[..], &SIMPLIFYING].concat(), OTHER_SEEDS);
+    let Search { best, finding, runs, cut_short, .. } = search;
+    let plan = Arc::unwrap_or_clone(best).into();
+    Smallest { plan, finding, runs, ended: cut_short.unwrap_or(EndReason::Minimal) }
+}
+
+/// Repeats passes until none of them makes the plan clearly smaller.
+fn repeat(search: &mut Search<'_>, passes: &[(OtherSeeds, Pass)], later: u64) {
+    let mut idle = 0;
+    for &(other_seeds, pass) in passes.iter().cycle().take(ROUNDS * passes.len()) {
+        let before = Size::of_open(&search.best);
+        let other_seeds = match other_seeds {
+            OtherSeeds::Always => OTHER_SEEDS,
+            OtherSeeds::Later => later,
+            OtherSeeds::Never => 0,
+        };
+        search.run(pass, other_seeds);
+        idle = if is_smaller(Size::of_open(&search.best), before) { 0 } else { idle + 1 };
+        if idle >= passes.len() || search.is_over() {
+            return;
+        }
+    }
+}
+
+/// Whether any count is smaller, or the time is at least a tenth shorter.
+fn is_smaller(after: Size, before: Size) -> bool {
+    let counts = |size: Size| (size.faults, size.operations, size.nodes, size.clients);
+    counts(after) != counts(before) || after.span < before.span / 10 * 9
+}

@@ -1,0 +1,14 @@
+//! Turns off the `buggify` points that the violation does not need.
+
+use stormglass_plan::plan::OpenPlan;
+
+use crate::explain::shrink::search::Search;
+
+/// Tries to turn off each point.
+pub(super) fn turn_off(search: &mut Search<'_>) {
+    for point in search.best.buggify.clone().keys() {
+        let mut plan = OpenPlan::clone(&search.best);
+        plan.buggify.remove(point);
+        search.first([plan]);
+    }
+}

@@ -1,0 +1,20 @@
+//! Lets faults begin at their own times, or at an earlier event, if the violation does not need the event that they wait for.
+
+use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::trigger::Trigger;
+
+use crate::explain::shrink::search::Search;
+
+/// Tries each fault without its trigger, and then with earlier events.
+pub(super) fn simplify(search: &mut Search<'_>) {
+    for index in 0..search.best.faults.len() {
+        let best = search.best.clone();
+        let Some(Trigger::Event { kind, nth, .. }) = best.faults[index].after else { continue };
+        let earlier = (1..nth.min(8)).map(|nth| Some(Trigger::event(kind, nth)));
+        search.first(std::iter::once(None).chain(earlier).map(|trigger| {
+            let mut plan = OpenPlan::clone(&best);
+            plan.faults[index].after = trigger;
+            plan
+        }));
+    }
+}

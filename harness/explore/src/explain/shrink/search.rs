@@ -1,0 +1,216 @@
+//! Keeps the smallest failing plan so far, and runs candidates to replace it.
+//!
+//! Candidates of a batch may run in parallel, but the first one in order that fails wins, and later ones are not
+//! counted. So neither the result nor the counts depend on the number of jobs.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use stormglass_core::random::Seed;
+use stormglass_plan::plan::OpenPlan;
+
+use super::effort::Effort;
+use super::finding::{Attempt, Finding};
+use super::pass::Pass;
+use super::runners::Runners;
+use super::size::Size;
+use crate::explain::checkpoints::Best;
+
+pub use crate::compat::search::*;
+
+/// The default effort in events …
+const DEFAULT_WORK: u64 = 16_000_000;
+/// … plus this many runs of the original failure, because long runs need more work.
+const LONG_RUNS: u64 = 32;
+
+/// The largest number of other seeds for one candidate.
+const MOST_SEEDS: u64 = 1_024;
+
+/// Runs with fewer events than this take about as long as starting a thread.
+const SHORT_RUN: u64 = 5_000;
+
+/// Options of the minimizer.
+#[derive(Clone, Copy)]
+pub struct Options<'o> {
+    /// How much work it may do.
+    pub effort: Effort,
+    /// How many candidates run at once. This changes nothing but the time it takes.
+    pub jobs: usize,
+    /// Set from outside to stop. The result is the best plan so far.
+    pub stop: &'o AtomicBool,
+    /// Called with the progress from time to time.
+    pub watch: &'o dyn Fn(Progress),
+}
+
+/// The progress of the minimizer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Progress {
+    /// The number of candidates that ran.
+    pub runs: u64,
+    /// How much of the effort is spent, in percent.
+    pub spent: u64,
+    /// The size of the best plan.
+    pub best: Size,
+}
+
+/// Why the minimizer ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EndReason {
+    /// Nothing more can be removed.
+    Minimal,
+    /// The effort is spent. With more effort, the plan may become smaller.
+    Spent,
+    /// It was stopped from outside.
+    Stopped,
+}
+
+/// A failing plan, and the search for a smaller one.
+pub(crate) struct Search<'s> {
+    runners: &'s Runners<'s>,
+    options: &'s Options<'s>,
+    /// The smallest failing plan so far.
+    pub(crate) best: Arc<OpenPlan>,
+    /// The violation that it shows.
+    pub(crate) finding: Finding,
+    pub(crate) runs: u64,
+    /// The work done so far, and its limit.
+    pub(crate) work: u64,
+    budget: u64,
+    /// Candidates that do not fail under their own seed run under other seeds, up to this many events.
+    pub(crate) other_seeds: u64,
+    /// The cost of running the best plan.
+    cost: u64,
+    /// Why the search ended early.
+    pub(crate) cut_short: Option<EndReason>,
+}
+
+impl<'s> Search<'s> {
+    /// Starts from a failing plan; `None` if it does not fail.
+    pub(crate) fn new(
+        runners: &'s Runners<'s>,
+        plan: OpenPlan,
+        options: &'s Options<'s>,
+    ) -> Option<Search<'s>> {
+        let best = Arc::new(plan);
+        let Attempt { finding, work } = runners.attempt(&best, None);
+        Some(Search::with_budget(runners, best, finding?, work, DEFAULT_WORK + LONG_RUNS * work, options))
+    }
+
+    /// Starts from a plan whose run has taken this `work`. With the default effort, the search may do the work `usual`.
+    pub(super) fn with_budget(
+        runners: &'s Runners<'s>,
+        best: Arc<OpenPlan>,
+        finding: Finding,
+        work: u64,
+        usual: u64,
+        options: &'s Options<'s>,
+    ) -> Search<'s> {
+        let budget = options.effort.of(usual);
+        Search {
+            runners,
+            options,
+            best,
+            finding,
+            runs: 1,
+            work,
+            budget,
+            other_seeds: 0,
+            cost: work,
+            cut_short: None,
+        }
+    }
+
+    /// Allows exactly this much further work, even if the effort is spent.
+    pub(super) fn grant(&mut self, work: u64) {
+        self.budget = self.work + work;
+        self.cut_short.take_if(|reason| *reason == EndReason::Spent);
+    }
+
+    /// Runs a pass. Candidates that do not fail under their own seed run under other seeds, up to this many events
+    /// each.
+    pub(crate) fn run(&mut self, pass: Pass, other_seeds: u64) {
+        if !self.is_over() {
+            self.other_seeds = other_seeds;
+            pass(self);
+        }
+    }
+
+    /// Runs the candidates in order until one fails. It becomes the best plan, and its index is returned. Candidates
+    /// that are invalid or equal to the best plan are skipped.
+    pub(crate) fn first(&mut self, candidates: impl IntoIterator<Item = OpenPlan>) -> Option<usize> {
+        let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
+        let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty();
+        let candidates = candidates.into_iter().enumerate().filter(|(_, plan)| is_valid(plan));
+        let mut candidates = candidates.flat_map(|(index, plan)| {
+            let span = |plan: &OpenPlan| plan.timeline.end.as_nanos() / 1000 + 1;
+            // A shorter run costs less.
+            let cost = (cost.saturating_mul(span(&plan)) / span(&best)).max(1);
+            seeded(plan, (other_seeds / cost).min(MOST_SEEDS)).map(move |plan| (index, plan))
+        });
+        let jobs = if cost < SHORT_RUN { 1 } else { self.options.jobs.max(1) };
+        let hint = Best { plan: best.clone(), violated_at: self.finding.at, cost };
+        loop {
+            // Check before creating candidates: creating one from a long plan can take longer than running a short one.
+            if self.stopped() {
+                return None;
+            }
+            let batch: Vec<(usize, Arc<OpenPlan>)> =
+                candidates.by_ref().take(jobs).map(|(index, plan)| (index, Arc::new(plan))).collect();
+            if batch.is_empty() {
+                return None;
+            }
+            let attempts = self.runners.race(batch.iter().map(|(_, plan)| plan), &hint);
+            // Count in order, as if one thread had run them. Later results are ignored.
+            for ((index, plan), Attempt { finding, work }) in batch.into_iter().zip(attempts) {
+                if self.is_spent() {
+                    return None;
+                }
+                self.runs += 1;
+                self.work += work;
+                if let Some(finding) = finding {
+                    (self.best, self.finding, self.cost) = (plan, finding, work);
+                    self.report_progress();
+                    return Some(index);
+                }
+            }
+            self.report_progress();
+        }
+    }
+
+    /// Whether the effort is spent or the search was stopped.
+    fn stopped(&mut self) -> bool {
+        if self.cut_short.is_none() && self.options.stop.load(Ordering::Relaxed) {
+            self.cut_short = Some(EndReason::Stopped);
+        }
+        self.cut_short.is_some() || self.is_spent()
+    }
+
+    fn is_spent(&mut self) -> bool {
+        let spent = self.work >= self.budget;
+        if spent {
+            self.cut_short.get_or_insert(EndReason::Spent);
+        }
+        spent
+    }
+
+    /// Whether the search has ended early.
+    pub(crate) const fn is_over(&self) -> bool {
+        self.cut_short.is_some()
+    }
+
+    fn report_progress(&self) {
+        let spent = (self.work.saturating_mul(100) / self.budget.max(1)).min(100);
+        (self.options.watch)(Progress { runs: self.runs, spent, best: Size::of_open(&self.best) });
+    }
+}
+
+/// The plan, followed by the same plan under other seeds.
+fn seeded(plan: OpenPlan, others: u64) -> impl Iterator<Item = OpenPlan> {
+    let own = plan.seed;
+    let seeds = std::iter::once(own).chain((0..others).map(Seed).filter(move |&seed| seed != own));
+    seeds.map(move |seed| {
+        let mut plan = plan.clone();
+        plan.seed = seed;
+        plan
+    })
+}

@@ -1,0 +1,28 @@
+//! A fault that a scenario writes must happen, or the report must say that it did not.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::sorted::SortedMap;
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::plan::OpenPlan;
+
+use crate::report::TARGETS;
+
+/// Counts for each written fault the members that it hit, and as excused those that the budget spared.
+pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
+    let none = Coverage::new(TARGETS, 0, 0);
+    let mut targets: SortedMap<u64, Coverage> =
+        plan.faults.iter().filter_map(|fault| Some((fault.timed()?, none))).collect();
+    for injected in injected {
+        let Some(counts) = plan.faults[injected.fault].timed().and_then(|index| targets.get_mut(&index))
+        else {
+            continue;
+        };
+        // A region may have only clients, and these are not listed.
+        counts.judged += (injected.on.len() as u64).max(injected.effect.dropped.min(1));
+        counts.excused += injected.effect.spared;
+    }
+    for (index, counts) in targets {
+        counts.add_to(&format!("fault[{index}]"), figures);
+    }
+}

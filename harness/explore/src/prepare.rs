@@ -1,0 +1,90 @@
+//! Checks a scenario or a saved plan against its system once, and then builds the [`Trial`] of each seed.
+
+mod checks;
+mod modes;
+mod no_effect;
+mod saved;
+mod scenario;
+mod support;
+mod trial;
+
+use std::sync::Arc;
+
+use stormglass_core::random::Seed;
+use stormglass_plan::configure::system_settings;
+use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_subject::ConfiguredSystem;
+
+pub(crate) use saved::Saved;
+pub(crate) use trial::{Setup, Trial};
+
+/// A scenario or a saved plan that fits its system.
+#[derive(Clone)]
+pub(crate) struct Prepared {
+    pub(crate) setup: Setup,
+    /// The system with the settings of the scenario or plan.
+    pub(crate) system: Arc<dyn ConfiguredSystem>,
+    source: PlanSource,
+    /// What migrations changed, and what has no effect.
+    pub(crate) warnings: Vec<String>,
+}
+
+/// Where the plan of a seed comes from. Each is also kept in the closed form that the traits of systems take.
+#[derive(Clone)]
+enum PlanSource {
+    /// Drawn from this scenario for each seed.
+    Scenario(Arc<OpenScenario>, Arc<Scenario>),
+    /// Always this plan, whatever the seed.
+    Plan(Arc<OpenPlan>, Arc<Plan>),
+}
+
+impl Prepared {
+    /// The plan of a seed, and the system with the settings of that plan.
+    pub(crate) fn trial(&self, seed: Seed) -> Result<Trial, Problem> {
+        let (setup, mut system) = (self.setup.clone(), self.system.clone());
+        let (scenario, mut closed) = match &self.source {
+            PlanSource::Scenario(scenario, closed) => (scenario, closed.clone()),
+            PlanSource::Plan(plan, closed) => {
+                return Ok(Trial {
+                    setup,
+                    system,
+                    plan: plan.clone(),
+                    closed: closed.clone(),
+                    modes: Default::default(),
+                });
+            }
+        };
+
+        // Modes are drawn first, because what else can be drawn depends on their settings.
+        let mut modes = modes::DrawnModes::default();
+        if !scenario.modes.is_empty() {
+            let mut with_modes = OpenScenario::clone(scenario);
+            modes = modes::DrawnModes::draw(&mut with_modes, seed, system.facts());
+            closed = Arc::new(with_modes.into());
+            system = setup
+                .subject
+                .configure(&closed.params, closed.bug.as_deref())
+                .map_err(|it| modes.blame(it, seed))?;
+        }
+
+        let drawn = system.draw(&closed, seed)?;
+        system.check_cluster(&drawn).map_err(|it| modes.blame(it, seed))?;
+        let mut plan = drawn.open()?;
+        if plan.params != system_settings::<toml::Table>(&closed.params)? {
+            system = setup.subject.configure(&drawn.params, drawn.bug.as_deref())?;
+        }
+
+        // With the drawn settings, or on this engine, some of what was drawn may not exist.
+        let closed =
+            if support::leave_out_absent(&mut plan, &*system, &setup) { plan.clone().into() } else { drawn };
+        Ok(Trial { setup, system, plan: Arc::new(plan), closed: Arc::new(closed), modes })
+    }
+
+    /// As [`Prepared::trial`], but an error if the engine cannot run the plan.
+    pub(crate) fn supported_trial(&self, seed: Seed) -> Result<Trial, Problem> {
+        let trial = self.trial(seed)?;
+        support::check(&trial, matches!(self.source, PlanSource::Plan(..))).map(|()| trial)
+    }
+}

@@ -1,0 +1,57 @@
+//! Reads a saved plan, and checks it against its system.
+
+use std::sync::Arc;
+
+use stormglass_files::{Diagnostics, Source};
+use stormglass_plan::configure::known_roles;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Expect;
+use stormglass_subject::AnySystem;
+
+use super::checks::known_checks;
+use super::{PlanSource, Prepared, Setup};
+
+/// A saved plan that fits its system.
+pub(crate) struct Saved {
+    pub(crate) expect: Option<Expect>,
+    pub(crate) prepared: Prepared,
+    /// The same without the planted bug, if the plan has one.
+    pub(crate) correct_version: Option<Prepared>,
+}
+
+impl Saved {
+    pub(crate) fn read(subject: &Arc<dyn AnySystem>, source: &Source) -> Result<Saved, Diagnostics> {
+        let mut plan = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
+        let mut warnings = subject.migrations().apply_to_plan(&mut plan);
+        warnings.extend(subject.changed_inputs(&plan));
+        Saved::of(subject, plan, warnings).map_err(|problem| source.diagnose_each(&problem))
+    }
+
+    fn of(subject: &Arc<dyn AnySystem>, closed: Plan, warnings: Vec<String>) -> Result<Saved, Problem> {
+        let (plan, system) = (closed.open()?, subject.configure(&closed.params, closed.bug.as_deref())?);
+        system.check_cluster(&closed)?;
+        plan.check_buggify(&system.buggify_points())?;
+        let faults = closed.faults.iter().map(|fault| &fault.inject);
+        let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
+        known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))?;
+        known_checks(&subject.checks(), &subject.migrations(), plan.checks.as_deref(), plan.expect.as_ref())?;
+        let setup = Setup {
+            subject: subject.clone(),
+            engine: subject.engines().choose(plan.engine.as_deref())?,
+            checks: plan.checks.clone(),
+            is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
+            measures: false,
+            logs: None,
+        };
+        let (seed, expect) = (plan.seed, plan.expect.clone());
+        let prepared =
+            Prepared { setup, system, source: PlanSource::Plan(Arc::new(plan), Arc::new(closed)), warnings };
+        let correct_version = prepared.trial(seed)?.correct_version()?.map(|correct| Prepared {
+            system: correct.system,
+            source: PlanSource::Plan(correct.plan, correct.closed),
+            ..prepared.clone()
+        });
+        Ok(Saved { expect, prepared, correct_version })
+    }
+}

@@ -1,0 +1,111 @@
+//! Checks a scenario against its system, and completes it with what only the system knows.
+
+use std::sync::Arc;
+
+use stormglass_core::random::Seed;
+use stormglass_plan::configure::known_roles;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_subject::{AnySystem, CheckInfo};
+
+use super::checks::{expand_exceptions, known_checks};
+use super::{PlanSource, Prepared, Setup, modes, no_effect};
+use crate::report::ALERTS;
+
+impl Prepared {
+    pub(crate) fn of_scenario(
+        subject: &Arc<dyn AnySystem>,
+        scenario: &Scenario,
+    ) -> Result<Prepared, Problem> {
+        let (migrations, mut closed) = (subject.migrations(), scenario.clone());
+        let mut warnings = migrations.apply_to_scenario(&mut closed);
+        let system = subject.configure(&closed.params, closed.bug.as_deref())?;
+        let faults = || closed.faults.iter().map(|fault| &fault.inject);
+        let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
+        known_roles(subject.name(), &roles, faults(), |index| format!("fault[{index}].inject"))?;
+
+        let (mut scenario, mut checks) = (closed.open()?, subject.checks());
+        warnings.extend(no_effect::reserved_checks(&checks));
+        warnings.extend(no_effect::missing_leader(&roles, faults()));
+        if scenario.alerts.is_some() {
+            checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
+        }
+        expand_exceptions(&checks, &mut scenario.checks)?;
+        known_checks(&checks, &migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
+        reject_unmeasured(&**subject, &scenario)?;
+        if closed.bug.is_some() {
+            subject.configure(&closed.params, None)?;
+        }
+        modes::check(&**subject, &scenario, system.facts())?;
+        let chaos = scenario.phases.chaos;
+        let unfollowed = |timer| {
+            format!("no storm follows the timer {timer}, because it does not fit a chaos phase of {chaos}")
+        };
+        warnings.extend(scenario.unfollowed_timers().into_iter().map(unfollowed));
+
+        let setup = Setup {
+            subject: subject.clone(),
+            engine: subject.engines().choose(scenario.engine.as_deref())?,
+            checks: scenario.checks.clone(),
+            is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
+            measures: false,
+            logs: None,
+        };
+        scenario.follow_timers_of(&subject.settings(), &|path| migrations.is_without_effect(path));
+        if let Some(nemesis) = scenario.nemesis.as_mut().filter(|_| system.judges_waits()) {
+            nemesis.keep_rate.get_or_insert(true);
+        }
+        leave_out_unsupported(&mut scenario, &setup);
+        let source = PlanSource::Scenario(Arc::new(scenario.clone()), Arc::new(scenario.clone().into()));
+        let prepared = Prepared { setup, system, source, warnings };
+
+        // Some errors of a scenario only appear when a plan is drawn, so draw one now.
+        prepared.trial(Seed(0))?;
+        // Seeds draw the size of the cluster, on which the budget depends.
+        let may_lose_a_copy =
+            |seed| prepared.trial(Seed(seed)).is_ok_and(|it| prepared.system.may_lose_a_copy(&it.closed));
+        reject_spared(&scenario, || (0..32).any(may_lose_a_copy))?;
+        Ok(prepared)
+    }
+}
+
+/// Returns an error if the scenario bounds the loss of writes, and the system cannot measure it.
+fn reject_unmeasured(subject: &dyn AnySystem, scenario: &OpenScenario) -> Result<(), Problem> {
+    let Some(bounds) = scenario.availability.as_ref().filter(|_| !subject.finds_losses()) else {
+        return Ok(());
+    };
+    let asserted = bounds.rpo.map(|_| "rpo").or(bounds.lost_writes.map(|_| "lost-writes"));
+    asserted.map_or(Ok(()), |name| {
+        let why = format!("{} cannot tell which acknowledged writes were lost", subject.name());
+        Err(Problem::new(format!("availability.{name}"), why).help("remove it"))
+    })
+}
+
+/// For a system without the kernel: removes the kinds of faults that its engine lacks from the nemesis. Otherwise half of the seeds would be
+/// rejected. Faults that the scenario names stay, and are rejected with an error.
+fn leave_out_unsupported(scenario: &mut OpenScenario, setup: &Setup) {
+    if let (Some(engine), Some(nemesis)) = (&setup.engine, &mut scenario.nemesis)
+        && !setup.subject.engines().kernel
+        && nemesis.faults.is_none()
+    {
+        let lacking = nemesis.profile.all_kinds().filter(|&kind| engine.lacks_kind(kind).is_some());
+        let lacking: Vec<_> = lacking.filter(|kind| !nemesis.except.contains(kind)).collect();
+        nemesis.except.extend(lacking);
+    }
+}
+
+/// Returns an error if a written fault destroys data, although the budget of the system allows that for no node.
+fn reject_spared(scenario: &OpenScenario, may_lose_a_copy: impl Fn() -> bool) -> Result<(), Problem> {
+    let destroying = scenario.faults.iter().enumerate().find(|(_, fault)| fault.inject.kind().destroys());
+    match destroying.filter(|_| scenario.budget.is_declared() && !may_lose_a_copy()) {
+        None => Ok(()),
+        Some((index, fault)) => {
+            let (name, system) = (fault.inject.name(), &scenario.system);
+            let what = format!(
+                "this {name} would never happen: {system} survives no loss of data here, so the `budget` spares every node"
+            );
+            let help = "set `budget = \"unlimited\"` to inject it; what it destroys is then reported as an expected loss";
+            Err(Problem::new(format!("fault[{index}].inject"), what).help(help))
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Everything that belongs to one seed.
+
+use std::sync::Arc;
+
+use stormglass_kernel::Kernel;
+use stormglass_logging::Directives;
+use stormglass_plan::engine::Engine as _;
+use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::problem::Problem;
+use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
+
+use super::modes::DrawnModes;
+
+/// One plan, the system with its settings, and how to run and judge them.
+#[derive(Clone)]
+pub(crate) struct Trial {
+    pub(crate) setup: Setup,
+    pub(crate) system: Arc<dyn ConfiguredSystem>,
+    pub(crate) plan: Arc<OpenPlan>,
+    /// The same plan, as the traits of systems and engines take it.
+    pub(crate) closed: Arc<Plan>,
+    pub(crate) modes: DrawnModes,
+}
+
+/// What all seeds of a case share.
+#[derive(Clone)]
+pub(crate) struct Setup {
+    pub(crate) subject: Arc<dyn AnySystem>,
+    /// The engine, if it is not the kernel.
+    pub(crate) engine: Option<EngineInfo>,
+    /// The names of the enabled checks; all checks if `None`.
+    pub(crate) checks: Option<Vec<String>>,
+    /// Whether all faults are written, and none is drawn.
+    pub(crate) is_drill: bool,
+    /// Whether to measure availability even if the scenario asserts nothing about it.
+    pub(crate) measures: bool,
+    /// Which log lines traced runs include.
+    pub(crate) logs: Option<Directives>,
+}
+
+impl Trial {
+    /// The same trial with another plan. The system is configured again only if the settings differ.
+    pub(crate) fn with_plan(&self, plan: Arc<OpenPlan>) -> Result<Trial, Problem> {
+        let closed = Arc::new(Plan::from(OpenPlan::clone(&plan)));
+        let own = &self.plan;
+        let system = match (&plan.params, &plan.bug, &plan.changes.versions)
+            == (&own.params, &own.bug, &own.changes.versions)
+        {
+            true => self.system.clone(),
+            false => self.setup.subject.configure(&closed.params, plan.bug.as_deref())?,
+        };
+        Ok(Trial { setup: self.setup.clone(), system, plan, closed, modes: DrawnModes::default() })
+    }
+
+    /// The same trial without the planted bug; `None` if it has none.
+    pub(crate) fn correct_version(&self) -> Result<Option<Trial>, Problem> {
+        let mut plan = OpenPlan::clone(&self.plan);
+        plan.bug.take().map(|_| self.with_plan(Arc::new(plan))).transpose()
+    }
+
+    /// The same trial, in which only these checks count.
+    pub(crate) fn checked_by(mut self, checks: Option<Vec<String>>) -> Trial {
+        self.setup.checks = checks;
+        self
+    }
+
+    /// The plan, formatted for reading. Its modes are listed before the cluster.
+    pub(crate) fn page(&self) -> String {
+        let mut plan = OpenPlan::clone(&self.plan);
+        plan.params = self.setup.subject.shown_settings(&plan.params);
+        self.modes.add_to_page(Plan::from(plan).page().to_string())
+    }
+
+    /// The plan as a file that can be replayed.
+    pub(crate) fn file(&self) -> Result<String, Problem> {
+        let mut plan = Plan::clone(&self.closed);
+        self.setup.subject.record_inputs(&mut plan)?;
+        stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
+    }
+}
+
+impl Setup {
+    /// Returns an error if the engine is not the kernel: only the kernel can pause, copy and inspect a run.
+    pub(crate) fn needs_kernel(&self, what: &str) -> Result<(), Problem> {
+        match &self.engine {
+            None => Ok(()),
+            Some(engine) => {
+                let what = format!("a run on {} cannot be {what}, only a run in the kernel can", engine.name);
+                let problem = Problem::new("engine", what);
+                Err(match self.subject.engines().kernel {
+                    true => problem.help("remove the engine"),
+                    false => problem.help(format!(
+                        "{} opens its own sockets, so the kernel cannot run it",
+                        self.subject.name()
+                    )),
+                })
+            }
+        }
+    }
+
+    pub(crate) fn engine_name(&self) -> &'static str {
+        self.engine.as_ref().map_or(Kernel::NAME, |engine| engine.name)
+    }
+
+    /// Whether equal plans give equal runs on the engine.
+    pub(crate) fn repeats(&self) -> bool {
+        self.engine.as_ref().is_none_or(|engine| engine.repeats)
+    }
+}

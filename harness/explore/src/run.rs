@@ -1,0 +1,68 @@
+//! Runs a trial: on its engine, on a fitting thread, and under the eyes of the watchdog.
+
+pub(crate) mod fresh_thread;
+pub(crate) mod panics;
+pub(crate) mod repeat;
+pub(crate) mod probing;
+pub mod walk;
+pub mod watchdog;
+
+use std::sync::Arc;
+
+use stormglass_core::time::Time;
+use stormglass_core::trace::{Logs, Trace};
+use stormglass_logging::Listener;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::probe::Probe;
+use stormglass_subject::{FinishedRun, Simulation};
+
+use crate::prepare::Trial;
+use panics::catch_panic;
+
+/// Runs the plan to its end. The probe is only for other engines than the kernel.
+pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> FinishedRun {
+    let Trial { setup, system, closed, .. } = trial;
+    let watch = || watchdog::watch(system, closed, setup.engine_name());
+    match &setup.engine {
+        Some(engine) => {
+            let _watched = watch();
+            system.run_probed_on(engine.name, closed, tracing, probe)
+        }
+        None => with_logs(trial, tracing, |logs| {
+            fresh_thread::finish(&**system, || {
+                let _watched = watch();
+                let mut simulation = system.start(closed, tracing);
+                logs.into_iter().for_each(|logs| simulation.record_logs(logs));
+                simulation.finish()
+            })
+        }),
+    }
+}
+
+/// Starts a simulation in the kernel that the caller steps through.
+pub(crate) fn start(trial: &Trial, tracing: Tracing) -> Box<dyn Simulation> {
+    fresh_thread::start(&trial.system, &trial.closed, tracing)
+}
+
+/// The trace of a run in the kernel, up to its panic.
+pub(crate) fn trace_until_panic(trial: &Trial, tracing: Tracing) -> Option<Trace> {
+    let trace = |logs: Option<Arc<dyn Logs>>| {
+        let mut simulation = start(trial, tracing);
+        logs.into_iter().for_each(|logs| simulation.record_logs(logs));
+        drop(catch_panic(|| simulation.run_until(Time::MAX)));
+        Trace { records: simulation.take_records() }
+    };
+    catch_panic(|| with_logs(trial, tracing, trace)).ok()
+}
+
+/// Calls `run` with the source of the log lines that the trial selects, if it selects any and the run is traced.
+pub(crate) fn with_logs<T>(
+    trial: &Trial,
+    tracing: Tracing,
+    run: impl FnOnce(Option<Arc<dyn Logs>>) -> T,
+) -> T {
+    match trial.setup.logs.as_ref().filter(|_| tracing != Tracing::Off).map(Listener::new) {
+        Some(listener) => listener.capture(|| run(Some(listener.logs()))),
+        None => run(None),
+    }
+}

@@ -1,0 +1,190 @@
+//! Steps through a run: event by event, forward and backward, or directly to a moment.
+//!
+//! To go back, the run continues from an earlier copy of the simulation. A system that cannot be copied starts again.
+//! The distance between copies grows with the run, so that their number stays limited.
+
+use std::sync::Arc;
+
+use stormglass_core::disk::Disk;
+use stormglass_core::id::{Address, NodeId};
+use stormglass_core::random::CausalId;
+use stormglass_core::time::Time;
+use stormglass_core::trace::{Kind, Record};
+use stormglass_kernel::HostSnapshot;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_subject::{ConfiguredSystem, Simulation};
+
+use crate::run::fresh_thread;
+use crate::run::panics::catch_panic;
+
+/// The largest number of copies.
+const COPIES: usize = 64;
+/// The initial number of events between two copies.
+const STRIDE: u64 = 256;
+
+/// A run that can be stepped through.
+pub trait Walk {
+    /// Processes the next event; returns `false` at the end of the run.
+    fn forward(&mut self) -> bool;
+
+    /// Undoes the last event; returns `false` at the beginning.
+    fn back(&mut self) -> bool;
+
+    /// Goes to the moment `at`, after all events that are due by then.
+    fn to(&mut self, at: Time);
+
+    /// The virtual time.
+    fn now(&self) -> Time;
+
+    /// How many events have been processed.
+    fn events(&self) -> u64;
+
+    /// The last event and its consequences.
+    fn last(&self) -> &[Record];
+
+    /// The nodes, then the clients.
+    fn members(&self) -> Vec<Address>;
+
+    /// The state of a node or client; `None` if it does not exist.
+    fn snapshot(&self, address: Address) -> Option<HostSnapshot>;
+
+    /// The message of the panic, if the last event has ended the run with one.
+    fn panic(&self) -> Option<&str> {
+        None
+    }
+
+    /// The disk of a node; `None` if there is no such node.
+    fn disk(&self, _node: NodeId) -> Option<&Disk> {
+        None
+    }
+}
+
+/// Steps through the run of one plan.
+pub(crate) struct Walker {
+    simulation: Box<dyn Simulation>,
+    plan: Arc<Plan>,
+    events: u64,
+    last: Vec<Record>,
+    /// Starts the run again if the system cannot be copied.
+    system: Arc<dyn ConfiguredSystem>,
+    /// Copies of the simulation, each with its number of events. The first one is the beginning. Empty if the system
+    /// cannot be copied.
+    copies: Vec<(u64, Box<dyn Simulation>)>,
+    stride: u64,
+    panic: Option<String>,
+}
+
+impl Walker {
+    /// Returns an error if the constructor of a node or client panics.
+    pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Result<Walker, Problem> {
+        let simulation = catch_panic(|| fresh_thread::start(&system, &plan, Tracing::On))
+            .map_err(|panic| panic.problem("before the first event"))?;
+        let (last, copies) = (Vec::new(), Vec::new());
+        let mut walker =
+            Walker { simulation, plan, system, events: 0, last, copies, stride: STRIDE, panic: None };
+        if fresh_thread::can_copy(&*walker.system) {
+            walker.keep_copy();
+        }
+        Ok(walker)
+    }
+
+    /// If `Clone` of the system panics, the walk has one copy fewer.
+    fn keep_copy(&mut self) {
+        self.copies.extend(catch_panic(|| (self.events, self.simulation.copy())));
+    }
+
+    fn step(&mut self, until: Time) -> bool {
+        if self.panic.is_some() {
+            return false;
+        }
+        match catch_panic(|| self.simulation.step(until)) {
+            Ok(false) => return false,
+            stepped => self.panic = stepped.err().map(|panic| panic.line()),
+        }
+        self.events += 1;
+        self.last = self.simulation.take_records();
+        if let Some(text) = self.panic.clone() {
+            let (at, id) = (self.simulation.now(), CausalId::from_u64(0));
+            self.last.push(Record { at, address: None, peer: None, kind: Kind::Log, id, cause: id, text });
+        } else if self.copies.last().is_some_and(|copy| self.events >= copy.0 + self.stride) {
+            self.keep_copy();
+            if self.copies.len() > COPIES {
+                self.stride *= 2;
+                let mut index = 0;
+                self.copies.retain(|_| {
+                    index += 1;
+                    index % 2 == 1
+                });
+            }
+        }
+        true
+    }
+
+    /// Goes back to the last copy that `fits`, or to the beginning.
+    fn rewind(&mut self, fits: impl Fn(u64, &dyn Simulation) -> bool) {
+        if !fresh_thread::can_copy(&*self.system) {
+            self.copies.clear();
+        }
+        let index = self.copies.iter().rposition(|(events, copy)| fits(*events, &**copy)).unwrap_or(0);
+        (self.events, self.simulation) = match self.copies.get(index) {
+            Some(copy) => copy.clone(),
+            None => (0, fresh_thread::start(&self.system, &self.plan, Tracing::On)),
+        };
+        self.last.clear();
+        self.panic = None;
+    }
+}
+
+impl Walk for Walker {
+    fn forward(&mut self) -> bool {
+        self.step(Time::MAX)
+    }
+
+    fn back(&mut self) -> bool {
+        let Some(target) = self.events.checked_sub(1) else { return false };
+        self.rewind(|events, _| events <= target);
+        while self.events < target && self.step(Time::MAX) {}
+        true
+    }
+
+    fn to(&mut self, at: Time) {
+        if at < self.simulation.now() {
+            self.rewind(|_, copy| copy.now() <= at);
+        }
+        while self.step(at) {}
+        if self.panic.is_none() {
+            self.simulation.advance_to(at.min(self.plan.timeline.end));
+        }
+    }
+
+    fn now(&self) -> Time {
+        self.simulation.now()
+    }
+
+    fn events(&self) -> u64 {
+        self.events
+    }
+
+    fn last(&self) -> &[Record] {
+        &self.last
+    }
+
+    fn members(&self) -> Vec<Address> {
+        let cluster = &self.plan.cluster;
+        (0..cluster.len()).map(|index| cluster.address_at(index)).collect()
+    }
+
+    fn snapshot(&self, address: Address) -> Option<HostSnapshot> {
+        self.simulation.snapshot(address)
+    }
+
+    fn panic(&self) -> Option<&str> {
+        self.panic.as_deref()
+    }
+
+    fn disk(&self, node: NodeId) -> Option<&Disk> {
+        self.simulation.disk(node)
+    }
+}

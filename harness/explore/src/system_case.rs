@@ -1,0 +1,125 @@
+//! The [`Case`] of a system under test. Each method builds the trial of its seed, and passes it on.
+
+use std::sync::Arc;
+
+use stormglass_core::random::Seed;
+use stormglass_core::trace::Trace;
+use stormglass_logging::Directives;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_subject::Simulation;
+
+use crate::case::Case;
+use crate::explain::audit::Repeatable as _;
+use crate::explain::blame::{Blame, Forks};
+use crate::explain::incident::{Incident, Messages};
+use crate::explain::minimized::{self, Minimized};
+use crate::explain::recording::{self, Recording};
+use crate::explain::shrink::Options;
+use crate::explain::timeline::LastSteps;
+use crate::prepare::Prepared;
+use crate::report::Report;
+use crate::run;
+use crate::run::walk::{Walk, Walker};
+
+impl Case for Prepared {
+    fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
+        self.supported_trial(seed)?.report(tracing)
+    }
+
+    fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
+        self.trial(seed).ok()?.last_steps()
+    }
+
+    fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
+        run::trace_until_panic(&self.trial(seed).ok().filter(|_| self.setup.engine.is_none())?, tracing)
+    }
+
+    fn measuring(mut self: Box<Self>) -> Box<dyn Case> {
+        self.setup.measures = true;
+        self
+    }
+
+    fn logging(&self, directives: &Directives) -> Box<dyn Case> {
+        let mut case = self.clone();
+        case.setup.logs = Some(directives.clone());
+        Box::new(case)
+    }
+
+    fn on(&self, engine: &str) -> Result<Box<dyn Case>, Problem> {
+        let mut case = self.clone();
+        case.setup.engine = self.setup.subject.engines().choose(Some(engine))?;
+        Ok(Box::new(case))
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        self.setup.subject.engines().names()
+    }
+
+    fn engine(&self) -> &'static str {
+        self.setup.engine_name()
+    }
+
+    fn warnings(&self) -> &[String] {
+        &self.warnings
+    }
+
+    fn repeats(&self) -> bool {
+        self.setup.repeats()
+    }
+
+    fn is_costly(&self) -> bool {
+        self.system.facts().is_costly
+    }
+
+    fn page(&self, seed: Seed) -> Result<String, Problem> {
+        Ok(self.trial(seed)?.page())
+    }
+
+    fn file(&self, seed: Seed) -> Result<String, Problem> {
+        self.trial(seed)?.file()
+    }
+
+    fn start(&self, seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
+        self.setup.needs_kernel("scraped")?;
+        self.supported_trial(seed)?.start()
+    }
+
+    fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {
+        self.setup.needs_kernel("stepped through")?;
+        let trial = self.supported_trial(seed)?;
+        Ok(Box::new(Walker::new(trial.system, trial.closed)?))
+    }
+
+    fn record(&self, seed: Seed) -> Result<Recording, Problem> {
+        Ok(self.record_incident(seed, Messages::All)?.0)
+    }
+
+    fn record_incident(&self, seed: Seed, messages: Messages) -> Result<(Recording, Incident), Problem> {
+        needs_repeats(self, "drawn")?;
+        recording::record(self.supported_trial(seed)?, messages)
+    }
+
+    fn shrink(&self, seed: Seed, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem> {
+        needs_repeats(self, "minimized")?;
+        minimized::minimize(self.supported_trial(seed)?, check, options)
+    }
+
+    fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
+        if !self.system.can_probe(self.engine()) {
+            self.setup.needs_kernel("analyzed for blame")?;
+        }
+        Ok(minimized::blame(self.supported_trial(seed)?, check, forks))
+    }
+}
+
+fn needs_repeats(case: &Prepared, what: &str) -> Result<(), Problem> {
+    let problem = || {
+        Problem::new(
+            "engine",
+            format!("a run on {} cannot be {what}: it is not deterministic", case.engine()),
+        )
+    };
+    if case.repeats() { Ok(()) } else { Err(problem().help("use another engine, or the default")) }
+}

@@ -1,0 +1,45 @@
+//! The events that a plan determines before the run: boots, faults and the heal phase. Operations are added one after another.
+
+use stormglass_core::random::{CausalId, Purpose};
+use stormglass_core::time::Time;
+use stormglass_plan::plan::OpenPlan;
+
+use crate::schedule::ControlEvent;
+use crate::world::key_of;
+
+/// Passes the events to `push`. With `from`, it leaves out the boots, and all that begins before this time.
+pub(crate) fn planned_events(
+    plan: &OpenPlan,
+    from: Option<Time>,
+    push: &mut dyn FnMut(Time, CausalId, ControlEvent),
+) {
+    let lifecycle = CausalId::root(plan.seed, Purpose::Lifecycle);
+    for host in (0..plan.cluster.len() as u32).filter(|_| from.is_none()) {
+        let id = lifecycle.child(key_of(plan.cluster.address_at(host as usize)));
+        push(Time::ZERO, id, ControlEvent::Boot { host });
+    }
+    let from = from.unwrap_or(Time::ZERO);
+    if plan.timeline.heal >= from {
+        push(plan.timeline.heal, lifecycle.child(u64::MAX - 1), ControlEvent::Heal);
+    }
+    let nemesis = CausalId::root(plan.seed, Purpose::Nemesis);
+    for (fault, planned) in (0..).zip(&plan.faults).filter(|(_, planned)| planned.at >= from) {
+        let id = nemesis.child(planned.id);
+        push(planned.at, id, ControlEvent::BeginFault { fault });
+        // The end of a fault that waits for a leader or a trigger depends on when it begins.
+        if !planned.inject.waits_for_leader() && planned.after.is_none() {
+            push(planned.until, id.child(0), ControlEvent::EndFault { fault });
+        }
+    }
+}
+
+/// Whether [`planned_events`] has this event from this time on.
+pub(crate) fn is_planned_from(plan: &OpenPlan, from: Time, event: ControlEvent) -> bool {
+    match event {
+        ControlEvent::Heal => plan.timeline.heal >= from,
+        ControlEvent::BeginFault { fault } | ControlEvent::EndFault { fault } => {
+            plan.faults[fault as usize].at >= from
+        }
+        _ => false,
+    }
+}

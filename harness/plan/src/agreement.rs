@@ -1,0 +1,95 @@
+//! How long the runs of two plans are the same.
+
+use stormglass_core::time::Time;
+
+use crate::plan::{OpenPlan, OpenPlannedFault, Timeline};
+use crate::trigger::{NodeEvent, Trigger};
+
+impl OpenPlan {
+    /// The first time at which a run of `other` can differ from a run of this plan; [`Time::MAX`] if it never can. Before this time, a run
+    /// of this plan can continue with `other`.
+    ///
+    /// Faults and operations matter from their own times on, and phases from their ends on. All else matters from the start, and so does a
+    /// fault that waits for a kind of event which this plan does not watch.
+    #[must_use]
+    pub fn agrees_until(&self, other: &OpenPlan) -> Time {
+        // Every field is named, so that a new one is not forgotten.
+        let OpenPlan {
+            format,
+            scenario: _,
+            system,
+            bug,
+            engine,
+            seed,
+            params,
+            buggify,
+            quiet_end,
+            changes,
+            cluster,
+            topology,
+            timeline,
+            network,
+            disk,
+            wire,
+            budget,
+            availability,
+            outages: _,
+            checks,
+            expect: _,
+            limits,
+            faults,
+            operations,
+        } = other;
+        let is_same_world = (seed, format, wire, budget, limits)
+            == (&self.seed, &self.format, &self.wire, &self.budget, &self.limits)
+            && (system, bug, engine, params) == (&self.system, &self.bug, &self.engine, &self.params)
+            && (cluster, topology, network, disk)
+                == (&self.cluster, &self.topology, &self.network, &self.disk)
+            && (buggify, changes, checks, availability)
+                == (&self.buggify, &self.changes, &self.checks, &self.availability);
+        let is_watched = |event| {
+            faults.iter().all(|fault| !event_of(fault, event))
+                || self.faults.iter().any(|own| event_of(own, event))
+        };
+        // The turns of a change depend on the phases.
+        if !is_same_world
+            || !WATCHED.into_iter().all(is_watched)
+            || (*timeline != self.timeline && !changes.steps.is_empty())
+        {
+            return Time::ZERO;
+        }
+        let mut until = first_difference(&self.faults, faults, |fault| fault.at)
+            .min(first_difference(&self.operations, operations, |operation| operation.at))
+            .min(first_difference(&ends(self.timeline), &ends(*timeline), |end| *end));
+        if *quiet_end != self.quiet_end {
+            until = until.min(timeline.heal);
+        }
+        // The end of a fault that has waited is scheduled when it begins, for the end of all faults at the latest.
+        let waits = |fault: &&OpenPlannedFault| fault.after.is_some() || fault.inject.waits_for_leader();
+        match faults.iter().filter(|_| timeline.heal != self.timeline.heal).find(waits) {
+            Some(fault) => until.min(fault.at),
+            None => until,
+        }
+    }
+}
+
+/// What a run records from its start, and only if a fault waits for it.
+const WATCHED: [fn(&Trigger) -> bool; 3] = [
+    |trigger| matches!(trigger, Trigger::Answer { .. }),
+    |trigger| matches!(trigger, Trigger::Event { .. }),
+    |trigger| matches!(trigger, Trigger::Event { kind: NodeEvent::UnusualMessage, .. }),
+];
+
+fn event_of(fault: &OpenPlannedFault, is_meant: fn(&Trigger) -> bool) -> bool {
+    fault.after.as_ref().is_some_and(is_meant)
+}
+
+const fn ends(Timeline { warm_up, chaos, heal, settle, end }: Timeline) -> [Time; 5] {
+    [warm_up, chaos, heal, settle, end]
+}
+
+/// The earliest time of an item from the first place on at which two lists differ.
+fn first_difference<T: PartialEq>(one: &[T], other: &[T], at: fn(&T) -> Time) -> Time {
+    let same = one.iter().zip(other).take_while(|(one, other)| one == other).count();
+    one.get(same).into_iter().chain(other.get(same)).map(at).min().unwrap_or(Time::MAX)
+}

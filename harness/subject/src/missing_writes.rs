@@ -1,0 +1,140 @@
+//! Writes that the service lacked while the node that had acknowledged them was away. They count as lost, even if they return with that node.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::judge::AVAILABILITY;
+use crate::{AnySystem, FinishedRun, due_operations};
+use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Disturbance;
+use stormglass_core::history::OperationId;
+use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::tolerance::Impact;
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::plan::Plan;
+
+use crate::history::Outline;
+
+/// Writes that were on their way have arrived after this time, or after half of a shorter absence.
+const ON_THEIR_WAY: Duration = Duration::from_secs(1);
+
+/// A run in which writes may be missing.
+pub struct MissingWrites<'r> {
+    /// The system.
+    pub subject: &'r dyn AnySystem,
+    /// The plan.
+    pub plan: &'r Plan,
+    /// The run.
+    pub run: &'r FinishedRun,
+    /// Its history.
+    pub outline: &'r Outline,
+    /// From when faults have destroyed more data than the system is meant for. Its own report of losses may be incomplete then.
+    pub destroyed: Option<Time>,
+}
+
+/// A successful read or write of a key.
+struct Access {
+    key: u64,
+    is_write: bool,
+    at: Time,
+}
+
+impl MissingWrites<'_> {
+    /// The lost writes that reads reveal: at the end of the run, during each absence of nodes, and after one that may have destroyed data.
+    #[must_use]
+    pub fn revealed(&self) -> BTreeSet<OperationId> {
+        let MissingWrites { subject, plan, run, outline, .. } = *self;
+        let mut lost = subject.lost_writes(&*run.history, plan.timeline.settle);
+        for absence in self.absences().filter(|_| subject.finds_losses()) {
+            let (from, until) = (absence.fault.at, absence.fault.until.unwrap_or(run.stats.ended));
+            let end = if self.is_destroyed(&absence) { Time::MAX } else { until };
+            let reads = from + ON_THEIR_WAY.min(until.since(from) / 2)..end;
+            lost.extend(subject.writes_missing_in(&*run.history, reads).into_iter().filter(|&id| {
+                let write = outline.operation(id);
+                write.completed.is_some_and(|completed| completed.at <= from)
+                    && write.server.is_none_or(|server| absence.fault.nodes.contains(&server))
+            }));
+        }
+        lost
+    }
+
+    /// What a bound on losses cannot see, unless the system reports all: the keys that were written again after a fault, before anybody read
+    /// them. Returns their count, and a doubt if writes are or must be lost, and the loss of those keys' writes would exceed a bound.
+    #[must_use]
+    pub fn hidden(&self, revealed: &BTreeSet<OperationId>) -> Option<(Coverage, Verdict)> {
+        let bounds =
+            self.plan.availability.as_ref().filter(|it| it.rpo.is_some() || it.lost_writes.is_some())?;
+        let reported = self.outline.reported_losses();
+        let reported: Option<BTreeSet<_>> = reported.map(|all| all.iter().flatten().map(|it| it.1).collect());
+        let is_complete = |reported: &BTreeSet<_>| !reported.is_empty() && revealed.is_subset(reported);
+        if reported.as_ref().is_some_and(|reported| self.destroyed.is_none() || is_complete(reported)) {
+            return None;
+        }
+        let (accesses, lost) = (self.accesses()?, revealed | &reported.unwrap_or_default());
+        let (mut keys, mut verdict) = (Coverage::new("keys read after a fault", 0, 0), Verdict::Ok);
+        for absence in self.absences() {
+            let from = absence.fault.at;
+            let mut is_read: BTreeMap<u64, bool> = BTreeMap::new();
+            for access in accesses.iter().filter(|it| it.at > from) {
+                is_read.entry(access.key).or_insert(!access.is_write);
+            }
+            is_read.values().for_each(|&is_read| _ = keys.count(is_read));
+            let lost = lost.iter().filter_map(|&id| Some(self.outline.operation(id).completed?.at));
+            let mut seen: Vec<Time> = lost.filter(|&at| at <= from).collect();
+            seen.sort_unstable();
+            let is_blind = self.is_destroyed(&absence) && !is_read.values().any(|&is_read| is_read);
+            let Some(first) = seen.first().copied().or(is_blind.then_some(from)) else { continue };
+            let writes = || accesses.iter().filter(|it| it.is_write && it.at <= from);
+            let is_shown = |it: &Access| is_read.get(&it.key) == Some(&true);
+            // The loss began after the latest write that reads show to be kept.
+            let kept = writes().filter(|it| it.at < first && is_shown(it)).map(|it| it.at).max();
+            let unseen = writes().filter(|it| Some(it.at) > kept && !is_shown(it)).map(|it| it.at);
+            let unseen = unseen.filter(|at| seen.binary_search(at).is_err());
+            let all: Vec<Time> = unseen.chain(seen.iter().copied()).collect();
+            let period = all.iter().max().zip(all.iter().min()).map(|(last, &first)| last.since(first));
+            let most =
+                bounds.lost_writes.filter(|&most| all.len() as u64 > most).map(|most| most.to_string());
+            let longest =
+                bounds.rpo.filter(|&most| period > Some(most)).map(|most| format!("{most} of writes"));
+            if let Some(bound) = most.or(longest).filter(|_| all.len() > seen.len()) {
+                let why = format!(
+                    "reads reveal {} lost writes before the {} at {from}, and show nothing about {} others, so more than {bound} may be lost; \
+                     read more often, or use more keys",
+                    seen.len(),
+                    absence.fault.kind,
+                    all.len() - seen.len()
+                );
+                verdict = Verdict::unknown(AVAILABILITY.name, why);
+            }
+        }
+        Some((keys, verdict))
+    }
+
+    fn absences(&self) -> impl Iterator<Item = Disturbance> {
+        let all = self.run.injected_faults.iter().map(|injected| self.plan.disturbance(injected));
+        all.filter(|it| matches!(it.impact, Impact::Down | Impact::Unreachable) && !it.fault.nodes.is_empty())
+    }
+
+    /// Whether the nodes may have returned without their data.
+    fn is_destroyed(&self, absence: &Disturbance) -> bool {
+        absence.impact == Impact::Down && self.destroyed.is_some_and(|at| at <= absence.fault.at)
+    }
+
+    /// `None` unless the workload has keys. If the results have a type of the system, then every compare-and-set counts as a write.
+    fn accesses(&self) -> Option<Vec<Access>> {
+        let access = |op: &KvOp, at| Access { key: op.key(), is_write: !matches!(op, KvOp::Read { .. }), at };
+        if let Some(history) = self.subject.key_values(&*self.run.history) {
+            let succeeded = history.operations().iter();
+            let succeeded =
+                succeeded.filter(|it| it.outcome.ok().is_some_and(|&it| it != KvRet::Swapped(false)));
+            return succeeded.map(|it| Some(access(&it.op, it.completed?.at))).collect();
+        }
+        let mut sent = due_operations(self.plan, self.outline, self.run.stats.ended);
+        stormglass_core::numbered::sort_by_key(&mut sent, |&(_, id)| id);
+        let succeeded = sent.into_iter().filter_map(|(planned, id)| {
+            let operation = self.outline.operation(id?);
+            Some((planned, operation.outcome.ok().and(operation.completed)?.at))
+        });
+        succeeded.map(|(planned, at)| Some(access(planned.op.downcast()?, at))).collect()
+    }
+}
