@@ -68,6 +68,7 @@ lint:
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
+    rustfmt --check --edition 2024 harness/plan/src/fault/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 

@@ -21,6 +21,7 @@ use crate::id::{Address, ClientId, NodeId};
 use crate::metric::Metric;
 use crate::milestone::Milestone;
 use crate::monitor::Monitor;
+use crate::random::Ratio;
 use crate::real::Real;
 use crate::settings::DrawnSetting;
 use crate::time::{Duration, Time};
@@ -201,6 +202,16 @@ pub trait System: Clone + Send + Sync + 'static {
         true
     }
 
+    /// With an [operating system](System::OPERATING_SYSTEM): the ports of the sender and the receiver, if the message is a packet.
+    fn ports(_message: &Self::Message) -> Option<[u16; 2]> {
+        None
+    }
+
+    /// With an [operating system](System::OPERATING_SYSTEM): what the sender gets back if a firewall refuses this message.
+    fn refusal(_message: &Self::Message) -> Option<Self::Message> {
+        None
+    }
+
     /// The planted bugs of this system, in the order in which `list bugs` shows them.
     fn bugs() -> &'static [Bug] {
         &[]
@@ -259,6 +270,11 @@ pub trait Node<S: System> {
     fn digest(&self) -> u64 {
         0
     }
+
+    /// How many calls it has shortened or interrupted because of [`HostEvent::ShortIo`] since it was last asked.
+    fn take_disturbed_calls(&mut self) -> u64 {
+        0
+    }
 }
 
 /// The state machine of one client. It executes one operation at a time: [`Client::on_invoke`] begins it, and
@@ -302,6 +318,13 @@ pub enum HostEvent {
     Reset(Vec<Address>),
     /// A clock has jumped or changed its pace.
     ClockChanged,
+    /// From now on, these shares of calls are disturbed. A node that restarts gets this event again, before [`Node::on_start`].
+    ShortIo {
+        /// The share of reads and writes that transfer fewer bytes than they could.
+        short: Ratio,
+        /// The share of waits that are interrupted.
+        interrupted: Ratio,
+    },
 }
 
 /// What a node waits for.

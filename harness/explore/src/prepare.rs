@@ -77,8 +77,11 @@ impl Prepared {
         }
 
         // With the drawn settings, or on this engine, some of what was drawn may not exist.
-        let closed =
-            if support::leave_out_absent(&mut plan, &*system, &setup) { plan.clone().into() } else { drawn };
+        let closed = if support::leave_out_absent(&mut plan, scenario, &*system, &setup) {
+            plan.clone().into()
+        } else {
+            drawn
+        };
         Ok(Trial { setup, system, plan: Arc::new(plan), closed: Arc::new(closed), modes })
     }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use stormglass_core::random::Seed;
-use stormglass_plan::fault::{Fault, Hold, Release};
+use stormglass_plan::fault::{Fault, Hold, OpenFault, Release};
 use stormglass_plan::problem::nearest;
 
 use crate::case::Case;
@@ -20,8 +20,9 @@ pub fn unreached_points<'f>(
     faults: impl IntoIterator<Item = &'f Fault>,
     seeds: Range<u64>,
 ) -> Vec<String> {
-    let awaited = faults.into_iter().filter_map(|fault| match fault {
-        Fault::Hold(Hold { until: Release::Point(point), .. }) => Some(point.as_str()),
+    let faults: Vec<OpenFault> = faults.into_iter().map(Fault::open).collect();
+    let awaited = faults.iter().filter_map(|fault| match fault.unlimited() {
+        OpenFault::Hold(Hold { until: Release::Point(point), .. }) => Some(point.as_str()),
         _ => None,
     });
     let (mut awaited, mut passed, mut runs) = (Vec::from_iter(awaited), Vec::new(), 0);

@@ -6,6 +6,7 @@ use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
+use stormglass_plan::fault::{OpenFault, ShortIo};
 use stormglass_plan::plan::OpenPlan;
 
 use crate::network::Network;
@@ -96,6 +97,22 @@ impl InjectedFaults {
     /// The fault with this index in the plan, if it is active.
     pub(crate) fn active(&self, fault: usize) -> Option<&InjectedFault> {
         self.active[fault].map(|index| &self.injected[index])
+    }
+
+    /// The latest active fault that disturbs the calls of a host, and its index in the plan.
+    pub(crate) fn short_io<'p>(&self, plan: &'p OpenPlan, host: u32) -> Option<(usize, &'p ShortIo)> {
+        let mut active = self
+            .injected
+            .iter()
+            .rev()
+            .filter(|it| self.active[it.fault].is_some() && it.on.contains(&(host as usize)));
+        active.find_map(|it| {
+            if let OpenFault::ShortIo(fault) = &plan.faults[it.fault].inject {
+                Some((it.fault, fault))
+            } else {
+                None
+            }
+        })
     }
 
     /// When a fault began. It may have ended.

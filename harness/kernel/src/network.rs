@@ -12,10 +12,12 @@ use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Link, Network as Settings};
 use stormglass_plan::topology::{Place, Topology};
 
+pub(crate) use filter::{Filter, Traffic};
 pub(crate) use held::{HeldMessage, HeldMessages};
 pub(crate) use meter::Meter;
 pub use reset::Reset;
 
+mod filter;
 mod held;
 mod meter;
 mod reset;
@@ -45,6 +47,8 @@ pub(crate) struct Corruption {
 pub(crate) enum Loss {
     Chance,
     Cut,
+    /// The sender is told.
+    Refused,
     /// The queue of the link is full.
     Overflow,
 }
@@ -61,6 +65,12 @@ pub(crate) struct Network {
     faults: Vec<ActiveLinkFault>,
     /// The number of active faults that limit the bandwidth. The size of messages matters only if there are any.
     meters: u32,
+    /// The filters of active faults, by their indexes in the plan.
+    filters: Vec<(usize, Filter)>,
+    /// What the next message is. It is set only while there are filters.
+    pub(crate) traffic: Traffic,
+    /// What filters have chosen with the last message.
+    pub(crate) choices: Vec<String>,
 }
 
 /// The delays between regions.
@@ -135,6 +145,7 @@ impl ActiveLinkFault {
 #[derive(Clone, Debug)]
 pub(crate) enum LinkFaultKind {
     Cut,
+    Refuse,
     Loss(Ratio),
     Duplicate(Ratio),
     Delay(Ratio, Latency),
@@ -176,6 +187,9 @@ impl Network {
             regions: topology.map(RegionMap::new),
             faults: Vec::new(),
             meters: 0,
+            filters: Vec::new(),
+            traffic: Traffic::Unknown,
+            choices: Vec::new(),
         };
         network.uniform = network.uniform_delay();
         network
@@ -190,6 +204,18 @@ impl Network {
     #[inline]
     pub(crate) const fn needs_size(&self) -> bool {
         self.meters > 0
+    }
+
+    /// Whether [`Network::fate`] needs [`Network::traffic`].
+    #[inline]
+    pub(crate) const fn has_filters(&self) -> bool {
+        !self.filters.is_empty()
+    }
+
+    /// Limits the fault with this index in the plan, or removes its filter.
+    pub(crate) fn set_filter(&mut self, fault: usize, filter: Option<Filter>) {
+        self.filters.retain(|(own, _)| *own != fault);
+        self.filters.extend(filter.map(|filter| (fault, filter)));
     }
 
     /// Decides the fate of the message `id` from one host to another. `size` is its number of bytes.
@@ -248,11 +274,19 @@ impl Network {
         message: &mut MessageFaults,
     ) -> Option<Loss> {
         for fault in self.faults.iter_mut().filter(|fault| fault.affects(link.0, link.1)) {
+            let filter = self.filters.iter_mut().find(|(own, _)| *own == fault.fault);
+            if filter.is_some_and(|(_, filter)| !filter.matches(&self.traffic, &mut self.choices)) {
+                continue;
+            }
             let mut draws = Draws::new(id.child(fault.id), Purpose::Network);
             let mut lost = None;
             let changed = match &mut fault.kind {
                 LinkFaultKind::Cut => {
                     lost = Some(Loss::Cut);
+                    false
+                }
+                LinkFaultKind::Refuse => {
+                    lost = Some(Loss::Refused);
                     false
                 }
                 LinkFaultKind::Loss(rate) => {
@@ -312,7 +346,10 @@ impl Network {
 
     /// Whether a fault blocks all messages from one host to another.
     pub(crate) fn is_cut(&self, from: u32, to: u32) -> bool {
-        self.faults.iter().any(|fault| matches!(fault.kind, LinkFaultKind::Cut) && fault.affects(from, to))
+        let blocks = |fault: &&ActiveLinkFault| {
+            matches!(fault.kind, LinkFaultKind::Cut | LinkFaultKind::Refuse) && fault.affects(from, to)
+        };
+        self.faults.iter().filter(blocks).any(|fault| self.filters.iter().all(|(own, _)| *own != fault.fault))
     }
 
     /// The delay of a message that was held and is now released.

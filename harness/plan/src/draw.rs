@@ -114,8 +114,10 @@ fn draw(
         let Declared { leaders, facts, survives, .. } = *system;
         let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
         let participants = Participants { nodes, clients, leaders, facts, may_lose_a_copy, features };
+        let kinds = &nemesis.kinds_for(&participants);
         faults.extend(
-            FaultSource { nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }.draw(),
+            FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }
+                .draw(),
         );
     }
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {

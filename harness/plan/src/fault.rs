@@ -11,6 +11,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::excuse::Harm;
+use stormglass_core::facts::Facts;
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Duration;
 use stormglass_core::tolerance::Impact;
@@ -41,53 +42,10 @@ mod target;
 mod text;
 mod weaker;
 
-mod bandwidth;
-mod bit_rot;
-mod client_death;
-mod clock_drift;
-mod clock_freeze;
-mod clock_jump;
-mod clock_offset;
-mod corrupt;
-mod crash;
-mod crash_at_point;
-mod crash_in_recovery;
-mod delay;
-mod duplicate;
-mod fail_sync;
-mod fail_sync_once;
-mod flap;
-mod full_disk;
-mod hold;
-mod hot_key;
-mod isolate;
-mod loss;
-mod lying_sync;
-mod misdirected_write;
-mod partition;
-mod pause;
-mod read_error;
-mod region_outage;
-mod reorder_syncs;
-mod reset;
-mod ring;
-mod rolling_restart;
-mod sever;
-mod slow;
-mod slow_disk;
-mod slow_link;
-mod stale_client;
-mod stall_disk;
-mod surge;
-mod wan_brown_out;
-mod wan_cut;
-mod wipe;
-mod zone_outage;
-
 /// Generates everything that dispatches on the kind of a fault.
 macro_rules! faults {
     ($($module:ident::$Type:ident = $number:literal,)+) => {
-        $( pub use $module::$Type; )+
+        $( mod $module; pub use $module::$Type; )+
 
         /// Something that goes wrong. In files: `isolate = { target = "leader" }`.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -172,6 +130,17 @@ macro_rules! faults {
                 match self { $( OpenKind::$Type => $Type::LASTS, )+ }
             }
 
+            /// Why it has no meaning for a system with these facts; `None` if it has one.
+            #[must_use]
+            pub const fn unfit(self, facts: Facts) -> Option<&'static str> {
+                if facts.has_operating_system { None } else { match self { $( OpenKind::$Type => $Type::NEEDS_PROGRAMS, )+ } }
+            }
+
+            /// The kinds of which it is a variation.
+            pub(crate) const fn varies(self) -> &'static [OpenKind] {
+                match self { $( OpenKind::$Type => $Type::VARIES, )+ }
+            }
+
             /// Whether the profile `gray` has it.
             pub(crate) const fn is_gray(self) -> bool {
                 match self { $( OpenKind::$Type => $Type::IS_GRAY, )+ }
@@ -213,6 +182,12 @@ macro_rules! faults {
                 match self { $( OpenFault::$Type(fault) => fault.rate(), )+ }
             }
 
+            /// As [`OpenKind::unfit`], also for its parameters.
+            #[must_use]
+            pub fn unfit(&self, facts: Facts) -> Option<&'static str> {
+                self.kind().unfit(facts).or_else(|| match self { $( OpenFault::$Type(fault) => fault.unfit(facts), )+ })
+            }
+
             /// What it does to its nodes, in a network whose messages take at most `latency`.
             pub(crate) fn impact(&self, latency: Duration) -> Impact {
                 match self { $( OpenFault::$Type(fault) => fault.impact(latency), )+ }
@@ -238,17 +213,8 @@ macro_rules! faults {
                 match self { $( OpenFault::$Type(fault) => fault.zone(), )+ }
             }
 
-            /// All targets of the fault with the names of their parameters.
-            #[must_use]
-            pub fn fields(&self) -> Vec<(&'static str, Target)> {
-                let owned = |(name, target): (&'static str, &mut Target)| (name, target.clone());
-                match self.clone() { $( OpenFault::$Type(mut fault) => fault.targets().into_iter().map(owned).collect(), )+ }
-            }
-
-            /// All targets of the fault, mutable.
-            #[must_use]
-            pub fn targets_mut(&mut self) -> Vec<&mut Target> {
-                match self { $( OpenFault::$Type(fault) => fault.targets().into_iter().map(|(_, target)| target).collect(), )+ }
+            fn fields_mut(&mut self) -> Vec<(&'static str, &mut Target)> {
+                match self { $( OpenFault::$Type(fault) => fault.targets(), )+ }
             }
 
             /// Adds the problems of its parameters to `problems`. `path` is the path of the fault, such as `fault[2].inject`.
@@ -311,6 +277,9 @@ faults! {
     hot_key::HotKey = 40,
     client_death::ClientDeath = 41,
     stale_client::StaleClient = 42,
+    reject::Reject = 43,
+    only::Only = 44,
+    short_io::ShortIo = 45,
 }
 
 impl OpenFault {
@@ -318,6 +287,18 @@ impl OpenFault {
     #[must_use]
     pub const fn name(&self) -> &'static str {
         self.kind().name()
+    }
+
+    /// All targets of the fault with the names of their parameters.
+    #[must_use]
+    pub fn fields(&self) -> Vec<(&'static str, Target)> {
+        self.clone().fields_mut().into_iter().map(|(name, target)| (name, target.clone())).collect()
+    }
+
+    /// All targets of the fault, mutable.
+    #[must_use]
+    pub fn targets_mut(&mut self) -> Vec<&mut Target> {
+        self.fields_mut().into_iter().map(|(_, target)| target).collect()
     }
 
     /// All targets of the fault.

@@ -31,7 +31,7 @@ pub(crate) fn disturbance(
     let fault = KnownFault { kind: inject.name(), at: injected.at, until: injected.until, nodes };
     let disturbance =
         Disturbance::new(fault, milder.unwrap_or_else(|| inject.impact(latency)), inject.harms());
-    match inject {
+    match inject.unlimited() {
         OpenFault::Delay(delay) => disturbance.delaying(delay.rate),
         _ => disturbance,
     }

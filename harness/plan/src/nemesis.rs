@@ -2,6 +2,8 @@
 //!
 //! A seed first draws the [`Shape`] of its storm. Each shape has a module that draws its faults.
 
+use std::sync::Arc;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;
@@ -106,9 +108,26 @@ impl OpenNemesis {
             Some(kinds) => kinds.clone(),
             None => {
                 let wanted = |kind: &OpenKind| features.permit(*kind) && !self.except.contains(kind);
-                self.profile.all_kinds().filter(wanted).collect()
+                let kinds: Vec<OpenKind> = self.profile.all_kinds().filter(wanted).collect();
+                let has_original = |kind: &OpenKind| {
+                    kind.varies().is_empty() || kind.varies().iter().any(|it| kinds.contains(it))
+                };
+                kinds.iter().copied().filter(has_original).collect()
             }
         }
+    }
+
+    /// Those that a storm draws for these members, in order.
+    pub(crate) fn kinds_for(&self, participants: &Participants) -> Arc<[OpenKind]> {
+        let mut kinds = self.kinds(participants.features);
+        kinds.retain(|kind| kind.unfit(participants.facts).is_none());
+        kinds.sort_unstable();
+        kinds.dedup();
+        // A scenario that names only faults without effect gets them, and a warning.
+        if kinds.iter().any(|&kind| kind.applies_to(participants)) {
+            kinds.retain(|&kind| kind.applies_to(participants));
+        }
+        kinds.into()
     }
 }
 
@@ -158,6 +177,8 @@ pub(crate) struct Participants {
 /// All that the faults of one seed depend on.
 #[derive(Clone, Copy)]
 pub(crate) struct FaultSource<'s> {
+    /// The [kinds](OpenNemesis::kinds_for) of the nemesis.
+    pub(crate) kinds: &'s Arc<[OpenKind]>,
     pub(crate) nemesis: &'s OpenNemesis,
     pub(crate) seed: Seed,
     pub(crate) storm: &'s Storm,
@@ -169,16 +190,9 @@ pub(crate) struct FaultSource<'s> {
 impl FaultSource<'_> {
     /// The faults, ordered by time.
     pub(crate) fn draw(&self) -> Vec<OpenPlannedFault> {
-        let mut kinds = self.nemesis.kinds(self.participants.features);
-        kinds.sort_unstable();
-        kinds.dedup();
-        // A scenario that names only faults without effect gets them, and a warning.
-        if kinds.iter().any(|&kind| kind.applies_to(&self.participants)) {
-            kinds.retain(|&kind| kind.applies_to(&self.participants));
-        }
         // Spread storms have the kinds that the budget spares, so that a report can say so.
         let is_felt = |kind: &OpenKind| self.participants.may_lose_a_copy || !kind.destroys();
-        let felt: Vec<OpenKind> = kinds.iter().copied().filter(is_felt).collect();
+        let felt: Vec<OpenKind> = self.kinds.iter().copied().filter(is_felt).collect();
         let mut faults = match self.storm.shape {
             Shape::Spread => Vec::new(),
             Shape::Dense => dense::draw(self, &felt),
@@ -188,15 +202,15 @@ impl FaultSource<'_> {
         let is_mixed = self.storm.shape == Shape::Long
             && random::draws(self.seed, Purpose::Nemesis, "mixed").below(2) == 0;
         if faults.is_empty() || is_mixed {
-            faults.extend(spread::draw(self, &kinds));
+            faults.extend(spread::draw(self, self.kinds));
         }
         faults.sort_by_key(|fault| (fault.at, fault.id));
         faults
     }
 
-    const fn context(&self, strength: Strength) -> DrawContext {
+    fn context(&self, strength: Strength) -> DrawContext {
         let Participants { nodes, clients, .. } = self.participants;
-        DrawContext { strength, clocks: self.nemesis.clocks, nodes, clients }
+        DrawContext { kinds: self.kinds.clone(), strength, clocks: self.nemesis.clocks, nodes, clients }
     }
 }
 

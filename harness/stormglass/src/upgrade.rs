@@ -175,6 +175,14 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
         None
     }
 
+    fn ports(_message: &Json) -> Option<[u16; 2]> {
+        None
+    }
+
+    fn refusal(_message: &Json) -> Option<Json> {
+        None
+    }
+
     fn has_payload(_message: &Json) -> bool {
         true
     }
@@ -258,6 +266,10 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Node<Upgrade<Old, N
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, Old, New>) {
         either!(self, |node, cx| node.on_host_event(event, cx));
+    }
+
+    fn take_disturbed_calls(&mut self) -> u64 {
+        either!(self, |node| node.take_disturbed_calls())
     }
 
     fn digest(&self) -> u64 {

@@ -12,6 +12,7 @@ mod built;
 mod changes;
 mod compare;
 mod composed;
+mod continued;
 mod determinism;
 mod docs;
 mod downtime;
@@ -34,6 +35,7 @@ mod mistakes;
 mod models;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod packages;
+mod nemesis_keys;
 mod parts;
 mod pasted_files;
 mod phases;

@@ -138,6 +138,14 @@ impl System for Deployment {
         self.open.configured_roles()
     }
 
+    fn ports(_message: &Message) -> Option<[u16; 2]> {
+        None
+    }
+
+    fn refusal(_message: &Message) -> Option<Message> {
+        None
+    }
+
     fn has_payload(_message: &Message) -> bool {
         true
     }
@@ -213,6 +221,10 @@ impl Node<Deployment> for DeploymentNode {
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, Deployment>) {
         step(cx, |cx| self.0.on_host_event(event, cx));
+    }
+
+    fn take_disturbed_calls(&mut self) -> u64 {
+        self.0.take_disturbed_calls()
     }
 
     fn digest(&self) -> u64 {

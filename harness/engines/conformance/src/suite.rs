@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::thread;
 
-use stormglass_plan::kind::Kind;
+use stormglass_core::facts::Facts;
+use stormglass_plan::kind::OpenKind;
 
 use crate::bug_search::{BugSearch, find_bug};
 use crate::bugs::{BUGS, Bug};
@@ -24,7 +25,7 @@ const STORMS: u64 = 2;
 #[derive(Clone, Debug)]
 pub enum RowSubject {
     /// A single kind of fault: Raft must pass.
-    Fault(Kind),
+    Fault(OpenKind),
     /// A seed of a shipped storm: the system must pass.
     Storm(&'static str, u64),
     /// A planted bug: it must be found.
@@ -83,7 +84,7 @@ fn cores() -> usize {
 /// All rows: each kind of fault, the storms, and the bugs.
 #[must_use]
 pub fn all_subjects() -> Vec<RowSubject> {
-    let faults = Kind::ALL.iter().map(|&kind| RowSubject::Fault(kind));
+    let faults = OpenKind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none()).map(|&kind| RowSubject::Fault(kind));
     let storms = SHIPPED.iter().flat_map(|storm| (0..STORMS).map(|seed| RowSubject::Storm(storm.name, seed)));
     faults.chain(storms).chain(BUGS.iter().map(|&bug| RowSubject::Bug(bug))).collect()
 }

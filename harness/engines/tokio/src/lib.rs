@@ -14,7 +14,7 @@ use std::time::Duration;
 use stormglass_core::system::System;
 use stormglass_engine_driver::{REAL_TIME_LIMIT, run_on_own_thread};
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::Kind;
+use stormglass_plan::kind::{Kind, OpenKind};
 use stormglass_plan::plan::Plan;
 
 /// The engine.
@@ -44,6 +44,10 @@ impl Engine for Tokio {
     const REPEATS: bool = false;
 
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
+        None
+    }
+
+    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
         None
     }
 

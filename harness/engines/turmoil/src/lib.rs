@@ -36,7 +36,7 @@ use std::time::Duration;
 use stormglass_core::system::System;
 use stormglass_engine_driver::{REAL_TIME_LIMIT, run_with_exit};
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::Kind;
+use stormglass_plan::kind::{Kind, OpenKind};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 
@@ -80,6 +80,10 @@ impl Engine for Turmoil {
     const PROBES: bool = true;
 
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
+        None
+    }
+
+    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
         None
     }
 

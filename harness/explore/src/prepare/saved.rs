@@ -10,7 +10,7 @@ use stormglass_plan::scenario::Expect;
 use stormglass_subject::AnySystem;
 
 use super::checks::known_checks;
-use super::{PlanSource, Prepared, Setup};
+use super::{PlanSource, Prepared, Setup, support};
 
 /// A saved plan that fits its system.
 pub(crate) struct Saved {
@@ -32,6 +32,7 @@ impl Saved {
         let (plan, system) = (closed.open()?, subject.configure(&closed.params, closed.bug.as_deref())?);
         system.check_cluster(&closed)?;
         plan.check_buggify(&system.buggify_points())?;
+        support::check_faults(&**subject, &*system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
         let faults = closed.faults.iter().map(|fault| &fault.inject);
         let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
         known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))?;

@@ -9,7 +9,7 @@ use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};
-use super::{PlanSource, Prepared, Setup, modes, no_effect};
+use super::{PlanSource, Prepared, Setup, modes, no_effect, support};
 use crate::report::ALERTS;
 
 impl Prepared {
@@ -33,6 +33,14 @@ impl Prepared {
         expand_exceptions(&checks, &mut scenario.checks)?;
         known_checks(&checks, &migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
         reject_unmeasured(&**subject, &scenario)?;
+        support::check_faults(
+            &**subject,
+            &*system,
+            "fault",
+            &mut scenario.faults.iter().map(|it| &it.inject),
+        )?;
+        let named = scenario.nemesis.as_ref().and_then(|nemesis| nemesis.faults.as_deref());
+        support::check_kinds(&**subject, &*system, named.unwrap_or_default())?;
         if closed.bug.is_some() {
             subject.configure(&closed.params, None)?;
         }

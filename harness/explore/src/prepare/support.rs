@@ -1,18 +1,33 @@
 //! What an engine or a system cannot do is rejected if it was written, and left out if it was only drawn.
 
+use stormglass_plan::fault::OpenFault;
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::OpenScenario;
 use stormglass_plan::trigger::Trigger;
-use stormglass_subject::ConfiguredSystem;
+use stormglass_subject::{AnySystem, ConfiguredSystem};
 
 use super::{Setup, Trial};
 
-/// Removes from a drawn plan the `buggify` points that its system does not list, and the triggers of a system that the kernel cannot run.
-/// Returns whether there were any.
-pub(super) fn leave_out_absent(plan: &mut OpenPlan, system: &dyn ConfiguredSystem, setup: &Setup) -> bool {
-    let count =
-        |plan: &OpenPlan| plan.buggify.len() + plan.faults.iter().filter(|it| it.after.is_some()).count();
+/// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, and
+/// the faults of a profile whose kinds are newer than the engine. Returns whether there were any.
+pub(super) fn leave_out_absent(
+    plan: &mut OpenPlan,
+    scenario: &OpenScenario,
+    system: &dyn ConfiguredSystem,
+    setup: &Setup,
+) -> bool {
+    let count = |plan: &OpenPlan| {
+        plan.buggify.len() + plan.faults.iter().map(|it| 1 + usize::from(it.after.is_some())).sum::<usize>()
+    };
     let before = count(plan);
+    if let Some(engine) =
+        setup.engine.as_ref().filter(|_| scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none()))
+    {
+        let is_unknown = |kind: OpenKind| kind.closed().is_none() && engine.lacks_kind(kind).is_some();
+        plan.faults.retain(|fault| fault.timed().is_some() || !is_unknown(fault.inject.kind()));
+    }
     if !plan.buggify.is_empty() {
         let listed = system.buggify_points();
         plan.buggify.retain(|point, _| listed.contains(&&point[..]));
@@ -51,4 +66,35 @@ pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
         }
     }
     Ok(())
+}
+
+/// Returns an error for the first fault that has no meaning for the system. `list` is the key of the faults in their file.
+pub(super) fn check_faults(
+    subject: &dyn AnySystem,
+    system: &dyn ConfiguredSystem,
+    list: &str,
+    faults: &mut dyn Iterator<Item = &OpenFault>,
+) -> Result<(), Problem> {
+    let unfit =
+        faults.enumerate().find_map(|(index, fault)| Some((index, fault, fault.unfit(system.facts())?)));
+    unfit.map_or(Ok(()), |(index, fault, why)| {
+        Err(unfit_for(subject, format!("{list}[{index}].inject"), fault.kind(), why))
+    })
+}
+
+/// The same for the kinds that a nemesis names.
+pub(super) fn check_kinds(
+    subject: &dyn AnySystem,
+    system: &dyn ConfiguredSystem,
+    kinds: &[OpenKind],
+) -> Result<(), Problem> {
+    let unfit =
+        kinds.iter().enumerate().find_map(|(index, &kind)| Some((index, kind, kind.unfit(system.facts())?)));
+    unfit.map_or(Ok(()), |(index, kind, why)| {
+        Err(unfit_for(subject, format!("nemesis.faults[{index}]"), kind, why))
+    })
+}
+
+fn unfit_for(subject: &dyn AnySystem, path: String, kind: OpenKind, why: &str) -> Problem {
+    Problem::new(path, format!("this `{kind}` cannot be injected into {}: {why}", subject.name()))
 }

@@ -14,3 +14,4 @@ mod serving;
 mod shrinking;
 mod stuck;
 mod sweeps;
+mod structure;

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::kind::Kind;
+use stormglass_plan::kind::OpenKind;
 
 #[test]
 fn the_example_of_each_kind_is_valid() {
@@ -10,9 +10,10 @@ fn the_example_of_each_kind_is_valid() {
     struct File {
         inject: Fault,
     }
-    for &kind in Kind::ALL {
+    for &kind in OpenKind::ALL {
         let file: File = toml::from_str(&format!("inject = {}", kind.example())).unwrap();
-        assert_eq!(file.inject.kind(), kind);
+        assert_eq!(file.inject.open().kind(), kind);
+        assert_eq!(Fault::from(file.inject.open()), file.inject);
         assert_eq!(toml::Value::try_from(kind).unwrap().as_str(), Some(kind.name()));
     }
 }

@@ -13,3 +13,4 @@ mod toml_and_rust;
 mod too_large;
 mod topology;
 mod unreadable_files;
+mod keys;

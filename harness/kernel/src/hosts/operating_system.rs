@@ -35,6 +35,10 @@ impl<S: System> Hosts<S> {
         self.operating_systems.get(host as usize).is_some_and(|system| system.killed.is_some())
     }
 
+    pub(crate) fn take_disturbed_calls(&mut self, host: u32) -> u64 {
+        self.nodes[host as usize].as_mut().map_or(0, S::Node::take_disturbed_calls)
+    }
+
     /// Removes and returns the node of a killed host. Its timers stay.
     pub(crate) fn take_killed(&mut self, host: u32) -> Option<S::Node> {
         self.operating_systems[host as usize].killed.take()

@@ -7,7 +7,7 @@
 //! ```
 
 use stormglass_core::id::Address;
-use stormglass_core::random::CausalId;
+use stormglass_core::random::{CausalId, Ratio};
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 
 use super::World;
@@ -51,6 +51,26 @@ impl<S: System> World<S> {
             if !peers.is_empty() {
                 self.notify(host as u32, self.child_for(cause, host), HostEvent::Reset(peers));
             }
+        }
+    }
+
+    /// Tells a node which shares of its calls are disturbed now.
+    pub(super) fn tell_short_io(&mut self, host: u32, cause: CausalId) {
+        if S::OPERATING_SYSTEM && self.hosts.is_node(host) {
+            let shares =
+                self.faults.short_io(&self.plan, host).map(|(_, fault)| (fault.short, fault.interrupted));
+            let (short, interrupted) = shares.unwrap_or((Ratio::ZERO, Ratio::ZERO));
+            self.notify(host, cause, HostEvent::ShortIo { short, interrupted });
+        }
+    }
+
+    /// A node has taken a step. The calls that it has disturbed are an effect of its fault.
+    pub(super) fn count_disturbed_calls(&mut self, host: u32) {
+        let calls = self.hosts.take_disturbed_calls(host);
+        if calls > 0
+            && let Some((fault, _)) = self.faults.short_io(&self.plan, host)
+        {
+            self.faults.effect(fault).disturbed += calls;
         }
     }
 

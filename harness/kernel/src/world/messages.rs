@@ -4,12 +4,14 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
+use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{Hold, OpenFault, Release};
 
 use super::World;
 use super::effects::Step;
 use crate::encoding::{decode, encode, encoded_size, flip_bits, verified, with_checksum};
-use crate::network::{Corruption, Fate, HeldMessage, Loss};
+use crate::message_kind::kind_of;
+use crate::network::{Corruption, Fate, HeldMessage, Loss, Traffic};
 use crate::queue::{FOLLOW_UP, Key};
 use crate::schedule::Event;
 
@@ -36,6 +38,12 @@ impl<S: System> World<S> {
 
     #[inline(never)]
     pub(super) fn send_on_any_link(&mut self, step: &Step, id: CausalId, to: u32, message: S::Message) {
+        if self.network.has_filters() {
+            self.network.traffic = match S::OPERATING_SYSTEM {
+                true => S::ports(&message).map_or(Traffic::Unknown, Traffic::Packet),
+                false => Traffic::Message(kind_of(&message)),
+            };
+        }
         if self.plan.wire {
             return self.send_encoded(step, id, to, &message);
         }
@@ -44,7 +52,7 @@ impl<S: System> World<S> {
             Fate::Arrives(Duration::ZERO)
         } else {
             let size = if self.network.needs_size() { encoded_size(&message) } else { 0 };
-            self.network.fate(step.host, to, id, size, self.schedule.now())
+            self.fate(step, id, to, size)
         };
         match fate {
             Fate::Arrives(delay) => {
@@ -55,6 +63,17 @@ impl<S: System> World<S> {
         }
     }
 
+    #[inline(always)]
+    fn fate(&mut self, step: &Step, id: CausalId, to: u32, size: u64) -> Fate {
+        let fate = self.network.fate(step.host, to, id, size, self.schedule.now());
+        while let Some(choice) = self.network.choices.pop() {
+            self.record(|world| {
+                world.general_record(Kind::Fault, id.child(FOLLOW_UP - 1), format!("only chooses {choice}"))
+            });
+        }
+        fate
+    }
+
     /// Encodes a message and decodes it again. The receiver gets the same message, unless a fault flips bits.
     #[inline(never)]
     fn send_encoded(&mut self, step: &Step, id: CausalId, to: u32, message: &S::Message) {
@@ -62,7 +81,7 @@ impl<S: System> World<S> {
         let mut bytes = with_checksum(encode(message), checksum);
         let mut fate = match step.host == to {
             true => Fate::Arrives(Duration::ZERO),
-            false => self.network.fate(step.host, to, id, bytes.len() as u64, self.schedule.now()),
+            false => self.fate(step, id, to, bytes.len() as u64),
         };
         let mut corrupted_by = None;
         if let Fate::Corrupted(delay, Corruption { fault, bits }) = fate {
@@ -101,6 +120,15 @@ impl<S: System> World<S> {
             Fate::Lost(loss) => {
                 self.ledger.stats_mut().dropped += 1;
                 self.record_drop(from, to, id, step.id, loss.reason());
+                if S::OPERATING_SYSTEM
+                    && let Some(message) = S::refusal(&message).filter(|_| loss == Loss::Refused)
+                {
+                    let answer = id.child(FOLLOW_UP);
+                    self.record_cause(answer, id);
+                    let key = Key::new(now + self.network.delay(to, step.host, answer), answer);
+                    self.schedule
+                        .push_rare(key, Event::Deliver { to: step.host, from: self.address(to), message });
+                }
             }
         }
     }
@@ -108,7 +136,7 @@ impl<S: System> World<S> {
     /// Releases the messages of the faults for which `is_released` returns `true`. They arrive after a new delay.
     pub(super) fn release(&mut self, is_released: &dyn Fn(usize, &Release) -> bool) {
         let faults = &self.plan.faults;
-        let released = self.held.release(|fault| match &faults[fault].inject {
+        let released = self.held.release(|fault| match faults[fault].inject.unlimited() {
             OpenFault::Hold(Hold { until, .. }) => is_released(fault, until),
             _ => false,
         });
@@ -133,6 +161,7 @@ impl Loss {
         match self {
             Loss::Chance => "lost on the way",
             Loss::Cut => "the link is cut",
+            Loss::Refused => "it is refused",
             Loss::Overflow => "the queue of the link is full",
         }
     }

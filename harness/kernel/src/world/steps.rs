@@ -161,6 +161,7 @@ impl<S: System> World<S> {
         self.ledger.add_event(host, id, now);
         self.hosts.step_node(host, now, id, &mut self.effects, step);
         if S::OPERATING_SYSTEM {
+            self.count_disturbed_calls(host);
             self.ledger.add_digest(self.hosts.digest(host));
         }
         if !self.effects.is_empty() {

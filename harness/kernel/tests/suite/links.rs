@@ -1,10 +1,11 @@
 //! The rarer faults of links have an effect, and only while they are active.
-use crate::common::{Note, Observed, Probe, ms, nodes, plan, run};
+use crate::common::{Note, Observed, Probe, ms, nodes, plan, run, run_traced, with_operations};
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::prelude::*;
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::fault::{
-    Bandwidth, Clients, Corrupt, Crash, Direction, Fault, Flap, Hold, Release, Reset, Ring, Sever, SlowLink,
-    Target,
+    Bandwidth, Clients, Corrupt, Crash, Direction, Fault, Flap, Hold, Only, Release, Reset, Ring, Sever,
+    SlowLink, Target,
 };
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Link, Network, Plan};
@@ -192,4 +193,53 @@ fn a_reset_loses_messages_in_flight() {
     }
     assert_eq!(before_during_after(&seen, 1, 3), OPEN);
     assert_eq!(seen.effect(0).dropped, 4);
+}
+
+#[test]
+fn a_fault_for_one_kind_of_message_leaves_the_others_alone() {
+    let seen = |only: Only| {
+        let asks: Vec<_> = (0..15).map(|index| (index * 100 + 20, 0, 1)).collect();
+        let seen =
+            run(&Probe::default(), with_operations(1, &asks, steady(plan(2, [(505, 1_005, only.into())]))));
+        let answered = seen.run.history.operations().iter().filter(|it| it.outcome.ok().is_some());
+        (
+            before_during_after(&seen, 1, 2),
+            answered.filter(|it| (ms(505)..ms(1_005)).contains(&it.invoked.at)).count(),
+        )
+    };
+    let all = || Fault::loss(Ratio::ONE);
+    assert_eq!(seen(Only::message("Ping", all())), (SHUT, 5));
+    assert_eq!(seen(Only::message("Answer", all())), (OPEN, 0));
+    assert_eq!(seen(Only::message("Absent", all())), (OPEN, 5));
+    assert_eq!(seen(Only::message("Ping", Fault::isolate(nodes(&[1])))), (SHUT, 5));
+    let flap = Flap {
+        target: nodes(&[1]),
+        period: Duration::from_millis(100),
+        share: Ratio::from_percent(50),
+        direction: Direction::Both,
+        clients: Clients::Cut,
+    };
+    assert_eq!(seen(Only::message("Ping", flap)), ([50, 25, 50], 5));
+}
+
+#[test]
+fn the_seed_chooses_one_kind_of_message_and_the_trace_names_it() {
+    let mut chosen = std::collections::BTreeSet::new();
+    for seed in 0..40 {
+        let asks: Vec<_> = (0..15).map(|index| (index * 100 + 20, 0, 1)).collect();
+        let plan = with_operations(
+            1,
+            &asks,
+            steady(plan(2, [(505, 1_005, Only::any(Fault::loss(Ratio::ONE)).into())])),
+        );
+        let seen = run_traced(&Probe::default(), Plan { seed: Seed(seed), ..plan }, Tracing::On);
+        let records = &seen.run.trace.as_ref().unwrap().records;
+        let choices: Vec<&str> =
+            records.iter().filter_map(|it| it.text.strip_prefix("only chooses ")).collect();
+        assert!(choices.len() <= 1, "{choices:?}");
+        assert_eq!(before_during_after(&seen, 1, 2), if choices == ["Ping"] { SHUT } else { OPEN });
+        assert_eq!(seen.effect(0).dropped > 0, !choices.is_empty());
+        chosen.extend(choices.into_iter().map(str::to_owned));
+    }
+    assert_eq!(Vec::from_iter(chosen), ["Answer", "Ask", "Ping"]);
 }

@@ -49,7 +49,6 @@ macro_rules! closed {
             /// The same kind in the closed enum; `None` if that lacks it.
             #[must_use]
             pub const fn closed(self) -> Option<Kind> {
-                #[allow(unreachable_patterns)]
                 match self {
                     $( OpenKind::$Type => Some(Kind::$Type), )+
                     _ => None,
@@ -59,7 +58,6 @@ macro_rules! closed {
 
         impl From<OpenFault> for Fault {
             fn from(fault: OpenFault) -> Fault {
-                #[allow(unreachable_patterns)]
                 match fault {
                     $( OpenFault::$Type(fault) => Fault::$Type(fault), )+
                     newer => carrier(&newer),

@@ -31,6 +31,11 @@ impl<'p> Checker<'p> {
         self.problems.push(problem(path));
     }
 
+    /// Checks a fault that is the parameter `field`.
+    pub(super) fn inner(&mut self, field: &str, fault: &OpenFault) {
+        fault.check(&format!("{}.{field}", self.path), self.problems);
+    }
+
     /// Adds a problem with a parameter because of which the fault would have no effect.
     pub(super) fn no_effect(&mut self, field: &str, what: &str, expected: &str) {
         self.add(field, |path| Problem::new(path, what).expected(expected));

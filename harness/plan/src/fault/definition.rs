@@ -3,13 +3,14 @@
 use std::fmt;
 
 use stormglass_core::excuse::Harm;
+use stormglass_core::facts::Facts;
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Duration;
 use stormglass_core::tolerance::Impact;
 
 use super::check::Checker;
 use super::draw::DrawContext;
-use super::{OpenFault, Target};
+use super::{OpenFault, OpenKind, Target};
 use crate::effect::Effect;
 use crate::kind::Family;
 use crate::nemesis::Participants;
@@ -32,6 +33,10 @@ pub(crate) trait Definition: Sized {
     const DESTROYS: bool = false;
     /// Whether it can target clients.
     const ON_CLIENTS: bool = matches!(Self::FAMILY, Family::Network | Family::Clock);
+    /// The kinds of which it is a variation. A profile has it only with one of these, so a scenario that leaves them out does not get it.
+    const VARIES: &[OpenKind] = &[];
+    /// Why it has no meaning for a system that is not made of programs, if it has none.
+    const NEEDS_PROGRAMS: Option<&str> = None;
     /// Whether all parts keep running under it, but slowly or unreliably. The profile `gray` has these kinds.
     const IS_GRAY: bool = false;
     /// What it does beyond its [impact](Definition::impact). Checks excuse by these.
@@ -47,6 +52,11 @@ pub(crate) trait Definition: Sized {
 
     /// Reports parameters that are impossible or have no effect.
     fn check(&self, _: &mut Checker<'_>) {}
+
+    /// Why its parameters have no meaning for a system with these facts.
+    fn unfit(&self, _: Facts) -> Option<&'static str> {
+        None
+    }
 
     /// Faults that are simpler by one step, the simplest first: without a detail, or of a simpler kind. For minimizing.
     fn simpler(&self) -> Vec<OpenFault> {

@@ -3,18 +3,21 @@
 //! All magnitudes of durations and rates are equally likely: a crash of 20 ms is as likely as one of 2 s, because many bugs need a node that
 //! returns before the others notice. Targets are often the leader, because most bugs need its loss.
 
+use std::sync::Arc;
+
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::{Duration, Skew};
 
 use super::definition::ms;
-use super::{Clients, Direction, Target};
+use super::{Clients, Direction, OpenKind, Target};
 use crate::nemesis::ClockBounds;
 use crate::random::{log_uniform, log_uniform_span, weighted};
 
 /// What is known when a fault is drawn.
-#[derive(Clone, Copy)]
 pub(crate) struct DrawContext {
+    /// The kinds that the storm may have.
+    pub(crate) kinds: Arc<[OpenKind]>,
     pub(crate) strength: Strength,
     pub(crate) clocks: ClockBounds,
     pub(crate) nodes: u32,

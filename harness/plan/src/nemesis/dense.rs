@@ -38,6 +38,8 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
 
 /// The kinds that take a node away are in most seeds, and about three of all others. There is at least one.
 fn draw_kinds(kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
+    // Variations come on top, and make no other kind rarer.
+    let originals = kinds.iter().filter(|kind| kind.varies().is_empty()).count().max(1);
     let percent = |kind: OpenKind| match kind {
         OpenKind::Crash => 75,
         OpenKind::Isolate => 60,
@@ -45,7 +47,7 @@ fn draw_kinds(kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
         // A node that only some others hear is worse than a lost one.
         OpenKind::Sever => 35,
         OpenKind::StallDisk | OpenKind::CrashAtPoint | OpenKind::ClockJump => 25,
-        _ => (300 / kinds.len() as u64).min(50),
+        _ => (300 / originals as u64).min(50),
     };
     let number = |kind: OpenKind| random::draws(seed, Purpose::Nemesis, kind.name()).below(100);
     let mut drawn: Vec<OpenKind> =

@@ -18,6 +18,8 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
     };
     // A long surge only makes the run costly.
     let lasting = kinds.iter().filter(|kind| kind.lasts().is_some() && kind.family() != Family::Load);
+    // A variation would take the place of a fault that takes nodes away.
+    let lasting = lasting.filter(|kind| !kind.varies().iter().any(|original| kinds.contains(original)));
     let weights: Vec<(u32, OpenKind)> = lasting.map(|&kind| (weight(kind), kind)).collect();
     if weights.is_empty() {
         return Vec::new();

@@ -135,7 +135,16 @@ pub(super) mod tests {
         participants: Participants,
     ) -> Vec<OpenPlannedFault> {
         let storm = &Storm::draw(&Scenario::named("test").open().unwrap(), seed, Facts::default());
-        FaultSource { nemesis, seed, storm, timeline: *timeline, participants, nodes: &[] }.draw()
+        FaultSource {
+            kinds: &nemesis.kinds_for(&participants),
+            nemesis,
+            seed,
+            storm,
+            timeline: *timeline,
+            participants,
+            nodes: &[],
+        }
+        .draw()
     }
 
     /// The most common kinds of faults.
@@ -191,7 +200,8 @@ pub(super) mod tests {
                     *drawn.entry(fault.inject.kind()).or_insert(0u64) += 1;
                 }
             }
-            let kinds: Vec<OpenKind> = profile.all_kinds().collect();
+            let kinds: Vec<OpenKind> =
+                profile.all_kinds().filter(|kind| kind.unfit(participants.facts).is_none()).collect();
             assert_eq!(drawn.keys().copied().collect::<Vec<_>>(), kinds, "{profile}");
             assert!(drawn.values().all(|&faults| faults >= 5_000), "{profile}: {drawn:?}");
         }

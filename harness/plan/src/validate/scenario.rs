@@ -177,7 +177,7 @@ impl OpenScenario {
 
     fn check_corrupt(&self, problems: &mut Vec<Problem>) {
         for (index, fault) in self.faults.iter().enumerate() {
-            if fault.inject.kind() == OpenKind::Corrupt && !self.wire {
+            if fault.inject.unlimited().kind() == OpenKind::Corrupt && !self.wire {
                 problems.push(
                     Problem::new(format!("fault[{index}].inject"), "`corrupt` needs encoded messages")
                         .expected("`wire = true` at the top of the file"),
@@ -192,7 +192,10 @@ impl OpenScenario {
         for (index, fault) in self.faults.iter().enumerate() {
             for (earlier, other) in self.faults[..index].iter().enumerate() {
                 let targets = fault.inject.targets();
-                if fault.inject.kind() != other.inject.kind() || targets != other.inject.targets() {
+                // Two faults for different ports or messages can overlap.
+                let is_other = fault.inject.kind() == OpenKind::Only && fault.inject != other.inject;
+                if is_other || fault.inject.kind() != other.inject.kind() || targets != other.inject.targets()
+                {
                     continue;
                 }
                 let fixed = |target: &Target| matches!(target, Target::Nodes(_) | Target::All);

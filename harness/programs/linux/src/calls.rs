@@ -22,6 +22,7 @@ mod open;
 mod poll;
 mod process;
 mod segments;
+mod short_io;
 mod signal;
 mod socket;
 mod socket_options;
@@ -46,6 +47,7 @@ use crate::tasks::{Id, State, signals};
 use call::Call;
 
 pub(crate) use segments::Segment;
+pub(crate) use short_io::ShortIo;
 
 /// The tables, with the most frequent calls first.
 const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 20] = [

@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{Disk, DiskError, SyncId};
+use stormglass_core::random::Ratio;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::{Duration, Time};
 use stormglass_tracer::Tracer;
@@ -52,6 +53,7 @@ impl Machine {
             fs,
             network: Network::new(config.address),
             report: Report::default(),
+            short_io: Default::default(),
             activity: 0,
             config,
         };
@@ -170,6 +172,16 @@ impl Machine {
     /// Stops or continues all processes. The network keeps working.
     pub const fn set_paused(&mut self, paused: bool) {
         self.is_paused = paused;
+    }
+
+    /// From now on, this share of the reads and writes of connections is short, and this share of waits is interrupted.
+    pub const fn set_short_io(&mut self, short: Ratio, interrupted: Ratio) {
+        (self.os.short_io.short, self.os.short_io.interrupted) = (short, interrupted);
+    }
+
+    /// How many calls were short or interrupted since the last time that this was asked.
+    pub fn take_disturbed_calls(&mut self) -> u64 {
+        std::mem::take(&mut self.os.short_io.calls)
     }
 
     /// A packet arrives.

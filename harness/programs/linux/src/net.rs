@@ -54,6 +54,8 @@ struct Endpoint {
     /// The error that the next call returns.
     error: Option<Errno>,
     edges: Edges,
+    /// The program has seen how many bytes have arrived, so its next read gets them all.
+    has_looked: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -138,6 +140,15 @@ impl Network {
         self.deliver(SocketAddrV4::new(from, packet.from), to, packet.body);
     }
 
+    /// Sets whether the program has seen how many bytes have arrived, and returns what held before.
+    pub(crate) fn replace_has_looked(&mut self, socket: Socket, has_looked: bool) -> bool {
+        std::mem::replace(&mut self.sockets[socket.0].has_looked, has_looked)
+    }
+
+    pub(crate) fn edges_mut(&mut self, socket: Socket) -> &mut Edges {
+        &mut self.sockets[socket.0].edges
+    }
+
     /// Ends a step, and returns the packets to send.
     pub fn take_packets(&mut self) -> Vec<(Ipv4Addr, Packet)> {
         for (_, endpoint) in &mut self.sockets {
@@ -181,7 +192,14 @@ impl Network {
 
     fn open(&mut self, state: State) -> Socket {
         let (options, edges) = (Options::default(), Edges::default());
-        Socket(self.sockets.insert(Endpoint { state, local: UNBOUND, options, error: None, edges }))
+        Socket(self.sockets.insert(Endpoint {
+            state,
+            local: UNBOUND,
+            options,
+            error: None,
+            edges,
+            has_looked: false,
+        }))
     }
 
     /// Whether a packet waits to leave the host.

@@ -23,6 +23,7 @@ pub(crate) struct Os {
     pub(crate) fs: FileSystem,
     pub(crate) network: Network,
     pub(crate) report: Report,
+    pub(crate) short_io: crate::calls::ShortIo,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,
 }

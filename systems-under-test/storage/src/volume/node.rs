@@ -134,6 +134,10 @@ impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
         self.step(cx, |node, cx| node.on_host_event(event, cx));
     }
 
+    fn take_disturbed_calls(&mut self) -> u64 {
+        self.inner.take_disturbed_calls()
+    }
+
     fn digest(&self) -> u64 {
         self.inner.digest()
     }

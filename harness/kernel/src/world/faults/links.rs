@@ -4,12 +4,12 @@ use fixedbitset::FixedBitSet;
 use stormglass_core::random::Draws;
 use stormglass_plan::fault::{
     Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Flap, Hold, Isolate, Loss, OpenFault,
-    Partition, Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
+    Partition, Reject, Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
 };
 use stormglass_plan::plan::OpenPlan;
 
 use super::target::Targets;
-use crate::network::{self, ActiveLinkFault, LinkFaultKind, Meter, Network};
+use crate::network::{self, ActiveLinkFault, Filter, LinkFaultKind, Meter, Network};
 
 /// The links, while one fault changes them.
 pub(super) struct Links<'w> {
@@ -26,6 +26,10 @@ impl Links<'_> {
     /// Begins the fault, and returns the hosts that it affects.
     pub(super) fn begin(&mut self, draws: &mut Draws) -> Vec<usize> {
         let fault = &self.plan.faults[self.fault].inject;
+        if let OpenFault::Only(only) = fault {
+            self.network.set_filter(self.fault, Some(Filter::of(only, draws.next())));
+        }
+        let fault = fault.unlimited();
         let (from, to, kind) = match fault {
             OpenFault::Loss(Loss { rate, from, to }) => (from, to, LinkFaultKind::Loss(*rate)),
             OpenFault::Duplicate(Duplicate { rate, from, to }) => (from, to, LinkFaultKind::Duplicate(*rate)),
@@ -54,6 +58,13 @@ impl Links<'_> {
             OpenFault::Partition(Partition { side, direction, clients }) => {
                 let side = self.targets.resolve(side, draws);
                 self.isolate(&side, *direction, *clients);
+                side
+            }
+            OpenFault::Reject(Reject { side, clients, .. }) => {
+                let side = self.targets.resolve(side, draws);
+                let (inside, outside) = self.sides(&side, *clients);
+                self.change_links(inside.clone(), outside.clone(), LinkFaultKind::Refuse);
+                self.change_links(outside, inside, LinkFaultKind::Refuse);
                 side
             }
             OpenFault::Isolate(Isolate { target, direction, clients }) => {
@@ -173,13 +184,18 @@ impl Links<'_> {
 
     /// Cuts the links between some nodes and the other nodes, and depending on `clients` also those to clients.
     fn isolate(&mut self, side: &[usize], direction: Direction, clients: Clients) {
+        let (inside, outside) = self.sides(side, clients);
+        self.cut(inside, outside, direction);
+    }
+
+    fn sides(&self, side: &[usize], clients: Clients) -> (FixedBitSet, FixedBitSet) {
         let others = match clients {
             Clients::Reach => self.plan.cluster.nodes().len(),
             Clients::Cut => self.plan.cluster.len(),
         };
         let inside = self.host_set(side.iter().copied());
         let outside = self.host_set((0..others).filter(|host| !side.contains(host)));
-        self.cut(inside, outside, direction);
+        (inside, outside)
     }
 
     fn host_set(&self, members: impl IntoIterator<Item = usize>) -> FixedBitSet {

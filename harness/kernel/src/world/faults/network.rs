@@ -27,7 +27,7 @@ impl<S: System> World<S> {
         if let Some(reset) = reset {
             self.reset(reset, id);
         }
-        if let OpenFault::Flap(_) = fault {
+        if let OpenFault::Flap(_) = fault.unlimited() {
             self.flap(index, 0);
         }
     }
@@ -38,7 +38,8 @@ impl<S: System> World<S> {
 
     pub(super) fn end_link_fault(&mut self, index: usize, fault: &OpenFault) {
         self.restore_links(index);
-        if let OpenFault::Hold(_) = fault {
+        self.network.set_filter(index, None);
+        if let OpenFault::Hold(_) = fault.unlimited() {
             self.release(&|fault, _| fault == index);
         }
     }
@@ -55,7 +56,8 @@ impl<S: System> World<S> {
         let Some(active) = self.faults.active(index) else { return };
         let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));
         let plan = self.plan.clone();
-        let OpenFault::Flap(Flap { period, share, direction, clients, .. }) = &plan.faults[index].inject
+        let OpenFault::Flap(Flap { period, share, direction, clients, .. }) =
+            plan.faults[index].inject.unlimited()
         else {
             unreachable!("only the fault flap has turns")
         };

@@ -26,6 +26,7 @@ impl<S: System> World<S> {
             OpenFault::Slow(Slow { factor, step, .. }) => {
                 self.hosts.begin_slowdown(host, index, *factor, *step);
             }
+            OpenFault::ShortIo(_) => self.tell_short_io(host, id),
             // Clients have their own fault.
             _ if !self.hosts.is_node(host) => {}
             OpenFault::Crash(Crash { after_effects: None, unsynced, .. }) => {
@@ -90,6 +91,7 @@ impl<S: System> World<S> {
                 self.schedule.push_control(now, id, ControlEvent::Wake { host });
             }
             OpenFault::Slow(_) => self.hosts.end_slowdown(host, index),
+            OpenFault::ShortIo(_) => self.tell_short_io(host, id),
             _ => {
                 self.hosts.cancel_crashes(host, index);
                 self.end_downtime(index, host, id);
@@ -233,6 +235,9 @@ impl<S: System> World<S> {
         }
         if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
             self.notify(host, id, HostEvent::Paused);
+        }
+        if S::OPERATING_SYSTEM && self.faults.short_io(&self.plan, host).is_some() {
+            self.tell_short_io(host, id.child(FOLLOW_UP));
         }
         self.notice(NodeEvent::Restart, host as usize);
         self.accept(host, id, Input::Start);

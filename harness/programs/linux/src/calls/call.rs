@@ -216,6 +216,9 @@ impl Call<'_> {
             let restarts = signals::restarts(&self.os.tasks, self.thread, on_signal == OnSignal::Restarts);
             return Err(if restarts { Abort::Restart } else { Errno::EINTR.into() });
         }
+        if self.is_interrupted_by_chance(&wait, on_signal) {
+            return Err(Errno::EINTR.into());
+        }
         if let Wait::File(file, _) = wait {
             self.hold(file);
         }

@@ -148,7 +148,10 @@ fn control_device(call: &mut Call<'_>, descriptor: u64, request: u32, address: u
         (libc::FIONREAD, Object::Inet(socket)) if os.network.is_listening(*socket) => {
             return Err(Errno::EINVAL.into());
         }
-        (libc::FIONREAD, Object::Inet(socket)) => os.network.queued(*socket).0 as i32,
+        (libc::FIONREAD, &Object::Inet(socket)) => {
+            call.os.network.replace_has_looked(socket, true);
+            call.os.network.queued(socket).0 as i32
+        }
         (libc::TIOCOUTQ, Object::Inet(socket)) => os.network.queued(*socket).1 as i32,
         (libc::FIONREAD, Object::Unix(socket)) => os.files.unix.queued(*socket) as i32,
         (libc::FIONREAD, Object::Pipe(pipe)) => os.files.pipes[*pipe].bytes.len() as i32,

@@ -110,8 +110,18 @@ pub(super) fn send(
     }
     let socket = socket_of(call, id)?;
     let is_stream = is_stream(call, socket);
+    // A call that blocks waits for space, and writes everything.
+    let (may_be_short, mut is_short) = (!call.open(id).blocks() || flags & libc::MSG_DONTWAIT != 0, false);
     let mut give = |call: &mut Call<'_>, bytes: &[u8]| match socket {
-        Socket::Inet(socket) if is_stream => call.os.network.write(socket, bytes),
+        Socket::Inet(socket) if is_short => {
+            call.os.network.edges_mut(socket).writable();
+            Err(Errno::EAGAIN)
+        }
+        Socket::Inet(socket) if is_stream => {
+            let short = may_be_short.then(|| call.shortened(bytes.len())).flatten();
+            is_short = short.is_some();
+            call.os.network.write(socket, &bytes[..short.unwrap_or(bytes.len())])
+        }
         Socket::Inet(socket) => {
             let to = envelope.address.as_ref().map(Address::inet).transpose()?;
             call.os.network.send_datagram(socket, to, bytes).map(|()| bytes.len())
@@ -234,8 +244,19 @@ fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result
             received.sender = Address::of_inet(sender);
             bytes
         }
-        Socket::Inet(socket) if keeps => network.peek(socket, most)?,
-        Socket::Inet(socket) => network.read(socket, most)?,
+        Socket::Inet(socket) if keeps => {
+            network.replace_has_looked(socket, true);
+            network.peek(socket, most)?
+        }
+        Socket::Inet(socket) => {
+            let arrived =
+                if network.replace_has_looked(socket, false) { 0 } else { network.queued(socket).0 };
+            let short = call.shortened(arrived.min(most));
+            if short.is_some() {
+                call.os.network.edges_mut(socket).readable();
+            }
+            call.os.network.read(socket, short.unwrap_or(most))?
+        }
         Socket::Unix(socket) => {
             let message = call.os.files.unix.receive(socket, most, keeps)?;
             call.os.files.changes += 1;

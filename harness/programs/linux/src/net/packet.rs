@@ -59,6 +59,28 @@ impl Packet {
         matches!(&self.body, Body::Segment(Segment { kind: Kind::Data, .. }) | Body::Datagram(_))
     }
 
+    /// The ports of its sender and its receiver.
+    #[must_use]
+    pub const fn ports(&self) -> [u16; 2] {
+        [self.from, self.to]
+    }
+
+    /// What a firewall answers if it refuses the packet: a reset, or "port unreachable". These two get no answer themselves.
+    #[must_use]
+    pub fn refusal(&self) -> Option<Packet> {
+        let body = match self.body {
+            Body::Segment(Segment { kind: Kind::Reset, .. }) | Body::Unreachable => return None,
+            Body::Segment(Segment { sender, receiver, .. }) => Body::Segment(Segment {
+                kind: Kind::Reset,
+                sender: receiver,
+                receiver: sender,
+                ..Segment::default()
+            }),
+            Body::Datagram(_) => Body::Unreachable,
+        };
+        Some(Packet { from: self.to, to: self.from, body })
+    }
+
     /// Whether it only acknowledges or probes.
     #[must_use]
     pub const fn is_acknowledgement(&self) -> bool {

@@ -227,6 +227,26 @@ pub(crate) fn restarts(tasks: &Tasks, id: Id, can_restart: bool) -> bool {
         .is_none_or(|first| can_restart && first.has(libc::SA_RESTART))
 }
 
+/// Whether the thread has a handler for a signal from outside that would make a waiting call fail. `can_restart` is as in [`restarts`].
+pub(crate) fn can_interrupt(tasks: &Tasks, id: Id, can_restart: bool) -> bool {
+    const FROM_INSIDE: [i32; 8] = [
+        libc::SIGILL,
+        libc::SIGTRAP,
+        libc::SIGABRT,
+        libc::SIGBUS,
+        libc::SIGFPE,
+        libc::SIGSEGV,
+        libc::SIGPIPE,
+        libc::SIGSYS,
+    ];
+    let mask = tasks.threads[&id].signals.mask;
+    tasks.process_of(id).signals.actions.iter().any(|(&signal, action)| {
+        // The C library has the signals 32 and 33 for itself.
+        let can_arrive = signal < 32 && !FROM_INSIDE.contains(&signal) && mask & bit(signal) == 0;
+        can_arrive && action.handler > IGNORE && !(can_restart && action.has(libc::SA_RESTART))
+    })
+}
+
 /// Removes pending signals from a process and its threads.
 pub(crate) fn discard(tasks: &mut Tasks, process: Id, set: Set) {
     let threads =

@@ -178,6 +178,10 @@ impl Computer {
         self.machine.is_some()
     }
 
+    pub(super) fn take_disturbed_calls(&mut self) -> u64 {
+        self.machine.as_mut().map_or(0, Machine::take_disturbed_calls)
+    }
+
     pub(super) fn digest(&self) -> u64 {
         self.machine.as_ref().map_or(0, Machine::digest)
     }

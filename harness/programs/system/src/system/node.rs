@@ -308,6 +308,7 @@ impl Node<Programs> for ProgramNode {
                 input.machine.kill(None, input.host);
                 input.machine.abort_syncs();
             }
+            HostEvent::ShortIo { short, interrupted } => input.machine.set_short_io(short, interrupted),
             HostEvent::Paused => input.machine.set_paused(true),
             HostEvent::Resumed => input.machine.set_paused(false),
             HostEvent::Reset(peers) => input.machine.reset(&peers.into_iter().map(ip_of).collect::<Vec<_>>()),
@@ -333,6 +334,10 @@ impl Node<Programs> for ProgramNode {
 
     fn role(&self) -> Role {
         if self.service.stage == Stage::Stopped { Role::STOPPED } else { self.service.life.role }
+    }
+
+    fn take_disturbed_calls(&mut self) -> u64 {
+        self.computer.take_disturbed_calls()
     }
 
     fn digest(&self) -> u64 {

@@ -165,6 +165,14 @@ impl System for Programs {
         self.recovers_within.filter(|_| stopped <= self.survives as usize)
     }
 
+    fn ports(message: &Message) -> Option<[u16; 2]> {
+        if let Message::Packet(packet) = message { Some(packet.ports()) } else { None }
+    }
+
+    fn refusal(message: &Message) -> Option<Message> {
+        if let Message::Packet(packet) = message { packet.refusal().map(Message::Packet) } else { None }
+    }
+
     fn has_payload(message: &Message) -> bool {
         matches!(message, Message::Packet(packet) if packet.has_data())
             || matches!(message, Message::Maelstrom(_))

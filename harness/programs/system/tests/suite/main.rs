@@ -11,3 +11,4 @@ mod progress;
 mod reports;
 mod support;
 mod workloads;
+mod faults;

@@ -321,7 +321,8 @@ fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
 
 fn stops_nodes(fault: &OpenFault) -> bool {
     matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
-        || (fault.kind().family() == Family::Process && !matches!(fault, OpenFault::Slow(_)))
+        || (fault.kind().family() == Family::Process
+            && !matches!(fault, OpenFault::Slow(_) | OpenFault::ShortIo(_)))
 }
 
 fn set_target(fault: &mut OpenFault, target: Target) {

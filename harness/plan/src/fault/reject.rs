@@ -1,0 +1,57 @@
+use super::Partition;
+use super::prelude::*;
+
+/// A partition that refuses packets instead of losing them, as the target `REJECT` of iptables does. A TCP segment is answered with a reset,
+/// and a datagram with "port unreachable".
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[schemars(inline)]
+#[non_exhaustive]
+pub struct Reject {
+    /// The nodes on one side.
+    pub side: Target,
+    /// Whether clients are cut off from `side` as well.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[schemars(!skip_serializing_if)]
+    pub clients: Clients,
+}
+
+impl Reject {
+    /// Refuses the packets between these nodes and all other nodes.
+    #[must_use]
+    pub const fn new(side: Target) -> Reject {
+        Reject { side, clients: Clients::Reach }
+    }
+}
+
+impl Definition for Reject {
+    const NAME: &str = "reject";
+    const FAMILY: Family = Family::Network;
+    const ABOUT: &str = "packets between the nodes of one side and all others are refused at once; for programs";
+    const EXAMPLE: &str = r#"{ reject = { side = "minority", clients = "reach" } }"#;
+    const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
+    const VARIES: &[OpenKind] = &[OpenKind::Partition];
+    const NEEDS_PROGRAMS: Option<&str> = Some("its messages have no connection that could be refused");
+    const HARMS: &[Harm] = &[Harm::CostsTime];
+
+    fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
+        let Partition { side, clients, .. } = Partition::draw(cx, draws);
+        Reject { side, clients }
+    }
+
+    fn simpler(&self) -> Vec<OpenFault> {
+        steps(self, &[|it| it.clients = Clients::Reach])
+    }
+
+    fn impact(&self, _: Duration) -> Impact {
+        Impact::Other
+    }
+
+    fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, " {} from the others{}", self.side, clients(self.clients))
+    }
+
+    fn targets(&mut self) -> Vec<(&'static str, &mut Target)> {
+        vec![("side", &mut self.side)]
+    }
+}

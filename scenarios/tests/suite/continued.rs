@@ -1,0 +1,104 @@
+//! A copy of a run that continues with another plan equals the run of that plan from the start.
+
+use stormglass::core::random::{CausalId, Draws, Purpose, Seed};
+use stormglass::core::time::{Duration, Time};
+use stormglass::plan::engine::Tracing;
+use stormglass::plan::plan::{OpenPlan, Plan};
+use stormglass::subject::FinishedRun;
+use stormglass_scenarios::{library, registry, systems};
+
+const STORMS: [&str; 6] = [
+    "raft/storm",
+    "lock/storm",
+    "quorum/storm",
+    "failover/storm",
+    "two-phase-commit/storm",
+    "changes/canary",
+];
+
+/// One random edit of the kinds that the minimizer makes, and of their opposites.
+fn edit(plan: &mut OpenPlan, draws: &mut Draws) {
+    let from = Time::from_nanos(draws.below(plan.timeline.end.as_nanos()));
+    let (fault, by) =
+        (plan.faults.partition_point(|it| it.at < from), Duration::from_millis(draws.below(500)));
+    match draws.below(8) {
+        0 => plan.faults.retain(|it| it.at < from || draws.below(2) == 0),
+        1 => plan.operations.retain(|it| it.at < from || draws.below(2) == 0),
+        2 => plan.operations.retain(|it| it.at < from),
+        3 => plan.faults.iter_mut().skip(fault).for_each(|it| it.after = None),
+        4 => plan.faults.iter_mut().skip(fault).for_each(|it| it.until = it.until.min(it.at + by)),
+        5 => plan.quiet_end = !plan.quiet_end,
+        _ => {
+            let line = &mut plan.timeline;
+            let phases =
+                [&mut line.warm_up, &mut line.chaos, &mut line.heal, &mut line.settle, &mut line.end];
+            let faults = plan.faults.iter_mut().skip(fault).flat_map(|it| [&mut it.at, &mut it.until]);
+            let times =
+                phases.into_iter().chain(faults).chain(plan.operations.iter_mut().map(|it| &mut it.at));
+            times.filter(|time| **time >= from).for_each(|time| *time = *time + by);
+        }
+    }
+}
+
+fn all_of(run: &FinishedRun) -> String {
+    let FinishedRun {
+        digest, stats, verdicts, figures, injected_faults, downs, leadership, recovery, ..
+    } = run;
+    format!(
+        "{:?}",
+        (
+            digest,
+            stats,
+            verdicts,
+            figures,
+            injected_faults,
+            downs,
+            leadership,
+            recovery,
+            run.history.outline()
+        )
+    )
+}
+
+#[test]
+fn a_continued_copy_equals_a_run_from_the_start() {
+    let (registry, systems, mut continued) = (registry(), systems(), 0);
+    for name in STORMS {
+        let case = library().load(name, &registry).unwrap().case(&registry).unwrap();
+        for seed in (0..20).map(Seed) {
+            let draws = &mut Draws::new(CausalId::root(seed, Purpose::Nemesis), Purpose::Nemesis);
+            let mut plans = [(); 2].map(|()| case.start(seed).unwrap().0.open().unwrap());
+            let edited = draws.below(2) as usize;
+            (0..draws.between(1, 2)).for_each(|_| edit(&mut plans[edited], draws));
+            let until = plans[0].agrees_until(&plans[1]).min(plans[0].timeline.end);
+            let [one, other] = plans.map(|plan| std::sync::Arc::new(Plan::from(plan)));
+            let system = systems
+                .iter()
+                .find(|it| it.name() == one.system)
+                .unwrap()
+                .configure(&one.params, None)
+                .unwrap();
+            let mut run = system.start(&one, Tracing::Off);
+            if until == Time::ZERO {
+                assert!(run.continue_with(&other).is_err(), "{name}, seed {seed}");
+                continue;
+            }
+            // Half of the copies are made just before the plans differ.
+            let last = until.as_nanos() - 1;
+            run.advance_to(Time::from_nanos(if draws.below(2) == 0 { last } else { draws.below(last + 1) }));
+            let mut copy = run.copy();
+            copy.continue_with(&other).unwrap();
+            assert!(
+                all_of(&copy.finish()) == all_of(&system.start(&other, Tracing::Off).finish()),
+                "{name}, seed {seed}"
+            );
+            continued += 1;
+            run.advance_to(until);
+            assert_eq!(
+                run.continue_with(&other).is_err(),
+                until == one.open().unwrap().agrees_until(&other.open().unwrap())
+            );
+        }
+    }
+    assert!(continued > 90, "{continued}");
+}

@@ -1,0 +1,85 @@
+//! What every system does with the keys of `[nemesis]`, and with faults that have no meaning for it.
+
+use stormglass::files::{Override, Source, scenario_text, schema};
+use stormglass_scenarios::{library, registry};
+
+use crate::support::stormglass;
+
+const VALUES: [(&str, &str); 8] = [
+    ("clocks", "{ jump-max = '1s' }"),
+    ("except", "['only', 'reject', 'loss']"),
+    ("faults", "['crash', 'only']"),
+    ("intensity", "'heavy'"),
+    ("keep-rate", "true"),
+    ("profile", "'network'"),
+    ("shapes", "['dense', 'long']"),
+    ("timers", "['1s']"),
+];
+
+#[test]
+fn every_system_accepts_every_key_of_the_nemesis_or_says_why_not() {
+    let (registry, library, schema) = (registry(), library(), schema::scenario());
+    let keys = schema["definitions"]["Nemesis"]["properties"].as_object().unwrap().keys();
+    assert_eq!(Vec::from_iter(keys), VALUES.map(|(key, _)| key));
+    let (names, mut refusing) = (library.names().unwrap(), Vec::new());
+    for subject in registry.subjects() {
+        let storm = format!("{}/storm", subject.name());
+        let other = || {
+            names
+                .iter()
+                .filter_map(|name| library.load(name, &registry).ok())
+                .find(|it| it.scenario.system == subject.name())
+        };
+        let scenario = library.load(&storm, &registry).ok().or_else(other).expect(&storm).scenario;
+        let source = Source::new("storm.toml", scenario_text::write(&scenario).unwrap());
+        for (key, value) in VALUES {
+            let nemesis = Override { key: "nemesis".into(), value: format!("{{ {key} = {value} }}") };
+            let scenario = source.overridden(&[nemesis]).unwrap().scenario(&registry.names());
+            // The program of a shipped scenario need not be built for this.
+            let problem = subject
+                .case(&scenario.unwrap_or_else(|errors| panic!("{errors}")))
+                .err()
+                .filter(|it| !it.path.ends_with("command[0]"));
+            refusing.extend(
+                problem.map(|problem| format!("{}: {}: {}", subject.name(), problem.path, problem.message)),
+            );
+        }
+    }
+    refusing.dedup();
+    insta::assert_snapshot!(refusing.join("\n"), @"");
+}
+
+#[test]
+fn a_system_in_rust_says_why_it_cannot_have_the_faults_of_programs() {
+    for (set, why) in [
+        (
+            "nemesis.faults=['crash', 'short-io']",
+            "this `short-io` cannot be injected into raft: it makes no system calls",
+        ),
+        ("fault=[{ at = '2s', inject.reject.side = 'one' }]", "no connection that could be refused"),
+        (
+            "fault=[{ at = '2s', inject.only = { port = 80, inject.loss.rate = 0.5 } }]",
+            "it has no ports; name a `message`",
+        ),
+        ("fault=[{ at = '2s', inject.only.inject.crash.target = 'one' }]", "crash cannot be limited"),
+    ] {
+        let error = stormglass(&["run", "raft/storm", "--set", set]).unwrap_err();
+        assert!(error.contains(why), "{error}");
+    }
+}
+
+#[test]
+fn the_effects_of_a_newer_kind_are_reported_and_so_is_their_absence() {
+    let run = |message: &str, format: &str| {
+        let set = format!(
+            "fault=[{{ at = '2s', inject.only = {{ message = '{message}', inject.loss.rate = 0.1 }} }}]"
+        );
+        let options =
+            ["--seeds", "2", "--set", &set, "--set", "nemesis={ profile = 'calm' }", "--format", format];
+        stormglass(&[&["run", "raft/storm"][..], &options].concat()).unwrap().0
+    };
+    let line: serde_json::Value = serde_json::from_str(&run("Append", "json")).unwrap();
+    assert_eq!(line["more-effects"]["only"][0], 2);
+    assert!(line["more-effects"]["only"][1]["dropped"].as_u64() > Some(10), "{line}");
+    assert!(run("Apend", "text").contains("only was injected 2 times and never had an effect"));
+}
