@@ -5,12 +5,13 @@
 
 use std::ops::{Deref, DerefMut};
 
-use stormglass_core::disk::Disk;
-
-use crate::hosts::{DiskFaults, HostClock};
+use crate::hosts::Machines;
 use crate::injected_faults::InjectedFaults;
+use crate::ledger::Books;
+use crate::monitors::Findings;
 use crate::network::Network;
 use crate::node_events::NodeEvents;
+use crate::operator::Operator;
 use crate::trace_buffer::TraceBuffer;
 use crate::triggers::Triggers;
 
@@ -28,7 +29,7 @@ macro_rules! clone {
     )*};
 }
 
-clone!(Disk, DiskFaults, HostClock, InjectedFaults, Network, TraceBuffer, Triggers, NodeEvents);
+clone!(Machines, Books, Findings, Box<Operator>, InjectedFaults, Network, TraceBuffer, Triggers, NodeEvents);
 
 impl<T> Deref for CompiledOnce<T> {
     type Target = T;

@@ -7,7 +7,12 @@ use stormglass_core::system::Checksum;
 
 pub(crate) fn encode<M: Serialize>(message: &M) -> Vec<u8> {
     // Most messages fit, with their checksum.
-    postcard::to_extend(message, Vec::with_capacity(120)).unwrap_or_else(|error| {
+    encode_into(message, Vec::with_capacity(120))
+}
+
+/// The only way in which the kernel serializes a message, because each other one would be compiled for every type in it.
+fn encode_into<M: Serialize>(message: &M, buffer: Vec<u8>) -> Vec<u8> {
+    postcard::to_extend(message, buffer).unwrap_or_else(|error| {
         panic!("{} cannot be encoded: {error}", std::any::type_name::<M>());
     })
 }
@@ -17,10 +22,12 @@ pub(crate) fn decode<M: DeserializeOwned>(bytes: &[u8]) -> Option<M> {
     postcard::take_from_bytes(bytes).ok().filter(|(_, rest)| rest.is_empty()).map(|(message, _)| message)
 }
 
-/// The number of bytes of an encoded message.
-pub(crate) fn encoded_size<M: Serialize>(message: &M) -> u64 {
-    let size = postcard::serialize_with_flavor(message, postcard::ser_flavors::Size::default());
-    size.unwrap_or_else(|_| encode(message).len()) as u64
+/// The number of bytes of an encoded message. `buffer` is kept for its allocation.
+pub(crate) fn encoded_size<M: Serialize>(message: &M, buffer: &mut Vec<u8>) -> u64 {
+    *buffer = encode_into(message, std::mem::take(buffer));
+    let size = buffer.len() as u64;
+    buffer.clear();
+    size
 }
 
 /// Appends the checksum of the bytes, if the system has one.

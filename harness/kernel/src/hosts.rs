@@ -3,6 +3,8 @@
 //! A host is identified by its index in the cluster: nodes first, then clients. Each kind of state has its own list. Most messages
 //! read only a gate and a node, and with ten thousand hosts memory accesses decide the speed.
 
+use std::collections::VecDeque;
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
@@ -11,6 +13,7 @@ use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::reach::Reach;
+use stormglass_core::real::Real;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::OpenPlan;
@@ -29,6 +32,8 @@ pub(crate) use inbox::{Inbox, Input, NextInput};
 pub(crate) use pending_crash::{CrashTrigger, PendingCrash};
 pub(crate) use repeated_crash::{RecoveryPosition, RepeatedCrash};
 
+use inbox::WaitingInput;
+
 mod client;
 mod clock;
 mod disk_faults;
@@ -40,14 +45,22 @@ mod repeated_crash;
 
 #[derive(Clone)]
 pub(crate) struct Hosts<S: System> {
-    activity: Vec<Activity>,
     timers: Vec<Timers<S::Timer>>,
     /// `None` while a node is down.
     nodes: UserValues<Option<S::Node>>,
     clients: UserValues<ClientState<S>>,
-    machines: Vec<Machine<S>>,
     /// Empty if the system has none.
     operating_systems: UserValues<OperatingSystem<S>>,
+    /// The inputs that wait in the inbox of each host.
+    inputs: Vec<VecDeque<WaitingInput<S>>>,
+    common: CompiledOnce<Machines>,
+}
+
+/// What hosts have whatever their system is. Its code is compiled only once.
+#[derive(Clone)]
+pub(crate) struct Machines {
+    activity: Vec<Activity>,
+    machines: Vec<Machine>,
     /// Whether any clock has ever changed its pace. Before that, timers need no conversion to true time.
     clocks_changed: bool,
     /// Whether a fault has ever slowed down any host. Before that, work takes as long as the host reports.
@@ -82,11 +95,11 @@ enum Gate {
 
 /// The state of a host that most messages do not need.
 #[derive(Clone)]
-struct Machine<S: System> {
-    clock: CompiledOnce<HostClock>,
-    disk: CompiledOnce<Disk>,
-    disk_faults: CompiledOnce<DiskFaults>,
-    inbox: Inbox<S>,
+struct Machine {
+    clock: HostClock,
+    disk: Disk,
+    disk_faults: DiskFaults,
+    inbox: Inbox,
     /// The faults that keep it down. It restarts when the last of them ends.
     kept_down_by: Vec<usize>,
     /// The fault that stopped it last.
@@ -97,20 +110,14 @@ struct Machine<S: System> {
 
 impl<S: System> Hosts<S> {
     pub(crate) fn new(system: &S, plan: &Arc<OpenPlan>, has_triggers: bool) -> Hosts<S> {
-        let confinement = Confinement::new(plan, &|real| system.allows(real));
-        let cluster = &plan.cluster;
-        let clock = LocalClock::behaving(Behaviours::of_format(plan.format));
-        let hosts = cluster.len();
-        let machine = || Machine {
-            clock: CompiledOnce(HostClock::new(clock)),
-            disk: CompiledOnce(empty_disk(plan)),
-            disk_faults: CompiledOnce(DiskFaults::new()),
-            inbox: Inbox::new(),
-            kept_down_by: Vec::new(),
-            stopped_by: 0,
-            pending_crash: None,
-            repeated_crash: None,
-        };
+        let common = Machines::new(
+            plan,
+            &|real| system.allows(real),
+            &system.conditions(),
+            &system.buggify_points(),
+            has_triggers,
+        );
+        let (cluster, confinement, hosts) = (&plan.cluster, &common.confinement, plan.cluster.len());
         let mut nodes = UserValues(Vec::with_capacity(cluster.nodes().len()));
         for &id in cluster.nodes() {
             confinement.create(nodes.len(), &mut || nodes.push(Some(system.node(id, cluster))));
@@ -125,36 +132,12 @@ impl<S: System> Hosts<S> {
         if S::OPERATING_SYSTEM {
             operating_systems.resize_with(nodes.len(), OperatingSystem::new);
         }
-        Hosts {
-            operating_systems,
-            activity: vec![Activity { gate: Gate::Open, busy_until: Time::ZERO }; hosts],
-            timers: (0..hosts).map(|_| Timers::new()).collect(),
-            nodes,
-            clients,
-            machines: (0..hosts).map(|_| machine()).collect(),
-            clocks_changed: false,
-            slowed: false,
-            watchers: u32::from(has_triggers),
-            applications: false,
-            reach: nothing_reached(&system.conditions(), &system.buggify_points(), plan),
-            confinement,
+        let (mut timers, mut inputs) = (Vec::with_capacity(hosts), Vec::with_capacity(hosts));
+        while timers.len() < hosts {
+            timers.push(Timers::new());
+            inputs.push(VecDeque::new());
         }
-    }
-
-    pub(crate) const fn confinement(&self) -> &Confinement {
-        &self.confinement
-    }
-
-    pub(crate) const fn reach(&mut self) -> &mut Reach {
-        &mut self.reach
-    }
-
-    pub(crate) const fn run_applications(&mut self) {
-        self.applications = true;
-    }
-
-    pub(crate) const fn are_applications(&self) -> bool {
-        self.applications
+        Hosts { timers, nodes, clients, operating_systems, inputs, common: CompiledOnce(common) }
     }
 
     /// All nodes; `None` for those that are down.
@@ -182,38 +165,6 @@ impl<S: System> Hosts<S> {
         (host as usize) < self.nodes.0.len()
     }
 
-    pub(crate) fn is_down(&self, host: u32) -> bool {
-        self.activity[host as usize].gate == Gate::Down
-    }
-
-    /// Whether the host processes an input immediately.
-    #[inline(always)]
-    pub(crate) fn is_free(&self, host: u32, now: Time) -> bool {
-        self.activity[host as usize].gate == Gate::Open && self.activity[host as usize].busy_until <= now
-    }
-
-    pub(crate) fn clock(&self, host: usize) -> &LocalClock {
-        self.machines[host].clock.local()
-    }
-
-    pub(crate) fn disk(&self, host: usize) -> &Disk {
-        &self.machines[host].disk
-    }
-
-    pub(crate) fn disk_mut(&mut self, host: u32) -> &mut Disk {
-        &mut self.machines[host as usize].disk
-    }
-
-    pub(crate) fn inbox(&self, host: usize) -> &Inbox<S> {
-        &self.machines[host].inbox
-    }
-
-    /// The disk of a host and its faults.
-    pub(crate) fn disk_and_faults(&mut self, host: u32) -> (&mut Disk, &mut DiskFaults) {
-        let machine = &mut self.machines[host as usize];
-        (&mut machine.disk, &mut machine.disk_faults)
-    }
-
     /// Lets a node execute a step. Does nothing if it is down, unless it has outlived its process.
     #[inline(always)]
     pub(crate) fn step_node(
@@ -229,11 +180,11 @@ impl<S: System> Hosts<S> {
             node = &mut self.operating_systems[host as usize].killed;
         }
         if let Some(node) = node {
-            let machine = &mut self.machines[host as usize];
-            self.confinement.enter(host, now);
+            let machine = &mut self.common.0.machines[host as usize];
+            self.common.0.confinement.enter(host, now);
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
-            let mut cx = cx.with_reach(&mut self.reach);
+            let mut cx = cx.with_reach(&mut self.common.0.reach);
             step(node, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -250,11 +201,11 @@ impl<S: System> Hosts<S> {
         step: impl FnOnce(&mut S::Client, &mut Context<'_, S>),
     ) {
         if let Some(state) = self.clients.get_mut(host as usize - self.nodes.len()) {
-            let machine = &mut self.machines[host as usize];
-            self.confinement.enter(host, now);
+            let machine = &mut self.common.0.machines[host as usize];
+            self.common.0.confinement.enter(host, now);
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
-            let mut cx = cx.with_reach(&mut self.reach);
+            let mut cx = cx.with_reach(&mut self.common.0.reach);
             step(&mut state.client, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -271,8 +222,8 @@ impl<S: System> Hosts<S> {
         now: Time,
         id: CausalId,
     ) -> Option<Key> {
-        let due = match self.clocks_changed {
-            true => self.machines[host as usize].clock.after(after, now),
+        let due = match self.common.0.clocks_changed {
+            true => self.common.0.machines[host as usize].clock.after(after, now),
             false => now + after,
         };
         self.timers[host as usize].set(timer, Key::new(due, id))
@@ -310,17 +261,138 @@ impl<S: System> Hosts<S> {
     pub(crate) fn change_clock(
         &mut self,
         host: u32,
-        change: impl FnOnce(&mut HostClock) -> bool,
+        change: &dyn Fn(&mut HostClock) -> bool,
     ) -> Vec<(S::Timer, Key)> {
-        let clock = &mut self.machines[host as usize].clock;
+        let clock = &mut self.common.0.machines[host as usize].clock;
         let before = *clock.local();
         let has_new_pace = change(clock);
-        self.confinement.set_clock(host, clock.local());
+        self.common.0.confinement.set_clock(host, clock.local());
         if !has_new_pace {
             return Vec::new();
         }
-        self.clocks_changed = true;
+        self.common.0.clocks_changed = true;
         self.timers[host as usize].retime(&before, clock.local())
+    }
+
+    /// Stops a host: it loses its memory, its timers and its inbox. Its disk stays.
+    pub(crate) fn stop(&mut self, host: u32, fault: usize) {
+        self.disarm_crash(host);
+        if let Some(node) = self.nodes.get_mut(host as usize) {
+            *node = None;
+        }
+        self.common.0.activity[host as usize].gate = Gate::Down;
+        self.timers[host as usize].clear();
+        let machine = &mut self.common.0.machines[host as usize];
+        self.inputs[host as usize].clear();
+        machine.disk_faults.forget_syncs();
+        machine.stopped_by = fault;
+    }
+
+    pub(crate) fn replace_node(&mut self, host: u32, node: S::Node) {
+        self.nodes[host as usize] = Some(node);
+    }
+}
+
+impl<S: System> Deref for Hosts<S> {
+    type Target = Machines;
+
+    #[inline(always)]
+    fn deref(&self) -> &Machines {
+        &self.common
+    }
+}
+
+impl<S: System> DerefMut for Hosts<S> {
+    #[inline(always)]
+    fn deref_mut(&mut self) -> &mut Machines {
+        &mut self.common
+    }
+}
+
+impl Machines {
+    fn new(
+        plan: &Arc<OpenPlan>,
+        allows: &dyn Fn(Real) -> bool,
+        conditions: &[&str],
+        points: &[&str],
+        has_triggers: bool,
+    ) -> Machines {
+        let machine = Machine {
+            clock: HostClock::new(LocalClock::behaving(Behaviours::of_format(plan.format))),
+            disk: empty_disk(plan),
+            disk_faults: DiskFaults::new(),
+            inbox: Inbox::new(),
+            kept_down_by: Vec::new(),
+            stopped_by: 0,
+            pending_crash: None,
+            repeated_crash: None,
+        };
+        Machines {
+            activity: vec![Activity { gate: Gate::Open, busy_until: Time::ZERO }; plan.cluster.len()],
+            machines: vec![machine; plan.cluster.len()],
+            clocks_changed: false,
+            slowed: false,
+            watchers: u32::from(has_triggers),
+            applications: false,
+            reach: nothing_reached(conditions, points, plan),
+            confinement: Confinement::new(plan, allows),
+        }
+    }
+
+    #[inline]
+    pub(crate) const fn confinement(&self) -> &Confinement {
+        &self.confinement
+    }
+
+    #[inline]
+    pub(crate) const fn reach(&mut self) -> &mut Reach {
+        &mut self.reach
+    }
+
+    pub(crate) const fn run_applications(&mut self) {
+        self.applications = true;
+    }
+
+    #[inline]
+    pub(crate) const fn are_applications(&self) -> bool {
+        self.applications
+    }
+
+    #[inline]
+    pub(crate) fn is_down(&self, host: u32) -> bool {
+        self.activity[host as usize].gate == Gate::Down
+    }
+
+    /// Whether the host processes an input immediately.
+    #[inline(always)]
+    pub(crate) fn is_free(&self, host: u32, now: Time) -> bool {
+        self.activity[host as usize].gate == Gate::Open && self.activity[host as usize].busy_until <= now
+    }
+
+    #[inline]
+    pub(crate) fn clock(&self, host: usize) -> &LocalClock {
+        self.machines[host].clock.local()
+    }
+
+    #[inline]
+    pub(crate) fn disk(&self, host: usize) -> &Disk {
+        &self.machines[host].disk
+    }
+
+    #[inline]
+    pub(crate) fn disk_mut(&mut self, host: u32) -> &mut Disk {
+        &mut self.machines[host as usize].disk
+    }
+
+    pub(crate) fn inbox(&self, host: usize) -> &Inbox {
+        &self.machines[host].inbox
+    }
+
+    /// The disk of a host and its faults.
+    #[inline]
+    pub(crate) fn disk_and_faults(&mut self, host: u32) -> (&mut Disk, &mut DiskFaults) {
+        let machine = &mut self.machines[host as usize];
+        (&mut machine.disk, &mut machine.disk_faults)
     }
 
     /// Lets a fault keep a host down until [`Hosts::end_downtime`].
@@ -336,20 +408,6 @@ impl<S: System> Hosts<S> {
         before > 0 && faults.is_empty()
     }
 
-    /// Stops a host: it loses its memory, its timers and its inbox. Its disk stays.
-    pub(crate) fn stop(&mut self, host: u32, fault: usize) {
-        self.disarm_crash(host);
-        if let Some(node) = self.nodes.get_mut(host as usize) {
-            *node = None;
-        }
-        self.activity[host as usize].gate = Gate::Down;
-        self.timers[host as usize].clear();
-        let machine = &mut self.machines[host as usize];
-        machine.inbox.clear();
-        machine.disk_faults.forget_syncs();
-        machine.stopped_by = fault;
-    }
-
     /// Opens the gate of a host that is down, unless a fault still keeps it down. Returns the fault that stopped it.
     pub(crate) fn restart(&mut self, host: u32, now: Time) -> Option<usize> {
         let machine = &mut self.machines[host as usize];
@@ -360,10 +418,6 @@ impl<S: System> Hosts<S> {
         machine.inbox.reset_delay();
         self.activity[host as usize].busy_until = now;
         Some(machine.stopped_by)
-    }
-
-    pub(crate) fn replace_node(&mut self, host: u32, node: S::Node) {
-        self.nodes[host as usize] = Some(node);
     }
 }
 

@@ -1,5 +1,7 @@
 //! What has happened so far: counts, the digest, the history of the clients, and when nodes were down or became leader.
 
+use std::ops::{Deref, DerefMut};
+
 use stormglass_availability::{Down, Leadership, LeadershipChange};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::history::{History, OperationId, Outcome};
@@ -9,14 +11,21 @@ use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{Digest, Run, Stats};
 
+use crate::compiled_once::CompiledOnce;
 use crate::digest::RollingDigest;
 use crate::role_changes::RoleChanges;
 
 #[derive(Clone)]
 pub(crate) struct Ledger<S: System> {
+    history: History<S::Op, S::Ret>,
+    books: CompiledOnce<Books>,
+}
+
+/// The part that does not depend on the system.
+#[derive(Clone)]
+pub(crate) struct Books {
     digest: RollingDigest,
     stats: Stats,
-    history: History<S::Op, S::Ret>,
     /// The node whose message a client processes in the current step.
     server: Option<NodeId>,
     /// The number of client processes so far, which is also the id of the next one.
@@ -30,10 +39,68 @@ pub(crate) struct Ledger<S: System> {
 
 impl<S: System> Ledger<S> {
     pub(crate) fn new(seed: Seed, cluster: &Cluster, operations: usize) -> Ledger<S> {
-        Ledger {
+        Ledger { history: History::with_capacity(operations), books: CompiledOnce(Books::new(seed, cluster)) }
+    }
+
+    pub(crate) const fn history(&self) -> &History<S::Op, S::Ret> {
+        &self.history
+    }
+
+    pub(crate) fn invoke(
+        &mut self,
+        process: ProcessId,
+        client: ClientId,
+        op: S::Op,
+        now: Time,
+    ) -> OperationId {
+        self.history.invoke(process, client, op, now)
+    }
+
+    pub(crate) fn complete(&mut self, operation: OperationId, outcome: Outcome<S::Ret>, now: Time) {
+        self.books.0.digest.add(&outcome);
+        self.history.complete(operation, outcome, self.books.0.server, now);
+    }
+
+    /// The result of the run, without what the ledger does not contain.
+    pub(crate) fn into_run(mut self, ended: Time) -> Run<S::Op, S::Ret> {
+        self.books.0.digest.add(&self.books.0.stats.sent);
+        Run {
+            history: self.history,
+            verdicts: Vec::new(),
+            digest: self.books.0.digest.finish(),
+            stats: Stats { ended, ..self.books.0.stats },
+            injected_faults: Vec::new(),
+            beyond_budget: None,
+            figures: Vec::new(),
+            downs: self.books.0.downs,
+            leadership: self.books.0.leadership,
+            recovery: None,
+            trace: None,
+        }
+    }
+}
+
+impl<S: System> Deref for Ledger<S> {
+    type Target = Books;
+
+    #[inline(always)]
+    fn deref(&self) -> &Books {
+        &self.books
+    }
+}
+
+impl<S: System> DerefMut for Ledger<S> {
+    #[inline(always)]
+    fn deref_mut(&mut self) -> &mut Books {
+        &mut self.books
+    }
+}
+
+impl Books {
+    fn new(seed: Seed, cluster: &Cluster) -> Books {
+        Books {
             digest: RollingDigest::new(seed, cluster.len()),
             stats: Stats::default(),
-            history: History::with_capacity(operations),
             server: None,
             processes: cluster.clients().count() as u64,
             downs: Vec::new(),
@@ -69,28 +136,10 @@ impl<S: System> Ledger<S> {
         self.digest.finish()
     }
 
-    pub(crate) const fn history(&self) -> &History<S::Op, S::Ret> {
-        &self.history
-    }
-
-    pub(crate) fn invoke(
-        &mut self,
-        process: ProcessId,
-        client: ClientId,
-        op: S::Op,
-        now: Time,
-    ) -> OperationId {
-        self.history.invoke(process, client, op, now)
-    }
-
     /// Sets the node whose message a client processes in the current step. It is recorded for the operations that complete.
+    #[inline]
     pub(crate) const fn set_server(&mut self, server: Option<NodeId>) {
         self.server = server;
-    }
-
-    pub(crate) fn complete(&mut self, operation: OperationId, outcome: Outcome<S::Ret>, now: Time) {
-        self.digest.add(&outcome);
-        self.history.complete(operation, outcome, self.server, now);
     }
 
     /// The id of a new client process. A client needs one after each operation with an unknown outcome.
@@ -113,6 +162,7 @@ impl<S: System> Ledger<S> {
     }
 
     /// Records the role of a node. Returns `true` if it has changed.
+    #[inline]
     pub(crate) fn update_role(&mut self, host: usize, node: NodeId, role: Role, now: Time) -> bool {
         let before = std::mem::replace(&mut self.roles[host], role);
         // Equal addresses save the comparison of the names.
@@ -135,23 +185,5 @@ impl<S: System> Ledger<S> {
             LeadershipChange::BecameLeader(node) => Some(node),
             LeadershipChange::SuspectedLoss(_) => None,
         })
-    }
-
-    /// The result of the run, without what the ledger does not contain.
-    pub(crate) fn into_run(mut self, ended: Time) -> Run<S::Op, S::Ret> {
-        self.digest.add(&self.stats.sent);
-        Run {
-            history: self.history,
-            verdicts: Vec::new(),
-            digest: self.digest.finish(),
-            stats: Stats { ended, ..self.stats },
-            injected_faults: Vec::new(),
-            beyond_budget: None,
-            figures: Vec::new(),
-            downs: self.downs,
-            leadership: self.leadership,
-            recovery: None,
-            trace: None,
-        }
     }
 }

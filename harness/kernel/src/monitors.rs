@@ -8,6 +8,7 @@ use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::OpenPlan;
 
+use crate::compiled_once::CompiledOnce;
 use crate::user_values::UserValues;
 
 /// The check of the verdict that a run has reached a limit.
@@ -21,12 +22,12 @@ pub(crate) struct Monitors<S: System> {
     stopped: UserValues<Box<dyn Monitor<S>>>,
     /// For each frequent kind of event that has happened, the indexes of the running monitors that read it.
     readers: Vec<Option<Vec<usize>>>,
-    findings: Findings,
+    findings: CompiledOnce<Findings>,
 }
 
 /// The part that does not depend on the system, so it is compiled only once.
 #[derive(Clone, Default)]
-struct Findings {
+pub(crate) struct Findings {
     verdicts: Vec<Verdict>,
     /// Whether a monitor has reported a limit, which stops the run.
     is_at_limit: bool,
@@ -41,12 +42,20 @@ struct Findings {
 impl<S: System> Monitors<S> {
     pub(crate) fn new(system: &S, plan: &OpenPlan) -> Monitors<S> {
         let (mut running, mut findings) = (UserValues(system.monitors()), Findings::default());
-        running.retain(|monitor| {
-            let counts = plan.counts(monitor.name());
-            findings.muted.extend((!counts).then(|| monitor.name()));
-            counts || S::OPERATING_SYSTEM || monitor.name() == LIMITS || monitor.retractions().is_some()
-        });
-        Monitors { running, stopped: UserValues(Vec::new()), readers: Vec::new(), findings }
+        let mut index = 0;
+        while let Some(monitor) = running.get(index) {
+            let is_needed = S::OPERATING_SYSTEM || monitor.name() == LIMITS;
+            match findings.counts(monitor.name(), plan) || is_needed || monitor.retractions().is_some() {
+                true => index += 1,
+                false => drop(running.remove(index)),
+            }
+        }
+        Monitors {
+            running,
+            stopped: UserValues(Vec::new()),
+            readers: Vec::new(),
+            findings: CompiledOnce(findings),
+        }
     }
 
     /// The verdicts so far, in order.
@@ -57,7 +66,7 @@ impl<S: System> Monitors<S> {
     /// Whether a monitor has reported a limit.
     #[inline]
     pub(crate) const fn is_at_limit(&self) -> bool {
-        self.findings.is_at_limit
+        self.findings.0.is_at_limit
     }
 
     /// Adds a verdict that does not come from a monitor.
@@ -92,9 +101,7 @@ impl<S: System> Monitors<S> {
 
     #[cold]
     fn find_readers(&mut self, kind: usize, event: &S::Event) {
-        self.readers.resize(self.readers.len().max(kind + 1), None);
-        self.readers[kind] =
-            Some((0..self.running.len()).filter(|&index| self.running[index].reads(event)).collect());
+        set_readers(&mut self.readers, kind, self.running.len(), &|index| self.running[index].reads(event));
     }
 
     /// Passes an event or a crash to all monitors.
@@ -144,8 +151,8 @@ impl<S: System> Monitors<S> {
     #[cold]
     pub(crate) fn exceed_budget(&mut self) {
         if self.findings.within_budget.is_none() {
-            let judged = self.coverage().into_iter().map(|(name, coverage)| (name, coverage.judged));
-            self.findings.within_budget = Some(judged.collect());
+            let checks = self.coverage();
+            self.findings.exceed_budget(&checks);
         }
     }
 
@@ -174,11 +181,31 @@ impl<S: System> Monitors<S> {
         self.findings.add_figures(self.coverage(), plan, &mut figures);
         self.stopped.end();
         self.running.end();
-        (self.findings.verdicts, figures, retractions)
+        (self.findings.0.verdicts, figures, retractions)
     }
 }
 
+fn set_readers(
+    readers: &mut Vec<Option<Vec<usize>>>,
+    kind: usize,
+    monitors: usize,
+    reads: &dyn Fn(usize) -> bool,
+) {
+    readers.resize(readers.len().max(kind + 1), None);
+    readers[kind] = Some((0..monitors).filter(|&index| reads(index)).collect());
+}
+
 impl Findings {
+    /// Whether the plan counts this check. Otherwise it is muted.
+    fn counts(&mut self, name: &'static str, plan: &OpenPlan) -> bool {
+        self.muted.extend((!plan.counts(name)).then_some(name));
+        plan.counts(name)
+    }
+
+    fn exceed_budget(&mut self, checks: &[(&'static str, Coverage)]) {
+        self.within_budget = Some(checks.iter().map(|(name, coverage)| (*name, coverage.judged)).collect());
+    }
+
     fn add_cases(
         &self,
         checks: &mut Vec<(&'static str, Coverage)>,

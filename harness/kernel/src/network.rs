@@ -65,6 +65,8 @@ pub(crate) struct Network {
     faults: Vec<ActiveLinkFault>,
     /// The number of active faults that limit the bandwidth. The size of messages matters only if there are any.
     meters: u32,
+    /// Where messages are encoded to find their size.
+    pub(crate) buffer: Vec<u8>,
     /// The filters of active faults, by their indexes in the plan.
     filters: Vec<(usize, Filter)>,
     /// What the next message is. It is set only while there are filters.
@@ -187,6 +189,7 @@ impl Network {
             regions: topology.map(RegionMap::new),
             faults: Vec::new(),
             meters: 0,
+            buffer: Vec::new(),
             filters: Vec::new(),
             traffic: Traffic::Unknown,
             choices: Vec::new(),

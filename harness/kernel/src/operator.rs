@@ -53,7 +53,7 @@ pub(crate) enum State {
 }
 
 impl Operator {
-    pub(crate) fn new(changes: Changes, addressees: &Addressees<'_>) -> Operator {
+    pub(crate) fn new(changes: &Changes, addressees: &Addressees<'_>) -> Box<Operator> {
         let job = |(index, change)| {
             let (stages, state) = match addressees.stages(index, &change) {
                 Ok(stages) => (stages, State::Waiting(None, "an earlier command")),
@@ -61,8 +61,8 @@ impl Operator {
             };
             Job { change, stages, began: None, done: Vec::new(), changed: Vec::new(), state }
         };
-        let jobs = changes.steps.into_iter().enumerate().map(job).collect();
-        Operator { jobs, versions: BTreeMap::new(), restarts: Vec::new(), deferred: Vec::new() }
+        let jobs = changes.steps.iter().cloned().enumerate().map(job).collect();
+        Box::new(Operator { jobs, versions: BTreeMap::new(), restarts: Vec::new(), deferred: Vec::new() })
     }
 
     /// Whether a command waits for an earlier one with the same `on`. A command whose nodes take turns holds no other one back.

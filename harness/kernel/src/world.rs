@@ -22,6 +22,7 @@ use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::change::Addressees;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
 
@@ -43,8 +44,12 @@ mod steps;
 mod effects;
 mod messages;
 mod operations;
+mod control;
+mod controlled;
 mod faults;
+mod lifecycle;
 mod changes;
+mod versions;
 mod noticing;
 mod host_events;
 mod roles;
@@ -74,7 +79,7 @@ pub struct World<S: System> {
     /// Only if a fault waits for an event of a node.
     node_events: Option<CompiledOnce<NodeEvents>>,
     /// Only if the plan has changes.
-    operator: Option<Box<Operator>>,
+    operator: Option<CompiledOnce<Box<Operator>>>,
     /// The other versions of the system, by name.
     versions: Vec<(String, S)>,
     ledger: Ledger<S>,
@@ -124,7 +129,8 @@ impl<S: System> World<S> {
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
             node_events,
-            operator: None,
+            operator: (!plan.changes.steps.is_empty())
+                .then(|| CompiledOnce(Operator::new(&plan.changes, &Addressees::of(&system, closed)))),
             versions: Vec::new(),
             ledger: Ledger::new(plan.seed, cluster, plan.operations.len()),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
@@ -136,7 +142,7 @@ impl<S: System> World<S> {
         };
         planned_events(&world.plan, None, &mut |at, id, event| world.schedule.push_control(at, id, event));
         world.schedule_operation(0);
-        world.schedule_changes(closed);
+        world.control().schedule_changes();
         world
     }
 
@@ -198,15 +204,21 @@ impl<S: System> World<S> {
             ControlEvent::Wake { host } => self.process_inbox(host, id),
             ControlEvent::Operation { index } => self.operation_due(index),
             ControlEvent::NextOperation { host } => self.begin_next_operation(host),
-            ControlEvent::BeginFault { fault } => self.fault_due(fault as usize, id),
-            ControlEvent::BeginWaitingFault { fault } => self.begin_waiting_fault(fault as usize, id),
-            ControlEvent::EndFault { fault } => self.end_fault(fault as usize, id),
-            ControlEvent::Flap { fault, turn } => self.flap(fault as usize, turn),
-            ControlEvent::RollingRestart { fault, host } => self.rolling_restart(fault as usize, host, id),
-            ControlEvent::EndDowntime { fault, host } => self.restart_early(fault as usize, host, id),
-            ControlEvent::Change { change } => self.change_due(change, id),
+            ControlEvent::BeginFault { fault } => self.control().fault_due(fault as usize, id),
+            ControlEvent::BeginWaitingFault { fault } => {
+                self.control().begin_waiting_fault(fault as usize, id)
+            }
+            ControlEvent::EndFault { fault } => self.control().end_fault(fault as usize, id),
+            ControlEvent::Flap { fault, turn } => self.control().flap(fault as usize, turn),
+            ControlEvent::RollingRestart { fault, host } => {
+                self.control().rolling_restart(fault as usize, host, id)
+            }
+            ControlEvent::EndDowntime { fault, host } => {
+                self.control().restart_early(fault as usize, host, id)
+            }
+            ControlEvent::Change { change } => self.control().change_due(change, id),
             ControlEvent::Removed => {}
-            ControlEvent::Heal => self.heal(id),
+            ControlEvent::Heal => self.control().heal(id),
         }
     }
 
@@ -294,19 +306,11 @@ impl<S: System> World<S> {
     ) -> Run<S::Op, S::Ret> {
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|trace| trace.0.into_trace());
-        let mut role_changes = Vec::new();
-        self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut role_changes);
+        let mut figures = self.hosts.reach().figures();
+        self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end(self.schedule.now());
-        Run {
-            figures: [self.hosts.reach().figures(), role_changes].concat(),
-            verdicts,
-            injected_faults,
-            beyond_budget,
-            recovery,
-            trace,
-            ..run
-        }
+        Run { figures, verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
     }
 
     /// Whether faults have destroyed more copies than the system survives.
@@ -325,7 +329,7 @@ impl<S: System> World<S> {
 
     /// The number of events so far.
     #[inline(always)]
-    pub(crate) const fn events(&self) -> u64 {
+    pub(crate) fn events(&self) -> u64 {
         self.ledger.stats().events
     }
 

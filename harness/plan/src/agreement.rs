@@ -90,6 +90,9 @@ const fn ends(Timeline { warm_up, chaos, heal, settle, end }: Timeline) -> [Time
 
 /// The earliest time of an item from the first place on at which two lists differ.
 fn first_difference<T: PartialEq>(one: &[T], other: &[T], at: fn(&T) -> Time) -> Time {
-    let same = one.iter().zip(other).take_while(|(one, other)| one == other).count();
-    one.get(same).into_iter().chain(other.get(same)).map(at).min().unwrap_or(Time::MAX)
+    let mut same = 0;
+    while same < one.len().min(other.len()) && one[same] == other[same] {
+        same += 1;
+    }
+    one.get(same).map_or(Time::MAX, at).min(other.get(same).map_or(Time::MAX, at))
 }

@@ -2,6 +2,8 @@
 //!
 //! A closed type has only public fields or variants, so it cannot gain any. What it has no place for travels in three ways: settings in a
 //! reserved entry of `params`, a fault of a newer kind inside a `hold`, and the effects of such faults as figures. No other module knows these encodings.
+//!
+//! Large functions that no run calls are `#[inline]`, so they are compiled only in the crates that use them.
 
 pub(crate) mod fault;
 pub(crate) mod effects;

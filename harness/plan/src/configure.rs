@@ -2,6 +2,7 @@
 
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
+use stormglass_core::bug::Bug;
 use stormglass_core::system::{Role, System};
 
 use crate::fault::{Fault, Target};
@@ -42,11 +43,13 @@ pub fn configure<S: System + DeserializeOwned>(
     if let Some(bug) = bug
         && !system.plant(bug)
     {
-        let bugs: Vec<&str> = S::bugs().iter().map(|bug| bug.name).collect();
-        let what = format!("{} bug", S::NAME);
-        return Err(Problem::unknown("bug", &what, bug, &bugs));
+        return Err(unknown_bug(S::NAME, bug, S::bugs()));
     }
     Ok(system)
+}
+
+fn unknown_bug(system: &str, bug: &str, known: &[Bug]) -> Problem {
+    Problem::unknown("bug", &format!("{system} bug"), bug, &Vec::from_iter(known.iter().map(|bug| bug.name)))
 }
 
 /// Reads the settings of a system from the `params` of a scenario or plan, whether that is open or closed.

@@ -29,7 +29,7 @@ pub use options::{Clients, Clock, Direction, Release};
 pub use target::Target;
 
 pub(crate) use defaults::{is_default, power_loss};
-pub(crate) use definition::Definition;
+pub(crate) use definition::{Definition, LongestLatency};
 pub(crate) use draw::{DrawContext, Strength};
 
 mod check;
@@ -188,8 +188,8 @@ macro_rules! faults {
                 self.kind().unfit(facts).or_else(|| match self { $( OpenFault::$Type(fault) => fault.unfit(facts), )+ })
             }
 
-            /// What it does to its nodes, in a network whose messages take at most `latency`.
-            pub(crate) fn impact(&self, latency: Duration) -> Impact {
+            /// What it does to its nodes.
+            pub(crate) fn impact(&self, latency: LongestLatency<'_>) -> Impact {
                 match self { $( OpenFault::$Type(fault) => fault.impact(latency), )+ }
             }
 

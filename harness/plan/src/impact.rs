@@ -6,7 +6,7 @@ use stormglass_core::monitor::KnownFault;
 use stormglass_core::time::Duration;
 
 use crate::engine::InjectedFault;
-use crate::fault::OpenFault;
+use crate::fault::{LongestLatency, OpenFault};
 use crate::plan::{Network, OpenPlan};
 use crate::topology::Topology;
 
@@ -15,7 +15,7 @@ impl OpenPlan {
     /// bandwidth that has lost none is a delay.
     #[must_use]
     pub fn disturbance(&self, injected: &InjectedFault) -> Disturbance {
-        let latency = longest_latency(&self.network, self.topology.as_ref());
+        let latency = &|| longest_latency(&self.network, self.topology.as_ref());
         disturbance(&self.faults[injected.fault].inject, injected, &self.cluster, latency)
     }
 }
@@ -24,7 +24,7 @@ pub(crate) fn disturbance(
     inject: &OpenFault,
     injected: &InjectedFault,
     cluster: &Cluster,
-    latency: Duration,
+    latency: LongestLatency<'_>,
 ) -> Disturbance {
     let milder = inject.impact_without_losses(&injected.effect).filter(|_| injected.effect.dropped == 0);
     let nodes = injected.on.iter().filter_map(|&host| cluster.nodes().get(host).copied()).collect();

@@ -246,9 +246,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
         if !self.load_faults.is_empty() {
             sort_by_time(&mut self.operations);
         }
-        let changed = self.load_faults.iter().map(|fault| (fault.index, fault.changed));
-        let changed = changed.collect();
-        Ok((self.operations, changed))
+        Ok((self.operations, changed_operations(&self.load_faults)))
     }
 
     /// The number of clients.
@@ -382,4 +380,8 @@ impl<'p, O: Operations> Schedule<'p, O> {
 /// Not a method of [`Schedule`], because those are compiled again for each type of operations.
 fn sort_by_time(operations: &mut [PlannedOperation]) {
     operations.sort_by_key(|operation| (operation.at, operation.id));
+}
+
+fn changed_operations(faults: &[LoadFault]) -> Vec<(usize, u64)> {
+    faults.iter().map(|fault| (fault.index, fault.changed)).collect()
 }

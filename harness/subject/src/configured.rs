@@ -39,6 +39,14 @@ impl<S: System> Configured<S> {
     }
 }
 
+fn unfit_cluster(plan: &Plan, version: Option<&str>, needs: String) -> Problem {
+    match (version, &plan.topology) {
+        (Some(name), _) => Problem::new(format!("versions.{name}"), needs),
+        (None, Some(_)) => Problem::new("topology.regions", needs),
+        (None, None) => Problem::new("cluster.nodes", needs),
+    }
+}
+
 fn with_all_checks(plan: &Arc<Plan>) -> Arc<Plan> {
     Arc::new(Plan { checks: None, ..Plan::clone(plan) })
 }
@@ -53,13 +61,10 @@ where
     }
 
     fn check_cluster(&self, plan: &Plan) -> Result<(), Problem> {
-        let path = if plan.topology.is_some() { "topology.regions" } else { "cluster.nodes" };
         let cluster = plan.placed_cluster();
-        self.system.check_cluster(&cluster).map_err(|needs| Problem::new(path, needs))?;
+        self.system.check_cluster(&cluster).map_err(|needs| unfit_cluster(plan, None, needs))?;
         for (name, version) in &self.versions {
-            version
-                .check_cluster(&cluster)
-                .map_err(|needs| Problem::new(format!("versions.{name}"), needs))?;
+            version.check_cluster(&cluster).map_err(|needs| unfit_cluster(plan, Some(name), needs))?;
         }
         Changes::of(&plan.params).check_for(&self.system, plan)
     }

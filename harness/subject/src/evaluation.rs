@@ -1,9 +1,11 @@
 //! The checks and figures of a system that need the whole run.
 
+use std::collections::BTreeSet;
+
 use stormglass_availability::Measures;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::figure::{Figure, Key};
-use stormglass_core::history::History;
+use stormglass_core::history::{History, OperationId};
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
@@ -73,63 +75,114 @@ impl<S: System> Evaluation<S> {
         run: &mut FinishedRun,
         wanted: &dyn Fn(&str) -> bool,
     ) {
-        let history = typed::<S>(run);
-        let needs_measures =
-            self.measured_figures.is_some() || history.reported_losses().is_some() || self.judges_waits();
-        let measures = needs_measures.then(|| {
-            let revealed = self.losses.as_ref().map(|losses| losses(history, plan.timeline.settle));
-            run.measures(plan, &run.history.outline(), revealed.unwrap_or_default()).ok()
-        });
-        let measures = measures.flatten();
-        let (mut figures, mut verdicts) = (std::mem::take(&mut run.figures), Vec::new());
-        if let Some(measures) = &measures {
-            correct_losses(&mut figures, measures);
-        }
-        let cluster = plan.placed_cluster();
-        let whole = whole_run(system, plan, &cluster, run);
-        if let Some(measure) = self.figures {
-            let mut more = measure(&WholeRun { figures: &figures, ..whole });
-            figures.append(&mut more);
-        }
-        if let Some((measure, measures)) = self.measured_figures.zip(measures.as_ref()) {
-            let mut more = measure(&WholeRun { figures: &figures, ..whole }, measures);
-            figures.append(&mut more);
-        }
-        let mut later = Vec::new();
-        for (info, check) in &self.checks {
-            let whole = WholeRun { figures: &figures, ..whole };
-            let judgement = match check {
-                RunCheck::Recovery(objective) => {
-                    let Recoveries { judgement, figures: mut more, excuse } =
-                        objective(&whole).judge(info.name, plan, run, measures.as_ref());
-                    if wanted(info.name) {
-                        verdicts.extend(excuse);
-                    } else {
-                        more.iter_mut().for_each(|figure| figure.at_most = None);
-                    }
-                    later.append(&mut more);
-                    judgement
-                }
-                _ if !wanted(info.name) => continue,
-                RunCheck::Whole(judge) => Judgement::of_history(judge(&whole), whole.history),
-                RunCheck::Partial(judge) => judge(&whole),
-                RunCheck::Serving(is_owed) => {
-                    let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-                    serving::judge(plan, whole.cluster, run, within, &|absence, id| {
-                        is_owed(&whole, absence, &whole.history.operation(id).op)
-                    })
-                }
-            };
-            if wanted(info.name) {
-                judgement.coverage.add_to(info.name, &mut later);
-                verdicts.push(judgement.verdict);
-            }
-        }
-        figures.append(&mut later);
-        figures.retain(|figure| !matches!(figure.key(), Key::Cases { check, .. } if !wanted(check)));
-        run.figures = figures;
-        run.verdicts.append(&mut verdicts);
+        evaluate(&OfSystem(self, system), plan, run, wanted);
     }
+}
+
+/// A run while it is evaluated.
+#[derive(Clone, Copy)]
+struct Evaluated<'r> {
+    plan: &'r Plan,
+    cluster: &'r Cluster,
+    run: &'r FinishedRun,
+    measures: Option<&'r Measures>,
+}
+
+/// The steps of an evaluation that need the types of its system. All others are compiled only once.
+trait Steps {
+    /// The writes that reads show to be lost; `None` if nothing needs the measures of the run.
+    fn revealed_losses(&self, plan: &Plan, run: &FinishedRun) -> Option<BTreeSet<OperationId>>;
+    fn add_figures(&self, it: Evaluated<'_>, figures: &mut Vec<Figure>);
+    /// The name of the check with this index, and whether it also gives figures. `None` after the last one.
+    fn check(&self, index: usize) -> Option<(&'static str, bool)>;
+    fn judge(&self, index: usize, it: Evaluated<'_>, figures: &[Figure]) -> Recoveries;
+}
+
+struct OfSystem<'e, S: System>(&'e Evaluation<S>, &'e S);
+
+impl<S: System> Steps for OfSystem<'_, S> {
+    fn revealed_losses(&self, plan: &Plan, run: &FinishedRun) -> Option<BTreeSet<OperationId>> {
+        let history = typed::<S>(run);
+        if self.0.measured_figures.is_none() && history.reported_losses().is_none() && !self.0.judges_waits()
+        {
+            return None;
+        }
+        let Some(losses) = &self.0.losses else { return Some(BTreeSet::new()) };
+        Some(losses(history, plan.timeline.settle))
+    }
+
+    fn add_figures(
+        &self,
+        Evaluated { plan, cluster, run, measures }: Evaluated<'_>,
+        figures: &mut Vec<Figure>,
+    ) {
+        let whole = whole_run(self.1, plan, cluster, run);
+        if let Some(measure) = self.0.figures {
+            append(measure(&WholeRun { figures, ..whole }), figures);
+        }
+        if let (Some(measure), Some(measures)) = (self.0.measured_figures, measures) {
+            append(measure(&WholeRun { figures, ..whole }, measures), figures);
+        }
+    }
+
+    fn check(&self, index: usize) -> Option<(&'static str, bool)> {
+        let (info, check) = self.0.checks.get(index)?;
+        Some((info.name, matches!(check, RunCheck::Recovery(_))))
+    }
+
+    fn judge(
+        &self,
+        index: usize,
+        Evaluated { plan, cluster, run, measures }: Evaluated<'_>,
+        figures: &[Figure],
+    ) -> Recoveries {
+        let (whole, (info, check)) =
+            (WholeRun { figures, ..whole_run(self.1, plan, cluster, run) }, &self.0.checks[index]);
+        let judgement = match check {
+            RunCheck::Recovery(objective) => return objective(&whole).judge(info.name, plan, run, measures),
+            RunCheck::Whole(judge) => Judgement::of_history(judge(&whole), whole.history),
+            RunCheck::Partial(judge) => judge(&whole),
+            RunCheck::Serving(is_owed) => {
+                let within = self.1.recovers_within(plan.cluster.nodes().len(), 0);
+                serving::judge(plan, cluster, run, within, &|absence, id| {
+                    is_owed(&whole, absence, &whole.history.operation(id).op)
+                })
+            }
+        };
+        Recoveries { judgement, figures: Vec::new(), excuse: None }
+    }
+}
+
+fn append(more: Vec<Figure>, figures: &mut Vec<Figure>) {
+    figures.extend(more);
+}
+
+fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
+    let measures = steps
+        .revealed_losses(plan, run)
+        .and_then(|lost| run.measures(plan, &run.history.outline(), lost).ok());
+    let (mut figures, mut verdicts, mut later) = (std::mem::take(&mut run.figures), Vec::new(), Vec::new());
+    if let Some(measures) = &measures {
+        correct_losses(&mut figures, measures);
+    }
+    let it = Evaluated { plan, cluster: &plan.placed_cluster(), run, measures: measures.as_ref() };
+    steps.add_figures(it, &mut figures);
+    let checks = (0..).map_while(|index| Some((index, steps.check(index)?)));
+    for (index, (name, _)) in checks.filter(|&(_, (name, has_figures))| has_figures || wanted(name)) {
+        let Recoveries { judgement, figures: more, excuse } = steps.judge(index, it, &figures);
+        later.extend(
+            more.into_iter()
+                .map(|figure| Figure { at_most: figure.at_most.filter(|_| wanted(name)), ..figure }),
+        );
+        if wanted(name) {
+            judgement.coverage.add_to(name, &mut later);
+            verdicts.extend(excuse.into_iter().chain([judgement.verdict]));
+        }
+    }
+    figures.append(&mut later);
+    figures.retain(|figure| !matches!(figure.key(), Key::Cases { check, .. } if !wanted(check)));
+    run.figures = figures;
+    run.verdicts.append(&mut verdicts);
 }
 
 /// A run without its figures.

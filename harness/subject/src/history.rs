@@ -2,7 +2,7 @@
 
 use std::any::Any;
 
-use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::history::{History, OperationId, Outcome};
 use stormglass_plan::operation::Op;
 use stormglass_plan::workload::Operations;
 use stormglass_threads::panics;
@@ -62,10 +62,10 @@ where
     fn sources(&self, id: OperationId) -> Vec<OperationId> {
         let reader = self.operation(id);
         let Some(returned) = reader.outcome.ok().map(|_| self.result(id)) else { return Vec::new() };
-        let wrote = |(_, writer): &(usize, &Operation<O, R>)| {
+        ids_where(self.len(), &|id| {
+            let writer = self.operation(id);
             !matches!(writer.outcome, Outcome::Fail(_)) && writer.op.wrote(&reader.op, &returned)
-        };
-        self.operations().iter().enumerate().filter(wrote).map(|(index, _)| OperationId(index)).collect()
+        })
     }
 
     fn matches(&self, id: OperationId, op: &Op) -> bool {
@@ -75,6 +75,10 @@ where
     fn as_any(&self) -> &dyn Any {
         self
     }
+}
+
+fn ids_where(len: usize, fits: &dyn Fn(OperationId) -> bool) -> Vec<OperationId> {
+    (0..len).map(OperationId).filter(|&id| fits(id)).collect()
 }
 
 /// A history without the types of its system: it has the kinds of operations, and no results.

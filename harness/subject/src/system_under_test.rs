@@ -46,6 +46,7 @@ type Measure<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 /// A system with its judges and engines.
 pub struct SystemUnderTest<S: System> {
     judges: Vec<Judge<S::Op, S::Ret>>,
+    judge_names: Vec<&'static str>,
     evaluation: Arc<Evaluation<S>>,
     engines: EngineSet,
     migrations: Migrations,
@@ -63,6 +64,7 @@ impl<S: System> SystemUnderTest<S> {
         let judge = |history: &History<S::Op, S::Ret>| vacuity(history, |op| op.kind());
         let system = SystemUnderTest {
             judges: Vec::new(),
+            judge_names: Vec::new(),
             evaluation: Arc::new(Evaluation::new()),
             migrations: Migrations::new(),
             settings_schema: None,
@@ -84,6 +86,7 @@ impl<S: System> SystemUnderTest<S> {
         about: &'static str,
         judge: impl Fn(&History<S::Op, S::Ret>) -> Verdict + Send + Sync + 'static,
     ) -> SystemUnderTest<S> {
+        self.judge_names.push(name);
         self.judges.push(Judge { name, about, judge: Box::new(judge) });
         self
     }
@@ -322,7 +325,7 @@ where
     }
 
     fn judges(&self) -> Vec<&'static str> {
-        self.judges.iter().map(|judge| judge.name).collect()
+        self.judge_names.clone()
     }
 
     fn finds_losses(&self) -> bool {
@@ -356,8 +359,7 @@ impl<S: System> SystemUnderTest<S> {
 
     fn verdicts(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
         let history = typed::<S>(history);
-        let judges = self.judges.iter().filter(|judge| wanted(judge.name));
-        judges.map(|judge| (judge.judge)(history)).filter(|verdict| !verdict.is_ok()).collect()
+        verdicts(&self.judge_names, wanted, &|index| (self.judges[index].judge)(history))
     }
 
     fn missing(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
@@ -373,6 +375,14 @@ impl<S: System> SystemUnderTest<S> {
         let losses = self.evaluation.losses.as_ref();
         losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
     }
+}
+
+fn verdicts(names: &[&str], wanted: &dyn Fn(&str) -> bool, judge: &dyn Fn(usize) -> Verdict) -> Vec<Verdict> {
+    (0..names.len())
+        .filter(|&index| wanted(names[index]))
+        .map(judge)
+        .filter(|verdict| !verdict.is_ok())
+        .collect()
 }
 
 /// The typed history of a run of this system.

@@ -40,7 +40,8 @@ impl Base {
 
     /// Adds the commands that load this base, which a region has sent in this epoch.
     pub(crate) fn add_pieces(&self, epoch: Epoch, commands: &mut Vec<RegionCommand>) {
-        let pieces = bytes_as_records(0, &postcard::to_allocvec(self).expect("a base has only numbers"));
+        let pieces =
+            bytes_as_records(0, &postcard::to_extend(self, Vec::new()).expect("a base has only numbers"));
         commands.push(RegionCommand::Follow { epoch, after: 0, previous: Epoch(0) });
         for (sequence, [_, key, expect, value]) in (0..pieces.len() as u64).rev().zip(pieces) {
             commands.push(RegionCommand::Copy { client: LOADER, sequence, version: 0 });

@@ -159,7 +159,8 @@ impl Backups {
             let copied = Cell::new(false);
             let snapshot = || {
                 copied.set(true);
-                postcard::to_allocvec(&source.imager.whole(state)).expect("an image has only numbers")
+                postcard::to_extend(&source.imager.whole(state), Vec::new())
+                    .expect("an image has only numbers")
             };
             source.writer.on_timer(timer, Some(State { index: source.index, snapshot: &snapshot }), cx);
             if copied.get() {

@@ -86,7 +86,8 @@ fn the_error_for_an_unknown_key_names_every_key_of_the_schema() {
         );
         file.extend(wrong.as_table().unwrap().clone());
         let errors = Source::new("a.toml", file.to_string()).scenario(&["raft", "programs"]).unwrap_err();
-        let expected = errors.first().expected.clone().unwrap_or_default();
+        let errors = errors.to_string();
+        let expected = errors.split_once("expected").map_or("", |(_, keys)| keys);
         let names = |key: &String| {
             expected.split(|it: char| !it.is_alphanumeric() && it != '-').any(|word| word == key)
         };

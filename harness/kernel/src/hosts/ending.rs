@@ -8,8 +8,8 @@ use super::Hosts;
 impl<S: System> Hosts<S> {
     /// Drops them at the regular end of a run. A panic of a destructor is a panic of the run.
     pub(crate) fn end(&mut self, now: Time) {
-        self.confinement.shared().run(&mut || {
-            let (confinement, mut hosts) = (&self.confinement, 0..);
+        self.common.0.confinement.shared().run(&mut || {
+            let (confinement, mut hosts) = (&self.common.0.confinement, 0..);
             let mut enter_next = || hosts.next().into_iter().for_each(|host| confinement.enter(host, now));
             self.nodes.end_each(&mut enter_next);
             self.clients.end_each(&mut enter_next);
@@ -21,7 +21,7 @@ impl<S: System> Hosts<S> {
 /// The run has panicked or was abandoned, so further refusals mean nothing.
 impl<S: System> Drop for Hosts<S> {
     fn drop(&mut self) {
-        self.confinement.shared().refusal_in(&mut || {
+        self.common.0.confinement.shared().refusal_in(&mut || {
             self.nodes.abandon();
             self.clients.abandon();
         });

@@ -3,15 +3,13 @@
 //! A host is busy for some time after a step that does work. The end of work is an event only if an input waits for it, because
 //! most hosts are free again long before the next input arrives.
 
-use std::collections::VecDeque;
-
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::{Duration, Time};
 
-use super::{Gate, Hosts};
+use super::{Gate, Hosts, Machines};
 use crate::injected_faults::InjectedFaults;
 use crate::queue::Key;
 
@@ -27,9 +25,7 @@ pub(crate) enum Input<S: System> {
 }
 
 #[derive(Clone)]
-pub(crate) struct Inbox<S: System> {
-    /// In order of arrival.
-    inputs: VecDeque<WaitingInput<S>>,
+pub(crate) struct Inbox {
     /// The faults that pause the host.
     paused_by: Vec<usize>,
     /// The faults that slow the host down.
@@ -43,7 +39,7 @@ pub(crate) struct Inbox<S: System> {
 }
 
 #[derive(Clone)]
-struct WaitingInput<S: System> {
+pub(super) struct WaitingInput<S: System> {
     arrived: Time,
     id: CausalId,
     input: Input<S>,
@@ -70,10 +66,9 @@ pub(crate) enum NextInput {
     None,
 }
 
-impl<S: System> Inbox<S> {
-    pub(super) const fn new() -> Inbox<S> {
+impl Inbox {
+    pub(super) const fn new() -> Inbox {
         Inbox {
-            inputs: VecDeque::new(),
             paused_by: Vec::new(),
             slow: Vec::new(),
             slowed_by: None,
@@ -82,25 +77,15 @@ impl<S: System> Inbox<S> {
         }
     }
 
-    pub(crate) fn inputs(&self) -> impl Iterator<Item = &Input<S>> {
-        self.inputs.iter().map(|waiting| &waiting.input)
-    }
-
+    #[inline]
     pub(crate) fn is_paused(&self) -> bool {
         !self.paused_by.is_empty()
     }
 
     /// The last fault that pauses the host.
+    #[inline]
     pub(crate) fn paused_by(&self) -> Option<usize> {
         self.paused_by.last().copied()
-    }
-
-    pub(super) fn clear(&mut self) {
-        self.inputs.clear();
-    }
-
-    pub(super) fn take_all(&mut self) -> Vec<(CausalId, Input<S>)> {
-        self.inputs.drain(..).map(|waiting| (waiting.id, waiting.input)).collect()
     }
 
     pub(super) const fn reset_delay(&mut self) {
@@ -108,6 +93,7 @@ impl<S: System> Inbox<S> {
     }
 
     /// Returns the end of work if no wake-up is scheduled for it yet.
+    #[inline]
     fn wake_after_work(&mut self, busy_until: Time, now: Time) -> Option<Time> {
         (busy_until > now && self.wakes_at != busy_until).then(|| {
             self.wakes_at = busy_until;
@@ -116,7 +102,7 @@ impl<S: System> Inbox<S> {
     }
 }
 
-impl<S: System> Hosts<S> {
+impl Machines {
     /// Keeps a host busy after a step: for the time `work`, or longer if a fault slows it down.
     #[inline(always)]
     pub(super) fn occupy(&mut self, host: u32, now: Time, work: Duration) {
@@ -147,62 +133,6 @@ impl<S: System> Hosts<S> {
         *until = (*until).max(now) + longer;
     }
 
-    /// Adds an input to the inbox. Returns when the host must wake up, unless this is already scheduled.
-    pub(crate) fn enqueue_input(
-        &mut self,
-        host: u32,
-        now: Time,
-        id: CausalId,
-        input: Input<S>,
-        faults: &mut InjectedFaults,
-    ) -> Option<Time> {
-        self.activity[host as usize].gate = Gate::Shut;
-        let inbox = &mut self.machines[host as usize].inbox;
-        inbox.inputs.push_back(WaitingInput { arrived: now, id, input });
-        if let Some(fault) = inbox.paused_by() {
-            faults.effect(fault).inputs += 1;
-            return None;
-        }
-        inbox.wake_after_work(self.activity[host as usize].busy_until, now)
-    }
-
-    /// Whether the host can process the next input in its inbox. Opens the gate if the inbox is empty.
-    pub(crate) fn next_input(&mut self, host: u32, now: Time) -> NextInput {
-        let busy_until = self.activity[host as usize].busy_until;
-        let (gate, inbox) = (&mut self.activity[host as usize].gate, &mut self.machines[host as usize].inbox);
-        if *gate != Gate::Shut || inbox.is_paused() {
-            NextInput::None
-        } else if inbox.inputs.is_empty() {
-            *gate = Gate::Open;
-            NextInput::None
-        } else if busy_until > now {
-            NextInput::Busy(inbox.wake_after_work(busy_until, now))
-        } else {
-            NextInput::Ready
-        }
-    }
-
-    /// Removes and returns the next input. Adds its delay to the effect of the fault that slows the host down.
-    pub(crate) fn take_input(
-        &mut self,
-        host: u32,
-        now: Time,
-        faults: &mut InjectedFaults,
-    ) -> Option<(CausalId, Input<S>)> {
-        let inbox = &mut self.machines[host as usize].inbox;
-        let WaitingInput { arrived, id, input } = inbox.inputs.pop_front()?;
-        if self.slowed {
-            let free = earlier(self.activity[host as usize].busy_until, inbox.delay);
-            inbox.delay = now.since(arrived.max(free));
-            if let Some(fault) = inbox.slowed_by.filter(|_| !inbox.delay.is_zero()) {
-                let effect = faults.effect(fault);
-                effect.inputs += 1;
-                effect.delay += inbox.delay;
-            }
-        }
-        Some((id, input))
-    }
-
     pub(crate) fn begin_slowdown(&mut self, host: u32, fault: usize, factor: u32, step: Duration) {
         self.slowed = true;
         self.machines[host as usize].inbox.slow.push(Slowdown { fault, factor, step });
@@ -221,23 +151,104 @@ impl<S: System> Hosts<S> {
         }
     }
 
-    /// Ends a pause that began at `began`. Returns how long inputs have waited for it, in total.
-    pub(crate) fn end_pause(&mut self, host: u32, fault: usize, began: Time, now: Time) -> Duration {
+    /// Ends a pause. Returns whether it was the last one.
+    fn resume(&mut self, host: u32, fault: usize, now: Time) -> bool {
         let inbox = &mut self.machines[host as usize].inbox;
         inbox.paused_by.retain(|&other| other != fault);
         if inbox.is_paused() {
-            return Duration::ZERO;
+            return false;
         }
         // From now on, the inputs wait for work and not for the pause.
         let busy_until = &mut self.activity[host as usize].busy_until;
         let free = earlier(*busy_until, inbox.delay).max(now);
         *busy_until = (*busy_until).max(now);
         inbox.delay = busy_until.since(free);
-        let waited = inbox.inputs.iter().map(|input| now.since(input.arrived.max(began)));
-        waited.fold(Duration::ZERO, |sum, span| sum + span)
+        true
     }
 }
 
+impl<S: System> Hosts<S> {
+    /// The inputs in the inbox of a host, in order of arrival.
+    pub(crate) fn inputs(&self, host: usize) -> impl Iterator<Item = &Input<S>> {
+        self.inputs[host].iter().map(|waiting| &waiting.input)
+    }
+
+    pub(super) fn take_inputs(&mut self, host: u32) -> Vec<(CausalId, Input<S>)> {
+        self.inputs[host as usize].drain(..).map(|waiting| (waiting.id, waiting.input)).collect()
+    }
+
+    /// Ends a pause that has begun at `began`. Returns how long the inputs have waited for it in total.
+    pub(crate) fn end_pause(&mut self, host: u32, fault: usize, began: Time, now: Time) -> Duration {
+        let (mut waited, mut index) = (Duration::ZERO, 0);
+        if self.resume(host, fault, now) {
+            while let Some(input) = self.inputs[host as usize].get(index) {
+                (waited, index) = (waited + now.since(input.arrived.max(began)), index + 1);
+            }
+        }
+        waited
+    }
+
+    /// Adds an input to the inbox. Returns when the host must wake up, unless this is already scheduled.
+    pub(crate) fn enqueue_input(
+        &mut self,
+        host: u32,
+        now: Time,
+        id: CausalId,
+        input: Input<S>,
+        faults: &mut InjectedFaults,
+    ) -> Option<Time> {
+        self.common.0.activity[host as usize].gate = Gate::Shut;
+        let inbox = &mut self.common.0.machines[host as usize].inbox;
+        self.inputs[host as usize].push_back(WaitingInput { arrived: now, id, input });
+        if let Some(fault) = inbox.paused_by() {
+            faults.effect(fault).inputs += 1;
+            return None;
+        }
+        inbox.wake_after_work(self.common.0.activity[host as usize].busy_until, now)
+    }
+
+    /// Whether the host can process the next input in its inbox. Opens the gate if the inbox is empty.
+    pub(crate) fn next_input(&mut self, host: u32, now: Time) -> NextInput {
+        let busy_until = self.common.0.activity[host as usize].busy_until;
+        let (gate, inbox) = (
+            &mut self.common.0.activity[host as usize].gate,
+            &mut self.common.0.machines[host as usize].inbox,
+        );
+        if *gate != Gate::Shut || inbox.is_paused() {
+            NextInput::None
+        } else if self.inputs[host as usize].is_empty() {
+            *gate = Gate::Open;
+            NextInput::None
+        } else if busy_until > now {
+            NextInput::Busy(inbox.wake_after_work(busy_until, now))
+        } else {
+            NextInput::Ready
+        }
+    }
+
+    /// Removes and returns the next input. Adds its delay to the effect of the fault that slows the host down.
+    pub(crate) fn take_input(
+        &mut self,
+        host: u32,
+        now: Time,
+        faults: &mut InjectedFaults,
+    ) -> Option<(CausalId, Input<S>)> {
+        let inbox = &mut self.common.0.machines[host as usize].inbox;
+        let WaitingInput { arrived, id, input } = self.inputs[host as usize].pop_front()?;
+        if self.common.0.slowed {
+            let free = earlier(self.common.0.activity[host as usize].busy_until, inbox.delay);
+            inbox.delay = now.since(arrived.max(free));
+            if let Some(fault) = inbox.slowed_by.filter(|_| !inbox.delay.is_zero()) {
+                let effect = faults.effect(fault);
+                effect.inputs += 1;
+                effect.delay += inbox.delay;
+            }
+        }
+        Some((id, input))
+    }
+}
+
+#[inline]
 fn earlier(at: Time, span: Duration) -> Time {
     Time::from_nanos(at.as_nanos().saturating_sub(span.as_nanos()))
 }

@@ -25,7 +25,7 @@ impl<S: System> Hosts<S> {
     /// Stops a host, but keeps its node. Returns the inputs that were in its inbox.
     pub(crate) fn kill(&mut self, host: u32, fault: usize) -> Vec<(CausalId, Input<S>)> {
         self.operating_systems[host as usize].killed = self.nodes[host as usize].take();
-        let waiting = self.machines[host as usize].inbox.take_all();
+        let waiting = self.take_inputs(host);
         self.stop(host, fault);
         waiting
     }

@@ -5,7 +5,7 @@ use stormglass_core::context::Effect;
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::system::{Node as _, System};
 
-use super::Hosts;
+use super::{Hosts, Machines};
 
 /// A crash that waits for its trigger.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub(crate) enum CrashTrigger {
     RecoveryDiskOps(u32),
 }
 
-impl<S: System> Hosts<S> {
+impl Machines {
     /// Whether a pending crash or a trigger needs to see the effects of steps.
     #[inline(always)]
     pub(crate) const fn are_watched(&self) -> bool {
@@ -54,10 +54,13 @@ impl<S: System> Hosts<S> {
         Some(crash)
     }
 
+    #[inline]
     pub(crate) fn pending_crash(&self, host: u32) -> Option<&PendingCrash> {
         self.machines[host as usize].pending_crash.as_ref()
     }
+}
 
+impl<S: System> Hosts<S> {
     /// The number of effects of this step after which the pending crash of the host happens. `None` if it does not happen in this step.
     pub(crate) fn crash_position(&mut self, host: u32, effects: &[Effect<S>]) -> Option<usize> {
         if !S::OPERATING_SYSTEM {
@@ -83,8 +86,8 @@ impl<S: System> Hosts<S> {
 
     /// Advances the trigger of a pending crash by one step, of whose effects `counted` count. Returns the position of the crash.
     fn count_effects(&mut self, host: u32, effects: &[Effect<S>], counted: usize) -> Option<usize> {
-        let applications = self.applications || S::OPERATING_SYSTEM;
-        let crash = self.machines[host as usize].pending_crash.as_mut()?;
+        let applications = self.common.0.applications || S::OPERATING_SYSTEM;
+        let crash = self.common.0.machines[host as usize].pending_crash.as_mut()?;
         let crashes_at_end = match &mut crash.trigger {
             CrashTrigger::StepEffects(count) if !applications => {
                 return Some(effects.len().min(*count as usize));
@@ -103,14 +106,14 @@ impl<S: System> Hosts<S> {
                     Effect::Point(label) => wanted.as_ref().is_none_or(|wanted| wanted == label),
                     _ => false,
                 };
-                return count_down(left, effects, is_visit);
+                return count_down(left, effects, &is_visit);
             }
             CrashTrigger::RecoveryEffects(left) => {
                 *left -= counted as u32;
                 true
             }
             CrashTrigger::RecoveryDiskOps(left) => {
-                let write = count_down(left, effects, |effect| matches!(effect, Effect::Write { .. }));
+                let write = count_down(left, effects, &|effect| matches!(effect, Effect::Write { .. }));
                 if let Some(write) = write {
                     return Some(write + 1);
                 }
@@ -124,7 +127,7 @@ impl<S: System> Hosts<S> {
             return Some(effects.len());
         }
         // The recovery had fewer positions than this one, so all of them have been tried.
-        self.machines[host as usize].repeated_crash = None;
+        self.common.0.machines[host as usize].repeated_crash = None;
         self.disarm_crash(host);
         None
     }
@@ -132,7 +135,7 @@ impl<S: System> Hosts<S> {
     /// A sync has completed, but the host does not know it yet. Returns whether the pending crash of the host happens now.
     #[cold]
     pub(crate) fn crashes_after_sync(&mut self, host: u32) -> bool {
-        let crash = self.machines[host as usize].pending_crash.as_mut();
+        let crash = self.common.0.machines[host as usize].pending_crash.as_mut();
         let Some(CrashTrigger::RecoveryDiskOps(left)) = crash.map(|crash| &mut crash.trigger) else {
             return false;
         };
@@ -144,7 +147,7 @@ impl<S: System> Hosts<S> {
     /// this is unknown, so the result is `false`.
     fn has_recovered(&self, host: u32) -> bool {
         let waits = self.nodes[host as usize].as_ref().is_some_and(|node| node.awaits().is_some());
-        !self.applications && !waits && self.machines[host as usize].disk.is_idle()
+        !self.common.0.applications && !waits && self.common.0.machines[host as usize].disk.is_idle()
     }
 }
 
@@ -152,7 +155,7 @@ impl<S: System> Hosts<S> {
 fn count_down<S: System>(
     left: &mut u32,
     effects: &[Effect<S>],
-    counts: impl Fn(&Effect<S>) -> bool,
+    counts: &dyn Fn(&Effect<S>) -> bool,
 ) -> Option<usize> {
     effects.iter().position(|effect| {
         *left -= u32::from(counts(effect));

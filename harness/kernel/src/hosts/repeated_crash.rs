@@ -1,10 +1,9 @@
 //! Repeated crashes: a node restarts and crashes again before it has recovered.
 
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::system::System;
 use stormglass_core::time::Duration;
 
-use super::{CrashTrigger, Hosts, PendingCrash};
+use super::{CrashTrigger, Machines, PendingCrash};
 
 /// Crashes that will happen, each while the node recovers from the one before.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +26,7 @@ pub(crate) enum RecoveryPosition {
     Every(u32),
 }
 
-impl<S: System> Hosts<S> {
+impl Machines {
     pub(crate) fn begin_repeated_crash(&mut self, host: u32, crash: RepeatedCrash) {
         self.machines[host as usize].repeated_crash = Some(crash);
     }

@@ -79,7 +79,7 @@ impl<S: System> World<S> {
             // The crash did not happen in this step, so the disk can forget how to undo it.
             self.hosts.disk_mut(host).keep_undo(true);
         }
-        self.begin_triggered_faults();
+        self.control().begin_triggered_faults();
     }
 
     /// Executes one effect and replaces it with an empty one. The parts of the effect are moved one by one: moving it as a whole

@@ -76,11 +76,14 @@ impl<S: System> World<S> {
 
     /// Adds a record of the engine to the trace, which stays in order of time.
     pub(crate) fn add_record(&mut self, record: Record) {
-        self.record(|world| Record { at: record.at.max(world.now()), ..record });
+        let at = record.at.max(self.now());
+        if let Some(trace) = &mut self.trace {
+            trace.push(Record { at, ..record });
+        }
     }
 
     /// Counts a message that cannot be decoded.
-    pub(crate) const fn count_invalid_message(&mut self) {
+    pub(crate) fn count_invalid_message(&mut self) {
         self.ledger.stats_mut().dropped += 1;
     }
 

@@ -7,7 +7,7 @@
 //! ```
 
 use stormglass_core::id::Address;
-use stormglass_core::random::{CausalId, Ratio};
+use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 
 use super::World;
@@ -49,18 +49,9 @@ impl<S: System> World<S> {
             let peers = (0..hosts).filter(|&peer| reset.affects(host, peer));
             let peers: Vec<Address> = peers.map(|peer| self.address(peer as u32)).collect();
             if !peers.is_empty() {
-                self.notify(host as u32, self.child_for(cause, host), HostEvent::Reset(peers));
+                let id = self.control().child_for(cause, host);
+                self.notify(host as u32, id, HostEvent::Reset(peers));
             }
-        }
-    }
-
-    /// Tells a node which shares of its calls are disturbed now.
-    pub(super) fn tell_short_io(&mut self, host: u32, cause: CausalId) {
-        if S::OPERATING_SYSTEM && self.hosts.is_node(host) {
-            let shares =
-                self.faults.short_io(&self.plan, host).map(|(_, fault)| (fault.short, fault.interrupted));
-            let (short, interrupted) = shares.unwrap_or((Ratio::ZERO, Ratio::ZERO));
-            self.notify(host, cause, HostEvent::ShortIo { short, interrupted });
         }
     }
 

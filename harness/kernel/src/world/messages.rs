@@ -51,7 +51,8 @@ impl<S: System> World<S> {
         let fate = if step.host == to {
             Fate::Arrives(Duration::ZERO)
         } else {
-            let size = if self.network.needs_size() { encoded_size(&message) } else { 0 };
+            let size =
+                if self.network.needs_size() { encoded_size(&message, &mut self.network.buffer) } else { 0 };
             self.fate(step, id, to, size)
         };
         match fate {

@@ -47,15 +47,15 @@ impl<S: System> World<S> {
 
     /// Adds a record to the trace. `record` runs only if there is a trace.
     #[inline(always)]
-    pub(super) fn record(&mut self, record: impl FnOnce(&World<S>) -> Record) {
+    pub(super) fn record(&mut self, record: impl Fn(&World<S>) -> Record) {
         if self.trace.is_some() {
-            self.record_traced(record);
+            self.record_traced(&record);
         }
     }
 
     #[cold]
     #[inline(never)]
-    fn record_traced(&mut self, record: impl FnOnce(&World<S>) -> Record) {
+    fn record_traced(&mut self, record: &dyn Fn(&World<S>) -> Record) {
         let record = record(self);
         if let Some(trace) = &mut self.trace {
             trace.push(record);

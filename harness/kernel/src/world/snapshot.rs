@@ -86,7 +86,7 @@ impl<S: System> World<S> {
         // Plain loops, because every system compiles this function.
         let (mut inbox, mut in_flight, mut held, mut timers) =
             (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        for input in self.hosts.inbox(host).inputs() {
+        for input in self.hosts.inputs(host) {
             inbox.push(describe(input));
         }
         self.schedule.messages_to(host as u32, |key, from, message| {

@@ -31,11 +31,11 @@ impl<S: System> View<S> for World<S> {
     }
 
     fn faults(&self) -> Vec<KnownFault> {
-        self.disturbances().into_iter().map(|it| it.fault).collect()
+        faults_of(self.disturbances())
     }
 
     fn impacts(&self) -> Vec<Impact> {
-        self.disturbances().into_iter().map(|it| it.impact).collect()
+        impacts_of(&self.disturbances())
     }
 
     fn disturbances(&self) -> Vec<Disturbance> {
@@ -60,4 +60,12 @@ impl<S: System> View<S> for World<S> {
             self.operator().and_then(|operator| operator.restarts.last()).map(|restart| restart.at);
         Some(self.faults.calm_since()?.max(restarted.unwrap_or_default()))
     }
+}
+
+fn faults_of(disturbances: Vec<Disturbance>) -> Vec<KnownFault> {
+    disturbances.into_iter().map(|it| it.fault).collect()
+}
+
+fn impacts_of(disturbances: &[Disturbance]) -> Vec<Impact> {
+    disturbances.iter().map(|it| it.impact).collect()
 }

@@ -2,6 +2,7 @@
 
 use serde::de::DeserializeOwned;
 use stormglass_core::change::Order;
+use stormglass_core::cluster::Cluster;
 use stormglass_core::system::System;
 use toml::Table;
 
@@ -9,6 +10,14 @@ use super::{Addressees, Change, Changes, DEFAULT_VERSION, Rollback};
 use crate::configure::configure;
 use crate::plan::Plan;
 use crate::problem::Problem;
+
+/// Creates the version with this name, these settings and this planted bug.
+type Create<'c> = dyn FnMut(&str, &Table, Option<&str>) -> Result<(), Problem> + 'c;
+type CheckOrder<'c> = dyn Fn(Order<'_>, &Cluster) -> Result<(), String> + 'c;
+
+fn invalid_version(why: String) -> Problem {
+    Problem::new("params", why)
+}
 
 impl Changes {
     /// Everything that is wrong whatever the system is.
@@ -42,15 +51,26 @@ impl Changes {
         bug: Option<&str>,
     ) -> Result<Vec<(String, S)>, Problem> {
         let mut versions = Vec::new();
-        for (name, version) in &self.versions {
-            let placed =
-                |problem: Problem| Problem { path: format!("versions.{name}.{}", problem.path), ..problem };
-            let other =
-                configure(&version.settings(params), version.bug.as_deref().or(bug)).map_err(placed)?;
-            system.check_version(&other).map_err(|why| placed(Problem::new("params", why)))?;
-            versions.push((name.clone(), other));
-        }
+        self.each_version(params, bug, &mut |name, settings, bug| {
+            let other = configure(settings, bug)?;
+            system.check_version(&other).map_err(invalid_version)?;
+            versions.push((name.to_owned(), other));
+            Ok(())
+        })?;
         Ok(versions)
+    }
+
+    /// The part of [`Changes::configure`] that is compiled only once.
+    fn each_version(
+        &self,
+        params: &Table,
+        bug: Option<&str>,
+        create: &mut Create<'_>,
+    ) -> Result<(), Problem> {
+        self.versions.iter().try_for_each(|(name, version)| {
+            create(name, &version.settings(params), version.bug.as_deref().or(bug))
+                .map_err(|problem| Problem { path: format!("versions.{name}.{}", problem.path), ..problem })
+        })
     }
 
     /// Checks that a system can execute the changes on the nodes and in the phases of a plan.
@@ -58,11 +78,25 @@ impl Changes {
     /// # Errors
     /// The first change for which it cannot.
     pub fn check_for<S: System>(&self, system: &S, plan: &Plan) -> Result<(), Problem> {
+        if self.steps.is_empty() {
+            return Ok(());
+        }
+        self.check_steps(&Addressees::of(system, plan), plan, &|order, cluster| {
+            system.check_order(order, cluster)
+        })
+    }
+
+    fn check_steps(
+        &self,
+        addressees: &Addressees<'_>,
+        plan: &Plan,
+        check_order: &CheckOrder<'_>,
+    ) -> Result<(), Problem> {
         for (index, change) in self.steps.iter().enumerate() {
-            Addressees::of(system, plan).stages(index, change)?;
+            addressees.stages(index, change)?;
             if change.run.is_some() {
                 let checked =
-                    system.check_order(Order::new(index, change.at, &change.words()), &plan.placed_cluster());
+                    check_order(Order::new(index, change.at, &change.words()), &plan.placed_cluster());
                 checked.map_err(|why| Problem::new(format!("change[{index}].run"), why))?;
             }
         }

@@ -31,6 +31,7 @@ const COUNTERS: [&str; 15] = [
 
 /// Returns the map of a closed report, and adds the rest to its figures.
 #[must_use]
+#[inline]
 pub fn to_closed(effects: Effects, figures: &mut Vec<Figure>) -> Closed {
     let mut closed = Closed::new();
     for (kind, (faults, effect)) in effects {
@@ -71,6 +72,7 @@ pub fn to_closed(effects: Effects, figures: &mut Vec<Figure>) -> Closed {
 
 /// The effects of all kinds, from the map of a closed report and the totals of its figures.
 #[must_use]
+#[inline]
 pub fn from_closed(closed: &Closed, figures: &mut dyn Iterator<Item = (&str, f64)>) -> Effects {
     let mut newer: BTreeMap<OpenKind, Counters> = BTreeMap::new();
     for (name, total) in figures {

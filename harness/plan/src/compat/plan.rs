@@ -210,13 +210,13 @@ impl Plan {
     /// What a fault does to the nodes that it affects, in the network of this plan.
     #[must_use]
     pub fn impact_of(&self, fault: &Fault) -> Impact {
-        fault.open().impact(longest_latency(&self.network, self.topology.as_ref()))
+        fault.open().impact(&|| longest_latency(&self.network, self.topology.as_ref()))
     }
 
     /// As [`OpenPlan::disturbance`].
     #[must_use]
     pub fn disturbance(&self, injected: &InjectedFault) -> Disturbance {
-        let latency = longest_latency(&self.network, self.topology.as_ref());
+        let latency = &|| longest_latency(&self.network, self.topology.as_ref());
         disturbance(&self.faults[injected.fault].inject.open(), injected, &self.cluster, latency)
     }
 

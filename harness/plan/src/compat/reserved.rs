@@ -165,6 +165,7 @@ impl OpenPlan {
 impl Scenario {
     /// Adds a mode to a group. Each seed draws one mode of each group.
     #[must_use]
+    #[inline]
     pub fn mode(mut self, group: &str, name: &str, mode: &Mode) -> Scenario {
         add(&mut self.params, MODES, &BTreeMap::from([(group, BTreeMap::from([(name, mode)]))]));
         self
@@ -172,6 +173,7 @@ impl Scenario {
 
     /// The modes, by group and name.
     #[must_use]
+    #[inline]
     pub fn modes(&self) -> Modes {
         let groups: BTreeMap<String, BTreeMap<String, OpenMode>> = get(&self.params, MODES);
         let closed = |modes: BTreeMap<_, _>| {
@@ -204,6 +206,7 @@ impl Scenario {
 
     /// Keeps the rate of the workload in all shapes of storms, unless the scenario says otherwise.
     #[must_use]
+    #[inline]
     pub fn keeping_rate(mut self) -> Scenario {
         if self.nemesis.is_some() && get::<Variety>(&self.params, NEMESIS).keep_rate.is_none() {
             add(&mut self.params, NEMESIS, &Variety { keep_rate: Some(true), ..Variety::default() });
@@ -213,6 +216,7 @@ impl Scenario {
 
     /// Adds a step of the operator.
     #[must_use]
+    #[inline]
     pub fn change(mut self, change: Change) -> Scenario {
         let mut changes = Changes::of(&self.params);
         changes.steps.push(change);
@@ -254,6 +258,7 @@ impl Scenario {
 
     /// The alerts that have their own time to resolve, or must be quiet. Empty if the scenario is invalid.
     #[must_use]
+    #[inline]
     pub fn alert_exceptions(&self) -> Exceptions {
         get(&self.params, ALERTS)
     }
@@ -268,22 +273,26 @@ impl Plan {
 
     /// The trigger of the fault with this id. `None` if the fault begins at its own time.
     #[must_use]
+    #[inline]
     pub fn trigger(&self, fault: u64) -> Option<Trigger> {
         read_value("", table(&self.params, TRIGGERS)?.get(fault.to_string())?).ok()
     }
 
     /// Sets or removes the trigger of the fault with this id.
+    #[inline]
     pub fn set_trigger(&mut self, fault: u64, trigger: Option<&Trigger>) {
         set(&mut self.params, TRIGGERS, &fault.to_string(), trigger);
     }
 
     /// As [`OpenPlan::buggify`].
     #[must_use]
+    #[inline]
     pub fn buggify(&self) -> BTreeMap<String, Ratio> {
         get(&self.params, BUGGIFY)
     }
 
     /// Turns a point on with this share of its visits, or turns it off.
+    #[inline]
     pub fn set_buggify(&mut self, point: &str, rate: Option<Ratio>) {
         set(&mut self.params, BUGGIFY, point, rate.as_ref());
     }

@@ -49,7 +49,7 @@ impl Definition for Bandwidth {
         }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

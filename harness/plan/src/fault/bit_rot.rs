@@ -32,7 +32,7 @@ impl Definition for BitRot {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

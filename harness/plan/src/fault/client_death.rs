@@ -32,7 +32,7 @@ impl Definition for ClientDeath {
         steps(self, &[|it| it.clients = half_count(it.clients, 1)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

@@ -56,7 +56,7 @@ impl Definition for ClockDrift {
         steps(self, &[|it| it.ppm = if it.ppm.unsigned_abs() >= 200 { it.ppm / 2 } else { it.ppm }])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

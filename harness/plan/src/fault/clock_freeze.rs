@@ -30,7 +30,7 @@ impl Definition for ClockFreeze {
         steps(self, &[|it| only_wall(&mut it.clock)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         if self.clock == Clock::Wall { Impact::Harmless } else { Impact::Other }
     }
 

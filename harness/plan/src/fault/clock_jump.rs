@@ -29,7 +29,7 @@ impl Definition for ClockJump {
         steps(self, &[|it| it.by = half_skew(it.by)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

@@ -51,7 +51,7 @@ impl Definition for Corrupt {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         lossy(self.rate)
     }
 

@@ -58,7 +58,7 @@ impl Definition for Crash {
         )
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

@@ -61,7 +61,7 @@ impl Definition for CrashAtPoint {
         found
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

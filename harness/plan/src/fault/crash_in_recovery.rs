@@ -96,7 +96,7 @@ impl Definition for CrashInRecovery {
         steps(self, &[|it| it.times = it.times.map(|times| half_count(times, 2))])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

@@ -15,6 +15,9 @@ use crate::effect::Effect;
 use crate::kind::Family;
 use crate::nemesis::Participants;
 
+/// Computes the longest time that a message takes without faults. Monitors ask for impacts often, and few need it.
+pub(crate) type LongestLatency<'l> = &'l dyn Fn() -> Duration;
+
 /// Everything about one kind of fault except its effect, which the engine implements.
 pub(crate) trait Definition: Sized {
     /// The name, as in files.
@@ -88,8 +91,8 @@ pub(crate) trait Definition: Sized {
         Vec::new()
     }
 
-    /// What it does to the nodes that it affects. `latency` is the longest time that a message takes without faults.
-    fn impact(&self, latency: Duration) -> Impact;
+    /// What it does to the nodes that it affects.
+    fn impact(&self, latency: LongestLatency<'_>) -> Impact;
 
     /// Its impact as long as it has lost no message, if that is milder.
     fn impact_without_losses(&self, _: &Effect) -> Option<Impact> {

@@ -52,10 +52,10 @@ impl Definition for Delay {
         steps(self, &[|it| it.add = half_latency(&it.add)])
     }
 
-    fn impact(&self, latency: Duration) -> Impact {
+    fn impact(&self, latency: LongestLatency<'_>) -> Impact {
         // A few messages that come very late do no more harm than lost ones.
         let are_few = self.rate <= Ratio::from_percent(5);
-        if are_few && self.add.longest() > latency { lossy(self.rate) } else { late(self.add.longest()) }
+        if are_few && self.add.longest() > latency() { lossy(self.rate) } else { late(self.add.longest()) }
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -33,7 +33,7 @@ impl Definition for FailSync {
         Some(&mut self.rate)
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::DiskFails
     }
 

@@ -37,7 +37,7 @@ impl Definition for FailSyncOnce {
         steps(self, &[|it| it.times = half_count(it.times, 1)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::DiskFails
     }
 

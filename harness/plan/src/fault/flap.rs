@@ -67,7 +67,7 @@ impl Definition for Flap {
         found
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Unreachable
     }
 

@@ -20,7 +20,7 @@ impl Definition for FullDisk {
         FullDisk { target: draw::any_node(draws) }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::DiskFails
     }
 

@@ -44,7 +44,7 @@ impl Definition for Hold {
         Some(&mut self.rate)
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         lossy(self.rate)
     }
 

@@ -36,7 +36,7 @@ impl Definition for Isolate {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Unreachable
     }
 

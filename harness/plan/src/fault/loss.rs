@@ -38,7 +38,7 @@ impl Definition for Loss {
         Some(&mut self.rate)
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         lossy(self.rate)
     }
 

@@ -34,7 +34,7 @@ impl Definition for MisdirectedWrite {
         Some(&mut self.rate)
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

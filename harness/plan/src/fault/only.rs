@@ -61,30 +61,44 @@ impl Definition for Only {
     const ABOUT: &str = "a fault of the network affects only one port, or one kind of message";
     const EXAMPLE: &str = r#"{ only = { message = "Append", inject = { loss = { rate = 0.5 } } } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
-    const NEEDS: Option<&str> = Some("it needs packets of that port, or messages of that variant of an enum, on its links");
-    const VARIES: &[OpenKind] = &[OpenKind::Partition, OpenKind::Isolate, OpenKind::Loss, OpenKind::Delay, OpenKind::Hold];
+    const NEEDS: Option<&str> =
+        Some("it needs packets of that port, or messages of that variant of an enum, on its links");
+    const VARIES: &[OpenKind] =
+        &[OpenKind::Partition, OpenKind::Isolate, OpenKind::Loss, OpenKind::Delay, OpenKind::Hold];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
-        let allowed: Vec<OpenKind> = Self::VARIES.iter().copied().filter(|kind| cx.kinds.contains(kind)).collect();
-        let kind = *draws.pick(if allowed.is_empty() { Self::VARIES } else { &allowed }).expect("neither list is empty");
+        let allowed: Vec<OpenKind> =
+            Self::VARIES.iter().copied().filter(|kind| cx.kinds.contains(kind)).collect();
+        let kind = *draws
+            .pick(if allowed.is_empty() { Self::VARIES } else { &allowed })
+            .expect("neither list is empty");
         Only::any(kind.draw(cx, draws))
     }
 
     fn check(&self, check: &mut Checker<'_>) {
         if self.port.is_some() && self.message.is_some() {
-            check.add("message", |path| Problem::new(path, "a system has either ports or kinds of messages").help("remove one of them"));
+            check.add("message", |path| {
+                Problem::new(path, "a system has either ports or kinds of messages")
+                    .help("remove one of them")
+            });
         }
         if self.port == Some(0) {
             check.no_effect("port", "no packet has the port 0", "from 1 to 65535");
         }
         if self.message.as_ref().is_some_and(|name| name.split('.').any(str::is_empty)) {
-            check.no_effect("message", "this is not the name of a variant", "such as \"Append\" or \"Raft.Append\"");
+            check.no_effect(
+                "message",
+                "this is not the name of a variant",
+                "such as \"Append\" or \"Raft.Append\"",
+            );
         }
         if can_be_limited(&self.inject) {
             return check.inner("inject", &self.inject);
         }
         let what = format!("{} cannot be limited to a port or a kind of message", self.inject.name());
-        check.add("inject", |path| Problem::new(path, what).expected("a fault of the network except `reset` and `only`"));
+        check.add("inject", |path| {
+            Problem::new(path, what).expected("a fault of the network except `reset` and `only`")
+        });
     }
 
     fn unfit(&self, facts: Facts) -> Option<&'static str> {
@@ -108,7 +122,7 @@ impl Definition for Only {
     }
 
     /// A node that still gets some messages is not absent.
-    fn impact(&self, latency: Duration) -> Impact {
+    fn impact(&self, latency: LongestLatency<'_>) -> Impact {
         match self.inject.impact(latency) {
             Impact::Unreachable => Impact::Other,
             milder => milder,

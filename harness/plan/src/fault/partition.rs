@@ -39,7 +39,7 @@ impl Definition for Partition {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

@@ -22,7 +22,7 @@ impl Definition for Pause {
         Pause { target: draw::any_node(draws) }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Unreachable
     }
 

@@ -14,7 +14,7 @@ pub(super) use super::check::Checker;
 pub(super) use super::defaults::{
     every, half, is_default, is_every, is_half, is_once, none, once, power_loss,
 };
-pub(super) use super::definition::{Definition, added, late, lossy, ms};
+pub(super) use super::definition::{Definition, LongestLatency, added, late, lossy, ms};
 pub(super) use super::draw::{self, DrawContext};
 pub(super) use super::text::{Route, clients, clock, counted, direction, drawn, unsynced};
 pub(super) use super::weaker::{half_count, half_latency, half_skew, half_span, lose, only_wall, steps};

@@ -39,7 +39,7 @@ impl Definition for RegionOutage {
         self.region.as_deref()
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

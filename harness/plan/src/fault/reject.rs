@@ -27,7 +27,8 @@ impl Reject {
 impl Definition for Reject {
     const NAME: &str = "reject";
     const FAMILY: Family = Family::Network;
-    const ABOUT: &str = "packets between the nodes of one side and all others are refused at once; for programs";
+    const ABOUT: &str =
+        "packets between the nodes of one side and all others are refused at once; for programs";
     const EXAMPLE: &str = r#"{ reject = { side = "minority", clients = "reach" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
     const VARIES: &[OpenKind] = &[OpenKind::Partition];
@@ -43,7 +44,7 @@ impl Definition for Reject {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

@@ -35,7 +35,7 @@ impl Definition for ReorderSyncs {
         steps(self, &[|it| it.within = half_span(it.within)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         late(self.within)
     }
 

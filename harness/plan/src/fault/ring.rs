@@ -22,7 +22,7 @@ impl Definition for Ring {
         Ring {}
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

@@ -52,7 +52,7 @@ impl Definition for RollingRestart {
         steps(self, &[|it| it.down = half_span(it.down)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

@@ -32,7 +32,7 @@ impl Definition for Sever {
         Sever { from: draw::cut_off(draws), to: Target::Minority, direction: draw::direction(draws) }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Other
     }
 

@@ -34,7 +34,8 @@ impl Definition for ShortIo {
     const ABOUT: &str = "reads and writes of connections are short, and waits are interrupted; for programs";
     const EXAMPLE: &str = r#"{ short-io = { target = "all", short = 0.5, interrupted = 0.5 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
-    const NEEDS: Option<&str> = Some("it needs a program that uses TCP, or waits in a call that a signal can interrupt");
+    const NEEDS: Option<&str> =
+        Some("it needs a program that uses TCP, or waits in a call that a signal can interrupt");
     const NEEDS_PROGRAMS: Option<&str> = Some("it makes no system calls");
     const HARMS: &[Harm] = &[Harm::Unnoticed];
 
@@ -48,7 +49,9 @@ impl Definition for ShortIo {
             check.no_effect("short", "with both shares at 0, the fault has no effect", "more than 0");
         }
         if self.interrupted > MOST_INTERRUPTED {
-            check.add("interrupted", |path| Problem::new(path, "the program could hardly wait").expected("at most 0.9"));
+            check.add("interrupted", |path| {
+                Problem::new(path, "the program could hardly wait").expected("at most 0.9")
+            });
         }
     }
 
@@ -56,7 +59,7 @@ impl Definition for ShortIo {
         steps(self, &[|it| it.interrupted = Ratio::ZERO, |it| it.short = Ratio::ZERO])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

@@ -52,7 +52,7 @@ impl Definition for Slow {
         steps(self, &[|it| it.factor = half_count(it.factor, 2), |it| it.step = half_span(it.step)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         late((self.step + added(stormglass_core::cost::MESSAGE, self.factor)) * QUEUED_STEPS)
     }
 

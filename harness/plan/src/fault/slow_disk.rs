@@ -36,7 +36,7 @@ impl Definition for SlowDisk {
         steps(self, &[|it| it.sync = half_latency(&it.sync)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         late(self.sync.longest())
     }
 

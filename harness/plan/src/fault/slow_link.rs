@@ -39,8 +39,8 @@ impl Definition for SlowLink {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
     }
 
-    fn impact(&self, latency: Duration) -> Impact {
-        late(added(latency, self.factor))
+    fn impact(&self, latency: LongestLatency<'_>) -> Impact {
+        late(added(latency(), self.factor))
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -41,7 +41,7 @@ impl Definition for StaleClient {
         steps(self, &[|it| it.clients = half_count(it.clients, 1)])
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

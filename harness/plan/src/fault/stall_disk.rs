@@ -22,7 +22,7 @@ impl Definition for StallDisk {
         StallDisk { target: draw::any_node(draws) }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::DiskFails
     }
 

@@ -27,7 +27,7 @@ impl Definition for Surge {
         check.factor(self.factor, self.factor == 1);
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Harmless
     }
 

@@ -40,8 +40,8 @@ impl Definition for WanBrownOut {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
     }
 
-    fn impact(&self, latency: Duration) -> Impact {
-        Impact::Degraded(self.loss, added(latency, self.factor))
+    fn impact(&self, latency: LongestLatency<'_>) -> Impact {
+        Impact::Degraded(self.loss, added(latency(), self.factor))
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -30,7 +30,7 @@ impl Definition for WanCut {
         self.region.as_deref()
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Unreachable
     }
 

@@ -10,16 +10,16 @@ use crate::latency::Latency;
 const SPAN: Duration = Duration::from_millis(1);
 
 /// The fault after each of these changes. Changes without an effect are left out.
-pub(super) fn steps<F: Clone + PartialEq + Into<OpenFault>>(
-    fault: &F,
-    changes: &[fn(&mut F)],
-) -> Vec<OpenFault> {
-    let changed = changes.iter().map(|change| {
+pub(super) fn steps<F: Clone + Into<OpenFault>>(fault: &F, changes: &[fn(&mut F)]) -> Vec<OpenFault> {
+    differing(&fault.clone().into(), changes.len(), &|index| {
         let mut changed = fault.clone();
-        change(&mut changed);
-        changed
-    });
-    changed.filter(|changed| changed != fault).map(Into::into).collect()
+        changes[index](&mut changed);
+        changed.into()
+    })
+}
+
+fn differing(original: &OpenFault, count: usize, changed: &dyn Fn(usize) -> OpenFault) -> Vec<OpenFault> {
+    (0..count).map(changed).filter(|changed| changed != original).collect()
 }
 
 /// Replaces the loss by a simpler one. Losing a part is the most complicated, losing nothing the simplest.

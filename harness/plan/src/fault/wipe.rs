@@ -22,7 +22,7 @@ impl Definition for Wipe {
         Wipe { target: draw::one_copy(draws) }
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

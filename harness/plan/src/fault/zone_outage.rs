@@ -39,7 +39,7 @@ impl Definition for ZoneOutage {
         self.zone.as_deref()
     }
 
-    fn impact(&self, _: Duration) -> Impact {
+    fn impact(&self, _: LongestLatency<'_>) -> Impact {
         Impact::Down
     }
 

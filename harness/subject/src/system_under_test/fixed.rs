@@ -99,7 +99,7 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
     }
 
     fn judges(&self) -> Vec<&'static str> {
-        self.tested.judges.iter().map(|judge| judge.name).collect()
+        self.tested.judge_names.clone()
     }
 
     /// Plain tests are built without optimisation, and their smallest runs have a handful of events.

@@ -23,7 +23,8 @@ impl<T> Default for Packed<T> {
 impl<T: Copy + Serialize + DeserializeOwned> Packed<T> {
     pub(super) fn push(&mut self, item: T) {
         if self.latest.len() == CHUNK {
-            self.chunks.push(postcard::to_allocvec(&self.latest).expect("items have only numbers").into());
+            self.chunks
+                .push(postcard::to_extend(&self.latest, Vec::new()).expect("items have only numbers").into());
             self.latest.clear();
         }
         self.latest.push(item);

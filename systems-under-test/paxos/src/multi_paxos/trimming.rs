@@ -56,7 +56,8 @@ impl<M: StateMachine> Replica<M> {
         if self.has(MultiPaxosBug::SnapshotWithoutAcceptors) {
             learner.configurations = Learner::<M>::new(&self.servers, &self.setup.settings).configurations;
         }
-        let state = postcard::to_allocvec(&learner).expect("a state without borrowed data can be encoded");
+        let state =
+            postcard::to_extend(&learner, Vec::new()).expect("a state without borrowed data can be encoded");
         Snapshot { index: learner.applied, state: Entries::new(state.into_iter()) }
     }
 }

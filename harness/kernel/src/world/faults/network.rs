@@ -1,18 +1,16 @@
 //! What faults of links do to events: they flap, and they remove or release messages in flight.
 
 use stormglass_core::random::{CausalId, Draws};
-use stormglass_core::system::System;
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{Flap, OpenFault};
 
 use super::links::Links;
 use super::target::Targets;
-use crate::network::Reset;
 use crate::queue::FOLLOW_UP;
 use crate::schedule::ControlEvent;
-use crate::world::{Observation, World};
+use crate::world::control::Control;
 
-impl<S: System> World<S> {
+impl dyn Control + '_ {
     pub(super) fn begin_link_fault(
         &mut self,
         index: usize,
@@ -33,12 +31,12 @@ impl<S: System> World<S> {
     }
 
     fn links<'w>(&'w mut self, fault: usize, targets: &'w Targets) -> Links<'w> {
-        Links { plan: &self.plan, network: &mut self.network, targets, fault, reset: None }
+        Links { plan: &targets.plan, network: self.parts().network, targets, fault, reset: None }
     }
 
     pub(super) fn end_link_fault(&mut self, index: usize, fault: &OpenFault) {
         self.restore_links(index);
-        self.network.set_filter(index, None);
+        self.parts().network.set_filter(index, None);
         if let OpenFault::Hold(_) = fault.unlimited() {
             self.release(&|fault, _| fault == index);
         }
@@ -46,16 +44,16 @@ impl<S: System> World<S> {
 
     /// Ends the effect of a fault on links, and records what it has done.
     pub(super) fn restore_links(&mut self, index: usize) {
-        *self.faults.effect(index) += self.network.effect_of(index);
-        self.network.end_fault(index);
+        let effect = self.parts().network.effect_of(index);
+        *self.parts().faults.effect(index) += effect;
+        self.parts().network.end_fault(index);
     }
 
     /// Cuts the nodes of a flapping fault off in even turns, and reconnects them in odd turns.
-    #[cold]
     pub(in crate::world) fn flap(&mut self, index: usize, turn: u32) {
-        let Some(active) = self.faults.active(index) else { return };
+        let Some(active) = self.parts().faults.active(index) else { return };
         let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));
-        let plan = self.plan.clone();
+        let plan = self.plan();
         let OpenFault::Flap(Flap { period, share, direction, clients, .. }) =
             plan.faults[index].inject.unlimited()
         else {
@@ -71,19 +69,6 @@ impl<S: System> World<S> {
             *period - cut
         };
         let next = ControlEvent::Flap { fault: index as u32, turn: turn + 1 };
-        self.schedule.push_control(self.now() + length, id, next);
-    }
-
-    /// Loses all messages in flight between the two groups of hosts.
-    fn reset(&mut self, reset: Reset, id: CausalId) {
-        let cluster = &self.plan.cluster;
-        let is_lost =
-            |from, to: u32| cluster.index_of(from).is_some_and(|from| reset.affects(from, to as usize));
-        let dropped = self.schedule.remove_messages(is_lost);
-        self.count_dropped(reset.fault, dropped);
-        if S::OPERATING_SYSTEM {
-            self.notify_reset(&reset, id);
-        }
-        self.observations.push(Observation::Reset(reset));
+        self.schedule(self.now() + length, id, next);
     }
 }

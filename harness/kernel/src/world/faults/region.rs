@@ -2,12 +2,11 @@
 
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::random::{CausalId, Draws};
-use stormglass_core::system::System;
 use stormglass_plan::fault::{OpenFault, RegionOutage, Target, ZoneOutage};
 
-use crate::world::World;
+use crate::world::control::Control;
 
-impl<S: System> World<S> {
+impl dyn Control + '_ {
     pub(super) fn begin_region_fault(
         &mut self,
         index: usize,
