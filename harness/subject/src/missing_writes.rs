@@ -66,25 +66,35 @@ impl MissingWrites<'_> {
             self.plan.availability.as_ref().filter(|it| it.rpo.is_some() || it.lost_writes.is_some())?;
         let reported = self.outline.reported_losses();
         let reported: Option<BTreeSet<_>> = reported.map(|all| all.iter().flatten().map(|it| it.1).collect());
-        let is_complete = |reported: &BTreeSet<_>| !reported.is_empty() && revealed.is_subset(reported);
-        if reported.as_ref().is_some_and(|reported| self.destroyed.is_none() || is_complete(reported)) {
+        if reported.is_some() && self.destroyed.is_none() {
             return None;
         }
-        let (accesses, lost) = (self.accesses()?, revealed | &reported.unwrap_or_default());
+        let reported = reported.unwrap_or_default();
+        let (is_trusted, lost) =
+            (!reported.is_empty() && revealed.is_subset(&reported), revealed | &reported);
+        let lost =
+            Vec::from_iter(lost.iter().filter_map(|&id| Some(self.outline.operation(id).completed?.at)));
+        let (accesses, mut since) = (self.accesses()?, Time::ZERO);
         let (mut keys, mut verdict) = (Coverage::new("keys read after a fault", 0, 0), Verdict::Ok);
         for absence in self.absences() {
+            // A report that reads confirm settles the losses that it names, but not a later one about which it is silent.
+            let settled =
+                if is_trusted { std::mem::replace(&mut since, absence.fault.at) } else { Time::ZERO };
+            let is_open = |at: Time| settled < at && at <= absence.fault.at;
+            if is_trusted && (!self.is_destroyed(&absence) || lost.iter().any(|&at| is_open(at))) {
+                continue;
+            }
             let from = absence.fault.at;
             let mut is_read: BTreeMap<u64, bool> = BTreeMap::new();
             for access in accesses.iter().filter(|it| it.at > from) {
                 is_read.entry(access.key).or_insert(!access.is_write);
             }
             is_read.values().for_each(|&is_read| _ = keys.count(is_read));
-            let lost = lost.iter().filter_map(|&id| Some(self.outline.operation(id).completed?.at));
-            let mut seen: Vec<Time> = lost.filter(|&at| at <= from).collect();
+            let mut seen: Vec<Time> = lost.iter().copied().filter(|&at| is_open(at)).collect();
             seen.sort_unstable();
             let is_blind = self.is_destroyed(&absence) && !is_read.values().any(|&is_read| is_read);
             let Some(first) = seen.first().copied().or(is_blind.then_some(from)) else { continue };
-            let writes = || accesses.iter().filter(|it| it.is_write && it.at <= from);
+            let writes = || accesses.iter().filter(|it| it.is_write && is_open(it.at));
             let is_shown = |it: &Access| is_read.get(&it.key) == Some(&true);
             // The loss began after the latest write that reads show to be kept.
             let kept = writes().filter(|it| it.at < first && is_shown(it)).map(|it| it.at).max();
@@ -107,7 +117,7 @@ impl MissingWrites<'_> {
                 verdict = Verdict::unknown(AVAILABILITY.name, why);
             }
         }
-        Some((keys, verdict))
+        (!is_trusted || !verdict.is_ok()).then_some((keys, verdict))
     }
 
     fn absences(&self) -> impl Iterator<Item = Disturbance> {

@@ -59,3 +59,22 @@ fn a_fault_excuses_no_outage_beyond_the_promised_time() {
     assert_eq!(violated(&toy(6), &[pause()]), [""]);
     assert_eq!(violated(&toy(8), &[pause()]), ["recovers"]);
 }
+
+/// The toy reports what it forgets at 2 s. It is silent about the wipe, after which its only key is written before it is read.
+#[test]
+fn a_reported_loss_does_not_vouch_for_a_later_one() {
+    let verdict = |later: &str| {
+        let text = format!(
+            "name = 'toy'\nabout = 'A drill.'\nsystem = 'toy'\nbudget = 'unlimited'\ncluster.nodes = 1\nchecks = ['availability']\n\
+             params = {{ forgets = ['1800ms', '2s'], reports = true, deadline = '100ms' }}\navailability.lost-writes = 30\n\
+             workload.kv = {{ keys = 1, rate = 50, mix = {{ read = 1, write = 50, cas = 0 }} }}\n\
+             fault = [{{ at = '2s', lasts = '100ms', inject.isolate.target = 'one' }}, {later}]"
+        );
+        let scenario = stormglass_files::Source::new("toy.toml", text).scenario(&["toy"]).unwrap();
+        let registry = Registry::new().with(stormglass_explore::linearizable_kv::<Toy>());
+        audited(&*registry.get("toy").unwrap().case(&scenario).unwrap(), Seed(0)).unwrap().verdict
+    };
+    assert!(verdict("").is_ok(), "{}", verdict(""));
+    let wiped = verdict("{ at = '6s', lasts = '100ms', inject.wipe.target = 'one' }").to_string();
+    assert!(wiped.contains("more than 30 may be lost"), "{wiped}");
+}
