@@ -263,7 +263,10 @@ fn send_file(call: &mut Call<'_>) -> Outcome {
     let bytes = call.os.fs.read(inode, offset, (count as usize).min(4 * CHUNK))?;
     let given = match call.open(output).object {
         Object::File { .. } => file::write_bytes(call, output, &bytes, None, 0).map(|()| bytes.len()),
-        _ => give(call, output, &bytes),
+        _ => {
+            let len = call.shortened_write(output, bytes.len());
+            give(call, output, &bytes[..len])
+        }
     };
     let len = match given {
         Ok(len) => len as u64,

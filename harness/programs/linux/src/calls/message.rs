@@ -110,17 +110,15 @@ pub(super) fn send(
     }
     let socket = socket_of(call, id)?;
     let is_stream = is_stream(call, socket);
-    // A call that blocks waits for space, and writes everything.
-    let (may_be_short, mut is_short) = (!call.open(id).blocks() || flags & libc::MSG_DONTWAIT != 0, false);
+    let mut is_short = false;
     let mut give = |call: &mut Call<'_>, bytes: &[u8]| match socket {
-        Socket::Inet(socket) if is_short => {
-            call.os.network.edges_mut(socket).writable();
-            Err(Errno::EAGAIN)
-        }
+        // What was written so far is the result, also of a call that blocks.
+        Socket::Inet(_) if is_short => Err(Errno::EINTR),
         Socket::Inet(socket) if is_stream => {
-            let short = may_be_short.then(|| call.shortened(bytes.len())).flatten();
-            is_short = short.is_some();
-            call.os.network.write(socket, &bytes[..short.unwrap_or(bytes.len())])
+            let len = call.shortened_write(id, bytes.len());
+            let written = call.os.network.write(socket, &bytes[..len])?;
+            is_short = written == len && len < bytes.len();
+            Ok(written)
         }
         Socket::Inet(socket) => {
             let to = envelope.address.as_ref().map(Address::inet).transpose()?;

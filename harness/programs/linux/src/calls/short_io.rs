@@ -1,13 +1,15 @@
 //! Short reads and writes, and interrupted waits. They happen only where Linux can do the same to a program:
 //!
 //! - The bytes of a TCP connection can arrive in any pieces, and its buffer can be full at any time. The rest follows with a new edge.
-//! - Stopping and continuing a process interrupts `epoll_wait`, and the calls of sockets that have a timeout.
+//! - Stopping and continuing a process interrupts `epoll_wait` and the calls of sockets that have a timeout. A write that waits for space
+//!   returns what it has written.
 //! - A signal with a handler interrupts `poll` and `select`. If the handler lacks `SA_RESTART`, it also interrupts reads and writes.
 
 use stormglass_core::random::Ratio;
 
 use super::Wait;
 use super::call::{Call, OnSignal};
+use crate::descriptors::{FileId, Object};
 use crate::tasks::signals;
 
 /// The shares of calls that are disturbed.
@@ -29,6 +31,16 @@ impl Call<'_> {
         os.short_io.calls += 1;
         let most = if os.draws.below(2) == 0 { 4 } else { u64::MAX };
         Some(os.draws.between(1, most.min(len as u64 - 1)) as usize)
+    }
+
+    /// How many of `len` bytes a write gives to this file.
+    pub(super) fn shortened_write(&mut self, id: FileId, len: usize) -> usize {
+        let &Object::Inet(socket) = &self.open(id).object else { return len };
+        let Some(short) = (!self.os.network.is_udp(socket)).then(|| self.shortened(len)).flatten() else {
+            return len;
+        };
+        self.os.network.edges_mut(socket).writable();
+        short
     }
 
     /// Whether a call that is about to wait fails with `EINTR` instead.

@@ -10,7 +10,7 @@ use crate::support::{log, prepare, python_server, run};
 fn with_fault(task: &str, inject: &str) -> Report {
     let fault = format!("fault = [{{ at = '1s', lasts = '2s', inject = {inject} }}]\n");
     run(&(python_server("sockets.py", 2, &format!("'{{name}}', '{task}'"))
-        + "network.link.latency = '1ms'\n"
+        + "network.link.latency.constant = '1ms'\n"
         + &fault))
 }
 
@@ -58,6 +58,15 @@ fn a_program_that_waits_for_edges_gets_all_bytes_of_short_transfers() {
     assert_eq!(results(&report), ["echo: 0 1 2 3 4 5", "read: short", "write: short"]);
     assert!(report.all_effects()[&OpenKind::ShortIo].1.disturbed > 10);
     assert_eq!(results(&with_fault("stream", "{ short-io.target = 'n1' }")), ["echo: 0 1 2 3 4 5"]);
+}
+
+#[test]
+fn writes_that_block_are_short_too() {
+    assert_eq!(
+        results(&with_fault("write", "{ short-io.target = 'n2' }")),
+        ["send: short", "sendfile: short"]
+    );
+    assert_eq!(results(&with_fault("write", "{ short-io.target = 'n1' }")), [""; 0]);
 }
 
 /// See "Interruption of system calls and library functions by stop signals" in signal(7).

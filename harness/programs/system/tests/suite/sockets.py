@@ -95,6 +95,19 @@ def stream():
         show("echo", int(time.monotonic() - started))
 
 
+def write():
+    """Writes with calls that block, and without the loops of Python."""
+    connection = socket.create_connection((SERVER, PORTS[0]))
+    connection.setblocking(True)
+    with open(__file__, "rb") as file:
+        while True:
+            if connection.send(bytes(100)) < 100:
+                show("send", "short")
+            if os.sendfile(connection.fileno(), file.fileno(), 0, 100) < 100:
+                show("sendfile", "short")
+            time.sleep(0.1)
+
+
 def wait():
     """Waits without retrying, first without a handler for a signal, then with one."""
     libc = ctypes.CDLL(None, use_errno=True)
@@ -115,4 +128,4 @@ started = time.monotonic()
 if sys.argv[1] == "n1":
     serve()
 time.sleep(0.5)
-{"connect": connect, "stream": stream, "wait": wait}[sys.argv[2]]()
+{"connect": connect, "stream": stream, "write": write, "wait": wait}[sys.argv[2]]()
