@@ -7,41 +7,25 @@ use std::fmt;
 use serde::Serialize;
 use serde::ser::{Error, Impossible, Serializer};
 
-pub(crate) fn kind_of<M: Serialize>(message: &M) -> Kind {
-    match message.serialize(Kind::default()) {
-        Ok(kind) | Err(kind) => kind,
+/// A number that is equal for messages of the same kind.
+pub(crate) fn kind_of<M: Serialize>(message: &M) -> u32 {
+    match message.serialize(Kind(0)) {
+        Ok(kind) | Err(kind) => kind.0,
     }
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Kind {
-    /// Equal for messages of the same kind, and 0 if a message is no variant.
-    pub(crate) number: u32,
-    /// The names of the innermost variants, from the outside. The first are empty if there are fewer.
-    names: [&'static str; 4],
-}
+#[derive(Clone, Copy, Debug)]
+struct Kind(u32);
 
 impl Kind {
-    const fn variant(self, index: u32, name: &'static str) -> Kind {
-        let [_, a, b, c] = self.names;
-        Kind { number: self.number.wrapping_mul(257).wrapping_add(index + 1), names: [a, b, c, name] }
-    }
-
-    /// Whether it has the variants of a path such as `Raft.Vote`, one inside the other. Names are compared by their letters and digits,
-    /// because `serde` may have renamed them.
-    pub(crate) fn has(&self, path: &[String]) -> bool {
-        fn plain(name: &str) -> impl Iterator<Item = char> {
-            name.chars().filter(|it| it.is_alphanumeric()).map(|it| it.to_ascii_lowercase())
-        }
-        self.names
-            .windows(path.len())
-            .any(|names| names.iter().zip(path).all(|(own, name)| plain(own).eq(plain(name))))
+    const fn variant(self, index: u32) -> Kind {
+        Kind(self.0.wrapping_mul(257).wrapping_add(index + 1))
     }
 }
 
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.names.join(".").trim_start_matches('.'))
+        write!(f, "kind {}", self.0)
     }
 }
 
@@ -49,7 +33,7 @@ impl std::error::Error for Kind {}
 
 impl Error for Kind {
     fn custom<T: fmt::Display>(_: T) -> Kind {
-        Kind::default()
+        Kind(0)
     }
 }
 
@@ -112,38 +96,38 @@ impl Serializer for Kind {
         value.serialize(self)
     }
 
-    fn serialize_unit_variant(self, _: &'static str, index: u32, name: &'static str) -> Result<Kind, Kind> {
-        Ok(self.variant(index, name))
+    fn serialize_unit_variant(self, _: &'static str, index: u32, _: &'static str) -> Result<Kind, Kind> {
+        Ok(self.variant(index))
     }
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
         _: &'static str,
         index: u32,
-        name: &'static str,
+        _: &'static str,
         value: &T,
     ) -> Result<Kind, Kind> {
-        value.serialize(self.variant(index, name))
+        value.serialize(self.variant(index))
     }
 
     fn serialize_tuple_variant(
         self,
         _: &'static str,
         index: u32,
-        name: &'static str,
+        _: &'static str,
         _: usize,
     ) -> Result<Stop, Kind> {
-        Err(self.variant(index, name))
+        Err(self.variant(index))
     }
 
     fn serialize_struct_variant(
         self,
         _: &'static str,
         index: u32,
-        name: &'static str,
+        _: &'static str,
         _: usize,
     ) -> Result<Stop, Kind> {
-        Err(self.variant(index, name))
+        Err(self.variant(index))
     }
 
     fn is_human_readable(&self) -> bool {

@@ -98,7 +98,6 @@ impl<S: System> MonitoredRun<S> {
     }
 
     /// The verdicts of the monitors so far.
-    #[must_use]
     pub fn verdicts(&self) -> &[Verdict] {
         self.monitors.verdicts()
     }

@@ -112,6 +112,7 @@ impl<S: System> World<S> {
     /// # Panics
     /// If the plan is invalid. [`Plan::problems`] reports the reason without a panic.
     #[must_use]
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
         World::of(system, &plan, placed(&plan, false), tracing)
     }
@@ -206,15 +207,15 @@ impl<S: System> World<S> {
             ControlEvent::NextOperation { host } => self.begin_next_operation(host),
             ControlEvent::BeginFault { fault } => self.control().fault_due(fault as usize, id),
             ControlEvent::BeginWaitingFault { fault } => {
-                self.control().begin_waiting_fault(fault as usize, id)
+                self.control().begin_waiting_fault(fault as usize, id);
             }
             ControlEvent::EndFault { fault } => self.control().end_fault(fault as usize, id),
             ControlEvent::Flap { fault, turn } => self.control().flap(fault as usize, turn),
             ControlEvent::RollingRestart { fault, host } => {
-                self.control().rolling_restart(fault as usize, host, id)
+                self.control().rolling_restart(fault as usize, host, id);
             }
             ControlEvent::EndDowntime { fault, host } => {
-                self.control().restart_early(fault as usize, host, id)
+                self.control().restart_early(fault as usize, host, id);
             }
             ControlEvent::Change { change } => self.control().change_due(change, id),
             ControlEvent::Removed => {}

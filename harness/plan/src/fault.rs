@@ -170,6 +170,12 @@ macro_rules! faults {
                 match self { $( OpenFault::$Type(fault) => fault.simpler(), )+ }
             }
 
+            /// The fault that it varies, such as the partition of a `reject`; or else this one.
+            #[must_use]
+            pub fn plain(&self) -> OpenFault {
+                match self { $( OpenFault::$Type(fault) => fault.plain(), )+ }.unwrap_or_else(|| self.clone())
+            }
+
             /// Faults that are half as strong in one respect.
             #[must_use]
             pub fn halved(&self) -> Vec<OpenFault> {

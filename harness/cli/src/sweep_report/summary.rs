@@ -64,7 +64,7 @@ pub(super) fn print_scenarios(
     print(out, &scenario_table(results))?;
     for SweepResult { scenario, tally, .. } in results {
         let name = &scenario.name;
-        if faults && !tally.effects.is_empty() {
+        if faults && !tally.all_effects().is_empty() {
             print(out, &format!("\nfaults of {name}\n{}", fault_table(tally)))?;
         }
         if let Some(availability) = &tally.availability {

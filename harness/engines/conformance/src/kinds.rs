@@ -79,7 +79,7 @@ fn fault_of(kind: OpenKind) -> (&'static str, &'static str) {
         OpenKind::ClientDeath => r#"{ client-death = { clients = 2 } }"#,
         // Clients talk to the leader, so a client that reaches only the leader would see no effect.
         OpenKind::StaleClient => r#"{ stale-client = { clients = 2, node = "follower" } }"#,
-        OpenKind::Only => r#"{ only = { message = "Append", inject = { loss = { rate = 0.2 } } } }"#,
+        OpenKind::Only => r#"{ only = { message = "AppendEntries", inject = { loss = { rate = 0.2 } } } }"#,
         other => other.example(),
     };
     (LONG, inject)

@@ -84,7 +84,10 @@ fn cores() -> usize {
 /// All rows: each kind of fault, the storms, and the bugs.
 #[must_use]
 pub fn all_subjects() -> Vec<RowSubject> {
-    let faults = OpenKind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none()).map(|&kind| RowSubject::Fault(kind));
+    let faults = OpenKind::ALL
+        .iter()
+        .filter(|kind| kind.unfit(Facts::default()).is_none())
+        .map(|&kind| RowSubject::Fault(kind));
     let storms = SHIPPED.iter().flat_map(|storm| (0..STORMS).map(|seed| RowSubject::Storm(storm.name, seed)));
     faults.chain(storms).chain(BUGS.iter().map(|&bug| RowSubject::Bug(bug))).collect()
 }

@@ -12,8 +12,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::{
-    Clients, Corrupt, Delay, FailSync, Flap, Hold, Isolate, Loss, OpenFault, Partition, Reject, Ring, Sever,
-    Target,
+    Clients, Corrupt, Delay, FailSync, Flap, Hold, Isolate, Loss, OpenFault, Partition, Ring, Sever, Target,
 };
 use stormglass_plan::plan::OpenPlan;
 use stormglass_subject::FinishedRun;
@@ -174,8 +173,8 @@ impl Links {
     fn apply(&mut self, plan: &OpenPlan, injected: &InjectedFault) {
         let on: Vec<usize> = injected.on.iter().copied().filter(|&index| index < self.nodes).collect();
         let all = 0..self.nodes;
-        match &plan.faults[injected.fault].inject {
-            OpenFault::Partition(Partition { clients, .. }) | OpenFault::Reject(Reject { clients, .. }) => {
+        match &plan.faults[injected.fault].inject.plain() {
+            OpenFault::Partition(Partition { clients, .. }) => {
                 let others: Vec<usize> = all.filter(|index| !on.contains(index)).collect();
                 self.cut_between(&on, &others);
                 self.cut_clients(&on, *clients);

@@ -18,6 +18,11 @@ pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], figures
         else {
             continue;
         };
+        // A port or a kind of message that never occurred is a target that was missed, perhaps because its name is mistyped.
+        let fault = &plan.faults[injected.fault].inject;
+        if fault.unlimited() != fault && injected.effect.is_none() {
+            continue;
+        }
         // A region may have only clients, and these are not listed.
         counts.judged += (injected.on.len() as u64).max(injected.effect.dropped.min(1));
         counts.excused += injected.effect.spared;

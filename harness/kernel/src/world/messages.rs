@@ -10,7 +10,6 @@ use stormglass_plan::fault::{Hold, OpenFault, Release};
 use super::World;
 use super::effects::Step;
 use crate::encoding::{decode, encode, encoded_size, flip_bits, verified, with_checksum};
-use crate::message_kind::kind_of;
 use crate::network::{Corruption, Fate, HeldMessage, Loss, Traffic};
 use crate::queue::{FOLLOW_UP, Key};
 use crate::schedule::Event;
@@ -41,7 +40,7 @@ impl<S: System> World<S> {
         if self.network.has_filters() {
             self.network.traffic = match S::OPERATING_SYSTEM {
                 true => S::ports(&message).map_or(Traffic::Unknown, Traffic::Packet),
-                false => Traffic::Message(kind_of(&message)),
+                false => Traffic::of(&message),
             };
         }
         if self.plan.wire {

@@ -24,7 +24,7 @@ impl<S: System> World<S> {
                     NodeEvent::Reply
                 }
                 Effect::Send { to: Address::Node(_), message } if events.needs_kinds() => {
-                    if !events.is_unusual(host as usize, kind_of(message).number) {
+                    if !events.is_unusual(host as usize, kind_of(message)) {
                         continue;
                     }
                     NodeEvent::UnusualMessage

@@ -27,7 +27,7 @@ impl<S: System> World<S> {
             other => is_planned_from(&old, from, other),
         });
         planned_events(&self.plan, Some(from), &mut |at, id, event| {
-            self.schedule.push_control(at, id, event)
+            self.schedule.push_control(at, id, event);
         });
         self.schedule_operation(next_operation);
         self.faults.resize(self.plan.faults.len());

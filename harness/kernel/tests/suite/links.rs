@@ -236,9 +236,11 @@ fn the_seed_chooses_one_kind_of_message_and_the_trace_names_it() {
         let records = &seen.run.trace.as_ref().unwrap().records;
         let choices: Vec<&str> =
             records.iter().filter_map(|it| it.text.strip_prefix("only chooses ")).collect();
-        assert!(choices.len() <= 1, "{choices:?}");
-        assert_eq!(before_during_after(&seen, 1, 2), if choices == ["Ping"] { SHUT } else { OPEN });
-        assert_eq!(seen.effect(0).dropped > 0, !choices.is_empty());
+        assert_eq!(choices.len(), 1, "{choices:?}");
+        // Some messages may pass before the choice.
+        let [before, during, after] = before_during_after(&seen, 1, 2);
+        assert_eq!((before, during < 50, after), (50, choices == ["Ping"], 50));
+        assert!(seen.effect(0).dropped > 0);
         chosen.extend(choices.into_iter().map(str::to_owned));
     }
     assert_eq!(Vec::from_iter(chosen), ["Answer", "Ask", "Ping"]);

@@ -61,6 +61,11 @@ pub(crate) trait Definition: Sized {
         None
     }
 
+    /// The fault of an older kind that it varies, with the same targets.
+    fn plain(&self) -> Option<OpenFault> {
+        None
+    }
+
     /// Faults that are simpler by one step, the simplest first: without a detail, or of a simpler kind. For minimizing.
     fn simpler(&self) -> Vec<OpenFault> {
         Vec::new()

@@ -11,7 +11,7 @@ pub struct Only {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(extend("x-unit" = "port"))]
     pub port: Option<u16>,
-    /// For systems in Rust: the messages with this variant, such as `Append`. Variants that wrap others can be named too: `Raft.Append`.
+    /// For systems in Rust: the messages with this variant, such as `AppendEntries`. Variants that wrap others can be named too: `Raft.AppendEntries`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Any fault of the network except `reset` and `only`.
@@ -59,10 +59,11 @@ impl Definition for Only {
     const NAME: &str = "only";
     const FAMILY: Family = Family::Network;
     const ABOUT: &str = "a fault of the network affects only one port, or one kind of message";
-    const EXAMPLE: &str = r#"{ only = { message = "Append", inject = { loss = { rate = 0.5 } } } }"#;
+    const EXAMPLE: &str = r#"{ only = { message = "AppendEntries", inject = { loss = { rate = 0.5 } } } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
-    const NEEDS: Option<&str> =
-        Some("it needs packets of that port, or messages of that variant of an enum, on its links");
+    const NEEDS: Option<&str> = Some(
+        "its links must carry packets of its `port`, or messages whose text in the trace begins with its `message`",
+    );
     const VARIES: &[OpenKind] =
         &[OpenKind::Partition, OpenKind::Isolate, OpenKind::Loss, OpenKind::Delay, OpenKind::Hold];
 
@@ -89,7 +90,7 @@ impl Definition for Only {
             check.no_effect(
                 "message",
                 "this is not the name of a variant",
-                "such as \"Append\" or \"Raft.Append\"",
+                "such as \"AppendEntries\" or \"Raft.AppendEntries\"",
             );
         }
         if can_be_limited(&self.inject) {
@@ -107,6 +108,10 @@ impl Definition for Only {
             (true, _, Some(_)) => Some("its packets have no kinds; name a `port`"),
             _ => self.inject.unfit(facts),
         }
+    }
+
+    fn plain(&self) -> Option<OpenFault> {
+        Some(self.inject.plain())
     }
 
     fn simpler(&self) -> Vec<OpenFault> {

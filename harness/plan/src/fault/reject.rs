@@ -40,6 +40,10 @@ impl Definition for Reject {
         Reject { side, clients }
     }
 
+    fn plain(&self) -> Option<OpenFault> {
+        Some(Partition { side: self.side.clone(), direction: Direction::Both, clients: self.clients }.into())
+    }
+
     fn simpler(&self) -> Vec<OpenFault> {
         steps(self, &[|it| it.clients = Clients::Reach])
     }

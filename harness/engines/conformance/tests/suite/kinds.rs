@@ -3,11 +3,13 @@
 use stormglass_conformance::engines::EngineId;
 use stormglass_conformance::suite::{Row, RowSubject, run};
 use stormglass_conformance::table::table;
-use stormglass_plan::kind::Kind;
+use stormglass_core::facts::Facts;
+use stormglass_plan::kind::OpenKind;
 
 fn rows(engines: &[EngineId]) -> Vec<Row> {
-    let kinds: Vec<RowSubject> = Kind::ALL.iter().map(|&kind| RowSubject::Fault(kind)).collect();
-    assert_eq!(kinds.len(), 42);
+    let kinds = OpenKind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none());
+    let kinds: Vec<RowSubject> = kinds.map(|&kind| RowSubject::Fault(kind)).collect();
+    assert_eq!(kinds.len(), 43);
     let rows = run(&kinds, engines, 0, |_| ());
     let (text, unexplained) = table(&rows);
     assert_eq!(unexplained, 0, "{text}");

@@ -15,7 +15,7 @@ impl dyn Control + '_ {
     pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
         match fault {
             OpenFault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
-                self.set_process_paused(host, index, id, true)
+                self.set_process_paused(host, index, id, true);
             }
             OpenFault::Pause(_) => self.parts().hosts.begin_pause(host, index),
             OpenFault::Slow(Slow { factor, step, .. }) => {
@@ -71,7 +71,7 @@ impl dyn Control + '_ {
     pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
         match fault {
             OpenFault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
-                self.set_process_paused(host, index, id, false)
+                self.set_process_paused(host, index, id, false);
             }
             OpenFault::Pause(_) => {
                 let now = self.now();
