@@ -95,7 +95,7 @@ impl Disk {
                 }
                 SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
                 SyncFate::Failed if self.behaviours.failed_sync_loses_all => {
-                    self.files[file.0 as usize].drop_writes(before)
+                    self.files[file.0 as usize].drop_writes(before);
                 }
                 SyncFate::Failed => self.files[file.0 as usize].fail_sync(before, atomic, draws),
             },

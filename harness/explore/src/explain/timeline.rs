@@ -18,6 +18,7 @@ mod loss;
 mod named;
 mod output;
 mod path;
+mod shape;
 mod tidy;
 mod wording;
 

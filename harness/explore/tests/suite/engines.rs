@@ -9,8 +9,9 @@ use stormglass_explore::{Case, Registry, Subject, audited, linearizable_kv};
 use stormglass_files::Source;
 use stormglass_kernel::Kernel;
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::fault::{Fault, Pause, Target};
+use stormglass_plan::fault::{Fault, Only, Pause, Target};
 use stormglass_plan::kind::Kind;
+use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Expect, Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
@@ -105,6 +106,22 @@ fn a_fault_that_the_engine_cannot_inject_is_rejected() {
         problem.contains("pause cannot be injected on mirror: the test engine has no pauses"),
         "{problem}"
     );
+}
+
+/// An engine that was written before a kind of fault existed rejects it, and its storms go without it.
+#[test]
+fn an_engine_lacks_the_kinds_that_are_newer_than_itself() {
+    let only = Only::message("Ask", Fault::loss(Ratio::from_percent(10)));
+    let problem = case(Some(only.into())).on("mirror").unwrap().run(Seed(1), Tracing::Off).err().unwrap();
+    assert!(problem.to_string().contains("only cannot be injected on mirror"), "{problem}");
+
+    let subject: Box<dyn Subject> = linearizable_kv::<Single>().engine(Mirror::<true>).into();
+    let storm = scenario(None).nemesis(Nemesis { profile: Profile::Network, ..Nemesis::default() });
+    let draws_it = |scenario: Scenario| {
+        let case = subject.case(&scenario).unwrap();
+        (0..40).any(|seed| case.file(Seed(seed)).unwrap().contains("only"))
+    };
+    assert!(draws_it(storm.clone()) && !draws_it(storm.engine("mirror")));
 }
 
 /// The error names an engine that is unknown or not built, and an operation that only the kernel supports.

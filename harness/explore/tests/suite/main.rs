@@ -4,6 +4,7 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod copies;
 mod costly;
 mod engines;
 mod held_locks;
@@ -12,6 +13,6 @@ mod recording;
 mod recovery;
 mod serving;
 mod shrinking;
+mod structure;
 mod stuck;
 mod sweeps;
-mod structure;

@@ -10,6 +10,7 @@ use stormglass_core::facts::Facts;
 use stormglass_core::history::OperationId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
+use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::configure::system_settings;
@@ -60,6 +61,14 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
 
     fn settings(&self) -> toml::Table {
         toml::Table::new()
+    }
+
+    fn shown_settings(&self, settings: &toml::Table) -> toml::Table {
+        settings.clone()
+    }
+
+    fn last_fixed_time(&self, _: &Plan) -> Option<Time> {
+        None
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {

@@ -30,11 +30,13 @@ use stormglass_plan::plan::{OpenPlan, Plan};
 pub use crate::compat::shrink::*;
 pub use effort::Effort;
 pub use finding::{Attempt, Finding, Signature, Trial};
+
 pub use search::{EndReason, Options, Progress};
 pub use size::{Change, Size};
 
-use pass::{OtherSeeds, Pass, REMOVING, SIMPLIFYING};
+use pass::{OtherSeeds, REMOVING, SIMPLIFYING};
 use runners::{RunCandidate, with_runners};
+use search::Pass;
 use search::Search;
 
 /// The largest number of rounds over all passes. Few plans need more than three.
@@ -66,6 +68,7 @@ pub struct Smallest {
 
 /// Returns the smallest plan that shows the same violation as `plan`, as far as the effort allows; `None` if `plan`
 /// does not fail. The result does not depend on the number of jobs, unless the search is stopped from outside.
+#[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
 pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
     shrink_open(&|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())), plan.open().ok()?, options)
 }

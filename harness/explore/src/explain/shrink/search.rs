@@ -11,10 +11,12 @@ use stormglass_plan::plan::OpenPlan;
 
 use super::effort::Effort;
 use super::finding::{Attempt, Finding};
-use super::pass::Pass;
 use super::runners::Runners;
 use super::size::Size;
 use crate::explain::checkpoints::Best;
+
+/// Makes the best plan of the search smaller or simpler.
+pub(super) type Pass = fn(&mut Search<'_>);
 
 pub use crate::compat::search::*;
 

@@ -8,8 +8,8 @@ use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 
-use super::fold::shape_of;
 use super::item::Item;
+use super::shape::shape_of;
 use super::wording;
 
 /// An exchange counts as repeated if it happens at least this many times per receiver.

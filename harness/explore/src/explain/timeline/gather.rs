@@ -15,6 +15,7 @@ use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 use super::item::Item;
 use super::named::Named;
 use super::path::{self, Path};
+use super::wording::mentions;
 use super::{TracedRun, exchange, fault, loss, wording};
 
 /// A message is late if it took this long and several times longer than usual.
@@ -327,10 +328,4 @@ fn crash(text: &str) -> String {
         Some(lost) if !lost.starts_with("0 ") => format!("crashed and lost {lost}"),
         _ => "crashed".to_owned(),
     }
-}
-
-/// Whether a text contains these words as whole words.
-pub(super) fn mentions(text: &str, words: &str) -> bool {
-    let ends = |rest: &str| rest.is_empty() || !rest.starts_with(|next: char| next.is_alphanumeric());
-    text.match_indices(words).any(|(index, found)| ends(&text[index + found.len()..]))
 }

@@ -3,7 +3,7 @@
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 
-use super::fold;
+use super::shape;
 
 /// One event, or several similar ones.
 #[derive(Clone, Debug)]
@@ -31,7 +31,7 @@ pub(super) struct Item {
 impl Item {
     pub(super) fn new(at: Time, subject: impl Into<String>, text: impl Into<String>) -> Item {
         let (subject, text) = (subject.into(), text.into());
-        let shape = fold::shape_of(&text);
+        let shape = shape::shape_of(&text);
         Item {
             at,
             subject,
@@ -49,9 +49,9 @@ impl Item {
     /// The line, without its time.
     pub(super) fn words(&self) -> String {
         let text = match &self.last {
-            None => fold::with_one_range(&self.text),
+            None => shape::with_one_range(&self.text),
             Some((until, last)) => {
-                let text = fold::with_one_range(&fold::span(&self.text, last));
+                let text = shape::with_one_range(&shape::span(&self.text, last));
                 format!("{text}   ({} times until {until})", self.count)
             }
         };

@@ -10,7 +10,7 @@ use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 
-use super::gather::mentions;
+use super::wording::mentions;
 use super::{TracedRun, path};
 
 /// The parts of a run that a violation names.

@@ -10,7 +10,7 @@ use stormglass_core::id::Address;
 use stormglass_core::numbered::{sort_by, sort_by_key};
 use stormglass_core::time::Time;
 
-use super::fold::shape_of;
+use super::shape::shape_of;
 use crate::report::Line;
 
 /// The largest number of lines.

@@ -272,6 +272,12 @@ fn without_zeros(atom: &str) -> String {
     }
 }
 
+/// Whether a text contains these words as whole words.
+pub(super) fn mentions(text: &str, words: &str) -> bool {
+    let ends = |rest: &str| rest.is_empty() || !rest.starts_with(|next: char| next.is_alphanumeric());
+    text.match_indices(words).any(|(index, found)| ends(&text[index + found.len()..]))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -16,6 +16,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot};
 use stormglass_plan::engine::{Digest, InjectedFault, Stats, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
 use stormglass_subject::{ClientHistory, ConfiguredSystem, FinishedRun, HistoryCopier, Simulation};
 use stormglass_threads::outside::thread_builder;
 
@@ -128,6 +129,16 @@ impl Simulation for RemoteSimulation {
 
     fn run_to_verdict(&mut self) -> Option<Verdict> {
         self.change(|it| it.run_to_verdict())
+    }
+
+    fn continue_with(&mut self, plan: &Plan) -> Result<(), Problem> {
+        let plan = plan.clone();
+        self.change(move |it| it.continue_with(&plan))
+    }
+
+    /// They cannot be borrowed from another thread.
+    fn verdicts(&self) -> &[Verdict] {
+        &[]
     }
 
     fn fork(&mut self, salt: u64) {

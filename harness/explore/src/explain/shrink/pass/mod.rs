@@ -1,6 +1,6 @@
 //! The passes of the minimizer. Those that shorten all later runs come first.
 
-use super::search::Search;
+use super::search::Pass;
 
 mod cut;
 mod faults;
@@ -34,9 +34,6 @@ fn changed<T: Clone>(original: &T, change: impl FnOnce(&mut T)) -> T {
     change(&mut copy);
     copy
 }
-
-/// Makes the best plan of the search smaller or simpler.
-pub(super) type Pass = fn(&mut Search<'_>);
 
 /// Whether a pass also runs its candidates under other seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
