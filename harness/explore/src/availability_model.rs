@@ -229,6 +229,7 @@ impl Subject for AvailabilityModel {
     }
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
+        let scenario = scenario.open()?;
         let settings: Settings = settings("params", &scenario.params)?;
         let bug = match scenario.bug.as_deref() {
             None => None,
@@ -241,6 +242,9 @@ impl Subject for AvailabilityModel {
             ("workload", scenario.workload.is_some()),
             ("nemesis", scenario.nemesis.is_some()),
             ("fault", !scenario.faults.is_empty()),
+            ("modes", !scenario.modes.is_empty()),
+            ("change", !scenario.changes.steps.is_empty()),
+            ("versions", !scenario.changes.versions.is_empty()),
             ("topology", scenario.topology.is_some()),
             ("alerts", scenario.alerts.is_some()),
             ("availability", scenario.availability.is_some()),

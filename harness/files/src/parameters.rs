@@ -151,8 +151,8 @@ mod tests {
 
     #[test]
     fn every_parameter_of_every_fault_has_a_unit_and_a_meaning() {
-        for &kind in Kind::ALL {
-            for parameter in of_fault(kind) {
+        for &kind in OpenKind::ALL {
+            for parameter in of_kind(kind) {
                 assert!(!parameter.meaning.is_empty(), "{kind}: {}", parameter.name);
                 assert!(
                     !["table", "list", "number"].contains(&&parameter.unit[..]),

@@ -24,6 +24,10 @@ impl Source {
         if let Some(system) = document.get_ref().get("system").and_then(|system| system.get_ref().as_str()) {
             self.check_system(system, systems)?;
         }
+        let has = |key: &str| document.get_ref().get(key).is_some();
+        if !has("system") && (has("program") || has("client")) {
+            self.check(&[Problem::new("", "`system` is missing").help("set `system = \"programs\"`")])?;
+        }
         let cluster = document.get_ref().get("cluster");
         let counts_nodes = cluster.is_some_and(|cluster| cluster.get_ref().get("nodes").is_some());
         let document =

@@ -105,7 +105,7 @@ impl OpenScenario {
         match &mut nemesis.faults {
             Some(kinds) => kinds.retain(|kind| !mode.except.contains(kind)),
             None => {
-                nemesis.except.extend(nemesis.profile.all_kinds().filter(|kind| mode.except.contains(kind)))
+                nemesis.except.extend(nemesis.profile.all_kinds().filter(|kind| mode.except.contains(kind)));
             }
         }
     }

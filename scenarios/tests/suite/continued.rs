@@ -35,7 +35,7 @@ fn edit(plan: &mut OpenPlan, draws: &mut Draws) {
             let faults = plan.faults.iter_mut().skip(fault).flat_map(|it| [&mut it.at, &mut it.until]);
             let times =
                 phases.into_iter().chain(faults).chain(plan.operations.iter_mut().map(|it| &mut it.at));
-            times.filter(|time| **time >= from).for_each(|time| *time = *time + by);
+            times.filter(|time| **time >= from).for_each(|time| *time += by);
         }
     }
 }
@@ -45,18 +45,8 @@ fn all_of(run: &FinishedRun) -> String {
         digest, stats, verdicts, figures, injected_faults, downs, leadership, recovery, ..
     } = run;
     format!(
-        "{:?}",
-        (
-            digest,
-            stats,
-            verdicts,
-            figures,
-            injected_faults,
-            downs,
-            leadership,
-            recovery,
-            run.history.outline()
-        )
+        "{digest:?}\n{stats:?}\n{verdicts:?}\n{figures:?}\n{injected_faults:?}\n{downs:?}\n{leadership:?}\n{recovery:?}\n{:?}",
+        run.history.outline()
     )
 }
 
@@ -85,13 +75,13 @@ fn a_continued_copy_equals_a_run_from_the_start() {
             }
             // Half of the copies are made just before the plans differ.
             let last = until.as_nanos() - 1;
-            run.advance_to(Time::from_nanos(if draws.below(2) == 0 { last } else { draws.below(last + 1) }));
+            run.run_until(Time::from_nanos(if draws.below(2) == 0 { last } else { draws.below(last + 1) }));
             let mut copy = run.copy();
             copy.continue_with(&other).unwrap();
-            assert!(
-                all_of(&copy.finish()) == all_of(&system.start(&other, Tracing::Off).finish()),
-                "{name}, seed {seed}"
-            );
+            let whole = all_of(&system.start(&other, Tracing::Off).finish());
+            for (continued, whole) in all_of(&copy.finish()).lines().zip(whole.lines()) {
+                assert_eq!(continued, whole, "{name}, seed {seed}, until {until}");
+            }
             continued += 1;
             run.advance_to(until);
             assert_eq!(

@@ -1,6 +1,8 @@
 //! What every system does with the keys of `[nemesis]`, and with faults that have no meaning for it.
 
+use stormglass::core::time::Duration;
 use stormglass::files::{Override, Source, scenario_text, schema};
+use stormglass::plan::nemesis::Shape;
 use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;
@@ -30,7 +32,8 @@ fn every_system_accepts_every_key_of_the_nemesis_or_says_why_not() {
                 .filter_map(|name| library.load(name, &registry).ok())
                 .find(|it| it.scenario.system == subject.name())
         };
-        let scenario = library.load(&storm, &registry).ok().or_else(other).expect(&storm).scenario;
+        let mut scenario = library.load(&storm, &registry).ok().or_else(other).expect(&storm).scenario;
+        scenario.cluster = scenario.members();
         let source = Source::new("storm.toml", scenario_text::write(&scenario).unwrap());
         for (key, value) in VALUES {
             let nemesis = Override { key: "nemesis".into(), value: format!("{{ {key} = {value} }}") };
@@ -46,7 +49,10 @@ fn every_system_accepts_every_key_of_the_nemesis_or_says_why_not() {
         }
     }
     refusing.dedup();
-    insta::assert_snapshot!(refusing.join("\n"), @"");
+    insta::assert_snapshot!(refusing.join("\n"), @r"
+    regions: nemesis: regions have no clients, and no faults except the failures that [params] describes
+    three-phase-commit: nemesis: there is no kind of fault to draw from
+    ");
 }
 
 #[test]
@@ -70,16 +76,32 @@ fn a_system_in_rust_says_why_it_cannot_have_the_faults_of_programs() {
 
 #[test]
 fn the_effects_of_a_newer_kind_are_reported_and_so_is_their_absence() {
-    let run = |message: &str, format: &str| {
+    let run = |message: &str, option: &str| {
         let set = format!(
             "fault=[{{ at = '2s', inject.only = {{ message = '{message}', inject.loss.rate = 0.1 }} }}]"
         );
-        let options =
-            ["--seeds", "2", "--set", &set, "--set", "nemesis={ profile = 'calm' }", "--format", format];
+        let options = ["--seeds", "2", "--set", &set, "--set", "nemesis={ profile = 'calm' }", option];
         stormglass(&[&["run", "raft/storm"][..], &options].concat()).unwrap().0
     };
-    let line: serde_json::Value = serde_json::from_str(&run("Append", "json")).unwrap();
+    let line: serde_json::Value = serde_json::from_str(&run("AppendEntries", "--format=json")).unwrap();
     assert_eq!(line["more-effects"]["only"][0], 2);
     assert!(line["more-effects"]["only"][1]["dropped"].as_u64() > Some(10), "{line}");
-    assert!(run("Apend", "text").contains("only was injected 2 times and never had an effect"));
+    assert_eq!(line["not-injected"], serde_json::json!([]));
+    let mistyped = run("Apend", "--faults");
+    assert!(mistyped.contains("only was injected 2 times and never had an effect"), "{mistyped}");
+    assert!(mistyped.contains("faults of raft/storm"), "{mistyped}");
+    assert!(mistyped.contains("NOT INJECTED: fault[0]"), "{mistyped}");
+}
+
+#[test]
+fn timers_that_no_shape_follows_get_a_warning() {
+    let (registry, library) = (registry(), library());
+    let warns = |shapes: &[Shape]| {
+        let mut scenario = library.load("raft/storm", &registry).unwrap().scenario.open().unwrap();
+        let nemesis = scenario.nemesis.as_mut().unwrap();
+        (nemesis.timers, nemesis.shapes) = (Some(vec![Duration::from_millis(200)]), Some(shapes.to_vec()));
+        let case = registry.get("raft").unwrap().case(&scenario.into()).unwrap();
+        case.warnings().iter().any(|warning| warning.contains("follow no timers"))
+    };
+    assert!(warns(&[Shape::Spread]) && !warns(&[Shape::Spread, Shape::Dense]));
 }

@@ -60,7 +60,7 @@ impl DrawnModes {
     pub(crate) fn figures(&self) -> Vec<Figure> {
         let mut reach = Reach::default();
         self.all.iter().for_each(|name| {
-            reach.sometimes(&format!("the mode {name} is drawn"), self.drawn.contains(name))
+            reach.sometimes(&format!("the mode {name} is drawn"), self.drawn.contains(name));
         });
         reach.figures()
     }

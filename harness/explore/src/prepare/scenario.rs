@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::random::Seed;
 use stormglass_plan::configure::known_roles;
+use stormglass_plan::nemesis::Shape;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::{AnySystem, CheckInfo};
@@ -50,6 +51,11 @@ impl Prepared {
             format!("no storm follows the timer {timer}, because it does not fit a chaos phase of {chaos}")
         };
         warnings.extend(scenario.unfollowed_timers().into_iter().map(unfollowed));
+        let has_timers =
+            scenario.nemesis.iter().flat_map(|nemesis| &nemesis.timers).any(|timers| !timers.is_empty());
+        if has_timers && scenario.drawn_shapes(system.facts()) == [Shape::Spread] {
+            warnings.push("`nemesis.timers` has no effect, because spread storms follow no timers; set `nemesis.shapes`".into());
+        }
 
         let setup = Setup {
             subject: subject.clone(),

@@ -95,7 +95,7 @@ impl OpenScenario {
                     return Err(problem.help("add a nemesis, or remove them"));
                 }
                 (ALERTS, _, Some(it)) => {
-                    Exceptions { resolves: it.resolves, quiet: it.quiet } = read_value(ALERTS, &table)?
+                    Exceptions { resolves: it.resolves, quiet: it.quiet } = read_value(ALERTS, &table)?;
                 }
                 (ALERTS, _, None) => {
                     return Err(Problem::new(

@@ -59,7 +59,7 @@ mod tests {
                 let kind = fault.inject.kind();
                 match faults.iter().find(|before| before.id + ID_OFFSET == fault.id) {
                     None => {
-                        first += u32::from(on_leader && matches!(kind, OpenKind::Crash | OpenKind::Pause))
+                        first += u32::from(on_leader && matches!(kind, OpenKind::Crash | OpenKind::Pause));
                     }
                     Some(before) if fault.inject.waits_for_leader() => {
                         assert_eq!((fault.at, kind), (before.at, before.inject.kind()));

@@ -73,7 +73,7 @@ impl Storm {
             has_reading_spells: false,
         };
         let Some(nemesis) = &scenario.nemesis else { return spread };
-        let shapes = nemesis.shapes.clone().unwrap_or_else(|| default_shapes(scenario, nemesis, facts));
+        let shapes = scenario.drawn_shapes(facts);
         let timers = nemesis.timers.as_deref().unwrap_or_default();
         let weights = [(2, Shape::Spread), (6, Shape::Dense), (1, Shape::Long), (1, Shape::Lasting)];
         let weights: Vec<_> = weights.into_iter().filter(|(_, shape)| shapes.contains(shape)).collect();
@@ -183,11 +183,19 @@ impl Storm {
 
 /// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
 /// has too few seeds to share.
-fn default_shapes(scenario: &OpenScenario, nemesis: &OpenNemesis, facts: Facts) -> Vec<Shape> {
-    match nemesis.intensity {
-        _ if has_bounds(scenario) || facts.is_costly => vec![Shape::Spread],
-        Intensity::Light => vec![Shape::Spread, Shape::Long, Shape::Lasting],
-        _ => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting],
+impl OpenScenario {
+    /// The shapes from which the seeds of a system with these facts draw; none without a nemesis.
+    #[must_use]
+    pub fn drawn_shapes(&self, facts: Facts) -> Vec<Shape> {
+        match &self.nemesis {
+            None => Vec::new(),
+            Some(OpenNemesis { shapes: Some(shapes), .. }) => shapes.clone(),
+            _ if has_bounds(self) || facts.is_costly => vec![Shape::Spread],
+            Some(OpenNemesis { intensity: Intensity::Light, .. }) => {
+                vec![Shape::Spread, Shape::Long, Shape::Lasting]
+            }
+            _ => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting],
+        }
     }
 }
 

@@ -43,7 +43,7 @@ fn a_plan_with_drawn_faults_prints_as_a_page() {
     network   830us–3.32ms, duplicates 0.29%
     disk      sync 4.36ms–17.44ms
     phases    warm-up to 1.000s, chaos to 21.000s, idle to 23.000s, settle to 28.000s, finish to 30.000s
-    faults    39
+    faults    41
         1.000s – 23.000s  delay 0.09% of messages by 405.5ms–811ms
         1.184s –  4.094s  lying-sync leader, 7.35% of syncs
         1.242s –  1.650s  isolate leader, inward only
@@ -61,6 +61,7 @@ fn a_plan_with_drawn_faults_prints_as_a_page() {
         7.511s –  8.437s  surge of 4 times the usual rate
         9.257s – 12.759s  slow minority, work takes 17 times as long, each step takes 4.703ms more
        10.214s            bit-rot one, 6 bits
+       10.504s – 11.087s  only one kind of traffic: loss 1.14% of messages
        10.917s – 11.514s  surge of 5 times the usual rate
        11.459s – 12.429s  lying-sync one, 1.16% of syncs
        11.624s – 12.040s  fail-sync one, 1.14% of syncs
@@ -75,8 +76,7 @@ fn a_plan_with_drawn_faults_prints_as_a_page() {
        17.474s – 17.686s  fail-sync all, 2.75% of syncs
        17.984s – 19.705s  slow minority, work takes 16 times as long, each step takes 334us more
        18.760s – 19.512s  lying-sync one, 3.71% of syncs
-       18.922s            bit-rot one, 7 bits
-                … 7 more
+                … 9 more
     workload  5631 operations on 1 key: 1141 cas, 2294 read, 2196 write
         0.006s  c0  read 0
         0.009s  c3  read 0
