@@ -7,7 +7,7 @@ use std::{env, fs};
 use serde_json::Value;
 use stormglass::files::{parameters, schema};
 use stormglass::plan::fault::Target;
-use stormglass::plan::kind::{Family, Kind};
+use stormglass::plan::kind::{Family, OpenKind};
 use stormglass::plan::nemesis::Profile;
 
 #[test]
@@ -25,11 +25,11 @@ fn the_reference_of_faults_is_up_to_date() {
         .to_owned();
     for family in Family::ALL {
         page += &format!("\n## The family `{family}`\n");
-        for &kind in Kind::ALL.iter().filter(|kind| kind.family() == family) {
+        for &kind in OpenKind::ALL.iter().filter(|kind| kind.family() == family) {
             let (about, example) = (kind.about(), kind.example());
             page +=
                 &format!("\n### {kind}\n\nWith this fault, {about}.\n\n```toml\ninject = {example}\n```\n");
-            let rows = parameters::of_fault(kind).into_iter().map(|one| {
+            let rows = parameters::of_kind(kind).into_iter().map(|one| {
                 [format!("`{}`", one.name), one.unit, default(one.default, one.required), one.meaning]
             });
             page += &table(["parameter", "unit", "default", "meaning"], rows);
@@ -39,7 +39,7 @@ fn the_reference_of_faults_is_up_to_date() {
     page += &format!("\n## Targets\n{}", table(["target", "meaning"], targets));
     let units = parameters::units().into_iter().map(|unit| [unit.name, unit.meaning, code(unit.examples)]);
     page += &format!("\n## Units\n{}", table(["unit", "meaning", "examples"], units));
-    let profiles = Profile::ALL.map(|profile| [format!("`{profile}`"), code(profile.kinds())]);
+    let profiles = Profile::ALL.map(|profile| [format!("`{profile}`"), code(profile.all_kinds())]);
     page += &format!("\n## Profiles\n{}", table(["profile", "faults"], profiles));
     assert_page("faults.md", &page);
 }
