@@ -22,4 +22,6 @@ mod guides {
     struct Reach;
     #[doc = include_str!("settings.md")]
     struct Settings;
+    #[doc = include_str!("faults.md")]
+    struct Faults;
 }

@@ -57,6 +57,19 @@ fn every_link_works() {
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
 }
 
+#[test]
+fn the_lines_that_add_a_fault_are_in_the_code() {
+    let text = fs::read_to_string(project().join("CONTRIBUTING.md")).unwrap();
+    let files = Vec::from_iter(text.split("```\n").next().unwrap().split("+++ b/").skip(1));
+    assert_eq!(files.len(), 3);
+    for (path, diff) in files.iter().filter_map(|file| file.split_once('\n')) {
+        let code = fs::read_to_string(project().join(path)).unwrap();
+        for line in diff.lines().filter_map(|line| line.strip_prefix('+')) {
+            assert!(code.lines().any(|own| own == line), "{path} lacks: {line}");
+        }
+    }
+}
+
 /// The guide's copy is compiled and run.
 #[test]
 fn the_readme_shows_the_first_test_of_the_guide() {
