@@ -7,6 +7,7 @@ mod answers;
 mod debugging;
 mod expecting;
 mod final_reads;
+mod one_message;
 mod orphans;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
