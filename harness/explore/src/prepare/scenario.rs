@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::random::Seed;
 use stormglass_plan::configure::known_roles;
-use stormglass_plan::nemesis::Shape;
+use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::{AnySystem, CheckInfo};
@@ -55,6 +55,15 @@ impl Prepared {
             scenario.nemesis.iter().flat_map(|nemesis| &nemesis.timers).any(|timers| !timers.is_empty());
         if has_timers && scenario.drawn_shapes(system.facts()) == [Shape::Spread] {
             warnings.push("`nemesis.timers` has no effect, because spread storms follow no timers; set `nemesis.shapes`".into());
+        }
+        if let Some(nemesis) = &scenario.nemesis
+            && nemesis.faults.is_some()
+            && nemesis.profile != Profile::default()
+        {
+            let profile = nemesis.profile;
+            warnings.push(format!(
+                "the profile `{profile}` has no effect, because `nemesis.faults` names the kinds"
+            ));
         }
 
         let setup = Setup {
