@@ -1,6 +1,7 @@
 //! Draws a plan from a scenario and a seed. All choices that are made before a run are made here.
 
 use stormglass_core::facts::Facts;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
@@ -123,7 +124,7 @@ fn draw(
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
         faults.extend(outages.draw(topology, seed, &timeline));
     }
-    faults.sort_by_key(|fault| (fault.at, fault.id));
+    sort_by_key(&mut faults, |fault| (fault.at, fault.id));
     let (operations, changed) = draw_operations(scenario, seed, storm, clients, &faults)?;
     for (fault, count) in changed {
         faults[fault].operations = count;

@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;
 use stormglass_core::id::NodeId;
+use stormglass_core::numbered::{sort_by, sort_by_key};
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
@@ -121,7 +122,7 @@ impl OpenNemesis {
     pub(crate) fn kinds_for(&self, participants: &Participants) -> Arc<[OpenKind]> {
         let mut kinds = self.kinds(participants.features);
         kinds.retain(|kind| kind.unfit(participants.facts).is_none());
-        kinds.sort_unstable();
+        sort_by(&mut kinds, Ord::cmp);
         kinds.dedup();
         // A scenario that names only faults without effect gets them, and a warning.
         if kinds.iter().any(|&kind| kind.applies_to(participants)) {
@@ -204,7 +205,7 @@ impl FaultSource<'_> {
         if faults.is_empty() || is_mixed {
             faults.extend(spread::draw(self, self.kinds));
         }
-        faults.sort_by_key(|fault| (fault.at, fault.id));
+        sort_by_key(&mut faults, |fault| (fault.at, fault.id));
         faults
     }
 

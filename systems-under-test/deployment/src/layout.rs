@@ -10,6 +10,7 @@ use std::ops::Range;
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::numbered::{sort_by, sort_by_key};
 use stormglass_core::time::Duration;
 use stormglass_cross_region::{Region, Regions};
 use stormglass_dns::Endpoint;
@@ -94,7 +95,7 @@ impl Layout {
             let mut next = nodes.iter().copied().cycle();
             let mut take = |count: usize| {
                 let mut taken: Vec<NodeId> = next.by_ref().take(count.min(nodes.len())).collect();
-                taken.sort_unstable();
+                sort_by(&mut taken, Ord::cmp);
                 taken
             };
             let own = take(controllers_in(region, sites.len()));
@@ -173,7 +174,7 @@ impl Layout {
     /// The regions that serve clients, the nearest one first.
     pub(crate) fn nearest(&self, from: Region) -> Vec<Region> {
         let mut regions: Vec<Region> = self.regions().collect();
-        regions.sort_unstable_by_key(|&region| (self.latency(from, region), region));
+        sort_by_key(&mut regions, |&region| (self.latency(from, region), region));
         regions
     }
 

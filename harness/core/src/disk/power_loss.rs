@@ -15,6 +15,7 @@ use std::ops::Range;
 
 use super::CrashDamage;
 use super::file::{ChangeKind, File};
+use crate::numbered::sort_by_key;
 use crate::random::{Draws, Ratio};
 
 /// The size of a sector in bytes. Most disks write a sector atomically.
@@ -139,7 +140,7 @@ impl File {
                 }
             }
         }
-        kept.sort_by_key(|(index, range)| (*index, range.start));
+        sort_by_key(&mut kept, |(index, range)| (*index, range.start));
         kept
     }
 

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{History, Operation, OperationId};
 use crate::id::ClientId;
+use crate::numbered::{sort_by, sort_by_key};
 use crate::time::Time;
 
 /// An answer of a node to a client. It identifies the operation that was open at that time.
@@ -131,9 +132,9 @@ impl Retracted {
         for answers in &retractions.losses {
             let mut writes: Vec<(Time, OperationId)> =
                 answers.iter().filter_map(|answer| Some((answer.at, find(answer)?))).collect();
-            writes.sort_unstable_by_key(|&(at, id)| (id, at));
+            sort_by_key(&mut writes, |&(at, id)| (id, at));
             writes.dedup_by_key(|&mut (_, id)| id);
-            writes.sort_unstable();
+            sort_by(&mut writes, Ord::cmp);
             self.all.extend(writes.iter().map(|&(_, id)| id));
             self.losses.extend((!writes.is_empty()).then_some(writes));
         }

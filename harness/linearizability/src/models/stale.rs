@@ -3,6 +3,7 @@
 //! The checker has already proved that the operations are impossible. This file only describes them.
 
 use stormglass_core::history::{Moment, Outcome};
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::Duration;
 
@@ -14,7 +15,7 @@ type KvOperation = OperationOf<KvModel>;
 /// A sentence about the read that is most clearly wrong. It tries the last operation first.
 pub(super) fn explain(window: &Window<'_, KvOperation>) -> Option<String> {
     let mut readers = window.operations.clone();
-    readers.sort_by_key(|operation| std::cmp::Reverse(operation.completed));
+    sort_by_key(&mut readers, |operation| std::cmp::Reverse(operation.completed));
     readers.into_iter().find_map(|reader| stale(reader, window)).or_else(|| unwritten(window))
 }
 

@@ -8,6 +8,8 @@
 //! Takes that found the object empty need a moment at which everything put in before is removed. This moment is a
 //! choice. The algorithm tries the last possible moments, then the first ones. So it cannot decide some histories.
 
+use stormglass_core::numbered::sort_by_number;
+
 use crate::special::Answer;
 use crate::special::values::{NEVER, OccupiedIntervals, Span, Value, Values};
 
@@ -74,7 +76,7 @@ fn give(pending_takes: &[u32], left: &[Value], deadlines: &[u32]) -> Result<Vec<
     let needs_one =
         |&index: &usize| deadlines[index] != NEVER && left[index].taken.called >= deadlines[index];
     let mut urgent: Vec<usize> = (0..deadlines.len()).filter(needs_one).collect();
-    urgent.sort_unstable_by_key(|&index| deadlines[index]);
+    sort_by_number(&mut urgent, |&index| deadlines[index].into());
     for (index, called) in urgent.iter().zip(pending_takes.iter().copied().chain(std::iter::repeat(NEVER))) {
         if called >= deadlines[*index] {
             return Err(deadlines[*index]);
@@ -141,7 +143,7 @@ impl EmptyMoments {
     /// As few moments as possible, each as late as possible, so that every operation contains one.
     fn last_ones(&self, empty_takes: &[Span]) -> Vec<u32> {
         let mut by_return = empty_takes.to_vec();
-        by_return.sort_unstable_by_key(|empty_take| empty_take.returned);
+        sort_by_number(&mut by_return, |empty_take| empty_take.returned.into());
         let mut moments: Vec<u32> = Vec::new();
         for empty_take in by_return {
             if moments.last().is_none_or(|&last| last < empty_take.called) {

@@ -8,6 +8,8 @@
 //! A pending put counts if its value was taken, as if it returned at the end of time. For pending takes see
 //! [`super::pending_takes`].
 
+use stormglass_core::numbered::sort_by_number;
+
 use crate::special::Answer;
 use crate::special::pending_takes::{self, Rules};
 use crate::special::values::{NEVER, Value, Values};
@@ -26,9 +28,9 @@ fn disorder(all: &Values) -> Option<u32> {
 /// For each value of `left`, the first return of a take of a value that was put in later.
 fn deadlines(taken: &[Value], left: &[Value]) -> Vec<u32> {
     let mut by_call: Vec<&Value> = taken.iter().filter(|value| value.taken.returned != NEVER).collect();
-    by_call.sort_unstable_by_key(|value| value.put.called);
+    sort_by_number(&mut by_call, |value| value.put.called.into());
     let mut by_return: Vec<usize> = (0..left.len()).collect();
-    by_return.sort_unstable_by_key(|&index| left[index].put.returned);
+    sort_by_number(&mut by_return, |&index| left[index].put.returned.into());
     let mut deadlines = vec![NEVER; left.len()];
     let mut first = NEVER;
     for index in by_return.into_iter().rev() {

@@ -15,6 +15,8 @@
 //! So a component without such a value is illegal. Otherwise the value is removed, and the rest is checked in the
 //! same way. An operation that finds the stack empty needs a moment outside of all components.
 
+use stormglass_core::numbered::sort_by_number;
+
 use crate::special::Answer;
 use crate::special::pending_takes::{self, Rules};
 use crate::special::values::{NEVER, Value, Values};
@@ -28,9 +30,9 @@ fn deadlines(taken: &[Value], left: &[Value]) -> Vec<u32> {
     let last =
         taken.iter().map(|value| value.taken.called).filter(|&called| called != NEVER).max().unwrap_or(0);
     let mut below: Vec<&Value> = taken.iter().filter(|value| value.taken.returned != NEVER).collect();
-    below.sort_unstable_by_key(|value| std::cmp::Reverse(value.put.returned));
+    sort_by_number(&mut below, |value| u64::MAX - u64::from(value.put.returned));
     let mut by_call: Vec<usize> = (0..left.len()).collect();
-    by_call.sort_unstable_by_key(|&index| left[index].put.called);
+    sort_by_number(&mut by_call, |&index| left[index].put.called.into());
     // The first return of the pops invoked after each event: a Fenwick tree from the end.
     let mut first = vec![NEVER; last as usize + 2];
     let place = |called: u32| (last - called) as usize + 1;

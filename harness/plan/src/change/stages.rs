@@ -1,6 +1,7 @@
 //! The nodes of each turn of a change.
 
 use stormglass_core::id::NodeId;
+use stormglass_core::numbered::sort_by;
 use stormglass_core::system::{Role, System};
 
 use super::Change;
@@ -86,7 +87,7 @@ impl<'p> Addressees<'p> {
                 members.push((topology.zone_name(place), node));
             }
         }
-        members.sort_unstable();
+        sort_by(&mut members, Ord::cmp);
         members.dedup();
         members.extend(cluster.nodes().iter().map(|&node| (node.to_string(), node)));
         let among: Vec<NodeId> =

@@ -1,5 +1,6 @@
 //! The timers of a system, which the durations of faults follow.
 
+use stormglass_core::numbered::sort_by;
 use stormglass_core::time::Duration;
 use toml::{Table, Value};
 
@@ -19,7 +20,7 @@ impl OpenScenario {
         for mode in self.modes.values().flat_map(|group| group.values()) {
             add_durations("", &mode.params, is_unused, &mut timers);
         }
-        timers.sort_unstable();
+        sort_by(&mut timers, Ord::cmp);
         timers.dedup();
         nemesis.timers = Some(timers);
     }

@@ -6,6 +6,7 @@
 //! oldest at some time, and there is no starvation.
 
 use super::work::{Decision, Refusal, Work};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::sorted::SortedMap;
 
 /// The accounts of one participant. `T` is the id of a transaction.
@@ -89,7 +90,7 @@ impl<T: Copy + Ord> Accounts<T> {
     pub(crate) fn waiting(&self) -> Vec<T> {
         let mut waiting: Vec<(T, T)> =
             self.waiting.iter().map(|(&txn, request)| (request.age, txn)).collect();
-        waiting.sort_unstable();
+        sort_by(&mut waiting, Ord::cmp);
         waiting.into_iter().map(|(_, txn)| txn).collect()
     }
 

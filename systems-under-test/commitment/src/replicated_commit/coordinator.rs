@@ -5,6 +5,7 @@
 use stormglass_consensus::raft::{Raft, Term};
 use stormglass_core::context::Context;
 use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Awaited;
@@ -249,7 +250,7 @@ impl Coordinator {
         mut balances: Vec<(u64, Option<i64>)>,
         cx: &mut Context<'_, ReplicatedCommit>,
     ) {
-        balances.sort_unstable();
+        sort_by(&mut balances, Ord::cmp);
         let ret = match (record.status, record.op) {
             (Status::Open, _) => return,
             (Status::Committed, Operation::Read) => {

@@ -6,6 +6,7 @@
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
@@ -233,7 +234,7 @@ impl Coordinator {
             }
             (Decision::Commit, BankOp::Read) => {
                 let mut balances: Vec<_> = running.yes.into_values().flatten().collect();
-                balances.sort_unstable();
+                sort_by(&mut balances, Ord::cmp);
                 Ok(BankRet::Balances(
                     balances.into_iter().map(|(account, balance)| (account, Some(balance))).collect(),
                 ))

@@ -8,6 +8,7 @@
 use std::collections::VecDeque;
 
 use stormglass_core::journal::{Position, RecoveryError};
+use stormglass_core::numbered::sort_by;
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -255,7 +256,7 @@ impl Coordinator {
         };
         cx.emit(Event::Decided { txn, decision: Decision::Commit, unanimous: true });
         let mut balances = running.balances;
-        balances.sort_unstable();
+        sort_by(&mut balances, Ord::cmp);
         let Request { client, sequence, op, .. } = running.request;
         let ret = match op {
             BankOp::Transfer { .. } => BankRet::Transferred,

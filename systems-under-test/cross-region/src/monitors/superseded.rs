@@ -61,7 +61,8 @@ impl Superseded {
     /// The lost answers whose requests the primary that serves now has not executed again.
     pub(super) fn not_repeated(&self, mut lost: Vec<(Time, Acknowledgement)>) -> Vec<Answer> {
         let id = |request: Request| (request.client, request.sequence);
-        let mut latest: BTreeMap<_, _> = lost.iter().map(|&(_, ack)| (id(ack.request), None)).collect();
+        let mut latest = BTreeMap::new();
+        latest.extend(lost.iter().map(|&(_, ack)| (id(ack.request), None)));
         for (at, ack) in self.standing() {
             latest.entry(id(ack.request)).and_modify(|known| *known = Some((at, ack.request)));
         }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::op::kv::KvOp;
 
 use super::packed::Packed;
@@ -89,11 +90,11 @@ impl Undone {
     pub(super) fn of(state: &RegionState, records: &AllRecords) -> Undone {
         let requests = || records.of(state);
         let of_operator = requests().filter(|(.., request)| request.client == OPERATOR);
-        let mut keys: BTreeMap<u64, Key> =
-            of_operator.map(|(.., request)| (request.op.key(), Key::new())).collect();
+        let mut keys = BTreeMap::new();
+        keys.extend(of_operator.map(|(.., request)| (request.op.key(), Key::new())));
         let mut relevant: Vec<_> =
             requests().filter(|(.., request)| keys.contains_key(&request.op.key())).collect();
-        relevant.sort_by_key(|&(version, ..)| version);
+        sort_by_key(&mut relevant, |&(version, ..)| version);
         for (_, position, request) in relevant {
             keys.entry(request.op.key()).and_modify(|key| key.execute(position, request));
         }

@@ -9,6 +9,7 @@ use stormglass_backup::archive::RestoreError;
 use stormglass_backup::{self as backup, Restorer, Target, Writer};
 use stormglass_core::change::Progress;
 use stormglass_core::id::NodeId;
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_cross_region::{RegionState, Request, Store};
 
@@ -134,7 +135,7 @@ impl Edit {
                 if target == Target::Latest || writer.is_none_or(is_saved) {
                     // The own backups come first, unless their writer is fenced and they have ended.
                     let mut archives: Vec<NodeId> = layout.stacks.iter().map(|stack| stack.archive).collect();
-                    archives.sort_by_key(|&it| (it == archive) == writer.is_some());
+                    sort_by_key(&mut archives, |&it| (it == archive) == writer.is_some());
                     let first = Restorer::start(setup(layout), archives.pop().unwrap_or(archive), target, cx);
                     self.step = Step::Reading(Box::new(first), target, archives);
                 }

@@ -2,6 +2,7 @@
 
 use stormglass_core::history::Outcome;
 use stormglass_core::id::{Address, ClientId};
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::system::Client;
 use stormglass_cross_region::Request;
@@ -36,7 +37,7 @@ impl DeploymentClient {
     pub(crate) fn new(layout: Layout, id: ClientId) -> DeploymentClient {
         let (region, dns, bug) = (layout.region_of(id), layout.settings().dns(), layout.system.dns_bug);
         let mut name_servers = layout.controllers.clone();
-        name_servers.sort_unstable_by_key(|&node| (layout.latency(region, layout.region_of(node)), node));
+        sort_by_key(&mut name_servers, |&node| (layout.latency(region, layout.region_of(node)), node));
         DeploymentClient {
             turns: vec![id.0 as usize; layout.stacks.len()],
             layout,

@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use bytesize::ByteSize;
 use serde::{Deserialize, Serialize};
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Duration;
 
 const CLASSES_MAX: usize = 8;
@@ -84,12 +85,12 @@ impl TryFrom<Vec<Class>> for Data {
                 classes.len()
             ));
         }
-        classes.sort_by_key(|class| class.priority);
+        sort_by_key(&mut classes, |class| class.priority);
         if let Some(pair) = classes.windows(2).find(|pair| pair[0].priority == pair[1].priority) {
             return Err(format!("two classes of data have priority {}", pair[0].priority));
         }
         let mut ranges: Vec<Keys> = classes.iter().filter_map(|class| class.keys).collect();
-        ranges.sort_by_key(|keys| keys.start);
+        sort_by_key(&mut ranges, |keys| keys.start);
         if let Some(pair) = ranges.windows(2).find(|pair| pair[0].end > pair[1].start) {
             return Err(format!("the keys {} and {} overlap", pair[0], pair[1]));
         }

@@ -2,6 +2,8 @@
 //!
 //! It knows which elements can be taken next. [`QueueSearch`](super::QueueSearch) decides which one to try.
 
+use stormglass_core::numbered::sort_by_number;
+
 use crate::fingerprint;
 use crate::search::memory::{MAX_PENDING, UsedPending};
 use crate::search::transfers::{PendingPut, Put, Transfers};
@@ -61,7 +63,7 @@ enum Step {
 impl<'t> QueueState<'t> {
     pub(super) fn new(all: &'t Transfers, end: u32) -> Self {
         let mut by_return: Vec<u32> = (0..all.puts.len() as u32).collect();
-        by_return.sort_unstable_by_key(|&put| all.puts[put as usize].returned);
+        sort_by_number(&mut by_return, |&put| all.puts[put as usize].returned.into());
         let mut of_value = vec![Vec::new(); all.values()];
         let mut place = Vec::with_capacity(all.puts.len());
         for (index, put) in all.puts.iter().enumerate() {
