@@ -292,7 +292,7 @@ fn the_story_of_a_panic_has_its_point_and_the_sweep_says_that_the_run_is_not_cou
 fn the_overview_has_reach_checks_faults_and_a_link_to_each_failure() {
     for (lines, has_failures) in [("", false), ("params.loses = true", true)] {
         let project = Project::new(lines);
-        let text = project.text(&["run", "cache/storm", "--html", &project.path("pages")]);
+        let text = project.text(&["run", "cache/storm", "--no-shrink", "--html", &project.path("pages")]);
         assert!(text.contains("overview.html"), "{text}");
         let page = fs::read_to_string(project.path("pages/overview.html")).unwrap();
         for expected in ["dead code runs", "NEVER reached", "<td>linearizable</td>", "<td>clock-jump</td>"] {

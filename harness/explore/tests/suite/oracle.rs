@@ -12,9 +12,10 @@ use proptest::prelude::*;
 use stormglass_availability::Bounds;
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
-use stormglass_explore::{Registry, Report, SystemUnderTest, audited};
+use stormglass_explore::{Registry, Report, SystemUnderTest};
 use stormglass_files::Source;
 use stormglass_plan::configure::to_table;
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::fault::{ClientDeath, Fault, Pause, Target};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Link, Plan, PlannedFault, PlannedOperation, Timeline};
@@ -142,7 +143,7 @@ fn run(plan: &Plan) -> Report {
         Registry::new().with(SystemUnderTest::<Toy>::unjudged().lost_writes_found_by(lost_kv_writes));
     let source = Source::new("plan", stormglass_files::to_toml(plan).unwrap());
     let case = registry.get("toy").unwrap().saved_case(&source).unwrap().measuring();
-    audited(&*case, Seed(0)).unwrap()
+    case.run(Seed(0), Tracing::Off).unwrap()
 }
 
 #[derive(Clone, Copy)]

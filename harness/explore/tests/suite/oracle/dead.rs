@@ -17,7 +17,7 @@ fn violated(toy: &Toy, faults: &[TimedFault]) -> Vec<String> {
     let case =
         Registry::new().with(SystemUnderTest::<Toy>::unjudged()).get("toy").unwrap().case(&scenario).unwrap();
     let mut checks: Vec<String> =
-        (0..20).map(|seed| audited(&*case, Seed(seed)).unwrap().verdict.check().to_owned()).collect();
+        (0..20).map(|seed| case.run(Seed(seed), Tracing::Off).unwrap().verdict.check().to_owned()).collect();
     checks.dedup();
     checks
 }
@@ -72,7 +72,7 @@ fn a_reported_loss_does_not_vouch_for_a_later_one() {
         );
         let scenario = stormglass_files::Source::new("toy.toml", text).scenario(&["toy"]).unwrap();
         let registry = Registry::new().with(stormglass_explore::linearizable_kv::<Toy>());
-        audited(&*registry.get("toy").unwrap().case(&scenario).unwrap(), Seed(0)).unwrap().verdict
+        registry.get("toy").unwrap().case(&scenario).unwrap().run(Seed(0), Tracing::Off).unwrap().verdict
     };
     assert!(verdict("").is_ok(), "{}", verdict(""));
     let wiped = verdict("{ at = '6s', lasts = '100ms', inject.wipe.target = 'one' }").to_string();
