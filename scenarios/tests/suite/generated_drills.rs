@@ -29,7 +29,7 @@ type Outcome = Result<(), String>;
 
 #[test]
 fn generated_drills_keep_their_properties() {
-    let seeds = std::env::var("STORMGLASS_DRILLS").unwrap_or("0..4".to_owned());
+    let seeds = std::env::var("STORMGLASS_DRILLS").unwrap_or("0..7".to_owned());
     let (first, end) = seeds.split_once("..").expect("STORMGLASS_DRILLS is a range such as 0..2000");
     all_keep_their_properties(first.parse().unwrap()..end.parse().unwrap());
 }
