@@ -12,6 +12,37 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// The files of the shipped scenarios and alerting rules.
 const SHIPPED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/shipped.rs"));
 
+/// The rows of the tour.
+const FAMILIES: &[(&str, &[&str])] = &[
+    ("replication", &["active-replication", "passive-replication", "chain-replication", "quorum"]),
+    (
+        "consensus",
+        &[
+            "raft",
+            "raft-admin",
+            "paxos",
+            "multi-paxos",
+            "multi-paxos-admin",
+            "lock",
+            "two-phase-commit",
+            "three-phase-commit",
+            "replicated-commit",
+        ],
+    ),
+    ("balancing", &["balancing", "dns"]),
+    ("failover", &["detection", "failover", "cross-region", "deployment", "regions"]),
+    ("recovery", &["backup", "checkpoint", "object-store", "raft-on-volume"]),
+];
+
+/// These exist to go beyond what their design promises, so some of their checks have nothing to judge.
+const BEYOND_PROMISES: &[&str] = &[
+    "deployment/no-witness",
+    "deployment/one-region",
+    "formulas/one-region",
+    "formulas/redundancy",
+    "raft/beyond-budget",
+];
+
 fn main() -> ExitCode {
     // Cargo's variables describe another package if that package's tests start the installed command.
     let in_checkout = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == env!("CARGO_PKG_NAME"));
@@ -23,6 +54,7 @@ fn main() -> ExitCode {
             "deployment/region-loss",
             &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
         )
+        .with_tour(FAMILIES, BEYOND_PROMISES)
         .main()
 }
 

@@ -234,6 +234,16 @@ impl Case for CheckedCase {
         self.case.shrink(seed, check, options)
     }
 
+    fn shrink_saving(
+        &self,
+        seed: Seed,
+        check: &str,
+        options: &Options<'_>,
+        save: Option<&(dyn Fn(&str) + Sync)>,
+    ) -> Result<Option<Minimized>, Problem> {
+        self.case.shrink_saving(seed, check, options, save)
+    }
+
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
         self.case.blame(seed, check, forks)
     }

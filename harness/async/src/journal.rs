@@ -10,6 +10,8 @@ use crate::context::AsyncContext;
 const RETRY: Duration = Duration::from_millis(50);
 
 /// An append-only file of records with `N` numbers each. It survives torn writes and failed syncs, and waits while the disk fails.
+///
+/// [`records::Journal`](crate::records::Journal) holds records of any type.
 pub struct Journal<S: System, const N: usize> {
     cx: AsyncContext<S>,
     file: journal::Journal<N>,
@@ -44,7 +46,12 @@ impl<S: System, const N: usize> Journal<S, N> {
 
     /// Adds a record, and returns when it is durable. If this is cancelled, the record may still become durable.
     pub async fn append(&mut self, record: [u64; N]) {
-        self.file.append(&record);
+        self.append_all(&[record]).await;
+    }
+
+    /// Adds several records with one sync. A crash may keep only the first ones.
+    pub(crate) async fn append_all(&mut self, records: &[[u64; N]]) {
+        records.iter().for_each(|record| _ = self.file.append(record));
         self.sync().await;
     }
 

@@ -96,6 +96,7 @@ mod context;
 mod sleep;
 mod race;
 mod journal;
+pub mod records;
 mod blocking;
 mod compat;
 

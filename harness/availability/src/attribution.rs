@@ -2,10 +2,11 @@
 //!
 //! Bounds judge each loss alone, so a loss that is split by mistake can pass a bound that it exceeds.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::cluster_events::Cause;
@@ -33,8 +34,8 @@ pub(super) fn attribute(
     measured: &Measured,
     samples: &[Sample],
     known: &BTreeSet<OperationId>,
-) -> BTreeMap<Culprit, Vec<(Time, OperationId)>> {
-    let mut losses: BTreeMap<Culprit, Vec<(Time, OperationId)>> = BTreeMap::new();
+) -> SortedMap<Culprit, Vec<(Time, OperationId)>> {
+    let mut losses: SortedMap<Culprit, Vec<(Time, OperationId)>> = SortedMap::new();
     let lost = &measured.events.lost - known;
     if lost.is_empty() {
         return losses;
@@ -42,8 +43,8 @@ pub(super) fn attribute(
     let mut completed: Vec<(Time, OperationId, &Sample)> =
         samples.iter().filter_map(|sample| Some((sample.completed?, sample.id?, sample))).collect();
     completed.sort_unstable_by_key(|&(at, id, _)| (at, id));
-    let mut streaks: BTreeMap<(ClientId, &str), Streak> = BTreeMap::new();
-    let mut last_errors: BTreeMap<ClientId, Time> = BTreeMap::new();
+    let mut streaks: SortedMap<(ClientId, &str), Streak> = SortedMap::new();
+    let mut last_errors: SortedMap<ClientId, Time> = SortedMap::new();
     for (at, id, sample) in completed {
         let key = (sample.client, sample.label.kind.as_str());
         if !sample.ok {

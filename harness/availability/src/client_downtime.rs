@@ -5,9 +5,8 @@
 
 mod changes;
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::demand::{Demand, Gap, GapEnd};
@@ -35,7 +34,7 @@ impl ClientDowntime {
     /// `samples` are in order of their due times.
     pub(super) fn of(
         samples: &[Sample],
-        demands: &BTreeMap<ClientId, Demand>,
+        demands: &SortedMap<ClientId, Demand>,
         measured: &Measured,
         limits: &Limits,
     ) -> ClientDowntime {
@@ -102,7 +101,7 @@ struct Wait {
 fn pooled(
     requests: &[&Sample],
     clients: u64,
-    demands: &BTreeMap<ClientId, Demand>,
+    demands: &SortedMap<ClientId, Demand>,
     known_changes: Vec<Time>,
     limits: &Limits,
 ) -> Duration {
@@ -121,7 +120,7 @@ fn pooled(
         }),
     );
     let period = |at: Time| changes.partition_point(|&change| change <= at);
-    let mut previous: BTreeMap<ClientId, usize> = BTreeMap::new();
+    let mut previous: SortedMap<ClientId, usize> = SortedMap::new();
     for (index, (request, gap)) in requests.iter().zip(gaps).enumerate() {
         let before = previous.get(&request.client).copied();
         let before = before.filter(|&before| period(waits[before].due) == period(request.due));
@@ -189,7 +188,7 @@ fn after_one_change(waits: &[Wait], clients: u64) -> Duration {
 /// The outage of its client in which a request failed or waited.
 fn outage_of<'d>(
     request: &Sample,
-    demands: &'d BTreeMap<ClientId, Demand>,
+    demands: &'d SortedMap<ClientId, Demand>,
     limits: &Limits,
 ) -> Option<&'d Gap> {
     let gaps = &demands[&request.client].gaps;

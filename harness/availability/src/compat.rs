@@ -23,6 +23,7 @@ pub(crate) mod root {
     pub type Yardstick = crate::MeasurementSettings;
 }
 
+#[cfg(feature = "models")]
 pub(crate) mod model {
 
     use crate::probability::Probability;
@@ -33,6 +34,7 @@ pub(crate) mod model {
     }
 }
 
+#[cfg(feature = "models")]
 pub(crate) mod renewal {
 
     #[deprecated(note = "use `Uptime`")]

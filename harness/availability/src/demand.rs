@@ -10,9 +10,8 @@
 //! This is the user-uptime of Hauer, Hoffmann, Lunney, Ardelean and Diwan, *Meaningful Availability* (NSDI 2020):
 //! time counts while clients send requests, and the state lasts from one response to the next.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::limits::Limits;
@@ -74,7 +73,7 @@ impl Demand {
     /// `clients` has the demand of each client, if the samples are those of several.
     pub(super) fn of(
         samples: &[&Sample],
-        clients: &BTreeMap<ClientId, Demand>,
+        clients: &SortedMap<ClientId, Demand>,
         limits: &Limits,
         end: Time,
     ) -> Demand {
@@ -174,7 +173,7 @@ fn request(sample: &Sample, served: &[Time], end: Time) -> DemandSpan {
 fn without_local_outages<'s>(
     samples: &[&Sample],
     requests: impl Iterator<Item = (&'s Sample, DemandSpan)>,
-    clients: &BTreeMap<ClientId, Demand>,
+    clients: &SortedMap<ClientId, Demand>,
 ) -> (Vec<&'s Sample>, Vec<DemandSpan>) {
     // For each time at which a successful request was sent, the first success of it and of all later ones.
     let mut successes: Vec<(Time, Time)> =
@@ -183,7 +182,7 @@ fn without_local_outages<'s>(
     for index in (1..successes.len()).rev() {
         successes[index - 1].1 = successes[index - 1].1.min(successes[index].1);
     }
-    let outages: BTreeMap<ClientId, Vec<&Gap>> = clients
+    let outages: SortedMap<ClientId, Vec<&Gap>> = clients
         .iter()
         .map(|(&client, own)| (client, own.gaps.iter().filter(|gap| gap.is_outage).collect()))
         .collect();
@@ -268,7 +267,7 @@ mod tests {
             MeasurementSettings { quiet: Duration::from_millis(100), ..MeasurementSettings::default() };
         let mut demand = Demand::of(
             &samples.iter().collect::<Vec<_>>(),
-            &BTreeMap::new(),
+            &SortedMap::new(),
             &Limits::fixed(settings),
             ms(10_000),
         );

@@ -1,8 +1,7 @@
 //! Distributions of durations, pooled over any number of runs in bounded memory.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::figure::{Figure, Key};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 
 /// Durations that agree in this many leading bits share a bucket, so they differ by less than 0.4 %.
@@ -12,7 +11,7 @@ const BITS: u32 = 9;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Distribution {
     /// For the lower end of each bucket, its largest duration and its number of samples.
-    buckets: BTreeMap<u64, (Duration, u64)>,
+    buckets: SortedMap<u64, (Duration, u64)>,
     /// In nanoseconds.
     sum: u128,
 }

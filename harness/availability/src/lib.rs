@@ -32,6 +32,9 @@
 //! assert_eq!(violation.summary, "whole system unavailable for 3.01s, longer than 2s");
 //! ```
 
+// The build with all features finds what nothing uses.
+#![cfg_attr(not(feature = "models"), allow(dead_code))]
+
 mod bounds;
 mod client_downtime;
 mod demand;
@@ -50,12 +53,18 @@ mod sample;
 mod service;
 mod share;
 mod settings;
+#[cfg(feature = "models")]
 pub mod model;
+#[cfg(feature = "models")]
 pub mod renewal;
 pub mod interval;
+#[cfg(feature = "models")]
 pub mod prediction;
+#[cfg(feature = "models")]
 pub mod spares;
+#[cfg(feature = "models")]
 pub mod takeover;
+#[cfg(feature = "models")]
 pub mod yearly;
 pub mod probability;
 pub mod span;

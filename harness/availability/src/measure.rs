@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Undecided;
 
@@ -72,7 +73,7 @@ pub(super) fn measure_samples(
     events: &ClusterEvents,
     limits: &Limits,
     end: Time,
-) -> (Measured, BTreeMap<ClientId, Demand>, BTreeMap<String, Demand>) {
+) -> (Measured, SortedMap<ClientId, Demand>, SortedMap<String, Demand>) {
     let mut measured = Measured {
         services: Vec::new(),
         failovers: Vec::new(),
@@ -81,8 +82,8 @@ pub(super) fn measure_samples(
         percentiles: BTreeMap::new(),
         events: events.clone(),
     };
-    let (faults, scopes, none) = (Faults::of(events), scopes(samples), BTreeMap::new());
-    let (mut demands, mut regions) = (BTreeMap::new(), BTreeMap::new());
+    let (faults, scopes, none) = (Faults::of(events), scopes(samples), SortedMap::new());
+    let (mut demands, mut regions) = (SortedMap::new(), SortedMap::new());
     for (scope, own) in &scopes {
         if let Scope::Client(client) = scope {
             demands.insert(*client, Demand::of(own, &none, limits, end));
@@ -125,8 +126,8 @@ pub(super) fn measure_samples(
 /// The samples of each scope, in the order of [`Measured::services`].
 fn scopes(samples: &[Sample]) -> Vec<(Scope, Vec<&Sample>)> {
     let (mut regions, mut kinds) =
-        (BTreeMap::<&str, Vec<&Sample>>::new(), BTreeMap::<&str, Vec<&Sample>>::new());
-    let mut clients: BTreeMap<ClientId, Vec<&Sample>> = BTreeMap::new();
+        (SortedMap::<&str, Vec<&Sample>>::new(), SortedMap::<&str, Vec<&Sample>>::new());
+    let mut clients: SortedMap<ClientId, Vec<&Sample>> = SortedMap::new();
     for sample in samples {
         kinds.entry(&sample.label.kind).or_default().push(sample);
     }

@@ -1,11 +1,11 @@
 //! Recovery times: how long each client was without service, counted from the fault that took it away.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::ClientId;
 use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::cluster_events::{Cause, ClusterEvents};
@@ -75,13 +75,13 @@ impl Interruption {
 /// The outages of each client, and its shorter waits for a new leader, in order of time.
 pub(super) fn interruptions(
     samples: &[Sample],
-    demands: &BTreeMap<ClientId, Demand>,
-    regions: &BTreeMap<String, Demand>,
+    demands: &SortedMap<ClientId, Demand>,
+    regions: &SortedMap<String, Demand>,
     measured: &Measured,
     cut_off: &[(ClientId, Range<Time>)],
     limits: &Limits,
 ) -> Vec<Interruption> {
-    let mut sent: BTreeMap<ClientId, Vec<&Sample>> = BTreeMap::new();
+    let mut sent: SortedMap<ClientId, Vec<&Sample>> = SortedMap::new();
     for sample in samples.iter().filter(|sample| sample.sent.is_some()) {
         sent.entry(sample.client).or_default().push(sample);
     }
@@ -287,7 +287,7 @@ pub(super) fn update_failovers(
 /// The longest interruption of each client by each cause, or in each outage without a cause. A client that was cut off did not wait
 /// for a recovery, so the rest of its wait counts only if it is the longest of all.
 pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
-    let mut longest: BTreeMap<(ClientId, u8, u64), &Interruption> = BTreeMap::new();
+    let mut longest: SortedMap<(ClientId, u8, u64), &Interruption> = SortedMap::new();
     let most = interruptions.iter().map(Interruption::length).max();
     for one in interruptions.iter().filter(|one| !one.is_rest || Some(one.length()) == most) {
         let key = match one.cause {

@@ -5,11 +5,11 @@
 
 pub(super) mod results;
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Undecided;
 
@@ -162,7 +162,7 @@ impl Requests {
             .min()
             .filter(|&at| self.sent.iter().any(|it| it.due >= at));
         let start = self.warm_up.max(started.unwrap_or(Time::ZERO)).min(first_fault);
-        let mut free: BTreeMap<ClientId, Time> = BTreeMap::new();
+        let mut free: SortedMap<ClientId, Time> = SortedMap::new();
         for sample in self.all() {
             sample.counts = sample.due >= start;
             match (sample.counts, sample.completed.filter(|&at| at <= first_fault), sample.sent) {
@@ -199,7 +199,7 @@ impl Requests {
     /// passed too. A request that was still waiting at the end has failed only if it is late, or had waited as long as an outage.
     fn decide_waiting_requests(&mut self, limits: &Limits) {
         // For each client, when it sent the requests on which it gave up, and when it gave up.
-        let mut timeouts: BTreeMap<ClientId, Vec<(Time, Time)>> = BTreeMap::new();
+        let mut timeouts: SortedMap<ClientId, Vec<(Time, Time)>> = SortedMap::new();
         for sample in &mut self.sent {
             let own = timeouts.entry(sample.client).or_default();
             sample.late = own.last().is_some_and(|&(sent, _)| sent >= sample.due);

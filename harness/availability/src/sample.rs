@@ -3,11 +3,11 @@
 //! Only `ok` counts as success; `fail`, `info` and open operations do not. If refusing a request is correct behaviour
 //! (a lock that is held), the system returns an `ok` result for it.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Undecided;
 
@@ -65,7 +65,7 @@ pub(super) fn samples<O, R>(
     history: &History<O, R>,
     label: impl Fn(&Operation<O, R>) -> Label,
 ) -> Result<Vec<Sample>, Undecided> {
-    let mut labels: BTreeSet<Arc<Label>> = BTreeSet::new();
+    let mut labels: SortedSet<Arc<Label>> = SortedSet::new();
     let mut shared = |label: Label| {
         labels.get(&label).cloned().unwrap_or_else(|| {
             let new = Arc::new(label);

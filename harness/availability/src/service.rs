@@ -3,12 +3,12 @@
 //! MTBF is the mean *operating* time between failures (IEC 60050-192). So the measured availability is exactly MTBF /
 //! (MTBF + MTTR), as in [`model`](super::model). Time without requests is neither uptime nor downtime.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use stormglass_core::id::ClientId;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Ratio;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::cluster_events::{Cause, ClusterEvents};
@@ -199,7 +199,7 @@ fn causes(events: &ClusterEvents, gap: &Gap, slack: Duration) -> Vec<Cause> {
 
 fn windows(samples: &[&Sample], length: Duration) -> Vec<Window> {
     let length = length.as_nanos().max(1);
-    let mut counts: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
+    let mut counts: SortedMap<u64, (u64, u64)> = SortedMap::new();
     for sample in samples {
         let (invoked, served) = counts.entry(sample.due.as_nanos() / length).or_default();
         *invoked += 1;

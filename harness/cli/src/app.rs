@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use stormglass_console::Console;
 use stormglass_explore::Registry;
 
-use crate::invocation::{TEST_ARGUMENTS, quoted};
+use crate::invocation::Caller;
 use crate::library::Library;
 
 /// The `stormglass` command for a set of systems. Any crate can have its own in a few lines.
@@ -13,11 +14,13 @@ pub struct App {
     pub registry: Registry,
     /// Its scenarios.
     pub library: Library,
-    called: String,
-    /// Whether `called` starts a test, which takes the words from a variable.
-    is_test: bool,
+    caller: Caller,
     example: Option<String>,
     pub(crate) drill: Option<Drill>,
+    /// The rows of the tour, each with its systems.
+    pub(crate) families: &'static [(&'static str, &'static [&'static str])],
+    /// Shipped scenarios that only `run --all` runs.
+    pub(crate) beyond_tour: &'static [&'static str],
 }
 
 /// A scenario whose first run the tour shows.
@@ -31,14 +34,22 @@ impl App {
     /// A command with these systems and scenarios.
     #[must_use]
     pub fn new(registry: Registry, library: Library) -> App {
-        App { registry, library, called: "stormglass".to_owned(), is_test: false, example: None, drill: None }
+        App {
+            registry,
+            library,
+            caller: Caller::Command("stormglass".to_owned()),
+            example: None,
+            drill: None,
+            families: &[],
+            beyond_tour: &[],
+        }
     }
 
     /// The same command, started with these words: `just storms`. They begin every command line that it prints.
     /// [`main`](App::main) finds them itself.
     #[must_use]
     pub fn called_as(self, words: impl Into<String>) -> App {
-        App { called: words.into(), ..self }
+        App { caller: Caller::Command(words.into()), ..self }
     }
 
     /// Sets the scenario whose planted bug `run` explains when it has run all scenarios and each was as expected.
@@ -55,28 +66,45 @@ impl App {
         App { drill: Some(Drill { scenario: scenario.into(), milestones }), ..self }
     }
 
+    /// Gives the tour of the shipped scenarios a row for each of these families of systems, and leaves out the scenarios `beyond`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_tour(
+        self,
+        families: &'static [(&'static str, &'static [&'static str])],
+        beyond: &'static [&'static str],
+    ) -> App {
+        App { families, beyond_tour: beyond, ..self }
+    }
+
     /// The same command with the option `--folder`.
     pub(crate) fn in_folder(self, folder: &Path) -> App {
-        let called = self.line(&format!("--folder {}", quoted(&folder.to_string_lossy())));
-        App { library: self.library.moved_to(folder), called, ..self }
+        let called = self.caller.line_for("--folder", folder);
+        let caller = if matches!(self.caller, Caller::Test(_)) {
+            Caller::Test(called)
+        } else {
+            Caller::Command(called)
+        };
+        App { library: self.library.moved_to(folder), caller, ..self }
     }
 
     /// The same command inside the test that these words start.
     pub(crate) fn in_test(self, called: String) -> App {
-        App { called, is_test: true, ..self }
+        App { caller: Caller::Test(called), ..self }
     }
 
     /// The words before the subcommand.
     pub(crate) fn called(&self) -> &str {
-        &self.called
+        self.caller.words()
     }
 
     /// The complete command line for a subcommand with its arguments, such as `replay raft/storm --seed 3`.
     pub(crate) fn line(&self, words: &str) -> String {
-        match self.is_test {
-            true => format!("{TEST_ARGUMENTS}={} {}", quoted(words), self.called),
-            false => format!("{} {words}", self.called),
-        }
+        self.caller.line(words)
+    }
+
+    pub(crate) const fn console(&self) -> Console<'_> {
+        Console { registry: &self.registry, caller: &self.caller }
     }
 
     /// The scenario with the example of a failure.

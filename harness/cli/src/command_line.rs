@@ -6,15 +6,13 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches};
 use stormglass_explore::sweep::WORKER;
-use stormglass_explore::watchdog;
 
 use crate::app::App;
 use crate::commands::CommandLine;
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
-use crate::plain_test::with_replay;
 use crate::reserved_stdout::ReservedStdout;
-use crate::{invocation, stop, suggestions};
+use crate::{invocation, signals, start_watchdog, suggestions};
 
 impl App {
     /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code. What the code
@@ -33,7 +31,7 @@ impl App {
             Err(help) if !help.use_stderr() => help.exit(),
             Err(error) => return report(&UsageError::new(error.to_string().trim_end())),
         };
-        stop::handle_signals();
+        signals::handle_signals();
         match app.execute(parsed, &mut ReservedStdout::take()) {
             Ok(status) => status.into(),
             Err(error) => report(&error),
@@ -104,18 +102,6 @@ fn print_version(version: &clap::Error) -> ExitCode {
 fn report(error: &UsageError) -> ExitCode {
     notice(&error.to_string());
     ExitCode::from(INVALID_INPUT)
-}
-
-/// Reports every run that takes too much real time on standard error. `cargo test` does not capture these lines, because a test that
-/// hangs would never print them. If a run aborts, or one of its steps never ends, this names the seed and ends the process.
-pub fn start_watchdog() {
-    watchdog::start(watchdog::LATE_AFTER, |late| notice(&with_replay(late, &late.scenario, late.seed)));
-    watchdog::on_fatal(Some(|run| {
-        notice(&with_replay(run, &run.scenario, run.seed));
-        let status = if run.is_violation() { ExitStatus::Violated } else { ExitStatus::Undecided };
-        // `std::process::exit` would wait for locks that the thread of the run still holds.
-        signal_hook::low_level::exit(status.code().into());
-    }));
 }
 
 /// Prints no panics of the system under test. They are part of the results, and a sweep would print one for each failing seed.

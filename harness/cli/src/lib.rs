@@ -10,19 +10,15 @@
 //! }
 //! ```
 //!
-//! Each command is a file in `commands`. Commands share the modules above them in this list, and do not use each other. No crate
-//! below this one prints.
+//! Each command is a file in `commands`. Commands share the modules above them in this list, and do not use each other.
 
 // Shared modules have items that only optional commands use. The build with all commands finds those that none uses.
 #![cfg_attr(not(feature = "default"), allow(dead_code))]
 
 pub mod exit;
 pub mod invocation;
-mod output;
 mod reserved_stdout;
-mod files;
-mod stop;
-mod progress;
+mod signals;
 
 pub mod library;
 mod app;
@@ -32,11 +28,9 @@ pub mod args;
 pub mod minimizing;
 mod new_scenario;
 mod system_settings;
-mod plan_file;
 mod single_run;
 mod side_failure;
 pub mod kept;
-mod html_page;
 mod sweep_report;
 mod sweeps;
 mod correct_version;
@@ -51,8 +45,10 @@ mod command_line;
 pub mod plain_test;
 mod compat;
 
+use stormglass_console::{files, html_page, output, plan_file, progress, stop};
+
 pub use app::App;
-pub use command_line::start_watchdog;
 pub use compat::root::*;
 pub use library::Library;
 pub use reserved_stdout::ReservedStdout;
+pub use stormglass_console::watchdog::start_watchdog;

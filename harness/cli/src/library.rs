@@ -18,6 +18,7 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::exit::UsageError;
 use crate::invocation::quoted;
+pub(crate) use crate::plan_file::{is_plan, is_toml};
 
 pub use listing::LeftOut;
 use listing::{Listing, scenario_file};
@@ -124,19 +125,7 @@ impl Library {
     /// # Errors
     /// If the folder exists but cannot be read.
     pub fn kept(&self) -> Result<Vec<PathBuf>, UsageError> {
-        let folder = self.regressions();
-        if !folder.is_dir() {
-            return Ok(Vec::new());
-        }
-        let mut files = Vec::new();
-        plans_under(&folder, &mut files).map_err(|error| {
-            UsageError::new(format!(
-                "the folder of kept plans `{}` cannot be read: {error}",
-                folder.display()
-            ))
-        })?;
-        sort_by(&mut files, Ord::cmp);
-        Ok(files)
+        stormglass_console::kept::plans_in(&self.regressions())
     }
 
     /// The names of all scenarios except the [skipped](Library::skipped) ones, sorted. They are those of the shipped scenarios only if the folder is missing or empty.
@@ -322,17 +311,6 @@ fn is_missing(path: &Path) -> bool {
     path.symlink_metadata().is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
 }
 
-/// Whether the file is a saved plan. Only plans have the key `format` before their first table.
-pub(crate) fn is_plan(source: &Source) -> bool {
-    let lines = source.text.lines().map(str::trim_start);
-    lines.take_while(|line| !line.starts_with('[')).any(|line| line.starts_with("format"))
-}
-
-/// Whether the word is the path of a TOML file.
-pub(crate) fn is_toml(word: &str) -> bool {
-    Path::new(word).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"))
-}
-
 /// Whether the word is a pattern such as `raft/bug-*`.
 pub(crate) fn is_pattern(word: &str) -> bool {
     word.contains(['*', '?', '['])
@@ -352,20 +330,6 @@ pub(crate) fn no_scenario(word: &str, names: &[String], registry: &Registry) -> 
         None => "`list scenarios` shows all of them".to_owned(),
     };
     UsageError::new(format!("there is no scenario `{word}`; {help}"))
-}
-
-/// Adds the TOML files under `folder`, except hidden ones.
-fn plans_under(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    for entry in std::fs::read_dir(folder)? {
-        let path = entry?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        match (name.starts_with('.'), path.is_dir()) {
-            (false, true) => plans_under(&path, files)?,
-            (false, false) if is_toml(&name) => files.push(path),
-            _ => {}
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -94,8 +94,11 @@ pub(crate) enum ReportFormat {
 /// The rows of the table of results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Rows {
-    /// One for each system. If everything is as expected, the example of a failure follows.
-    Systems,
+    /// One for each system or family, printed while the tour ran. If everything is as expected, the example of a failure follows.
+    Systems {
+        /// Whether all scenarios are shipped ones.
+        is_shipped: bool,
+    },
     /// One for each scenario, with details below the table.
     Scenarios {
         /// Whether the details contain the effects of all faults.
@@ -180,7 +183,9 @@ impl SweepReport<'_> {
     fn omissions(&self, results: &[SweepResult]) -> Vec<String> {
         let alerts =
             results.iter().filter(|result| result.has_unchecked_alerts()).count() + self.not_run.len();
-        let alerts = (alerts > 0).then(|| format!("alerts of {} NOT CHECKED", count(alerts, "scenario")));
+        // The tour of the shipped scenarios has one line of its own about them.
+        let alerts = (alerts > 0 && self.rows != Rows::Systems { is_shipped: true })
+            .then(|| format!("alerts of {} NOT CHECKED", count(alerts, "scenario")));
         let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
         alerts.into_iter().chain(files).collect()
     }
@@ -193,14 +198,14 @@ impl SweepReport<'_> {
         out: &mut dyn Write,
     ) -> Result<(), UsageError> {
         match self.rows {
-            Rows::Systems => summary::print_systems(results, out)?,
+            Rows::Systems { .. } => summary::print_unexpected(results, out)?,
             Rows::Scenarios { faults } => summary::print_scenarios(results, pages.app, faults, out)?,
         }
         if let [result] = results {
             summary::print_replay(result, self.app, out)?;
         }
         summary::print_failures(results, pages, out)?;
-        if self.rows == Rows::Systems && pages.effort.is_some() && side_failures.is_empty() {
+        if matches!(self.rows, Rows::Systems { .. }) && pages.effort.is_some() && side_failures.is_empty() {
             summary::print_example(results, pages, out)?;
             drill::print_drill(self.app, results, out)?;
         }

@@ -6,16 +6,23 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{mem, panic, thread};
 
+use stormglass_explore::failure_groups::FailureGroup;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Expect;
+use stormglass_plan::scenario::Scenario;
 use stormglass_report::Tally;
 
 use crate::exit::{ExitStatus, UsageError};
+use crate::invocation::Caller;
 use crate::library::Loaded;
+use crate::minimizing::announcement;
+use crate::output::notice;
 use crate::progress::{self, SweepProgress};
 use crate::stop::{self, Stoppable};
 use crate::sweep_report::SweepResult;
+
+/// How many kinds of failures of one scenario are printed at once.
+const ANNOUNCED: usize = 3;
 
 /// A scenario that is ready to run.
 pub(crate) struct PreparedSweep {
@@ -29,6 +36,8 @@ pub(crate) struct PreparedSweep {
 pub(crate) enum Until {
     /// As soon as it has found the violation that it expects.
     Found,
+    /// The same for a tour. If a check has excused all of its cases, further seeds of the scenario run until it has judged one.
+    Judged,
     /// After all seeds.
     LastSeed,
 }
@@ -43,7 +52,18 @@ pub(crate) fn run_all(
     jobs: usize,
     stoppable: &Stoppable,
 ) -> Result<Vec<SweepResult>, UsageError> {
-    Runner { until, jobs, stoppable, observe: None }.run(sweeps)
+    Runner { until, jobs, stoppable, observe: None, announces: None }.run(sweeps)
+}
+
+/// As [`run_all`], but prints each new kind of failure to standard error as soon as it is found.
+pub(crate) fn run_announcing(
+    sweeps: Vec<PreparedSweep>,
+    until: Until,
+    jobs: usize,
+    stoppable: &Stoppable,
+    caller: &Caller,
+) -> Result<Vec<SweepResult>, UsageError> {
+    Runner { until, jobs, stoppable, observe: None, announces: Some(caller) }.run(sweeps)
 }
 
 /// As [`run_all`]. `observe` gets the index of a sweep with each of its reports, in order of seed.
@@ -54,7 +74,7 @@ pub(crate) fn run_observed(
     stoppable: &Stoppable,
     observe: &mut dyn FnMut(usize, &Report),
 ) -> Result<Vec<SweepResult>, UsageError> {
-    Runner { until, jobs, stoppable, observe: Some(observe) }.run(sweeps)
+    Runner { until, jobs, stoppable, observe: Some(observe), announces: None }.run(sweeps)
 }
 
 type Observer<'a> = &'a mut dyn FnMut(usize, &Report);
@@ -65,23 +85,43 @@ struct Runner<'a> {
     jobs: usize,
     stoppable: &'a Stoppable,
     observe: Option<Observer<'a>>,
+    /// If it is set, each new kind of failure is printed at once, with a command line of this caller.
+    announces: Option<&'a Caller>,
 }
 
 impl Runner<'_> {
     fn run(mut self, sweeps: Vec<PreparedSweep>) -> Result<Vec<SweepResult>, UsageError> {
-        let mut progress = SweepProgress::new(sweeps.iter().map(|sweep| &sweep.seeds));
+        let mut progress = SweepProgress::new(
+            sweeps.iter().map(|it| it.seeds.end - it.seeds.start).fold(0, u64::saturating_add),
+        );
+        if self.until == Until::Judged {
+            // The rows of a tour show its progress.
+            progress = progress.only_on_terminal();
+        }
         let mut results = Vec::new();
         for PreparedSweep { loaded, case, seeds } in sweeps {
             if self.stoppable.requested() {
                 break;
             }
             let (case, count) = (Arc::from(case), seeds.end - seeds.start);
-            let show = |tally: &Tally| progress.show(&loaded.scenario.name, tally);
+            let (announces, mut announced) = (self.announces, 0);
+            let mut show = |tally: &Tally| {
+                progress.show(&loaded.scenario.name, tally);
+                let Some(caller) = announces.filter(|_| loaded.scenario.expect.is_ok()) else { return };
+                for FailureGroup { first, .. } in
+                    tally.failure_groups.groups().iter().take(ANNOUNCED).skip(announced)
+                {
+                    let replay = caller.line(&format!("replay {} --seed {}", loaded.called, first.seed));
+                    notice(&announcement(&loaded.scenario.name, first, &replay));
+                    announced += 1;
+                }
+            };
             let mut tally = self
-                .sweep(results.len(), Arc::clone(&case), seeds, loaded.scenario.expect.clone(), &show)
+                .sweep(results.len(), Arc::clone(&case), seeds, &loaded.scenario, &mut show)
                 .map_err(|problem| loaded.error(&problem))?;
-            tally.skipped = count - tally.runs;
-            progress.add(&loaded.scenario.name, &tally);
+            tally.skipped = count.saturating_sub(tally.runs);
+            show(&tally);
+            progress.add(&tally);
             let file = loaded.file().map(str::to_owned);
             results.push(SweepResult {
                 scenario: loaded.scenario,
@@ -100,11 +140,13 @@ impl Runner<'_> {
         index: usize,
         case: Arc<dyn Case>,
         seeds: Range<u64>,
-        expect: Expect,
-        show: &dyn Fn(&Tally),
+        scenario: &Scenario,
+        show: &mut dyn FnMut(&Tally),
     ) -> Result<Tally, Problem> {
         let shared = Arc::new(Mutex::new(Tally::default()));
         let (sender, reports) = mpsc::sync_channel(self.jobs);
+        let (expect, count) = (scenario.expect.clone(), seeds.end - seeds.start);
+        let seeds = if self.until == Until::Judged { seeds.start..scenario.seed_range().end } else { seeds };
         let (sweep, tally) = (Sweep { seeds, jobs: self.jobs }, Arc::clone(&shared));
         let (until, stop, is_observed) = (self.until, self.stoppable.flag(), self.observe.is_some());
         let thread = thread::spawn(move || {
@@ -114,7 +156,12 @@ impl Runner<'_> {
                 }
                 let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
                 tally.add(report, &expect);
-                match (until == Until::Found && tally.settled()) || stop.load(Ordering::Relaxed) {
+                let is_judged =
+                    until == Until::Judged && tally.runs >= count && tally.checked().all_excused().is_empty();
+                match (until != Until::LastSeed && tally.settled())
+                    || is_judged
+                    || stop.load(Ordering::Relaxed)
+                {
                     true => ControlFlow::Break(()),
                     false => ControlFlow::Continue(()),
                 }

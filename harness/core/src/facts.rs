@@ -8,6 +8,9 @@ use crate::system::System;
 pub struct Facts {
     /// Whether its runs are [costly](System::COSTLY).
     pub is_costly: bool,
+    /// Whether its events are slow.
+    #[doc(hidden)]
+    pub has_slow_events: bool,
     /// Whether its runs can be [copied](System::COPIES).
     pub can_be_copied: bool,
     /// Whether its hosts have an [operating system](System::OPERATING_SYSTEM). They then run programs, which have files, ports and
@@ -19,6 +22,11 @@ impl Facts {
     /// The facts that the constants of a system state.
     #[must_use]
     pub const fn of<S: System>() -> Facts {
-        Facts { is_costly: S::COSTLY, can_be_copied: S::COPIES, has_operating_system: S::OPERATING_SYSTEM }
+        Facts {
+            is_costly: S::COSTLY,
+            has_slow_events: S::SLOW_EVENTS,
+            can_be_copied: S::COPIES,
+            has_operating_system: S::OPERATING_SYSTEM,
+        }
     }
 }

@@ -273,6 +273,20 @@ impl<K: Ord> SortedSet<K> {
         self.0.binary_search(element).is_ok()
     }
 
+    /// Whether the other set contains all elements of this one.
+    #[must_use]
+    pub fn is_subset(&self, other: &SortedSet<K>) -> bool {
+        self.iter().all(|element| other.contains(element))
+    }
+
+    /// The element of the set that is equal to this one.
+    pub fn get<Q: Ord + ?Sized>(&self, element: &Q) -> Option<&K>
+    where
+        K: Borrow<Q>,
+    {
+        self.0.binary_search_by(|other| other.borrow().cmp(element)).ok().map(|at| &self.0[at])
+    }
+
     /// Adds an element. Returns whether it is new.
     pub fn insert(&mut self, element: K) -> bool {
         let place = self.0.binary_search(&element);

@@ -51,6 +51,11 @@ pub trait System: Clone + Send + Sync + 'static {
     /// blame runs only on request.
     const COSTLY: bool = false;
 
+    /// Whether its events take about ten times as long as those of an optimised state machine, as those of a `Sim` do in an ordinary test
+    /// build. Minimizing and blame then run fewer events for the same effort.
+    #[doc(hidden)]
+    const SLOW_EVENTS: bool = false;
+
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
     /// The state machine of a client.

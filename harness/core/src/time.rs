@@ -134,6 +134,22 @@ impl AddAssign<Duration> for Time {
     }
 }
 
+impl Sub for Time {
+    type Output = Duration;
+    /// As [`Time::since`]: zero if `earlier` is later, which a wall clock that has jumped back can cause.
+    fn sub(self, earlier: Time) -> Duration {
+        self.since(earlier)
+    }
+}
+
+impl Sub<Duration> for Time {
+    type Output = Time;
+    /// No time is earlier than [`Time::ZERO`].
+    fn sub(self, span: Duration) -> Time {
+        Time(self.0.saturating_sub(span.0))
+    }
+}
+
 impl Add for Duration {
     type Output = Duration;
     fn add(self, other: Duration) -> Duration {

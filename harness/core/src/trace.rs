@@ -106,8 +106,8 @@ impl Trace {
     /// received. Sender and receiver distinguish the two.
     #[must_use]
     pub fn parents(&self) -> Vec<Option<usize>> {
-        let mut sends: BTreeMap<CausalId, usize> = BTreeMap::new();
-        let mut steps: BTreeMap<CausalId, usize> = BTreeMap::new();
+        let mut sends: BTreeMap<u64, usize> = BTreeMap::new();
+        let mut steps: BTreeMap<u64, usize> = BTreeMap::new();
         let mut parents = Vec::with_capacity(self.records.len());
         for (index, record) in self.records.iter().enumerate() {
             let sent = |id: CausalId| {
@@ -115,17 +115,17 @@ impl Trace {
                     Kind::Drop => (record.address, record.peer),
                     _ => (record.peer, record.address),
                 };
-                let send = sends.get(&id).copied();
+                let send = sends.get(&id.as_u64()).copied();
                 send.filter(|&send| (self.records[send].address, self.records[send].peer) == ends)
             };
             parents.push(match record.kind {
                 Kind::Deliver | Kind::Drop => sent(record.cause).or_else(|| sent(record.id)),
-                _ => steps.get(&record.cause).copied(),
+                _ => steps.get(&record.cause.as_u64()).copied(),
             });
             match record.kind {
-                Kind::Send => _ = sends.insert(record.id, index),
+                Kind::Send => _ = sends.insert(record.id.as_u64(), index),
                 Kind::Drop => {}
-                _ => _ = steps.insert(record.id, index),
+                _ => _ = steps.insert(record.id.as_u64(), index),
             }
         }
         parents
@@ -146,7 +146,8 @@ impl fmt::Display for Record {
             Kind::Start => "starts",
             Kind::Send => "sends",
             Kind::Deliver => "receives",
-            Kind::Drop => "loses",
+            Kind::Drop if self.text.starts_with("lost") => "the message is",
+            Kind::Drop => "the message is lost:",
             Kind::Timer => "timer",
             Kind::Sync => "synced",
             Kind::Event => "emits",

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use stormglass_core::random::Seed;
 use stormglass_core::trace::Trace;
 use stormglass_kernel::Kernel;
+#[cfg(feature = "command")]
 use stormglass_logging::Directives;
 use stormglass_plan::engine::{Engine as _, Tracing};
 use stormglass_plan::plan::Plan;
@@ -18,6 +19,7 @@ use crate::explain::recording::Recording;
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
+#[cfg(feature = "command")]
 use crate::run::walk::Walk;
 
 /// A scenario that can run any seed, or a saved plan, which ignores the seed.
@@ -44,6 +46,7 @@ pub trait Case: Send + Sync {
     fn measuring(self: Box<Self>) -> Box<dyn Case>;
 
     /// The same case, but traced runs include the log lines that these directives select.
+    #[cfg(feature = "command")]
     fn logging(&self, directives: &Directives) -> Box<dyn Case>;
 
     /// The same case on the engine of this name.
@@ -104,6 +107,7 @@ pub trait Case: Send + Sync {
     ///
     /// # Errors
     /// If no plan can be drawn for this seed.
+    #[cfg(feature = "command")]
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem>;
 
     /// Runs one seed and records everything that the page of a run shows.
@@ -127,6 +131,21 @@ pub trait Case: Send + Sync {
     /// # Errors
     /// If no plan can be drawn for this seed.
     fn shrink(&self, seed: Seed, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem>;
+
+    /// As [`Case::shrink`]. `save` gets the file of the original plan, and then that of each smaller one. By default, it gets none.
+    ///
+    /// # Errors
+    /// As [`Case::shrink`].
+    #[doc(hidden)]
+    fn shrink_saving(
+        &self,
+        seed: Seed,
+        check: &str,
+        options: &Options<'_>,
+        _save: Option<&(dyn Fn(&str) + Sync)>,
+    ) -> Result<Option<Minimized>, Problem> {
+        self.shrink(seed, check, options)
+    }
 
     /// Finds the event after which the violation of this check was inevitable, and the faults that it needs. `None` if
     /// the run does not violate that check, or has no plan.

@@ -2,8 +2,10 @@
 
 #![allow(missing_docs, deprecated, reason = "each deprecation names the item that has the documentation")]
 
+#[cfg(feature = "command")]
 use stormglass_core::id::Address;
 use stormglass_files::{Diagnostics, Source};
+#[cfg(feature = "command")]
 use stormglass_kernel::HostSnapshot;
 
 pub(crate) mod root {
@@ -92,6 +94,7 @@ pub(crate) mod recording {
 }
 
 #[doc(hidden)]
+#[cfg(feature = "command")]
 pub mod renewals {
 
     pub use crate::AvailabilityModel;
@@ -144,6 +147,7 @@ impl dyn crate::Subject + '_ {
     }
 }
 
+#[cfg(feature = "command")]
 impl dyn crate::Walk + '_ {
     #[deprecated(note = "use `snapshot`")]
     pub fn look(&self, address: Address) -> Option<HostSnapshot> {

@@ -9,7 +9,11 @@
 //!
 //! This crate prints nothing, and accesses no files and no terminal.
 
+// The build with all features finds what nothing uses.
+#![cfg_attr(not(feature = "command"), allow(dead_code))]
+
 mod names;
+mod threads;
 pub mod report;
 mod prepare;
 mod run;
@@ -21,13 +25,17 @@ pub mod subject;
 pub mod registry;
 pub mod sweep;
 pub mod failure_groups;
+#[cfg(feature = "command")]
 pub mod availability_model;
 mod unreached_points;
 mod compat;
 
+#[cfg(feature = "command")]
 pub use availability_model::AvailabilityModel;
 pub use case::Case;
-pub use compat::{clusters, judge, renewals, root::*, shrunk, vigil};
+#[cfg(feature = "command")]
+pub use compat::renewals;
+pub use compat::{clusters, judge, root::*, shrunk, vigil};
 pub use explain::minimized::Minimized;
 pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};
@@ -36,8 +44,11 @@ pub use failure_groups::FailureGroups;
 pub use judging::outside::is_refusal;
 pub use registry::Registry;
 pub use report::Report;
+#[cfg(feature = "command")]
+pub use run::walk;
+#[cfg(feature = "command")]
 pub use run::walk::Walk;
-pub use run::{walk, watchdog};
+pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
 pub use subject::{Regression, Subject};
 pub use sweep::{Sweep, audited, traced, with_timeline};

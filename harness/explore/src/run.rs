@@ -4,6 +4,7 @@ pub(crate) mod fresh_thread;
 pub(crate) mod panics;
 pub(crate) mod repeat;
 pub(crate) mod probing;
+#[cfg(feature = "command")]
 pub mod walk;
 pub mod watchdog;
 
@@ -11,6 +12,7 @@ use std::sync::Arc;
 
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Trace};
+#[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::probe::Probe;
@@ -56,13 +58,15 @@ pub(crate) fn trace_until_panic(trial: &Trial, tracing: Tracing) -> Option<Trace
 }
 
 /// Calls `run` with the source of the log lines that the trial selects, if it selects any and the run is traced.
+#[cfg_attr(not(feature = "command"), expect(unused_variables, reason = "no trial selects log lines"))]
 pub(crate) fn with_logs<T>(
     trial: &Trial,
     tracing: Tracing,
     run: impl FnOnce(Option<Arc<dyn Logs>>) -> T,
 ) -> T {
-    match trial.setup.logs.as_ref().filter(|_| tracing != Tracing::Off).map(Listener::new) {
-        Some(listener) => listener.capture(|| run(Some(listener.logs()))),
-        None => run(None),
+    #[cfg(feature = "command")]
+    if let Some(listener) = trial.setup.logs.as_ref().filter(|_| tracing != Tracing::Off).map(Listener::new) {
+        return listener.capture(|| run(Some(listener.logs())));
     }
+    run(None)
 }

@@ -3,13 +3,13 @@
 //! Every failing seed runs a second time with a trace, and so does a sample of the passing seeds. If the two runs
 //! differ, that is a violation of its own: a run that cannot be repeated proves nothing.
 
-use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread;
 
 use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -19,6 +19,7 @@ use crate::case::Case;
 use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
+use crate::threads::spawn_in;
 
 pub use crate::names::{ABORT, WORKER};
 
@@ -41,6 +42,15 @@ impl Sweep {
         case: &dyn Case,
         mut each: impl FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
+        self.run_each(case, &mut each)
+    }
+
+    /// Without types, so that it is compiled once.
+    fn run_each(
+        &self,
+        case: &dyn Case,
+        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
+    ) -> Result<(), Problem> {
         // An offset, because the seed after the largest one would overflow.
         let count = self.seeds.end.saturating_sub(self.seeds.start);
         let (next, stop) = (AtomicU64::new(0), AtomicBool::new(false));
@@ -62,10 +72,10 @@ impl Sweep {
                         }
                     }
                 };
-                worker.spawn_scoped(scope, work).expect("the system can start one thread per core");
+                spawn_in(scope, worker, Box::new(work));
             }
             drop(sender);
-            let mut early = BTreeMap::new();
+            let mut early = SortedMap::new();
             let mut wanted = self.seeds.start;
             let mut outcome = Ok(());
             'sweep: for (seed, result) in &results {

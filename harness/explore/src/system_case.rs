@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::random::Seed;
 use stormglass_core::trace::Trace;
+#[cfg(feature = "command")]
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
@@ -21,6 +22,7 @@ use crate::explain::timeline::LastSteps;
 use crate::prepare::Prepared;
 use crate::report::Report;
 use crate::run;
+#[cfg(feature = "command")]
 use crate::run::walk::{Walk, Walker};
 
 impl Case for Prepared {
@@ -41,6 +43,7 @@ impl Case for Prepared {
         self
     }
 
+    #[cfg(feature = "command")]
     fn logging(&self, directives: &Directives) -> Box<dyn Case> {
         let mut case = self.clone();
         case.setup.logs = Some(directives.clone());
@@ -86,6 +89,7 @@ impl Case for Prepared {
         self.supported_trial(seed)?.start()
     }
 
+    #[cfg(feature = "command")]
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {
         self.setup.needs_kernel("stepped through")?;
         let trial = self.supported_trial(seed)?;
@@ -102,8 +106,18 @@ impl Case for Prepared {
     }
 
     fn shrink(&self, seed: Seed, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem> {
+        self.shrink_saving(seed, check, options, None)
+    }
+
+    fn shrink_saving(
+        &self,
+        seed: Seed,
+        check: &str,
+        options: &Options<'_>,
+        save: Option<&(dyn Fn(&str) + Sync)>,
+    ) -> Result<Option<Minimized>, Problem> {
         needs_repeats(self, "minimized")?;
-        minimized::minimize(self.supported_trial(seed)?, check, options)
+        minimized::minimize(self.supported_trial(seed)?, check, options, save)
     }
 
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {

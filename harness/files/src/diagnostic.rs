@@ -3,6 +3,7 @@
 use std::fmt;
 use std::ops::Range;
 
+#[cfg(feature = "scenarios")]
 use annotate_snippets::{AnnotationKind, Group, Level, Origin, Renderer, Snippet};
 use stormglass_core::numbered::sort_by;
 
@@ -40,6 +41,21 @@ impl Diagnostic {
     }
 }
 
+#[cfg(not(feature = "scenarios"))]
+impl fmt::Display for Diagnostic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "error: {}\n --> {}", self.message, self.file)?;
+        if let Some(line) =
+            self.text[..self.span.start].split('\n').enumerate().last().filter(|_| !self.text.is_empty())
+        {
+            write!(f, ":{}:{}", line.0 + 1, line.1.chars().count() + 1)?;
+        }
+        self.label().iter().try_for_each(|label| write!(f, "\n  = {label}"))?;
+        self.help.iter().try_for_each(|help| write!(f, "\n  = help: {help}"))
+    }
+}
+
+#[cfg(feature = "scenarios")]
 impl fmt::Display for Diagnostic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let renderer = Renderer::plain();

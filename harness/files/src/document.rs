@@ -1,6 +1,5 @@
 //! What files may contain. These types have every key, so the errors for unknown keys and the schema both follow from them.
 
-mod plan;
 mod scenario;
 
 use std::borrow::Cow;
@@ -10,7 +9,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use toml::Value;
 
-pub(crate) use plan::PlanDocument;
+use crate::parsing::present;
 pub(crate) use scenario::Document;
 
 /// A value that stays as it was written, because what it means depends on the system. It has the schema of `T`.
@@ -38,9 +37,4 @@ impl<T: JsonSchema> JsonSchema for Written<T> {
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         T::json_schema(generator)
     }
-}
-
-/// A table of those values that a file has.
-fn present<const N: usize>(values: [(&str, Option<Value>); N]) -> toml::Table {
-    values.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?))).collect()
 }

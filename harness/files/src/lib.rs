@@ -42,22 +42,36 @@
 
 pub mod source;
 pub mod diagnostic;
+#[cfg(feature = "scenarios")]
 pub mod scenario_file;
+#[cfg(feature = "scenarios")]
 pub mod scenario_text;
+#[cfg(feature = "scenarios")]
 pub mod composed;
+#[cfg(feature = "scenarios")]
 pub mod overrides;
 pub mod plan_file;
+#[cfg(feature = "scenarios")]
 pub mod programs;
+#[cfg(feature = "scenarios")]
 pub mod schema;
+#[cfg(feature = "scenarios")]
 pub mod parameters;
+#[cfg(feature = "scenarios")]
 pub mod settings;
+#[cfg(feature = "scenarios")]
 pub mod draft;
 pub mod memory;
+mod parsing;
+mod plan_document;
+mod program_tables;
+#[cfg(feature = "scenarios")]
 mod document;
 mod conflicts;
 mod size;
 
 pub use diagnostic::{Diagnostic, Diagnostics};
+#[cfg(feature = "scenarios")]
 pub use overrides::Override;
 pub use plan_file::to_toml;
 pub use source::Source;

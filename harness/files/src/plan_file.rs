@@ -14,9 +14,9 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
-use crate::document::PlanDocument;
+use crate::plan_document::PlanDocument;
 use crate::source::Source;
-use crate::{memory, programs};
+use crate::{memory, program_tables};
 
 /// The first lines of a saved plan.
 const HEADER: &str = "\
@@ -81,7 +81,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "engine", engine)?;
     }
     line(&mut text, "seed", seed)?;
-    if programs::is_named(system) {
+    if program_tables::is_named(system) {
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {
         line(&mut text, "params", params)?;
@@ -130,15 +130,15 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
 }
 
 /// `value` on one line, with its fields in declaration order.
-fn inline(name: &str, value: &impl Serialize) -> Result<String, SavePlanError> {
+fn inline(name: &str, value: &dyn erased_serde::Serialize) -> Result<String, SavePlanError> {
     let mut text = String::new();
-    match value.serialize(ValueSerializer::new(&mut text)) {
+    match erased_serde::serialize(value, ValueSerializer::new(&mut text)) {
         Ok(_) => Ok(text),
         Err(error) => Err(SavePlanError(format!("`{name}` cannot be written as TOML: {error}"))),
     }
 }
 
-fn line(text: &mut String, name: &str, value: &impl Serialize) -> Result<(), SavePlanError> {
+fn line(text: &mut String, name: &str, value: &dyn erased_serde::Serialize) -> Result<(), SavePlanError> {
     let value = inline(name, value)?;
     writeln!(text, "{name} = {value}").expect("writing to a string does not fail");
     Ok(())
@@ -150,7 +150,8 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
         let is_bare =
             !key.is_empty() && key.chars().all(|char| char.is_ascii_alphanumeric() || "-_".contains(char));
         // The strings of JSON are valid in TOML, and stay on one line.
-        let key = if is_bare { key.clone() } else { serde_json::Value::from(&key[..]).to_string() };
+        let key =
+            if is_bare { key.clone() } else { serde_json::to_string(key).expect("a string is valid JSON") };
         match value {
             toml::Value::Table(inner) if !inner.is_empty() => lines(text, &format!("{name}.{key}"), inner)?,
             _ => line(text, &format!("{name}.{key}"), value)?,
@@ -195,7 +196,8 @@ impl Source {
     /// If the text is not a plan, has another format, or its system is not one of `systems`.
     pub fn plan_head(&self, systems: &[&str]) -> Result<PlanHead, Diagnostics> {
         // A saved plan has these fields before its long lists, which need not be parsed twice.
-        let start = self.text.split_once("\nfaults = [").and_then(|(start, _)| toml::from_str(start).ok());
+        let start =
+            self.text.split_once("\nfaults = [").and_then(|(start, _)| Source::new("", start).parse().ok());
         let head = match start {
             Some(head @ PossibleHead { format: Some(_), scenario: Some(_), system: Some(_) }) => head,
             _ => self.parse()?,

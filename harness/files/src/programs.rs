@@ -40,12 +40,12 @@ pub use change::{Change, Version, last_change};
 pub use client::{Answer, Choice, Client, Meaning, Neighbors, Protocol, Request, Sentinel};
 pub use forms::{Nodes, TextOr};
 pub use outline::outline;
-pub(crate) use tables::{TABLES, add_tables, complete, is_named};
+pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
 pub use workload::{AddsAndReads, Calls, ListAppend, ProgramWorkload, workload_name};
 
-/// The name of the system in scenarios.
-pub const SYSTEM: &str = "programs";
+pub use crate::program_tables::SYSTEM;
+pub(crate) use crate::program_tables::{TABLES, is_named};
 
 /// All settings of the system.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]

@@ -7,7 +7,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
-use crate::programs;
+use crate::program_tables;
 use stormglass_plan::problem::{Part, Problem};
 
 /// The text of a file, and its name for error messages.
@@ -75,7 +75,7 @@ impl Source {
         let mut steps = steps(path);
         // Files have the tables of programs at the top level, although they are settings of the system.
         if let [Step::Key("params"), Step::Key(table), ..] = steps[..]
-            && programs::TABLES.contains(&table)
+            && program_tables::TABLES.contains(&table)
             && document.get_ref().contains_key(table)
         {
             steps.remove(0);

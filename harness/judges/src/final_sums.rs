@@ -1,9 +1,10 @@
 //! Counters that are eventually consistent: only the final read of each process counts.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use stormglass_core::history::{History, Outcome};
 use stormglass_core::op::counter::{CounterOp, CounterRet};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::verdict::Verdict;
 
 use super::finding::{Finding, verdict};
@@ -20,7 +21,7 @@ const MAX_STEPS: usize = 20_000_000;
 pub fn final_sums(history: &History<CounterOp, CounterRet>, initial: i64) -> Verdict {
     let operations = history.operations();
     let (mut certain, mut uncertain, mut quiet) = (i128::from(initial), Vec::new(), None);
-    let mut last = BTreeMap::new();
+    let mut last = SortedMap::new();
     for (index, one) in operations.iter().enumerate() {
         last.insert(one.process, index);
         let CounterOp::Add { amount } = one.op else { continue };

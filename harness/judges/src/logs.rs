@@ -8,6 +8,7 @@ use std::ops::Bound::Excluded;
 use stormglass_core::history::{History, Operation, Outcome};
 use stormglass_core::id::ProcessId;
 use stormglass_core::op::log::{LogOp, LogRet};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::verdict::Verdict;
 
 use super::finding::{Finding, verdict};
@@ -110,7 +111,7 @@ fn entries(
 /// Reports offsets of a process that do not grow, and polls that skip an entry.
 fn check_progress(operations: &[LogOperation], entries: &Entries, findings: &mut Vec<Finding>) {
     // By process and key: the last offset and its operation.
-    type Positions = BTreeMap<ProcessId, BTreeMap<u64, (u64, usize)>>;
+    type Positions = SortedMap<ProcessId, SortedMap<u64, (u64, usize)>>;
     let (mut sent, mut polled) = (Positions::new(), Positions::new());
     for (index, one) in operations.iter().enumerate() {
         let is_send = matches!(one.op, LogOp::Send { .. });

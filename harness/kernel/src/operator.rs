@@ -1,13 +1,12 @@
 //! What the operator of a run remembers: how far each change has come, and which version each node has.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::metric::Metric;
 use stormglass_core::monitor::KnownFault;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Verdict;
@@ -21,7 +20,7 @@ const RESTART: &str = "restart";
 #[derive(Clone, Debug)]
 pub(crate) struct Operator {
     pub(crate) jobs: Vec<Job>,
-    versions: BTreeMap<NodeId, String>,
+    versions: SortedMap<NodeId, String>,
     /// Monitors see each restart as a short fault.
     pub(crate) restarts: Vec<KnownFault>,
     /// The changes whose commands nodes execute when they start again, in order.
@@ -62,7 +61,7 @@ impl Operator {
             Job { change, stages, began: None, done: Vec::new(), changed: Vec::new(), state }
         };
         let jobs = changes.steps.iter().cloned().enumerate().map(job).collect();
-        Box::new(Operator { jobs, versions: BTreeMap::new(), restarts: Vec::new(), deferred: Vec::new() })
+        Box::new(Operator { jobs, versions: SortedMap::new(), restarts: Vec::new(), deferred: Vec::new() })
     }
 
     /// Whether a command waits for an earlier one with the same `on`. A command whose nodes take turns holds no other one back.

@@ -3,10 +3,9 @@
 //! A message does not say which operation it answers. So the kernel counts the messages with a payload that nodes send to a client
 //! while its operation is open. The latest of them that has arrived when the operation completes is its answer.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::CausalId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::trigger::Trigger;
 
@@ -31,7 +30,7 @@ pub(crate) struct Triggers {
     /// The faults whose triggers have happened in the current step.
     fired: Vec<(usize, CausalId)>,
     /// The open operation of each client.
-    open: BTreeMap<Address, Exchange>,
+    open: SortedMap<Address, Exchange>,
     /// The answers to the operations that have completed, in order.
     answers: Vec<Answer>,
 }

@@ -1,6 +1,5 @@
 //! What a scenario asserts about alerting rules.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 
@@ -9,9 +8,10 @@ use crate::kind::OpenKind;
 pub use crate::compat::storm::{Alerts, Exceptions, ExpectedAlert};
 
 /// What alerting rules must do with the metrics of a run. No alert may fire without a fault. `promtool` checks this.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "Alerts")]
+#[cfg_attr(feature = "schema", schemars(rename = "Alerts"))]
 #[non_exhaustive]
 pub struct OpenAlerts {
     /// The file with the rules, relative to the file of the scenario.
@@ -33,9 +33,10 @@ pub struct OpenAlerts {
 }
 
 /// An alert that a kind of fault must cause.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "ExpectedAlert")]
+#[cfg_attr(feature = "schema", schemars(rename = "ExpectedAlert"))]
 #[non_exhaustive]
 pub struct OpenExpectedAlert {
     /// The name of the alert, and optionally labels that it must have: `RegionDown{region="$region"}`.
@@ -56,7 +57,8 @@ impl OpenExpectedAlert {
 }
 
 /// The time in which one alert must resolve.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Resolution {

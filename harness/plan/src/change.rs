@@ -8,7 +8,6 @@ mod stages;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
@@ -39,7 +38,8 @@ pub struct Changes {
 }
 
 /// One step of an operator, with either `run` or `restart`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Change {
@@ -68,7 +68,8 @@ pub struct Change {
 }
 
 /// Limits for one turn of a rollout, and for the requests that end during it. A turn without a successful request exceeds them too.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Rollback {
@@ -84,13 +85,14 @@ pub struct Rollback {
 }
 
 /// Another version of a system in Rust. What it leaves out is as in the scenario.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Version {
     /// The settings that differ from `[params]`.
     #[serde(skip_serializing_if = "Table::is_empty")]
-    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
+    #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     pub params: Table,
     /// A planted bug that this version has.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,5 +1,6 @@
 //! The parts of a scenario that depend on the type of the system: `[params]`, `bug`, and the roles that faults target.
 
+#[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
@@ -15,8 +16,9 @@ pub(crate) use crate::compat::reserved::{
 
 /// The types and doc comments of the settings of a system.
 #[derive(Clone, Copy, Debug)]
-pub struct SettingsSchema(fn(&mut SchemaGenerator) -> Schema);
+pub struct SettingsSchema(#[cfg(feature = "schema")] fn(&mut SchemaGenerator) -> Schema);
 
+#[cfg(feature = "schema")]
 impl SettingsSchema {
     /// The schema of the type as which `[params]` is read.
     #[must_use]
@@ -127,5 +129,13 @@ fn read_table(
 /// Settings as `[params]` contains them. Empty if they do not form a table: then `[params]` cannot set any.
 #[must_use]
 pub fn to_table(settings: &dyn erased_serde::Serialize) -> toml::Table {
-    toml::Table::try_from(settings).unwrap_or_default()
+    match to_value(settings) {
+        Some(toml::Value::Table(table)) => table,
+        _ => toml::Table::new(),
+    }
+}
+
+/// Without types, so that each of them is compiled for one serializer only.
+pub(crate) fn to_value(value: &dyn erased_serde::Serialize) -> Option<toml::Value> {
+    toml::Value::try_from(value).ok()
 }

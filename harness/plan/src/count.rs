@@ -1,9 +1,11 @@
 //! A number, or a range from which each seed draws a number.
 
+#[cfg(feature = "schema")]
 use std::borrow::Cow;
 use std::fmt;
 use std::ops::RangeInclusive;
 
+#[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -39,7 +41,8 @@ impl fmt::Display for Count {
 }
 
 /// A range in a file.
-#[derive(Serialize, Deserialize, JsonSchema)]
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 struct Range {
     /// The smallest number.
@@ -48,6 +51,7 @@ struct Range {
     max: u32,
 }
 
+#[cfg(feature = "schema")]
 impl JsonSchema for Count {
     fn schema_name() -> Cow<'static, str> {
         "Count".into()

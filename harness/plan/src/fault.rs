@@ -8,7 +8,6 @@
 
 use std::fmt;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::excuse::Harm;
 use stormglass_core::facts::Facts;
@@ -48,7 +47,8 @@ macro_rules! faults {
         $( mod $module; pub use $module::$Type; )+
 
         /// Something that goes wrong. In files: `isolate = { target = "leader" }`.
-        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(rename = "Fault", rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
         #[non_exhaustive]

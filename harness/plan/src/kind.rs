@@ -1,8 +1,10 @@
 //! Kinds of faults, without parameters.
 
+#[cfg(feature = "schema")]
 use std::borrow::Cow;
 use std::fmt;
 
+#[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
 pub use crate::fault::{Kind, OpenKind};
@@ -50,6 +52,7 @@ impl fmt::Display for OpenKind {
 }
 
 /// The schema contains a description of each kind, which editors show.
+#[cfg(feature = "schema")]
 impl JsonSchema for OpenKind {
     fn schema_name() -> Cow<'static, str> {
         "Kind".into()
@@ -60,6 +63,7 @@ impl JsonSchema for OpenKind {
     }
 }
 
+#[cfg(feature = "schema")]
 pub(crate) fn schema(kinds: &mut dyn Iterator<Item = OpenKind>) -> Schema {
     let kinds = kinds.map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
     json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })

@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Duration;
 
 /// A distribution of delays. In files: `latency = { uniform = { min = "1ms", max = "10ms" } }`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("examples" = [{ "constant": "100ms" }, { "uniform": { "min": "1ms", "max": "10ms" } }]))]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(extend("examples" = [{ "constant": "100ms" }, { "uniform": { "min": "1ms", "max": "10ms" } }])))]
 #[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case", deny_unknown_fields)]
 pub enum Latency {
     /// Always the same delay.

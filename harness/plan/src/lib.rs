@@ -50,3 +50,5 @@ mod random;
 mod compat;
 
 pub use draw::{plan, plan_for};
+#[doc(hidden)]
+pub use value_reader::read_parsed;

@@ -2,7 +2,6 @@
 //!
 //! A scenario has groups of modes, and each seed draws one mode of each group. A plan has the resulting settings, and no modes.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;
 use stormglass_core::random::{Purpose, Seed};
@@ -18,24 +17,25 @@ use crate::{environment, random};
 pub use crate::compat::storm::{Mode, Modes};
 
 /// What changes in the seeds that draw this mode.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[schemars(rename = "Mode")]
+#[cfg_attr(feature = "schema", schemars(rename = "Mode"))]
 #[non_exhaustive]
 pub struct OpenMode {
     /// Settings of the system. If `[params]` has one of them too, only the modes of this group that agree with it are drawn.
     #[serde(skip_serializing_if = "Table::is_empty")]
-    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
+    #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     pub params: Table,
     /// How often the mode is drawn, compared with the others of its group.
     pub weight: u32,
     /// The mode is drawn only for clusters of at least this many nodes.
     #[serde(skip_serializing_if = "is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub min_nodes: u64,
     /// Turns on `wire`: messages are encoded to bytes.
     #[serde(skip_serializing_if = "is_false")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub wire: bool,
     /// Kinds of faults that the nemesis leaves out, because the mode does not promise to survive them.
     #[serde(skip_serializing_if = "Vec::is_empty")]

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;
 use stormglass_core::id::NodeId;
@@ -36,9 +35,10 @@ mod targets;
 mod timers;
 
 /// The faults that can be drawn, and how many. In files `[nemesis]`; all settings have defaults.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[schemars(rename = "Nemesis")]
+#[cfg_attr(feature = "schema", schemars(rename = "Nemesis"))]
 #[non_exhaustive]
 pub struct OpenNemesis {
     /// The kinds of faults. Each seed uses about half of them. Default: the kinds of the profile. Of the profile `everything`, each seed
@@ -69,7 +69,8 @@ pub struct OpenNemesis {
 }
 
 /// How many faults are drawn, how long they last and how strong they are.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Intensity {
     /// Few and weak faults.
@@ -82,7 +83,8 @@ pub enum Intensity {
 }
 
 /// The largest errors of clocks. If a system only tolerates certain errors, larger ones cause failures that are not bugs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct ClockBounds {
     /// The longest jump of a wall clock, forward or backward.

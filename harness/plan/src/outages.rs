@@ -1,6 +1,5 @@
 //! Regions that fail and recover independently, as the formulas of availability assume.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::figure::Figure;
@@ -19,7 +18,8 @@ const MAX_OUTAGES: u64 = 1_000;
 
 /// Random outages of each region during the chaos phase. The times up and down are exponentially distributed. The phase begins in
 /// the steady state: a region is down with the probability MTTR / (MTBF + MTTR).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Outages {
     /// The mean time that a region is up.

@@ -1,10 +1,9 @@
 //! Prints a plan for people: cluster, settings, phases, faults, and the first operations.
 
-use std::collections::BTreeSet;
 use std::fmt::{self, Display};
 
 use stormglass_core::cluster::Cluster;
-use stormglass_core::sorted::SortedMap;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 
 use crate::plan::{OpenPlan, OpenPlannedFault, Plan, Timeline};
 use crate::topology::Topology;
@@ -80,7 +79,7 @@ impl Page<'_> {
 
     /// ` on 37 keys`, if the operations have keys.
     fn keys(&self) -> String {
-        let keys: BTreeSet<u64> = self.0.operations.iter().filter_map(|planned| planned.op.key()).collect();
+        let keys: SortedSet<u64> = self.0.operations.iter().filter_map(|planned| planned.op.key()).collect();
         match keys.len() {
             0 => String::new(),
             1 => " on 1 key".to_owned(),

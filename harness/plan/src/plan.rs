@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::cluster::Cluster;
@@ -188,7 +187,8 @@ pub struct Timeline {
 }
 
 /// The network without faults.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Network {
     /// All links that `links` does not list.
@@ -199,27 +199,29 @@ pub struct Network {
 }
 
 /// How one direction of a link treats messages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Link {
     /// How long a message takes.
     pub latency: Latency,
     /// The share of messages that are lost.
     #[serde(skip_serializing_if = "Ratio::is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub loss: Ratio,
     /// The share of messages that arrive twice.
     #[serde(skip_serializing_if = "Ratio::is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub duplicate: Ratio,
     /// The share of messages that are delayed by up to ten times the longest latency, so that later messages overtake them.
     #[serde(skip_serializing_if = "Ratio::is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub reorder: Ratio,
 }
 
 /// One direction of a link, with its own settings.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct DirectedLink {
     /// The sender.
@@ -249,7 +251,8 @@ const fn is_sector(bytes: &u32) -> bool {
 }
 
 /// Limits that stop a run. A run that reaches a limit has the verdict `unknown`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Limits {
     /// The number of events.

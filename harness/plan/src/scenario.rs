@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::time::{Duration, Time};
@@ -87,7 +86,8 @@ pub struct OpenScenario {
 }
 
 /// The settings of disks that a scenario can fix.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct DiskSettings {
     /// How long a sync takes. Default without a nemesis: 1 to 5 ms.
@@ -96,12 +96,13 @@ pub struct DiskSettings {
     /// The number of bytes that a disk writes completely or not at all when it loses power. Default without a nemesis: 512, one sector.
     /// Some databases rely on a page of 4096 bytes, some on a single byte.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-unit" = "bytes"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "bytes")))]
     pub atomic_write: Option<u32>,
 }
 
 /// How many copies of data faults may destroy.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Budget {
     /// At most as many copies as the system promises to survive losing.
@@ -124,7 +125,8 @@ pub(crate) const fn is_false(value: &bool) -> bool {
 }
 
 /// The expected result of the runs of a scenario.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Expect {
     /// No run has a violation.
@@ -145,7 +147,8 @@ impl Expect {
 }
 
 /// The number of nodes and clients, and the ids of nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Members {
     /// The number of nodes. If a range starts at 1 or 2 and includes larger clusters, one seed in eight gets 1 or 2 nodes.
@@ -171,7 +174,8 @@ impl Default for Members {
 }
 
 /// The ids of nodes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Ids {
     /// n1, n2, n3, ….
@@ -184,7 +188,8 @@ pub enum Ids {
 }
 
 /// The length of each phase of a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Phases {
     /// Operations without faults.
@@ -224,9 +229,10 @@ impl Phases {
 }
 
 /// A fault at a fixed time.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "TimedFault")]
+#[cfg_attr(feature = "schema", schemars(rename = "TimedFault"))]
 #[non_exhaustive]
 pub struct OpenTimedFault {
     /// When the fault begins, counted from the start of the run. It must be in the chaos or idle phase.
@@ -242,7 +248,8 @@ pub struct OpenTimedFault {
 }
 
 /// How often a timed fault is injected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Repeat {
     /// The time from one beginning to the next.

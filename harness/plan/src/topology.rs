@@ -5,7 +5,6 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::Address;
@@ -23,7 +22,8 @@ mod preset;
 const LATENCY_MAX: Duration = Duration::from_secs(86_400);
 
 /// Regions, zones, and the latencies between them. In files `[topology]`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Topology {
     /// Published latencies between regions of a cloud provider, for regions with the names of the provider.
@@ -46,7 +46,8 @@ pub struct Topology {
 }
 
 /// A region with its nodes and clients.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Region {
     /// The name: `eu-west-1`.

@@ -3,6 +3,8 @@
 //! Every system compiles this for its settings and operations. The deserializer of `toml` offers every kind of value to every visitor,
 //! which made it a quarter of a system's code. This one offers only the kind that the visitor asks for.
 
+mod item;
+
 use std::fmt::{self, Display};
 
 use serde::de::value::StrDeserializer;
@@ -11,13 +13,24 @@ use serde::de::{
     SeqAccess, Unexpected, VariantAccess, Visitor,
 };
 use toml::Value;
+use toml::de::DeValue;
 
 use crate::parser_messages;
 use crate::problem::Problem;
+use item::{Item, Shown};
 
 /// Reads `value`, which is at `path` in its file.
 pub(crate) fn read_value<T: DeserializeOwned>(path: &str, value: &Value) -> Result<T, Problem> {
-    T::deserialize(Reader(value)).map_err(|error| error.into_problem(path))
+    T::deserialize(Reader(Item::Owned(value))).map_err(|error| error.into_problem(path))
+}
+
+/// Reads a file that has been parsed.
+///
+/// # Errors
+/// The first value that cannot be read, with its path.
+#[doc(hidden)]
+pub fn read_parsed<T: DeserializeOwned>(file: &DeValue<'_>) -> Result<T, Problem> {
+    T::deserialize(Reader(Item::Parsed(file))).map_err(|error| error.into_problem(""))
 }
 
 /// The path inside the value, and the message.
@@ -41,7 +54,7 @@ impl Error {
 
     fn into_problem(self, path: &str) -> Problem {
         let (inside, message) = *self.0;
-        parser_messages::problem(&format!("{path}{inside}"), &message)
+        parser_messages::problem(format!("{path}{inside}").trim_start_matches('.'), &message)
     }
 }
 
@@ -60,36 +73,38 @@ impl de::Error for Error {
 }
 
 #[derive(Clone, Copy)]
-struct Reader<'v>(&'v Value);
+struct Reader<'v>(Item<'v>);
 
 impl<'v> Reader<'v> {
     fn wrong_type(self, expected: &dyn Expected) -> Error {
-        let found = match self.0 {
-            Value::String(text) => Unexpected::Str(text),
-            Value::Integer(number) => Unexpected::Signed(*number),
-            Value::Float(number) => Unexpected::Float(*number),
-            Value::Boolean(switch) => Unexpected::Bool(*switch),
-            Value::Datetime(_) => Unexpected::Other("date"),
-            Value::Array(_) => Unexpected::Seq,
-            Value::Table(_) => Unexpected::Map,
+        let found = match self.0.shown() {
+            Shown::Text(text) => Unexpected::Str(text),
+            Shown::Signed(number) => Unexpected::Signed(number),
+            Shown::Unsigned(number) => Unexpected::Unsigned(number),
+            Shown::Float(number) => Unexpected::Float(number),
+            Shown::Switch(switch) => Unexpected::Bool(switch),
+            Shown::Date(_) => Unexpected::Other("date"),
+            Shown::TooLarge => Unexpected::Other("a number beyond 64 bits"),
+            Shown::Array(_) => Unexpected::Seq,
+            Shown::Table => Unexpected::Map,
         };
         Error::invalid_type(found, expected)
     }
 
     fn entries(self, expected: &dyn Expected) -> Result<Entries<'v>, Error> {
-        let table = self.0.as_table().ok_or_else(|| self.wrong_type(expected))?;
-        Ok(Entries { rest: table.iter(), current: None })
+        let all = self.0.entries().ok_or_else(|| self.wrong_type(expected))?;
+        Ok(Entries { rest: all.into_iter(), current: None })
     }
 
     /// A variant is written as `"name"` or as `{ name = … }`.
     fn variant(self) -> Result<Variant<'v>, Error> {
-        match self.0 {
-            Value::String(name) => Ok(Variant { name, content: None }),
-            Value::Table(table) => match (table.iter().next(), table.len()) {
-                (Some((name, content)), 1) => Ok(Variant { name, content: Some(content) }),
-                (_, count) => Err(Error::new(&format!("wanted exactly 1 element, found {count} elements"))),
-            },
-            _ => Err(self.wrong_type(&"string or table")),
+        match (self.0.shown(), self.0.entries().as_deref()) {
+            (Shown::Text(name), _) => Ok(Variant { name, content: None }),
+            (_, Some(&[(name, content)])) => Ok(Variant { name, content: Some(content) }),
+            (_, Some(all)) => {
+                Err(Error::new(&format!("wanted exactly 1 element, found {} elements", all.len())))
+            }
+            (_, None) => Err(self.wrong_type(&"string or table")),
         }
     }
 }
@@ -107,31 +122,32 @@ impl<'v> Deserializer<'v> for Reader<'v> {
     type Error = Error;
 
     fn deserialize_any<V: Visitor<'v>>(self, visitor: V) -> Result<V::Value, Error> {
-        match self.0 {
-            Value::String(text) => visitor.visit_str(text),
-            Value::Integer(number) => visitor.visit_i64(*number),
-            Value::Float(number) => visitor.visit_f64(*number),
-            Value::Boolean(switch) => visitor.visit_bool(*switch),
-            Value::Datetime(date) => visitor.visit_str(&date.to_string()),
-            Value::Array(_) => self.deserialize_seq(visitor),
-            Value::Table(_) => self.deserialize_map(visitor),
+        match self.0.shown() {
+            Shown::Text(text) => visitor.visit_str(text),
+            Shown::Signed(_) | Shown::Unsigned(_) | Shown::TooLarge => self.deserialize_i64(visitor),
+            Shown::Float(number) => visitor.visit_f64(number),
+            Shown::Switch(switch) => visitor.visit_bool(switch),
+            Shown::Date(date) => visitor.visit_str(&date.to_string()),
+            Shown::Array(_) => self.deserialize_seq(visitor),
+            Shown::Table => self.deserialize_map(visitor),
         }
     }
 
     fn deserialize_i64<V: Visitor<'v>>(self, visitor: V) -> Result<V::Value, Error> {
-        match self.0 {
-            Value::Integer(number) => visitor.visit_i64(*number),
+        match self.0.shown() {
+            Shown::Signed(number) => visitor.visit_i64(number),
+            Shown::Unsigned(number) => visitor.visit_u64(number),
             _ => Err(self.wrong_type(&visitor)),
         }
     }
 
     fn deserialize_seq<V: Visitor<'v>>(self, visitor: V) -> Result<V::Value, Error> {
-        let Value::Array(all) = self.0 else { return Err(self.wrong_type(&visitor)) };
-        let mut elements = Elements { all, read: 0 };
+        let Shown::Array(length) = self.0.shown() else { return Err(self.wrong_type(&visitor)) };
+        let mut elements = Elements { all: self.0, read: 0 };
         let value = visitor.visit_seq(&mut elements)?;
-        match elements.read == all.len() {
+        match elements.read == length {
             true => Ok(value),
-            false => Err(Error::invalid_length(all.len(), &"fewer elements")),
+            false => Err(Error::invalid_length(length, &"fewer elements")),
         }
     }
 
@@ -164,7 +180,7 @@ impl<'v> Deserializer<'v> for Reader<'v> {
 }
 
 struct Elements<'v> {
-    all: &'v [Value],
+    all: Item<'v>,
     read: usize,
 }
 
@@ -172,21 +188,21 @@ impl<'v> SeqAccess<'v> for Elements<'v> {
     type Error = Error;
 
     fn next_element_seed<T: DeserializeSeed<'v>>(&mut self, seed: T) -> Result<Option<T::Value>, Error> {
-        let Some(value) = self.all.get(self.read) else { return Ok(None) };
+        let Some(value) = self.all.element(self.read) else { return Ok(None) };
         self.read += 1;
         seed.deserialize(Reader(value)).map(Some).map_err(|error| error.in_element(self.read - 1))
     }
 }
 
 struct Entries<'v> {
-    rest: toml::map::Iter<'v, String, Value>,
-    current: Option<(&'v String, &'v Value)>,
+    rest: std::vec::IntoIter<(&'v str, Item<'v>)>,
+    current: Option<(&'v str, Item<'v>)>,
 }
 
 impl<'v> Entries<'v> {
     fn advance(&mut self) -> Option<&'v str> {
         self.current = self.rest.next();
-        self.current.map(|(key, _)| key.as_str())
+        self.current.map(|(key, _)| key)
     }
 }
 
@@ -207,7 +223,7 @@ impl<'v> MapAccess<'v> for Entries<'v> {
 
 struct Variant<'v> {
     name: &'v str,
-    content: Option<&'v Value>,
+    content: Option<Item<'v>>,
 }
 
 impl<'v> Variant<'v> {
@@ -233,7 +249,7 @@ impl<'v> VariantAccess<'v> for Variant<'v> {
     fn unit_variant(self) -> Result<(), Error> {
         match self.content {
             None => Ok(()),
-            Some(Value::Table(table)) if table.is_empty() => Ok(()),
+            Some(table) if table.entries().is_some_and(|all| all.is_empty()) => Ok(()),
             Some(other) => Err(Reader(other).wrong_type(&"no parameters").in_key(self.name)),
         }
     }

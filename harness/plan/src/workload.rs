@@ -6,7 +6,6 @@
 use std::fmt::{Debug, Display};
 use std::marker::PhantomData;
 
-use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::ClientId;
@@ -38,7 +37,8 @@ mod requests;
 mod combined;
 
 /// The operations that clients invoke. In files, the name of the section is the workload: `[workload.kv]`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Workload {
     /// Reads, writes and compare-and-swaps of a key-value store.
@@ -50,7 +50,10 @@ pub enum Workload {
     /// Requests to a service behind load balancers, and the work of its operators.
     Requests(Requests),
     /// Operations that only the system defines, with its own settings.
-    Custom(#[schemars(with = "serde_json::Map<String, serde_json::Value>")] toml::Table),
+    Custom(
+        #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
+        toml::Table,
+    ),
 }
 
 impl Workload {

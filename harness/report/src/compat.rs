@@ -24,12 +24,6 @@ pub mod look {
     pub use super::root::{look_line, look_page};
 }
 
-pub(crate) mod availability {
-
-    #[deprecated(note = "use `AvailabilitySummary`")]
-    pub type Availabilities = crate::availability::AvailabilitySummary;
-}
-
 pub(crate) mod sweeps {
 
     #[deprecated(note = "use `ScenarioResult`")]

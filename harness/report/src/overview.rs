@@ -17,7 +17,7 @@ pub struct Overview {
     /// Failures that belong to no sweep, each as a text page.
     problems: Vec<String>,
     sweeps: Vec<Sweep>,
-    style: &'static str,
+    style: String,
 }
 
 /// The part of the page about one scenario.
@@ -59,11 +59,12 @@ impl Overview {
     /// A page with this sentence about the whole sweep.
     #[must_use]
     pub fn new(totals: &str) -> Overview {
-        let style = concat!(
-            include_str!("../page/page.css"),
-            include_str!("../page/comparison.css"),
-            include_str!("../page/overview.css")
-        );
+        let style = [
+            crate::page::STYLE,
+            include_str!("../templates/comparison.css"),
+            include_str!("../templates/overview.css"),
+        ]
+        .concat();
         Overview { totals: totals.to_owned(), problems: Vec::new(), sweeps: Vec::new(), style }
     }
 

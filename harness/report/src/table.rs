@@ -2,23 +2,25 @@
 
 use std::time::Duration;
 
-use comfy_table::{CellAlignment, Table, presets};
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::report::Report;
 use stormglass_plan::scenario::Scenario;
+use stormglass_story::table::aligned;
 
 use crate::result::{Outcome, Tally};
 
 pub use crate::compat::table::*;
+pub use stormglass_story::table::columns;
+pub(crate) use stormglass_story::table::filled_columns;
 
 pub(crate) const FAULT_HEADINGS: [&str; 4] = ["fault", "times", "operations during it", "effect"];
 
 /// The results of several scenarios, one row for each.
 #[must_use]
 pub fn results_table<'r>(results: impl IntoIterator<Item = (&'r Scenario, &'r Tally)>) -> String {
-    let mut table = plain(&["scenario", "bug", "seeds", "operations", "faults", "result"]);
+    let mut rows = Vec::new();
     for (scenario, tally) in results {
-        table.add_row([
+        rows.push(vec![
             scenario.name.clone(),
             scenario.bug.clone().unwrap_or_default(),
             tally.runs.to_string(),
@@ -27,12 +29,7 @@ pub fn results_table<'r>(results: impl IntoIterator<Item = (&'r Scenario, &'r Ta
             result(scenario, tally),
         ]);
     }
-    for column in 2..5 {
-        if let Some(column) = table.column_mut(column) {
-            column.set_cell_alignment(CellAlignment::Right);
-        }
-    }
-    trimmed(&table)
+    aligned(&["scenario", "bug", "seeds", "operations", "faults", "result"], &rows, 2..5)
 }
 
 /// The result of one scenario in a few words.
@@ -116,26 +113,6 @@ pub(crate) fn fault_rows(tally: &Tally) -> impl Iterator<Item = [String; 4]> {
     })
 }
 
-/// A table with headings and aligned columns.
-#[must_use]
-pub fn columns<const N: usize>(headings: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
-    let mut table = plain(&headings);
-    for row in rows {
-        table.add_row(row);
-    }
-    trimmed(&table)
-}
-
-/// A table without those columns that are empty in all rows.
-pub(crate) fn filled_columns(headings: &[&str], rows: &[Vec<String>]) -> String {
-    let filled = (0..headings.len()).filter(|&column| rows.iter().any(|row| !row[column].is_empty()));
-    let mut table = plain(&filled.clone().map(|column| headings[column]).collect::<Vec<_>>());
-    for row in rows {
-        table.add_row(filled.clone().map(|column| &row[column]));
-    }
-    trimmed(&table)
-}
-
 /// A long duration in two units: `1 h 12 min`, `38 s`.
 #[must_use]
 pub fn long_time(span: Duration) -> String {
@@ -147,16 +124,4 @@ pub fn long_time(span: Duration) -> String {
         86_400..172_800 => format!("1 day {} h", secs % 86_400 / 3_600),
         _ => format!("{} days {} h", secs / 86_400, secs % 86_400 / 3_600),
     }
-}
-
-fn plain(headings: &[&str]) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING).set_header(headings.iter().copied());
-    table
-}
-
-/// The table without trailing spaces.
-fn trimmed(table: &Table) -> String {
-    let lines: Vec<String> = table.to_string().lines().map(|line| line.trim_end().to_owned()).collect();
-    lines.join("\n")
 }

@@ -1,6 +1,6 @@
 //! Deterministic chaos testing for distributed systems.
 //!
-//! This is the only crate to depend on. It re-exports the others. The smallest test is a [`Sim`] of async functions.
+//! This crate re-exports all others. The smallest test is a [`Sim`] of async functions. If that is all you need, `stormglass-sim` builds much faster.
 //!
 //! For a larger system, implement [`System`](core::system::System) with the types of
 //! [`prelude`] and register it. Then you have a command line for your system, and a test for each scenario:
@@ -35,7 +35,7 @@
 //!
 //! | feature | adds |
 //! |---|---|
-//! | `report` | HTML pages, and the command `compare` |
+//! | `report` | the HTML pages of sweeps, and the command `compare` |
 //! | `junit` | results as JUnit XML |
 //! | `formats` | the command `check`, which reads the histories of other tools |
 //! | `isolation` | the checker of isolation levels |
@@ -62,16 +62,15 @@ pub use stormglass_subject as subject;
 pub use stormglass_threads as threads;
 pub use stormglass_threads::outside;
 
-pub mod sim;
 pub mod testing;
 mod upgrade;
 mod compat;
 
 pub use compat::{check, explore, plan};
-pub use sim::Sim;
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
 pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};
 pub use stormglass_plan::scenario::Scenario;
+pub use stormglass_sim::{Journal, Sim, sim};
 pub use stormglass_subject::{Migrations, NameKind};
 pub use upgrade::Upgrade;

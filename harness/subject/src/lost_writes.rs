@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::Time;
 
@@ -27,7 +28,7 @@ fn skipped_writes(history: &History<KvOp, KvRet>, from: Time) -> BTreeSet<Operat
     let operations = history.operations();
     // `None` for a value that was written twice: a read of it says nothing.
     let mut writers: BTreeMap<(u64, u64), Option<usize>> = BTreeMap::new();
-    let mut acknowledged: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
+    let mut acknowledged: NumberMap<Vec<usize>> = NumberMap::new();
     for (index, one) in operations.iter().enumerate() {
         let (KvOp::Write { key, value } | KvOp::Cas { key, value, .. }) = one.op else { continue };
         if matches!(one.outcome, Outcome::Fail(_) | Outcome::Ok(KvRet::Swapped(false))) {
@@ -35,7 +36,7 @@ fn skipped_writes(history: &History<KvOp, KvRet>, from: Time) -> BTreeSet<Operat
         }
         writers.entry((key, value)).and_modify(|writer| *writer = None).or_insert(Some(index));
         if one.outcome.ok().is_some() {
-            acknowledged.entry(key).or_default().push(index);
+            acknowledged.get_or_default(key).push(index);
         }
     }
     let mut lost = BTreeSet::new();
@@ -43,7 +44,7 @@ fn skipped_writes(history: &History<KvOp, KvRet>, from: Time) -> BTreeSet<Operat
         let (KvOp::Read { key }, Outcome::Ok(KvRet::Value(value))) = (read.op, &read.outcome) else {
             continue;
         };
-        let writes = acknowledged.get(&key).map_or(&[][..], Vec::as_slice);
+        let writes = acknowledged.get(key).map_or(&[][..], Vec::as_slice);
         let newer = match value.map(|value| writers.get(&(key, value)).copied().flatten()) {
             None => writes,
             Some(None) => continue,

@@ -1,6 +1,6 @@
 //! Measures a finished run: its plan says when requests were due, and its history how they ended.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
 use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, RequestResult, Requests};
@@ -8,6 +8,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::{Address, ClientId};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Undecided;
@@ -29,7 +30,7 @@ pub fn due_operations<'p>(
     outline: &Outline,
     ended: Time,
 ) -> Vec<(&'p PlannedOperation, Option<OperationId>)> {
-    let mut sent: BTreeMap<ClientId, VecDeque<(OperationId, Time)>> = BTreeMap::new();
+    let mut sent: SortedMap<ClientId, VecDeque<(OperationId, Time)>> = SortedMap::new();
     for (index, operation) in outline.operations().iter().enumerate() {
         sent.entry(operation.client).or_default().push_back((OperationId(index), operation.invoked.at));
     }
@@ -108,7 +109,7 @@ impl FinishedRun {
         let (timeline, end) = (plan.timeline, self.end(plan));
         let mut requests = Requests::of(outline, |operation| label(operation.client, operation.op), end)?;
         // When each client completed the operation that it sent last.
-        let mut free: BTreeMap<ClientId, Time> = BTreeMap::new();
+        let mut free: SortedMap<ClientId, Time> = SortedMap::new();
         for (planned, sent) in due_operations(plan, outline, end) {
             let PlannedOperation { at, client, .. } = *planned;
             if let Some(id) = sent {

@@ -1,12 +1,13 @@
 //! Writes that the service lacked while the node that had acknowledged them was away. They count as lost, even if they return with that node.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::judge::AVAILABILITY;
 use crate::{AnySystem, FinishedRun, due_operations};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::OperationId;
+use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
@@ -85,9 +86,9 @@ impl MissingWrites<'_> {
                 continue;
             }
             let from = absence.fault.at;
-            let mut is_read: BTreeMap<u64, bool> = BTreeMap::new();
+            let mut is_read: NumberMap<bool> = NumberMap::new();
             for access in accesses.iter().filter(|it| it.at > from) {
-                is_read.entry(access.key).or_insert(!access.is_write);
+                is_read.get_or_insert(access.key, !access.is_write);
             }
             is_read.values().for_each(|&is_read| _ = keys.count(is_read));
             let mut seen: Vec<Time> = lost.iter().copied().filter(|&at| is_open(at)).collect();
@@ -95,7 +96,7 @@ impl MissingWrites<'_> {
             let is_blind = self.is_destroyed(&absence) && !is_read.values().any(|&is_read| is_read);
             let Some(first) = seen.first().copied().or(is_blind.then_some(from)) else { continue };
             let writes = || accesses.iter().filter(|it| it.is_write && is_open(it.at));
-            let is_shown = |it: &Access| is_read.get(&it.key) == Some(&true);
+            let is_shown = |it: &Access| is_read.get(it.key) == Some(&true);
             // The loss began after the latest write that reads show to be kept.
             let kept = writes().filter(|it| it.at < first && is_shown(it)).map(|it| it.at).max();
             let unseen = writes().filter(|it| Some(it.at) > kept && !is_shown(it)).map(|it| it.at);

@@ -1,6 +1,5 @@
 //! The check `serves`: while nodes are away that the system can do without, clients are served again within its recovery time.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use stormglass_core::cluster::Cluster;
@@ -8,6 +7,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};
@@ -126,8 +126,8 @@ fn progress(
     within: Duration,
     is_owed: &dyn Fn(OperationId) -> bool,
     coverage: &mut Coverage,
-) -> BTreeMap<Stream, Progress> {
-    let (mut streams, promised) = (BTreeMap::<Stream, Progress>::new(), span.start + within);
+) -> SortedMap<Stream, Progress> {
+    let (mut streams, promised) = (SortedMap::<Stream, Progress>::new(), span.start + within);
     for (index, operation) in outline.operations().iter().enumerate() {
         let (id, invoked) = (OperationId(index), operation.invoked.at);
         let ended = operation.completed.map_or(Time::MAX, |completed| completed.at);

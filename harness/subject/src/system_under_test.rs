@@ -188,6 +188,7 @@ impl<S: System> SystemUnderTest<S> {
 
     /// Shows the doc comments of `T` in `list settings`, `new` and the schema. `T` is the type as which `[params]` is read.
     #[must_use]
+    #[cfg(feature = "schema")]
     pub fn described_by<T: schemars::JsonSchema>(self) -> SystemUnderTest<S> {
         SystemUnderTest { settings_schema: Some(SettingsSchema::of::<T>()), ..self }
     }

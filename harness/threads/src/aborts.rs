@@ -18,6 +18,18 @@ pub struct AbortGuard {
     outer: Option<Rc<dyn Fn()>>,
 }
 
+/// Ends the process without running any handler or taking any lock.
+#[allow(unsafe_code, reason = "the standard library cannot do this")]
+pub fn exit_now(code: i32) -> ! {
+    // SAFETY: `_exit` has no preconditions.
+    #[cfg(unix)]
+    unsafe {
+        libc::_exit(code)
+    }
+    #[cfg(not(unix))]
+    std::process::exit(code)
+}
+
 /// Calls `handler` if this thread aborts. If the handler returns, the process ends. Otherwise the other threads continue.
 ///
 /// The thread may have stopped anywhere, with little stack left, unless it is [panicking](std::thread::panicking).

@@ -12,6 +12,8 @@ mod aborts;
 pub mod panics;
 mod steps;
 
+#[doc(hidden)]
+pub use aborts::exit_now;
 pub use aborts::{AbortGuard, on_abort};
 pub use outside::scope::was_refused;
 pub use outside::threads::{REFUSED, allow, forbid};

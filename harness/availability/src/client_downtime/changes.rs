@@ -1,9 +1,8 @@
 //! The times at which the addresses that clients know may go stale.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::id::ClientId;
 use stormglass_core::numbered::sort_nearly_sorted;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 
 use crate::measure::Measured;
@@ -37,7 +36,7 @@ pub(super) struct Answer {
 pub(super) fn with_unannounced(mut changes: Vec<Time>, answers: impl Iterator<Item = Answer>) -> Vec<Time> {
     let (mut unannounced, mut period) = (Vec::new(), 0);
     let (mut suspected, mut served, mut evidence, mut follows_a_prompt_one) =
-        (None, BTreeSet::new(), 0, false);
+        (None, SortedSet::new(), 0, false);
     for answer in answers {
         let now = changes.partition_point(|&change| change <= answer.due);
         let is_known = std::mem::replace(&mut period, now) != now;

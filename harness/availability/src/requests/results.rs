@@ -1,8 +1,7 @@
 //! How each request ended, for charts and metrics. Their totals are those of the measures.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::Requests;
@@ -49,7 +48,7 @@ impl Requests {
         self.leave_out_start_up(events);
         self.leave_out_dead_clients(&limits);
         self.decide_waiting_requests(&limits);
-        let mut timeouts: BTreeMap<ClientId, Vec<(Time, Time)>> = BTreeMap::new();
+        let mut timeouts: SortedMap<ClientId, Vec<(Time, Time)>> = SortedMap::new();
         for sample in self.sent.iter().filter(|sample| !sample.ok) {
             let timeout =
                 sample.sent.zip(sample.completed).filter(|&(sent, at)| at.since(sent) > limits.prompt());

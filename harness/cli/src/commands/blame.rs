@@ -11,9 +11,9 @@ use stormglass_report::{Failure, blame_page, failure_page};
 use crate::app::App;
 use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
-use crate::minimizing::{command_to_continue, effort_of_patience};
+use crate::minimizing::{Minimizer, effort_of_patience};
 use crate::output::print;
-use crate::single_run::{SingleRun, minimized_case};
+use crate::single_run::{self, minimized_case};
 use crate::stop;
 
 /// Minimize a failure, and find the event after which it was inevitable and the faults that it needs
@@ -34,7 +34,7 @@ pub(crate) struct Blame {
 
 impl Blame {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let run = SingleRun::find(app, &self.run)?;
+        let run = single_run::find(app, &self.run)?;
         let report = run.report()?;
         let check = run.check_to_minimize(&report).ok_or_else(|| {
             let (name, seed, verdict) = (&run.scenario.name, report.seed, &report.verdict);
@@ -44,16 +44,18 @@ impl Blame {
         })?;
         let effort =
             self.effort.or(self.patience.map(|seconds| effort_of_patience(seconds, 60))).unwrap_or_default();
-        let minimized = run.minimize(check, effort)?;
-        let command_to_continue =
-            minimized.as_ref().and_then(|minimized| command_to_continue(minimized, &run.replay, effort));
-        let failure = Failure {
-            minimized: minimized.as_ref(),
-            command_to_continue: command_to_continue.as_deref(),
-            ..Failure::new(&run.scenario, &report, &run.replay)
-        };
-        print(out, &format!("{}\n", failure_page(&failure)))?;
-        let minimized = minimized.map(|minimized| minimized_case(app, &minimized)).transpose()?;
+        let minimizer = Minimizer { caller: app.console().caller, effort, jobs: cores() };
+        let minimized =
+            minimizer.run(&run, report.seed, check, &run.file_in(&minimizer.caller.folder(), report.seed))?;
+        let failure = Failure::new(&run.scenario, &report, &run.replay);
+        print(
+            out,
+            &format!(
+                "{}\n",
+                minimized.as_ref().map_or_else(|| failure_page(&failure), |it| it.page(failure))
+            ),
+        )?;
+        let minimized = minimized.map(|it| minimized_case(&app.registry, &it.minimized)).transpose()?;
         let case: &dyn Case = minimized.as_deref().unwrap_or(&*run.case);
         let stoppable = stop::stoppable();
         let forks = Forks { min: self.forks, effort, jobs: cores(), stop: stoppable.flag() };

@@ -11,7 +11,7 @@ use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::quoted;
 use crate::output::print;
 use crate::plan_file;
-use crate::single_run::SingleRun;
+use crate::single_run;
 
 /// Show the plan of one seed without running it: nodes and clients, faults, operations
 #[derive(Debug, Args)]
@@ -26,7 +26,7 @@ pub(crate) struct Explain {
 impl Explain {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.save.as_deref().map_or(Ok(()), plan_file::check_target)?;
-        let run = SingleRun::find(app, &self.run)?;
+        let run = single_run::find(app, &self.run)?;
         let page = run.case.page(run.seed).map_err(|problem| run.error(&problem))?;
         print(out, page.trim_end())?;
         if let Some(file) = &self.save {

@@ -8,7 +8,7 @@ mod work;
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use stormglass_fleet::{FleetError, Workers};
+use stormglass_fleet::Workers;
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
@@ -44,10 +44,4 @@ impl Fleet {
 /// Parses the value of `--workers`.
 fn workers(text: &str) -> Result<Workers, Box<dyn std::error::Error + Send + Sync>> {
     Ok(Workers::new(text.replace('_', "").parse()?)?)
-}
-
-impl From<FleetError> for UsageError {
-    fn from(error: FleetError) -> UsageError {
-        UsageError::new(error.to_string())
-    }
 }

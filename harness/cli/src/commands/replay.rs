@@ -7,28 +7,22 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use stormglass_console::replay::{self, Shown};
 use stormglass_core::id::Address;
-use stormglass_core::time::Duration;
-use stormglass_core::trace::Kind;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::time::{Duration, Time};
 use stormglass_explore::incident::Messages;
-use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Minimized, Report, traced};
+use stormglass_explore::{Report, traced};
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
-use stormglass_report::figures::{all_figures, figures_table};
 use stormglass_report::traces;
-use stormglass_report::{Failure, availability_page, failure_page};
 
 use crate::app::App;
 use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
-use crate::invocation::{extended, quoted};
-use crate::minimizing::{command_to_continue, shrink_options};
-use crate::output::{not_printed, notice, print, warn_about};
-use crate::single_run::{SingleRun, minimized_case};
-use crate::{files, html_page, kept, plan_file};
+use crate::minimizing::Minimizer;
+use crate::output::{not_printed, notice};
+use crate::{files, html_page, plan_file, single_run};
 
 /// Run one seed again, or a saved plan, and show what happened
 #[derive(Debug, Args)]
@@ -44,7 +38,7 @@ pub(crate) struct Replay {
     /// How much work to spend on minimizing: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT", requires = "shrink")]
     effort: Option<Effort>,
-    /// Also save the minimized plan in this file, which `replay` can run
+    /// Save the minimized plan in this file [default: one in target/stormglass]
     #[arg(long, value_name = "FILE", requires = "shrink")]
     save: Option<PathBuf>,
     /// Show the state of all hosts at this virtual time, such as 2.1s
@@ -67,7 +61,7 @@ pub(crate) struct Replay {
     output: Option<PathBuf>,
     /// The messages in an HTML page: those between two times, such as 1h..1h30s, or `all` [default: all of a short run, and those around
     /// the violation, the faults and the milestones of a long one]
-    #[arg(long, value_name = "FROM..TO|all", value_parser = html_page::messages)]
+    #[arg(long, value_name = "FROM..TO|all", value_parser = messages)]
     messages: Option<Messages>,
     /// Print every event
     #[arg(long)]
@@ -97,26 +91,28 @@ enum ReplayFormat {
     Html,
 }
 
-/// A minimized run, and the run from which it was made.
-struct MinimizedRun {
-    original: Report,
-    minimized: Minimized,
-    /// The command that continues minimizing, if the limit of effort was reached.
-    command_to_continue: Option<String>,
-}
-
 impl Replay {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
-        let mut run = SingleRun::find(app, &self.run)?.on(self.engine.as_deref())?;
+        let mut run = single_run::find(app, &self.run)?.on(self.engine.as_deref())?;
         if self.save_files.is_some() && !app.facts_of(&run.scenario).has_operating_system {
             let system = &run.scenario.system;
             return Err(UsageError::new(format!(
                 "only programs have files to save; for `{system}`, --node shows what is on a disk"
             )));
         }
-        let minimized = if self.shrink { self.minimize(app, &mut run)? } else { None };
-        let minimized = minimized.as_ref();
+        let mut minimized = None;
+        if self.shrink {
+            let minimizer = Minimizer {
+                caller: app.console().caller,
+                effort: self.effort.unwrap_or_default(),
+                jobs: cores(),
+            };
+            let is_page = matches!(self.format, ReplayFormat::Text | ReplayFormat::Html);
+            let is_optional = is_page && self.save.is_none() && self.at.is_none() && !self.step;
+            minimized =
+                replay::minimize(&app.registry, minimizer, &mut run, self.save.as_deref(), is_optional)?;
+        }
         if let Some(filter) = &self.log {
             run.case = run.case.logging(filter);
         }
@@ -131,13 +127,22 @@ impl Replay {
             }
             return Ok(status);
         }
+        if self.availability {
+            run.case = run.case.measuring();
+        }
+        let shown = Shown { run, minimized, can_be_minimized: self.engine.is_none() };
         match (self.format, &self.output) {
-            (ReplayFormat::Text, _) => self.print_page(run, minimized, out),
-            (_, None) => self.export(app, &run, minimized, out),
+            (ReplayFormat::Text, _) => {
+                if self.trace || self.log.is_some() {
+                    shown.print_events(if self.trace { Tracing::On } else { Tracing::Overview }, out)?;
+                }
+                shown.print(self.save.as_deref(), out)
+            }
+            (_, None) => self.export(app, &shown, out),
             (_, Some(file)) => {
                 let mut status = ExitStatus::Ok;
                 files::replace(file, |out| {
-                    status = self.export(app, &run, minimized, out)?;
+                    status = self.export(app, &shown, out)?;
                     Ok(())
                 })?;
                 Ok(status)
@@ -164,130 +169,17 @@ impl Replay {
         }
     }
 
-    /// Replaces the run with the minimized run. Returns `None` if the run passes or has no plan to minimize: then only its page can be
-    /// shown, and other options are rejected.
-    fn minimize(&self, app: &App, run: &mut SingleRun) -> Result<Option<MinimizedRun>, UsageError> {
-        let effort = self.effort.unwrap_or_default();
-        let original = run.report()?;
-        let minimized = match run.check_to_minimize(&original) {
-            Some(check) => run.minimize(check, effort)?,
-            None => None,
-        };
-        let Some(minimized) = minimized else {
-            let page = matches!(self.format, ReplayFormat::Text | ReplayFormat::Html);
-            if page && self.save.is_none() && self.at.is_none() && !self.step {
-                return Ok(None);
-            }
-            return Err(UsageError::new(format!(
-                "`{}` seed {} has no minimized run ({}); remove --shrink to see the run itself",
-                run.scenario.name, original.seed, original.verdict
-            )));
-        };
-        let mut replay = run.replay.clone();
-        if let Some(file) = &self.save {
-            let (scenario, check) = (&run.scenario.name, &minimized.signature.check);
-            let title = format!("# Minimized from {scenario}, seed {}: {check}: ", original.seed);
-            plan_file::save(file, &plan_file::minimized(&title, original.seed, &minimized))?;
-            replay = app.line(&format!("replay {}", quoted(&file.to_string_lossy())));
-        }
-        let command_to_continue = command_to_continue(&minimized, &replay, effort);
-        run.case = minimized_case(app, &minimized)?;
-        run.seed = minimized.report.seed;
-        run.replay = extended(&run.replay, &shrink_options(effort));
-        Ok(Some(MinimizedRun { original, minimized, command_to_continue }))
-    }
-
-    /// Prints the failure page, and before it the events, log lines and availability that were requested.
-    fn print_page(
-        &self,
-        mut run: SingleRun,
-        minimized: Option<&MinimizedRun>,
-        out: &mut dyn Write,
-    ) -> Result<ExitStatus, UsageError> {
-        if self.trace || self.log.is_some() {
-            let tracing = if self.trace { Tracing::On } else { Tracing::Overview };
-            let traced = traced(&*run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
-            let records = traced.trace.iter().flat_map(|trace| &trace.records);
-            for record in records.filter(|record| self.trace || record.kind == Kind::Log) {
-                print(out, &record.to_string())?;
-            }
-            print(out, "")?;
-        }
-        if self.availability {
-            run.case = run.case.measuring();
-        }
-        let report = run.report()?;
-        match report.availability.as_deref() {
-            Some(Ok(measured)) => print(out, &format!("{}\n", availability_page(measured)))?,
-            Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,
-            None => {}
-        }
-        let figures = all_figures(&report);
-        if !figures.is_empty() {
-            print(out, &format!("{}\n", figures_table(&figures)))?;
-        }
-        print(out, &failure_page(&failure(&run, &report, minimized)))?;
-        if let Some(file) = &self.save {
-            print(out, &format!(" saved    {}", file.display()))?;
-        }
-        let Report { digest, stats, succeeded, invoked, .. } = &report;
-        // Saved plans are minimized already, and calculations, which have no operations, cannot be.
-        let can_be_minimized = self.run.seed.is_some() && self.engine.is_none() && *invoked > 0;
-        if minimized.is_none()
-            && can_be_minimized
-            && run.check_to_minimize(&report).is_some_and(|check| check != ALERTS)
-        {
-            print(out, &format!(" minimize {}", extended(&run.replay, &shrink_options(Effort::DEFAULT))))?;
-        }
-        let events = stats.events;
-        // A run that has not begun, or that another engine has lost, has no counts.
-        if digest.0 != 0 || !["panic", "hang"].contains(&report.verdict.check()) {
-            print(
-                out,
-                &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
-            )?;
-        }
-        warn_about(&run.scenario.name, &run.case.remarks());
-        if let Some(warning) = self.unmet_expectation(&run, &report) {
-            print(out, &format!("\n{warning}"))?;
-        }
-        Ok(self.exit_status(&run, &report))
-    }
-
-    /// A plan that has lost its violation is undecided: the code of a violation would tell a script that it still shows it.
-    fn exit_status(&self, run: &SingleRun, report: &Report) -> ExitStatus {
-        match report.verdict {
-            Verdict::Ok if self.unmet_expectation(run, report).is_none() => ExitStatus::Ok,
-            Verdict::Ok | Verdict::Unknown(_) => ExitStatus::Undecided,
-            Verdict::Violated(_) => ExitStatus::Violated,
-        }
-    }
-
-    /// The warning for a saved plan whose run lacks the expected violation. A scenario does not expect it of every seed.
-    fn unmet_expectation(&self, run: &SingleRun, report: &Report) -> Option<String> {
-        let missing =
-            kept::missing_violation(&run.scenario.expect, report).filter(|_| self.run.seed.is_none())?;
-        Some(format!("NOT AS EXPECTED  {missing}"))
-    }
-
     /// Writes the run in a format for other programs.
-    fn export(
-        &self,
-        app: &App,
-        run: &SingleRun,
-        minimized: Option<&MinimizedRun>,
-        out: &mut dyn Write,
-    ) -> Result<ExitStatus, UsageError> {
+    fn export(&self, app: &App, shown: &Shown, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        let run = &shown.run;
         let conclude = |report: &Report| {
-            if let Some(warning) = self.unmet_expectation(run, report) {
-                notice(&warning);
-            }
-            self.exit_status(run, report)
+            shown.unmet_expectation(report).iter().for_each(|warning| notice(warning));
+            shown.exit_status(report)
         };
         if self.format == ReplayFormat::Html {
             let report = run.report()?;
             let messages = self.messages.unwrap_or_default();
-            html_page::write(app, &*run.case, &failure(run, &report, minimized), messages, cores(), out)?;
+            html_page::write(&app.registry, &*run.case, &shown.failure(&report), messages, cores(), out)?;
             return Ok(conclude(&report));
         }
         let report = traced(&*run.case, run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
@@ -311,16 +203,17 @@ impl Replay {
     }
 }
 
-/// The content of the failure page.
-fn failure<'f>(run: &'f SingleRun, report: &'f Report, minimized: Option<&'f MinimizedRun>) -> Failure<'f> {
-    let failure = Failure::new(&run.scenario, report, &run.replay);
-    match minimized {
-        Some(MinimizedRun { original, minimized, command_to_continue }) => Failure {
-            report: original,
-            minimized: Some(minimized),
-            command_to_continue: command_to_continue.as_deref(),
-            ..failure
-        },
-        None => failure,
+/// Parses the value of `--messages`.
+fn messages(text: &str) -> Result<Messages, String> {
+    if text == "all" {
+        return Ok(Messages::All);
+    }
+    let (from, until) = text.split_once("..").ok_or("expected two times such as 1h..1h30s, or `all`")?;
+    let time = |text: &str| {
+        text.parse::<Duration>().map(|since| Time::ZERO + since).map_err(|error| error.to_string())
+    };
+    match (time(from)?, time(until)?) {
+        (first, last) if first < last => Ok(Messages::Between(first, last)),
+        _ => Err(format!("{until} must be later than {from}")),
     }
 }

@@ -1,15 +1,15 @@
 //! `run`: many seeds of many scenarios.
 
+mod tour;
+
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
-use stormglass_core::sorted::SortedSet;
 use stormglass_files::Override;
 use stormglass_logging::Directives;
-use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -18,7 +18,7 @@ use crate::library::Loaded;
 use crate::output::{Output, count, notice, print};
 use crate::side_failure::SideFailure;
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
-use crate::sweeps::{PreparedSweep, Until, exit_status, run_all};
+use crate::sweeps::{PreparedSweep, Until, exit_status, run_announcing};
 use crate::{correct_version, kept, slow_build, stop};
 
 /// Run scenarios over many seeds. Without names, run all scenarios and summarize them by system
@@ -65,12 +65,12 @@ impl Run {
         self.check_options()?;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = self.prepare(app)?;
-        let repeated = if self.is_tour() && self.report.format == ReportFormat::Text {
-            remove_repeated_lessons(app, &mut sweeps)
-        } else {
-            0
-        };
-        let mut warnings = unchecked_alerts(&sweeps);
+        let has_rows = self.is_tour() && self.report.format == ReportFormat::Text;
+        let repeated = if has_rows { tour::shorten(app, &mut sweeps) } else { 0 };
+        let is_shipped_tour = has_rows
+            && !app.families.is_empty()
+            && sweeps.iter().all(|it| app.library.is_original(&it.loaded.scenario.name));
+        let mut warnings = unchecked_alerts(&sweeps, is_shipped_tour);
         if !self.is_tour() {
             warnings.extend(app.skipped(&self.scenarios));
         }
@@ -85,11 +85,15 @@ impl Run {
         let stoppable = stop::stoppable();
         let mut side_failures = self.run_kept_plans(app, &sweeps, repeated, out)?;
         let scenarios = sweeps.len();
-        let results = run_all(sweeps, Until::Found, self.jobs.get(), &stoppable)?;
+        let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
+        let results = match has_rows {
+            true => tour::run(app, sweeps, (until, self.jobs.get()), &stoppable, out)?,
+            false => run_announcing(sweeps, until, self.jobs.get(), &stoppable, app.console().caller)?,
+        };
         let stopped = stoppable.requested();
         side_failures.extend(correct_version::failures(app, &results)?);
         let rows = match self.is_tour() {
-            true => Rows::Systems,
+            true => Rows::Systems { is_shipped: is_shipped_tour },
             false => Rows::Scenarios { faults: self.faults },
         };
         let report = SweepReport {
@@ -108,7 +112,11 @@ impl Run {
             results.iter().for_each(SweepResult::print_remarks);
         }
         let least = if side_failures.is_empty() { ExitStatus::Ok } else { ExitStatus::Violated };
-        Ok(exit_status(&results, least, stopped || results.is_empty()))
+        let status = exit_status(&results, least, stopped || results.is_empty());
+        if is_shipped_tour && status == ExitStatus::Ok {
+            tour::print_next_steps(app, out)?;
+        }
+        Ok(status)
     }
 
     /// Prints warnings. The formats for other programs have no place for them.
@@ -180,7 +188,7 @@ impl Run {
             case = case.logging(filter);
         }
         let seeds = self.seeds.clone().unwrap_or_else(|| match self.is_tour() {
-            true => tour_seeds(&loaded.scenario),
+            true => tour::seeds(&loaded.scenario),
             false => loaded.scenario.seed_range(),
         });
         Ok(PreparedSweep { loaded, case, seeds })
@@ -203,12 +211,12 @@ impl Run {
         }
         let more = match (self.is_tour(), repeated) {
             (false, _) => String::new(),
-            (true, 0) => " `run --all` runs up to ten times as many seeds.".to_owned(),
+            (true, 0) => "\n`run --all` runs up to ten times as many seeds.".to_owned(),
             (true, _) => {
-                format!(" `run --all` runs up to ten times as many seeds, and finds {repeated} more.")
+                format!("\n`run --all` runs up to ten times as many seeds, and {repeated} more scenarios.")
             }
         };
-        print(out, &format!("{}{more}\n", introduction(sweeps)))?;
+        print(out, &format!("{}{more}\n", tour::introduction(sweeps)))?;
         kept::judge_all(app, out)
     }
 }
@@ -217,56 +225,17 @@ fn why_unchecked(sweep: &PreparedSweep) -> Option<&'static str> {
     AlertCheck::why_unchecked(&sweep.loaded.scenario, sweep.case.engine(), &sweep.seeds)
 }
 
-/// A warning for each reason why some of these sweeps do not check their alerts.
-fn unchecked_alerts(sweeps: &[PreparedSweep]) -> Vec<String> {
+/// A line for each reason why some of these sweeps do not check their alerts. It is a warning if the user has asked for them.
+fn unchecked_alerts(sweeps: &[PreparedSweep], is_shipped_tour: bool) -> Vec<String> {
     let mut reasons: BTreeMap<&str, usize> = BTreeMap::new();
     for reason in sweeps.iter().filter_map(why_unchecked) {
         *reasons.entry(reason).or_default() += 1;
     }
-    let warning = |(reason, scenarios)| {
-        format!("warning: the alerts of {} were NOT CHECKED: {reason}", count(scenarios, "scenario"))
+    let warning = |(reason, scenarios)| match is_shipped_tour {
+        true => format!("The alerts of {} were left out: {reason}.", count(scenarios, "scenario")),
+        false => {
+            format!("warning: the alerts of {} were NOT CHECKED: {reason}", count(scenarios, "scenario"))
+        }
     };
     reasons.into_iter().map(warning).collect()
-}
-
-/// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one. Returns their number.
-fn remove_repeated_lessons(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
-    let mut shown = SortedSet::new();
-    let is_repeated = |sweep: &mut PreparedSweep| {
-        let Scenario { name, system, bug: Some(_), expect: Expect::ViolatedBy(checks), .. } =
-            &sweep.loaded.scenario
-        else {
-            return false;
-        };
-        name.contains("/bug-")
-            && app.library.is_original(name)
-            && !shown.insert((system.clone(), checks.first().cloned()))
-            && app.example() != Some(name)
-    };
-    sweeps.extract_if(.., is_repeated).count()
-}
-
-/// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.
-fn tour_seeds(scenario: &Scenario) -> Range<u64> {
-    let all = scenario.seed_range();
-    match scenario.expect.is_ok() {
-        false => all,
-        true => all.start..all.end.min(all.start + scenario.seeds.div_ceil(10).max(5)),
-    }
-}
-
-/// What the sweep is going to do, in one sentence.
-fn introduction(sweeps: &[PreparedSweep]) -> String {
-    let (mut systems, mut passing, mut planted) = (Vec::new(), 0, 0);
-    for PreparedSweep { loaded, .. } in sweeps {
-        let scenario = &loaded.scenario;
-        if !systems.contains(&&scenario.system) {
-            systems.push(&scenario.system);
-        }
-        *if scenario.must_find_bug() { &mut planted } else { &mut passing } += 1;
-    }
-    let systems = count(systems.len(), "system");
-    let scenarios = count(passing, "scenario");
-    let bugs = if planted == 0 { String::new() } else { format!(", and {planted} must find a planted bug") };
-    format!("Testing {systems} under random faults: {scenarios} must pass{bugs}.")
 }

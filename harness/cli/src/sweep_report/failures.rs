@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_explore::incident::Messages;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::sweep::ABORT;
-use stormglass_explore::{Case, Minimized, with_timeline};
+use stormglass_explore::{Case, with_timeline};
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
@@ -17,7 +17,8 @@ use super::result::{FirstFailure, SweepResult};
 use crate::app::App;
 use crate::exit::UsageError;
 use crate::invocation::extended;
-use crate::minimizing::{FailureKind, command_to_continue, minimize_failure, shrink_options};
+use crate::minimizing::{FailureKind, MinimizedRun, Minimizer, shrink_options};
+use crate::single_run::SingleRun;
 use crate::{files, html_page, stop};
 
 /// How many failures are shown if no HTML pages are requested.
@@ -64,32 +65,31 @@ impl FailurePages<'_> {
         let minimized = if shown_by.is_none() { self.minimize(result, first) } else { None };
         let case = self.case(&result.scenario).filter(|_| minimized.is_none() && !stop::is_overdue());
         let shown = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
-        let options = match self.effort {
-            Some(effort) if minimized.is_some() || shown_by.is_some() => shrink_options(effort),
-            _ => String::new(),
-        };
+        let options = self.effort.filter(|_| shown_by.is_some()).map(shrink_options).unwrap_or_default();
         let command = |name: &str| self.app.line(&format!("{name} {} --seed {}", result.called, report.seed));
-        let (replay, keep) = (command("replay"), command("keep"));
-        let minimized_with = minimized.as_ref().zip(self.effort);
-        let command_to_continue =
-            minimized_with.and_then(|(minimized, effort)| command_to_continue(minimized, &replay, effort));
+        let (replay, keep) = (extended(&command("replay"), &options), command("keep"));
         let minimized_in =
             shown_by.map(|first| format!("{first} fails in the same way and is shown minimized"));
-        let replay = extended(&replay, &options);
         let failure = Failure {
             seeds: result.tally.runs,
-            minimized: minimized.as_ref(),
             minimized_in: minimized_in.as_deref(),
-            command_to_continue: command_to_continue.as_deref(),
             similar,
             keep: minimized.is_some().then_some(&keep[..]),
             ..Failure::new(&result.scenario, &shown, &replay)
         };
+        let failure = minimized.as_ref().map_or(failure, |minimized| minimized.added_to(failure));
         // A run that ends its process cannot be drawn.
         let folder = self.html.filter(|_| report.verdict.check() != ABORT && !stop::is_overdue());
         let html = folder.map(|folder| self.write_html(result, &failure, folder)).transpose()?;
-        let page = failure_page(&Failure { html: html.as_deref(), ..failure });
-        Ok(ReportedFailure { seed: report.seed, verdict: &report.verdict, page, replay })
+        let failure = Failure { html: html.as_deref(), ..failure };
+        let page =
+            minimized.as_ref().map_or_else(|| failure_page(&failure), |minimized| minimized.page(failure));
+        Ok(ReportedFailure {
+            seed: report.seed,
+            verdict: &report.verdict,
+            page,
+            replay: failure.replay.to_owned(),
+        })
     }
 
     /// The result of a scenario, for other programs.
@@ -126,10 +126,19 @@ impl FailurePages<'_> {
         })
     }
 
-    fn minimize(&mut self, result: &SweepResult, failure: FirstFailure<'_>) -> Option<Minimized> {
+    fn minimize(&mut self, result: &SweepResult, failure: FirstFailure<'_>) -> Option<MinimizedRun> {
         let (scenario, report) = (&result.scenario, failure.report);
-        let case = self.case(scenario)?;
-        let minimized = minimize_failure(&*case, report, &scenario.expect, self.effort?, self.jobs)?;
+        let minimizer =
+            Minimizer { caller: self.app.console().caller, effort: self.effort?, jobs: self.jobs };
+        let run = SingleRun::of_seed(
+            minimizer.caller,
+            scenario.clone(),
+            &result.called,
+            self.case(scenario)?,
+            report.seed,
+        );
+        let file = run.file_in(&minimizer.caller.folder(), report.seed);
+        let minimized = minimizer.run(&run, report.seed, run.check_to_minimize(report)?, &file).ok()??;
         let kind = FailureKind::of(scenario, report);
         self.minimized.extend(kind.map(|kind| (kind, format!("{} seed {}", scenario.name, report.seed))));
         Some(minimized)
@@ -152,7 +161,7 @@ impl FailurePages<'_> {
         };
         let file = html_page::file_in(folder, &name, failure.report.seed);
         files::replace(&file, |out| {
-            html_page::write(self.app, &*case, failure, Messages::Selected, self.jobs, out)
+            html_page::write(&self.app.registry, &*case, failure, Messages::Selected, self.jobs, out)
         })?;
         self.written
             .insert((scenario.name.clone(), scenario.engine.clone(), failure.report.seed), file.clone());

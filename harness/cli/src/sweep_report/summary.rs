@@ -8,7 +8,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 use stormglass_report::table::{fault_table, long_time};
-use stormglass_report::{Outcome, columns, results_table};
+use stormglass_report::{Outcome, results_table};
 
 use super::failures::FailurePages;
 use super::result::{FirstFailure, SweepResult};
@@ -21,31 +21,8 @@ use crate::side_failure::{Cause, SideFailure};
 /// The folder for the page of the example, if the user specified none.
 const EXAMPLE_PAGES: &str = "target/pages";
 
-/// Prints a row for each system, and one for each scenario whose result is not as expected.
-pub(super) fn print_systems(results: &[SweepResult], out: &mut dyn Write) -> Result<(), UsageError> {
-    let mut systems: SortedMap<&str, Vec<&SweepResult>> = SortedMap::new();
-    for result in results {
-        systems.entry(&result.scenario.system).or_default().push(result);
-    }
-    let rows = systems.into_iter().map(|(system, results)| {
-        let (passing, planted): (Vec<&SweepResult>, Vec<&SweepResult>) =
-            results.iter().partition(|result| !result.scenario.must_find_bug());
-        let expected = |results: &[&SweepResult]| match results.len() {
-            0 => String::new(),
-            all => format!("{} of {all}", results.iter().filter(|result| result.is_expected()).count()),
-        };
-        let sum =
-            |of: fn(&SweepResult) -> u64| results.iter().map(|result| of(result)).sum::<u64>().to_string();
-        [
-            system.to_owned(),
-            expected(&passing),
-            expected(&planted),
-            sum(|result| result.tally.runs),
-            sum(|result| result.tally.operations),
-            sum(|result| result.tally.faults),
-        ]
-    });
-    print(out, &columns(["system", "passed", "bugs found", "runs", "operations", "faults"], rows))?;
+/// Prints a row for each scenario of a tour that is not as expected, or not fully checked.
+pub(super) fn print_unexpected(results: &[SweepResult], out: &mut dyn Write) -> Result<(), UsageError> {
     let unexpected: Vec<&SweepResult> =
         results.iter().filter(|result| !result.is_expected() || result.is_partly_checked()).collect();
     match unexpected.is_empty() {
@@ -54,50 +31,58 @@ pub(super) fn print_systems(results: &[SweepResult], out: &mut dyn Write) -> Res
     }
 }
 
-/// Prints a row for each scenario, and details below the table. `faults` adds the effects of all faults.
+/// Prints a row for each scenario, and details. The row of a single scenario comes after them. `faults` adds the effects of all faults.
 pub(super) fn print_scenarios(
     results: &[SweepResult],
     app: &App,
     faults: bool,
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
-    print(out, &scenario_table(results))?;
-    for SweepResult { scenario, tally, .. } in results {
-        let name = &scenario.name;
-        if faults && !tally.all_effects().is_empty() {
-            print(out, &format!("\nfaults of {name}\n{}", fault_table(tally)))?;
-        }
-        if let Some(availability) = &tally.availability {
-            print(out, &format!("\navailability of {name}\n{}", availability.page()))?;
-        }
-        if !tally.figures.measurements().is_empty() && !scenario.must_find_bug() {
-            print(out, &format!("\nfigures of {name}\n{}", tally.figures.table()))?;
-        }
-        if let Some((seed, loss)) = &tally.first_loss {
-            print(out, &format!("expected loss: {name} seed {seed}: {loss}"))?;
-        }
-        // A sweep that ended when it found its bug has not injected all of its faults.
-        if tally.settled() {
-            continue;
-        }
-        let (checked, reached) = (tally.checked(), Reached::of(scenario, tally));
-        if results.len() == 1 && !checked.is_empty() {
-            print(out, &format!("\nchecks of {name}\n{}", checked.table()))?;
+    let mut parts: Vec<String> =
+        results.iter().flat_map(|result| details(result, app, faults, results.len() == 1)).collect();
+    match results {
+        [_] => parts.push(format!("\n{}", scenario_table(results))),
+        _ => parts.insert(0, scenario_table(results)),
+    }
+    print(out, parts.join("\n").trim_start_matches('\n'))
+}
+
+/// The tables and remarks about a scenario, the figures last. Only a scenario that is alone has tables of its checks and conditions.
+fn details(
+    SweepResult { scenario, tally, .. }: &SweepResult,
+    app: &App,
+    faults: bool,
+    is_alone: bool,
+) -> Vec<String> {
+    let (name, checked, reached) = (&scenario.name, tally.checked(), Reached::of(scenario, tally));
+    let (mut tables, mut remarks) = (Vec::new(), Vec::new());
+    remarks.extend(
+        tally.first_loss.as_ref().map(|(seed, loss)| format!("expected loss: {name} seed {seed}: {loss}")),
+    );
+    // A sweep that ended when it found its bug has not injected all of its faults.
+    if !tally.settled() {
+        if is_alone && !checked.is_empty() {
+            tables.push(("checks", checked.table()));
         } else if !checked.idle().is_empty() {
-            print(out, &format!("judged nothing in {name}: {}", checked.idle().join(", ")))?;
+            remarks.push(format!("judged nothing in {name}: {}", checked.idle().join(", ")));
         }
         // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
-        let expects_conditions = scenario.nemesis.is_some() || app.facts_of(scenario).has_operating_system;
-        if results.len() == 1 && !reached.is_empty() {
-            print(out, &format!("\nreach of {name}\n{}", reached.table()))?;
-        } else if expects_conditions && !reached.never().is_empty() {
-            print(out, &format!("never reached in {name}: {}", reached.never().join("; ")))?;
+        let is_drill = scenario.nemesis.is_none() && !app.facts_of(scenario).has_operating_system;
+        if is_alone && !reached.is_empty() {
+            tables.push(("reach", if is_drill { reached.table_of_drill() } else { reached.table() }));
+        } else if !is_drill && !reached.never().is_empty() {
+            remarks.push(format!("never reached in {name}: {}", reached.never().join("; ")));
         }
-        for warning in tally.warnings(scenario) {
-            print(out, &format!("warning: {name}: {warning}"))?;
-        }
+        remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
     }
-    Ok(())
+    if faults && !tally.all_effects().is_empty() {
+        tables.push(("faults", fault_table(tally)));
+    }
+    tables.extend(tally.availability.as_ref().map(|availability| ("availability", availability.page())));
+    if !tally.figures.measurements().is_empty() && !scenario.must_find_bug() {
+        tables.push(("figures", tally.figures.table()));
+    }
+    tables.into_iter().map(|(title, table)| format!("\n{title} of {name}\n{table}")).chain(remarks).collect()
 }
 
 /// An expected violation has no page. This prints the command that shows it.

@@ -11,7 +11,7 @@ use std::ops::Range;
 use super::content::units;
 use super::file::{Change, ChangeKind, File, untruncated};
 use super::power_loss::Written;
-use super::{CrashDamage, SECTOR, WriteMark};
+use super::{CrashDamage, Disk, SECTOR, WriteMark};
 use crate::random::{Draws, Ratio};
 
 /// The clean pages of a file whose content may not be on the disk.
@@ -40,6 +40,17 @@ impl FailedPages {
         for page in units(bytes, self.size) {
             self.numbers.remove(&page);
         }
+    }
+}
+
+impl Disk {
+    /// Whether the page cache has content that a failed sync may not have written, and that no later sync has.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_failed_pages(&self) -> bool {
+        self.files
+            .iter()
+            .any(|file| file.has_name && file.failed.as_ref().is_some_and(|pages| !pages.numbers.is_empty()))
     }
 }
 

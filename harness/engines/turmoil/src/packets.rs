@@ -152,8 +152,8 @@ impl Packet {
             (Ok(there), Ok(back)) => State::Arrives(now + there + back),
             (Err(Some(fault)), _) | (_, Err(Some(fault))) => State::Held(fault),
             _ if network.is_cut(self.from, self.to) => self.after_loss(now, "the link is cut", network),
-            (Ok(_), _) => self.after_loss(now, "the answer to the handshake was lost", network),
-            _ => self.after_loss(now, "in the network", network),
+            (Ok(_), _) => self.after_loss(now, "the answer to its handshake did not arrive", network),
+            _ => self.after_loss(now, "lost on the way", network),
         };
     }
 

@@ -1,10 +1,10 @@
 //! Runs the candidates of the minimizer on a real system, and judges them by the violated check only.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::plan::{OpenPlan, PlannedOperation};
@@ -146,7 +146,7 @@ fn finding(plan: &OpenPlan, run: &FinishedRun, outline: &Outline, violation: &Vi
 /// The id in the plan of each operation in the history. Clients invoke operations in the plan's order but may skip
 /// some, so each operation is matched with the next equal one of its client.
 fn planned(plan: &OpenPlan, history: &dyn ClientHistory, outline: &Outline) -> Vec<Option<u64>> {
-    let mut next: BTreeMap<ClientId, usize> = BTreeMap::new();
+    let mut next: SortedMap<ClientId, usize> = SortedMap::new();
     let ids = outline.operations().iter().enumerate().map(|(index, operation)| {
         let from = next.entry(operation.client).or_default();
         let mut rest = plan.operations.iter().enumerate().skip(*from);

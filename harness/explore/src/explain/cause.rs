@@ -4,10 +4,9 @@
 //! one of them cut off. Or it would shrink to one lost request, which the client retries a second later. Clients wait
 //! in these plans too, but they show no bug.
 
-use std::collections::BTreeSet;
-
 use stormglass_availability::Down;
 use stormglass_core::random::Ratio;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
@@ -28,7 +27,7 @@ const CUT_RATE: Ratio = Ratio::from_percent(50);
 pub(crate) struct OutageCause {
     connectivity: Connectivity,
     /// What nodes were waiting for when the system should have recovered, without names and numbers.
-    awaited: BTreeSet<String>,
+    awaited: SortedSet<String>,
 }
 
 /// How much of the cluster was connected while clients waited, for longer than the allowed outage.
@@ -109,7 +108,7 @@ fn connectivity_during(
 ) -> Connectivity {
     let faults = run.injected_faults.iter().flat_map(|injected| [Some(injected.at), injected.until]);
     let downs = run.downs.iter().flat_map(|down| [Some(down.from), down.until]);
-    let changes: BTreeSet<Time> = faults.chain(downs).flatten().collect();
+    let changes: SortedSet<Time> = faults.chain(downs).flatten().collect();
     let (mut all, mut majority) = (Duration::ZERO, Duration::ZERO);
     for &(from, until) in spans {
         let inside = changes.iter().copied().filter(|&at| from < at && at < until);
@@ -154,16 +153,16 @@ fn connected(plan: &OpenPlan, injected_faults: &[InjectedFault], downs: &[Down],
 struct Links {
     nodes: usize,
     /// Nodes that do nothing because they are down or paused, or cannot write to their disk.
-    idle: BTreeSet<usize>,
+    idle: SortedSet<usize>,
     /// Nodes that clients cannot reach.
-    unreachable: BTreeSet<usize>,
+    unreachable: SortedSet<usize>,
     /// Pairs that are cut in at least one direction.
-    cut: BTreeSet<(usize, usize)>,
+    cut: SortedSet<(usize, usize)>,
 }
 
 impl Links {
     fn new(nodes: usize) -> Links {
-        Links { nodes, idle: BTreeSet::new(), unreachable: BTreeSet::new(), cut: BTreeSet::new() }
+        Links { nodes, idle: SortedSet::new(), unreachable: SortedSet::new(), cut: SortedSet::new() }
     }
 
     fn is_cut(&self, one: usize, other: usize) -> bool {
@@ -229,7 +228,7 @@ impl Links {
 
     fn cut_clients(&mut self, on: &[usize], clients: Clients) {
         if clients == Clients::Cut {
-            self.unreachable.extend(on);
+            self.unreachable.extend(on.iter().copied());
         }
     }
 }

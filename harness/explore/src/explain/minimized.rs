@@ -5,7 +5,7 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::panic::resume_unwind;
-use std::sync::{Arc, mpsc};
+use std::sync::Arc;
 use std::thread;
 
 use stormglass_plan::kind::Kind;
@@ -18,11 +18,13 @@ use super::audit::audited;
 use super::blame::{Blame, BlameSearch, Forks, Moment};
 use super::candidates::{Candidates, CheckResult, run_check};
 use super::checkpoints::are_copies_faithful;
+use super::shrink::effort::slowness;
 use super::shrink::{Attempt, Change, EndReason, Options, Progress, Signature, Size, costly, shrink_open};
 use crate::names::PANIC;
 use crate::prepare::Trial;
 use crate::report::Report;
 use crate::run::fresh_thread;
+use crate::threads::{channel, spawn_in};
 
 /// How many forks of a run decide whether a failure was inevitable.
 const FORKS: u64 = 64;
@@ -53,11 +55,17 @@ pub(crate) fn minimize(
     trial: Trial,
     check: &str,
     options: &Options<'_>,
+    save: Option<&(dyn Fn(&str) + Sync)>,
 ) -> Result<Option<Minimized>, Problem> {
-    on_fresh_thread(options, |options| minimize_here(trial, check, options))
+    on_fresh_thread(options, |options| minimize_here(trial, check, options, save))
 }
 
-fn minimize_here(trial: Trial, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem> {
+fn minimize_here(
+    trial: Trial,
+    check: &str,
+    options: &Options<'_>,
+    save: Option<&(dyn Fn(&str) + Sync)>,
+) -> Result<Option<Minimized>, Problem> {
     let trial = trial.checked_by(Some(vec![check.to_owned()]));
     let CheckResult { finding: Some(original), cause, work, observed } = run_check(&trial, check) else {
         return Ok(None);
@@ -71,7 +79,21 @@ fn minimize_here(trial: Trial, check: &str, options: &Options<'_>) -> Result<Opt
         cause,
         uses_copies,
     };
+    let on_best = |plan: &Arc<OpenPlan>| {
+        if let Some(save) = save
+            && let Ok(file) =
+                trial.with_plan(plan.clone()).and_then(|it| it.checked_by(plan.checks.clone()).file())
+        {
+            save(&file);
+        }
+    };
     let smallest = if is_costly {
+        if cfg!(not(feature = "command")) {
+            return Err(Problem::new(
+                "system",
+                "only the crate `stormglass` can minimize a system whose runs are costly",
+            ));
+        }
         let first = (Attempt { finding: Some(original.clone()), work }, observed);
         let last_fixed_time = trial.setup.subject.last_fixed_time(&trial.closed);
         costly::shrink(
@@ -80,9 +102,16 @@ fn minimize_here(trial: Trial, check: &str, options: &Options<'_>) -> Result<Opt
             first,
             last_fixed_time,
             options,
+            &on_best,
         )
     } else {
-        shrink_open(&|plan, checkpoints| candidates.run(plan, checkpoints).0, start, options)
+        shrink_open(
+            &|plan, checkpoints| candidates.run(plan, checkpoints).0,
+            start,
+            slowness(trial.system.facts()),
+            options,
+            &on_best,
+        )
     };
     let Some(smallest) = smallest else { return Ok(None) };
     let small = trial.with_plan(Arc::new(smallest.plan.open()?))?.checked_by(smallest.plan.checks);
@@ -132,21 +161,23 @@ fn on_fresh_thread<T: Send>(options: &Options<'_>, work: impl FnOnce(&Options<'_
         return work(options);
     }
     let Options { effort, jobs, stop, watch } = *options;
-    let (sender, progress) = mpsc::channel();
+    let (sender, progress) = channel();
+    let mut result = None;
     thread::scope(|scope| {
+        let result = &mut result;
         let search = move || {
             // Waking the other thread takes longer than a short run.
             let last = Cell::new(None);
             let watch = |now: Progress| {
                 if last.replace(Some((now.spent, now.best))) != Some((now.spent, now.best)) {
-                    _ = sender.send(now);
+                    sender.send(now);
                 }
             };
-            work(&Options { effort, jobs, stop, watch: &watch })
+            *result = Some(work(&Options { effort, jobs, stop, watch: &watch }));
         };
-        let search =
-            thread_builder().spawn_scoped(scope, search).expect("the system can start another thread");
-        progress.into_iter().for_each(watch);
-        search.join().unwrap_or_else(|panic| resume_unwind(panic))
-    })
+        let search = spawn_in(scope, thread_builder(), Box::new(search));
+        progress.for_each(watch);
+        search.join().unwrap_or_else(|panic| resume_unwind(panic));
+    });
+    result.expect("the thread has ended without a panic")
 }

@@ -14,11 +14,11 @@ mod recorder;
 mod snapshots;
 mod survey;
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_plan::engine::{InjectedFault, Tracing};
@@ -269,8 +269,8 @@ fn recorded_operations(
     spans: &[Span],
 ) -> Vec<RecordedOperation> {
     let violation = report.verdict.violation();
-    let conflicting: BTreeSet<&OperationId> =
-        violation.iter().flat_map(|violation| &violation.operations).collect();
+    let conflicting: SortedSet<OperationId> =
+        violation.iter().flat_map(|violation| &violation.operations).copied().collect();
     let outline = history.outline();
     let operations = (0..).map(OperationId).zip(outline.operations()).filter(|(id, operation)| {
         let (from, until) = (operation.invoked.at, operation.completed.map_or(Time::MAX, |moment| moment.at));

@@ -43,6 +43,7 @@ impl Saved {
             checks: plan.checks.clone(),
             is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
             measures: false,
+            #[cfg(feature = "command")]
             logs: None,
         };
         let (seed, expect) = (plan.seed, plan.expect.clone());

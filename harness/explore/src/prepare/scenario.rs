@@ -72,6 +72,7 @@ impl Prepared {
             checks: scenario.checks.clone(),
             is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
             measures: false,
+            #[cfg(feature = "command")]
             logs: None,
         };
         scenario.follow_timers_of(&subject.settings(), &|path| migrations.is_without_effect(path));

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_kernel::Kernel;
+#[cfg(feature = "command")]
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
 use stormglass_plan::plan::{OpenPlan, Plan};
@@ -35,6 +36,7 @@ pub(crate) struct Setup {
     /// Whether to measure availability even if the scenario asserts nothing about it.
     pub(crate) measures: bool,
     /// Which log lines traced runs include.
+    #[cfg(feature = "command")]
     pub(crate) logs: Option<Directives>,
 }
 

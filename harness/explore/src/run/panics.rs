@@ -51,6 +51,13 @@ impl Panic {
 
 /// Runs code and returns its panic as an error.
 pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, Panic> {
+    let (mut work, mut result) = (Some(work), None);
+    catch(&mut || result = work.take().map(|work| work()))?;
+    Ok(result.expect("the work has returned"))
+}
+
+/// Without types, so that it is compiled once.
+fn catch(work: &mut dyn FnMut()) -> Result<(), Panic> {
     let store = |panic: &PanicHookInfo<'_>| {
         let panic = Panic::new(message(panic.payload()), panic.location().map(describe_location));
         SEEN.with_borrow_mut(|seen| seen.push(panic));

@@ -10,7 +10,7 @@ mod fatal_run;
 
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::{self, Thread};
 use std::time::{Duration, Instant};
 
@@ -27,6 +27,7 @@ use stormglass_threads::{AbortGuard, StepCounter, on_abort};
 
 use crate::run::panics;
 use crate::run::repeat::until_panic;
+use crate::threads;
 
 use fatal_run::FatalCause;
 pub use fatal_run::FatalRun;
@@ -108,7 +109,7 @@ impl Running {
     /// On a thread of its own: if the system is not deterministic, the second run can hang too.
     fn blocked(self) -> Option<(Address, Time)> {
         let resumption = self.progress.running().filter(|_| self.engine == Kernel::NAME)?;
-        let (sender, found) = mpsc::channel();
+        let (sender, found) = threads::channel();
         let repeat = move || {
             let last = until_panic(
                 &*self.system,
@@ -119,10 +120,10 @@ impl Running {
                     Some((simulation.take_records().last()?.address?, at))
                 },
             );
-            sender.send(last.flatten())
+            sender.send(last.flatten());
         };
-        thread::Builder::new().spawn(repeat).ok()?;
-        found.recv_timeout(LATE_AFTER).ok()?
+        threads::spawn(thread::Builder::new(), Box::new(repeat))?;
+        found.receive_within(LATE_AFTER)?
     }
 }
 
@@ -152,8 +153,10 @@ pub fn start(report_after: Duration, report: impl Fn(&LateRun) + Send + 'static)
             }
         };
         // If the thread cannot start, runs continue without a watchdog.
-        if let Ok(started) = thread::Builder::new().name("stormglass-watchdog".to_owned()).spawn(watch) {
-            watchdog.thread.get_or_init(|| started.thread().clone());
+        if let Some(started) =
+            threads::spawn(thread::Builder::new().name("stormglass-watchdog".to_owned()), Box::new(watch))
+        {
+            watchdog.thread.get_or_init(|| started);
         }
     }
 }

@@ -9,15 +9,7 @@ use stormglass_plan::problem::{Part, Problem};
 use stormglass_plan::scenario::{Ids, OpenScenario};
 use stormglass_plan::workload::Workload;
 
-use super::{Nodes, Program, Protocol, SYSTEM, Settings, workload_name};
-
-/// The settings that a file has at its top level.
-pub(crate) const TABLES: [&str; 3] = ["program", "client", "change"];
-
-/// Whether this is the name of the system whose settings are these tables.
-pub(crate) fn is_named(system: &str) -> bool {
-    system == SYSTEM
-}
+use super::{Nodes, Program, Protocol, Settings, workload_name};
 
 /// Adds the tables at the top level of a file to its `params`.
 pub(crate) fn add_tables(params: &mut toml::Table, tables: toml::Table) -> Result<(), Problem> {

@@ -49,6 +49,7 @@ impl<S: System> World<S> {
             None
         };
         self.faults.effect(index).downs += 1;
+        let had_failed_sync = self.hosts.disk_mut(host).has_failed_pages();
         let bytes = self.control().lose_unsynced(index, host, unsynced, id);
         let (now, node) = (self.now(), self.plan.cluster.nodes()[host as usize]);
         self.observations.push(Observation::Crashed(node));
@@ -56,6 +57,12 @@ impl<S: System> World<S> {
         self.ledger.add_event(host, id, now);
         self.record(|world| {
             let loss = match unsynced.is_power_loss() {
+                true if had_failed_sync && bytes == 0 => {
+                    "and loses what a failed sync did not write".to_owned()
+                }
+                true if had_failed_sync => {
+                    format!("and loses {bytes} unsynced bytes, and what a failed sync did not write")
+                }
                 true => format!("and loses {bytes} unsynced bytes"),
                 false => "and its page cache survives".to_owned(),
             };

@@ -1,8 +1,10 @@
 //! The closed enums of faults and of their kinds.
 
+#[cfg(feature = "schema")]
 use std::borrow::Cow;
 use std::fmt;
 
+#[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
@@ -141,7 +143,8 @@ closed! {
 
 /// Code that does not know a newer fault of the network must expect that any message is held back. That excuses most, and promises nothing.
 fn carrier(fault: &OpenFault) -> Fault {
-    let json = serde_json::to_string(fault).expect("the keys of all parameters are names");
+    let json = serde_json::to_string(fault as &dyn erased_serde::Serialize)
+        .expect("the keys of all parameters are names");
     let rate = Ratio::from_percent(if fault.kind().family() == Family::Network { 100 } else { 0 });
     Fault::Hold(Hold {
         rate,
@@ -258,6 +261,7 @@ impl fmt::Display for Kind {
     }
 }
 
+#[cfg(feature = "schema")]
 impl JsonSchema for Fault {
     fn schema_name() -> Cow<'static, str> {
         OpenFault::schema_name()
@@ -268,6 +272,7 @@ impl JsonSchema for Fault {
     }
 }
 
+#[cfg(feature = "schema")]
 impl JsonSchema for Kind {
     fn schema_name() -> Cow<'static, str> {
         OpenKind::schema_name()

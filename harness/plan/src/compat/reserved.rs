@@ -12,7 +12,7 @@ use toml::{Table, Value};
 use super::storm::{Exceptions, Mode, Modes, Variety};
 use crate::alerts::{OpenExpectedAlert, Resolution};
 use crate::change::{Change, Changes, Version};
-use crate::configure::to_table;
+use crate::configure::{to_table, to_value};
 use crate::kind::OpenKind;
 use crate::modes::{OpenMode, merge};
 use crate::nemesis::Shape;
@@ -368,15 +368,15 @@ fn get<T: DeserializeOwned + Default>(params: &Table, name: &str) -> T {
     table(params, name).and_then(|table| read_value(name, table).ok()).unwrap_or_default()
 }
 
-fn add(params: &mut Table, name: &str, value: &impl Serialize) {
-    let added = Table::try_from(value).expect("numbers are smaller than 2⁶³");
+fn add(params: &mut Table, name: &str, value: &dyn erased_serde::Serialize) {
+    let Some(Value::Table(added)) = to_value(value) else { panic!("numbers are smaller than 2⁶³") };
     if !added.is_empty() {
         change(params, name, &mut |table| merge(table, &added));
     }
 }
 
 fn set(params: &mut Table, name: &str, key: &str, value: Option<&impl Serialize>) {
-    let value = value.map(|value| Value::try_from(value).expect("numbers are smaller than 2⁶³"));
+    let value = value.map(|value| to_value(value).expect("numbers are smaller than 2⁶³"));
     change(params, name, &mut |table| match &value {
         Some(value) => drop(table.insert(key.to_owned(), value.clone())),
         None => drop(table.remove(key)),

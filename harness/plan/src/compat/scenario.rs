@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::facts::Facts;
@@ -22,7 +21,8 @@ use crate::topology::Topology;
 use crate::workload::Workload;
 
 /// A test of one system, from which each seed draws a run.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Scenario {
     /// The name of the scenario, as in commands: `raft/storm`.
@@ -40,14 +40,14 @@ pub struct Scenario {
     pub engine: Option<String>,
     /// The expected result of the runs.
     #[serde(default, skip_serializing_if = "Expect::is_ok")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub expect: Expect,
     /// The number of seeds to run if the command names none.
     #[serde(default = "Scenario::default_seeds")]
     pub seeds: u64,
     /// The first of these seeds. It saves time if a planted bug is rare and the seed that finds it is known.
     #[serde(default, skip_serializing_if = "is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub first_seed: u64,
     /// The checks that count, or with `-` before each name those that do not: `["-recovers"]`. Default: all checks of the system.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -55,7 +55,7 @@ pub struct Scenario {
     /// The settings of the system, and a reserved entry with what only [`OpenScenario`] has fields for, such as modes. Replace the settings
     /// in the open scenario, so that those are kept.
     #[serde(default, skip_serializing_if = "toml::Table::is_empty")]
-    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
+    #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     pub params: toml::Table,
     /// The nodes and clients.
     #[serde(default)]
@@ -71,15 +71,15 @@ pub struct Scenario {
     pub network: Option<Network>,
     /// The disks without faults. Settings that are left out are drawn for each seed if there is a nemesis.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub disk: DiskSettings,
     /// Whether messages are encoded to bytes and decoded again. The fault `corrupt` needs this.
     #[serde(default, skip_serializing_if = "is_false")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub wire: bool,
     /// Whether faults may destroy more copies of data than the system promises to survive.
     #[serde(default, skip_serializing_if = "Budget::is_declared")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub budget: Budget,
     /// The length of each phase.
     #[serde(default)]
@@ -105,7 +105,8 @@ pub struct Scenario {
 }
 
 /// A fault at a fixed time.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct TimedFault {
     /// When the fault begins, counted from the start of the run. It must be in the chaos or idle phase.

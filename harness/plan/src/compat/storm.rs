@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 use toml::{Table, Value};
@@ -15,7 +14,8 @@ use crate::plan::is_zero;
 use crate::scenario::is_false;
 
 /// The faults that can be drawn, and how many. In files `[nemesis]`; all settings have defaults.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Nemesis {
     /// The kinds of faults. Each seed uses about half of them. Default: the kinds of the profile. Of the profile `everything`, each seed
@@ -34,7 +34,8 @@ pub struct Nemesis {
 }
 
 /// How the storms of seeds differ from each other.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Variety {
@@ -56,23 +57,24 @@ pub struct Variety {
 pub type Modes = BTreeMap<String, BTreeMap<String, Mode>>;
 
 /// What changes in the seeds that draw this mode.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Mode {
     /// Settings of the system. If `[params]` has one of them too, only the modes of this group that agree with it are drawn.
     #[serde(skip_serializing_if = "Table::is_empty")]
-    #[schemars(with = "serde_json::Map<String, serde_json::Value>")]
+    #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
     pub params: Table,
     /// How often the mode is drawn, compared with the others of its group.
     pub weight: u32,
     /// The mode is drawn only for clusters of at least this many nodes.
     #[serde(skip_serializing_if = "is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub min_nodes: u64,
     /// Turns on `wire`: messages are encoded to bytes.
     #[serde(skip_serializing_if = "is_false")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub wire: bool,
     /// Kinds of faults that the nemesis leaves out, because the mode does not promise to survive them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -99,7 +101,8 @@ impl Mode {
 }
 
 /// What alerting rules must do with the metrics of a run. No alert may fire without a fault. `promtool` checks this.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Alerts {
     /// The file with the rules, relative to the file of the scenario.
@@ -115,7 +118,8 @@ pub struct Alerts {
 }
 
 /// An alert that a kind of fault must cause.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct ExpectedAlert {
     /// The name of the alert, and optionally labels that it must have: `RegionDown{region="$region"}`.
@@ -128,7 +132,8 @@ pub struct ExpectedAlert {
 }
 
 /// The alerts for which `resolve-within` does not decide when they may fire. Files have these keys in `[alerts]`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Exceptions {

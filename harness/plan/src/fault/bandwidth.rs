@@ -1,23 +1,24 @@
 use super::prelude::*;
 
 /// Links carry a limited number of bytes per second. Messages wait in a queue, and are lost when it is full.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Bandwidth {
     /// Bytes per second of each link.
-    #[schemars(extend("x-unit" = "bytes per second"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "bytes per second")))]
     pub bytes_per_second: u64,
     /// Bytes that may wait before each link.
-    #[schemars(extend("x-unit" = "bytes"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "bytes")))]
     pub queue_bytes: u64,
     /// Messages from these nodes …
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub from: Target,
     /// … to these.
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub to: Target,
 }
 

@@ -1,14 +1,15 @@
 use super::prelude::*;
 
 /// Bits of durable data flip, once. Deleted files are not hit.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct BitRot {
     /// The nodes.
     pub target: Target,
     /// How many bits.
-    #[schemars(extend("x-unit" = "bits"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "bits")))]
     pub bits: u32,
 }
 

@@ -1,14 +1,15 @@
 use super::prelude::*;
 
 /// Clients die, perhaps during an operation, and return as new ones when the fault ends.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct ClientDeath {
     /// How many.
     #[serde(default = "once", skip_serializing_if = "is_once")]
-    #[schemars(!skip_serializing_if)]
-    #[schemars(extend("x-unit" = "clients"))]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "clients")))]
     pub clients: u32,
 }
 

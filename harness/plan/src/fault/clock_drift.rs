@@ -1,18 +1,19 @@
 use super::prelude::*;
 
 /// Clocks run faster or slower; timers follow the monotonic one.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct ClockDrift {
     /// The nodes or clients.
     pub target: Target,
     /// By how many millionths faster (+) or slower (−).
-    #[schemars(extend("x-unit" = "ppm"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "ppm")))]
     pub ppm: i32,
     /// Which clock.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub clock: Clock,
 }
 

@@ -1,26 +1,27 @@
 use super::prelude::*;
 
 /// Bits of encoded messages flip. Needs `wire = true`; messages that no longer decode are dropped.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Corrupt {
     /// The share of messages.
     #[serde(default = "every", skip_serializing_if = "is_every")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub rate: Ratio,
     /// How many bits of a message flip.
     #[serde(default = "once", skip_serializing_if = "is_once")]
-    #[schemars(!skip_serializing_if)]
-    #[schemars(extend("x-unit" = "bits"))]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "bits")))]
     pub bits: u32,
     /// Messages from these nodes …
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub from: Target,
     /// … to these.
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub to: Target,
 }
 

@@ -1,16 +1,17 @@
 use super::prelude::*;
 
 /// The node goes down, and restarts when the fault ends.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Crash {
     /// The nodes.
     pub target: Target,
     /// If given, the crash waits for the target's next step that has effects, and lets only this many of them happen: a crash between
     /// two system calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-unit" = "effects"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "effects")))]
     pub after_effects: Option<u32>,
     /// What happens to writes that no sync has covered.
     #[serde(default = "power_loss")]

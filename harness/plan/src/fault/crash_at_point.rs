@@ -2,9 +2,10 @@ use super::Crash;
 use super::prelude::*;
 
 /// The node goes down when it reaches a named point for the nth time since the fault began.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct CrashAtPoint {
     /// The nodes.
     pub target: Target,
@@ -13,8 +14,8 @@ pub struct CrashAtPoint {
     pub point: Option<String>,
     /// At which visit, from 1.
     #[serde(default = "once", skip_serializing_if = "is_once")]
-    #[schemars(!skip_serializing_if)]
-    #[schemars(extend("x-unit" = "visits"))]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "visits")))]
     pub nth: u32,
     /// What happens to writes that no sync has covered.
     #[serde(default = "power_loss")]

@@ -3,27 +3,28 @@ use super::prelude::*;
 
 /// The node goes down, restarts, and goes down again before it has recovered, repeatedly. A recovery ends when all syncs of the node have
 /// completed and it waits for no other node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct CrashInRecovery {
     /// The nodes.
     pub target: Target,
     /// How many effects of each recovery happen before the node goes down again, through all steps of the recovery; if it has fewer,
     /// the crash happens at its end. Either this or `every`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-unit" = "effects"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "effects")))]
     pub after_effects: Option<u32>,
     /// Whether each position is tried once instead: the crashes happen after the first write or completed sync of a recovery, after the
     /// second of the next, and so on, until a recovery has no more.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub every: bool,
     /// The time from each crash to the restart.
     pub down: Duration,
     /// How many crashes at most, including the first. If not given: 2, or with `every` as many as there are positions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-unit" = "times"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "times")))]
     pub times: Option<u32>,
     /// What the first crash does to writes that no sync has covered; the same as the others, if not given.
     #[serde(default, skip_serializing_if = "Option::is_none")]

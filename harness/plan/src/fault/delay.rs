@@ -1,23 +1,24 @@
 use super::prelude::*;
 
 /// Messages take longer: `add` is drawn for each and added to the link's own latency.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Delay {
     /// How much longer.
     pub add: Latency,
     /// The share of messages that are delayed; the others overtake them.
     #[serde(default = "every", skip_serializing_if = "is_every")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub rate: Ratio,
     /// Messages from these nodes …
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub from: Target,
     /// … to these.
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub to: Target,
 }
 

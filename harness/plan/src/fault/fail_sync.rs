@@ -1,9 +1,10 @@
 use super::prelude::*;
 
 /// Syncs fail with an input/output error, after they have written any part of their changes. A power loss destroys the rest.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct FailSync {
     /// The nodes.
     pub target: Target,

@@ -2,9 +2,10 @@ use super::Isolate;
 use super::prelude::*;
 
 /// Each target is cut off from every other node and connected again, repeatedly.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Flap {
     /// The nodes or clients.
     pub target: Target,
@@ -12,15 +13,15 @@ pub struct Flap {
     pub period: Duration,
     /// The part of each period during which it is cut off.
     #[serde(default = "half", skip_serializing_if = "is_half")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub share: Ratio,
     /// Which direction is cut, as seen from the target.
     #[serde(default, alias = "way", skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub direction: Direction,
     /// Whether clients are cut off from the target as well.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub clients: Clients,
 }
 

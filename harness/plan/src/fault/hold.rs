@@ -1,25 +1,26 @@
 use super::prelude::*;
 
 /// Messages are held back until something happens or the fault ends, and then arrive late.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Hold {
     /// The share of messages.
     #[serde(default = "every", skip_serializing_if = "is_every")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub rate: Ratio,
     /// What releases them before the fault ends.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub until: Release,
     /// Messages from these nodes …
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub from: Target,
     /// … to these.
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub to: Target,
 }
 

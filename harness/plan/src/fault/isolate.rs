@@ -1,19 +1,20 @@
 use super::prelude::*;
 
 /// Each target is cut off from every other node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Isolate {
     /// The nodes or clients.
     pub target: Target,
     /// Which direction is cut, as seen from the target.
     #[serde(default, alias = "way", skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub direction: Direction,
     /// Whether clients are cut off from the target as well.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub clients: Clients,
 }
 

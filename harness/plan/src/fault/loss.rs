@@ -1,19 +1,20 @@
 use super::prelude::*;
 
 /// Messages are lost at random.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Loss {
     /// The share of messages.
     pub rate: Ratio,
     /// Messages from these nodes …
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub from: Target,
     /// … to these.
     #[serde(default = "Target::all", skip_serializing_if = "Target::is_all")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub to: Target,
 }
 

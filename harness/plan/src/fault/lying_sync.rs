@@ -1,15 +1,16 @@
 use super::prelude::*;
 
 /// Syncs report success and make nothing durable.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct LyingSync {
     /// The nodes.
     pub target: Target,
     /// The share of syncs.
     #[serde(default = "every", skip_serializing_if = "is_every")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub rate: Ratio,
 }
 

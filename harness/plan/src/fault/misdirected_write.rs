@@ -1,15 +1,16 @@
 use super::prelude::*;
 
 /// Writes land at another place of their file.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct MisdirectedWrite {
     /// The nodes.
     pub target: Target,
     /// The share of writes.
     #[serde(default = "every", skip_serializing_if = "is_every")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub rate: Ratio,
 }
 

@@ -2,14 +2,15 @@ use super::prelude::*;
 
 /// A fault of the network that affects only one port, or one kind of message. Without `port` and `message`, the seed chooses one of those
 /// that are in use.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 #[non_exhaustive]
 pub struct Only {
     /// For programs: the packets to this TCP or UDP port, and those from it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-unit" = "port"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "port")))]
     pub port: Option<u16>,
     /// For systems in Rust: the messages with this variant, such as `AppendEntries`. Variants that wrap others can be named too: `Raft.AppendEntries`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

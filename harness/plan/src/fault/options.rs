@@ -1,10 +1,10 @@
 //! Parameters that are a choice: the direction of a cut, the affected clock, the event that releases messages.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The direction that is cut, as seen from the targets.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Direction {
     /// Both directions.
@@ -17,7 +17,8 @@ pub enum Direction {
 }
 
 /// Whether a cut affects clients.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Clients {
     /// Clients reach both sides.
@@ -28,7 +29,8 @@ pub enum Clients {
 }
 
 /// The affected clocks of a machine.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Clock {
     /// The wall clock and the monotonic clock.
@@ -41,8 +43,9 @@ pub enum Clock {
 }
 
 /// The event that releases held messages.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(extend("examples" = ["lifted", "leader", { "point": "elected" }]))]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(extend("examples" = ["lifted", "leader", { "point": "elected" }])))]
 #[serde(rename_all = "kebab-case")]
 pub enum Release {
     /// The end of the fault.

@@ -1,19 +1,20 @@
 use super::prelude::*;
 
 /// Messages between the nodes of `side` and all other nodes are lost.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Partition {
     /// The nodes on one side.
     pub side: Target,
     /// Which direction is cut, as seen from `side`.
     #[serde(default, alias = "way", skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub direction: Direction,
     /// Whether clients are cut off from `side` as well.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub clients: Clients,
 }
 

@@ -1,9 +1,10 @@
 use super::prelude::*;
 
 /// The node stops: messages wait, timers expire late. Its clocks continue.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Pause {
     /// The nodes or clients.
     pub target: Target,

@@ -2,7 +2,6 @@
 
 pub(super) use std::fmt;
 
-pub(super) use schemars::JsonSchema;
 pub(super) use serde::{Deserialize, Serialize};
 pub(super) use stormglass_core::disk::CrashLoss;
 pub(super) use stormglass_core::excuse::Harm;

@@ -1,9 +1,10 @@
 use super::prelude::*;
 
 /// All nodes of a region go down together, and restart when the fault ends.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct RegionOutage {
     /// Its name; drawn, if not given.
     #[serde(default, skip_serializing_if = "Option::is_none")]

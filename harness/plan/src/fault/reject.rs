@@ -3,16 +3,17 @@ use super::prelude::*;
 
 /// A partition that refuses packets instead of losing them, as the target `REJECT` of iptables does. A TCP segment is answered with a reset,
 /// and a datagram with "port unreachable".
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 #[non_exhaustive]
 pub struct Reject {
     /// The nodes on one side.
     pub side: Target,
     /// Whether clients are cut off from `side` as well.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub clients: Clients,
 }
 

@@ -1,9 +1,10 @@
 use super::prelude::*;
 
 /// Messages from some nodes to some others are lost, though both reach all the rest: a partial partition.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Sever {
     /// Messages from these nodes …
     pub from: Target,
@@ -11,7 +12,7 @@ pub struct Sever {
     pub to: Target,
     /// Which direction is cut, as seen from `from`.
     #[serde(default, alias = "way", skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub direction: Direction,
 }
 

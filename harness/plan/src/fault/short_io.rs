@@ -5,9 +5,10 @@ const MOST_INTERRUPTED: Ratio = Ratio::from_percent(90);
 
 /// Reads and writes of TCP connections transfer fewer bytes than they could, and calls that would wait fail with `EINTR`. This happens only
 /// where Linux can do the same, so a correct program notices nothing.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 #[non_exhaustive]
 pub struct ShortIo {
     /// The nodes.

@@ -4,20 +4,21 @@ use super::prelude::*;
 const QUEUED_STEPS: u64 = 100;
 
 /// The node works slower: every step occupies it for longer.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Slow {
     /// The nodes or clients.
     pub target: Target,
     /// How many times as long its own work takes.
     #[serde(default = "once", skip_serializing_if = "is_once")]
-    #[schemars(!skip_serializing_if)]
-    #[schemars(extend("x-unit" = "times"))]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "times")))]
     pub factor: u32,
     /// What every step takes in addition.
     #[serde(default, skip_serializing_if = "is_default")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub step: Duration,
 }
 

@@ -1,18 +1,19 @@
 use super::prelude::*;
 
 /// Clients reach only one node, whatever happens to it: they keep talking to an old leader.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct StaleClient {
     /// How many.
     #[serde(default = "once", skip_serializing_if = "is_once")]
-    #[schemars(!skip_serializing_if)]
-    #[schemars(extend("x-unit" = "clients"))]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "clients")))]
     pub clients: u32,
     /// The node that they reach.
     #[serde(default = "Target::leader", skip_serializing_if = "Target::is_leader")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub node: Target,
 }
 

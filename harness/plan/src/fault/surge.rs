@@ -1,12 +1,13 @@
 use super::prelude::*;
 
 /// Clients invoke several times as many operations.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Surge {
     /// How many times as many.
-    #[schemars(extend("x-unit" = "times"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "times")))]
     pub factor: u32,
 }
 

@@ -2,9 +2,11 @@
 //!
 //! A target is data. The engine resolves it when the fault begins.
 
+#[cfg(feature = "schema")]
 use std::borrow::Cow;
 use std::fmt;
 
+#[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -147,7 +149,8 @@ impl fmt::Display for Target {
 }
 
 /// A target in a file that is a table.
-#[derive(Serialize, Deserialize, JsonSchema)]
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 enum TargetTable {
     /// All nodes that have this role when the fault begins.
@@ -162,6 +165,7 @@ enum TargetTable {
     Clients(u32),
 }
 
+#[cfg(feature = "schema")]
 impl JsonSchema for Target {
     fn schema_name() -> Cow<'static, str> {
         "Target".into()

@@ -1,16 +1,17 @@
 use super::prelude::*;
 
 /// Messages between regions take several times as long, and some are lost.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct WanBrownOut {
     /// How many times as long.
-    #[schemars(extend("x-unit" = "times"))]
+    #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "times")))]
     pub factor: u32,
     /// The share of messages that are lost.
     #[serde(default = "none", skip_serializing_if = "Ratio::is_zero")]
-    #[schemars(!skip_serializing_if)]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub loss: Ratio,
 }
 

@@ -1,9 +1,10 @@
 use super::prelude::*;
 
 /// The node goes down, loses its whole disk, and rejoins under the same id when the fault ends.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(inline)]
+#[cfg_attr(feature = "schema", schemars(inline))]
 pub struct Wipe {
     /// The nodes.
     pub target: Target,

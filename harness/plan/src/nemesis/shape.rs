@@ -2,7 +2,6 @@
 
 use std::ops::RangeInclusive;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;
 use stormglass_core::random::{Draws, Purpose, Seed};
@@ -14,7 +13,8 @@ use crate::random::{self, log_uniform, log_uniform_span, weighted};
 use crate::scenario::{Members, OpenScenario, Phases};
 
 /// How long a storm lasts, and how close together its faults are.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Shape {

@@ -1,6 +1,5 @@
 //! The workload of a bank: transfers between accounts, and reads of all accounts at once.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::ClientId;
 use stormglass_core::op::bank::BankOp;
@@ -13,7 +12,8 @@ use crate::problem::Problem;
 const FINAL_READS: u32 = 3;
 
 /// Transfers between accounts, and reads of all accounts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Bank {
     /// The number of accounts, at least 2. They are called 0, 1, 2, ….
@@ -34,7 +34,8 @@ impl Default for Bank {
 }
 
 /// The proportion of each kind of operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct BankMix {
     /// Transfers.

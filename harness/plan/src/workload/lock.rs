@@ -1,19 +1,18 @@
 //! The workload of locks: each client acquires a lock, uses the protected resource, releases the lock, and continues with another one.
 
-use std::collections::BTreeMap;
-
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::ClientId;
 use stormglass_core::op::lock::LockOp;
 use stormglass_core::random::Draws;
+use stormglass_core::sorted::SortedMap;
 
 use super::{Numbers, OperationSlot, Operations, Schedule, Workload};
 use crate::count::Count;
 use crate::problem::Problem;
 
 /// Clients acquire, use and release locks. At the end, each one releases the lock that it holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Lock {
     /// The number of locks. From a range, each seed draws a number, and all magnitudes are equally likely. Locks are called 0, 1, 2, ….
@@ -32,7 +31,7 @@ impl Default for Lock {
 }
 
 /// The lock that each client holds, if all operations succeed, and the number of uses before the release.
-type HeldLocks = BTreeMap<ClientId, (u64, u64)>;
+type HeldLocks = SortedMap<ClientId, (u64, u64)>;
 
 impl Lock {
     fn draw_op(&self, locks: u64, slot: OperationSlot, draws: &mut Draws, held: &mut HeldLocks) -> LockOp {

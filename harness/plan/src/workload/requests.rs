@@ -1,6 +1,5 @@
 //! The workload of a service behind load balancers: requests that take time, and operators who drain and restore servers and change their weights.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::ClientId;
 use stormglass_core::op::request::RequestOp;
@@ -21,7 +20,8 @@ const FINAL_TALLIES: u64 = 4;
 const LONGEST: u64 = 8;
 
 /// Requests of clients, and the work of operators.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Requests {
     /// Operations per second, for all clients together.

@@ -26,7 +26,7 @@ struct HtmlTemplate<'c> {
     means: Vec<Table>,
     /// Cells with these texts are highlighted.
     warnings: [&'static str; 2],
-    style: &'static str,
+    style: String,
 }
 
 impl Comparison {
@@ -74,7 +74,7 @@ impl Comparison {
             promises: tables::promises(self),
             means: tables::means(self),
             warnings: [tables::OUTSIDE, tables::BEYOND],
-            style: concat!(include_str!("../../page/page.css"), include_str!("../../page/comparison.css")),
+            style: [crate::page::STYLE, include_str!("../../templates/comparison.css")].concat(),
         };
         page.render().expect("writing to a string cannot fail")
     }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{Comparison, Variant};
-use crate::distributions;
+use crate::figures_json;
 
 impl Comparison {
     /// One JSON object per variant and line. There is no newline at the end.
@@ -31,7 +31,7 @@ fn variant(variant: &Variant) -> Value {
         "expected-losses": tally.expected_losses,
         "alerts-checked": tally.alerts_checked,
         "failures": failures.collect::<Value>(),
-        "figures": figures.json(),
-        "distributions": distributions::json(tally),
+        "figures": figures_json::figures(&figures),
+        "distributions": figures_json::distributions(tally),
     })
 }

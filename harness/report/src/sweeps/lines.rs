@@ -6,7 +6,7 @@ use stormglass_plan::effect::Effects;
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
-use crate::distributions;
+use crate::figures_json;
 use crate::reach::Reached;
 use crate::result::Outcome;
 use crate::summary::Summary;
@@ -36,8 +36,8 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
                 .into_iter()
                 .filter(|(kind, _)| kind.closed().is_none())
                 .collect(),
-            measures: is_measured.then(|| result.tally.common_figures.json()),
-            distributions: is_measured.then(|| distributions::json(result.tally)),
+            measures: is_measured.then(|| figures_json::figures(&result.tally.common_figures)),
+            distributions: is_measured.then(|| figures_json::distributions(result.tally)),
             checks: &checks,
             judged_nothing: checks.idle(),
             not_injected: checks.not_injected(),

@@ -10,10 +10,11 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use stormglass_cli::minimizing::FailureKind as Kind;
+use stormglass_console::test_sweep::Found;
 use stormglass_explore::Registry;
 use stormglass_explore::shrink::Effort;
 
-use super::found::Found;
+use super::found::{minimized, page};
 
 /// The failures by kind, and then by name of the test.
 #[derive(Default)]
@@ -22,8 +23,8 @@ pub(super) struct Failures(Mutex<BTreeMap<Kind, BTreeMap<String, Found>>>);
 impl Failures {
     /// Adds the failure of a test, and returns its page.
     pub(super) fn add(&self, test: &str, found: Found) -> String {
-        let Some(kind) = Kind::of(&found.scenario, &found.report) else { return found.page(None) };
-        let page = found.page(Some("see below, after the last test"));
+        let Some(kind) = Kind::of(&found.scenario, &found.report) else { return page(&found, None) };
+        let page = page(&found, Some("see below, after the last test"));
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         kinds.entry(kind).or_default().insert(test.to_owned(), found);
         page
@@ -38,7 +39,11 @@ impl Failures {
         let kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         for tests in kinds.values() {
             let Some(found) = tests.values().next() else { continue };
-            writeln!(out, "{}", found.minimized(registry, effort, jobs))?;
+            writeln!(
+                out,
+                "{}",
+                minimized(found, registry, effort, jobs).unwrap_or_else(|| page(found, None))
+            )?;
             let others: Vec<&str> = tests.keys().skip(1).map(String::as_str).collect();
             match others.len() {
                 0 => {}

@@ -1,66 +1,51 @@
-//! A run with an unexpected result, and its page.
+//! The pages of a run with an unexpected result.
 
-use stormglass_cli::invocation::{of_test, of_tested_package, quoted};
-use stormglass_cli::minimizing::{command_to_continue, minimize_failure, shrink_options};
-use stormglass_explore::shrink::{Effort, EndReason};
+use stormglass_console::invocation::{Caller, of_test, of_tested_package, quoted, test_folder};
+use stormglass_console::minimizing::{Minimizer, shrink_options};
+use stormglass_console::single_run::SingleRun;
+use stormglass_console::test_sweep::Found;
+use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Failure, failure_page};
 
-/// A run with an unexpected result.
-pub(super) struct Found {
-    pub(super) scenario: Scenario,
-
-    pub(super) report: Report,
-    /// The number of seeds that were run.
-    pub(super) seeds: u64,
+/// The page of the original run. `minimized_in` is the place where the minimized run is shown, if there is one.
+pub(super) fn page(Found { scenario, report, seeds }: &Found, minimized_in: Option<&str>) -> String {
+    let shrinks = minimized_in.is_some() && of_tested_package().is_some();
+    let replay =
+        replay(scenario, report) + &if shrinks { shrink_options(Effort::DEFAULT) } else { String::new() };
+    failure_page(&Failure { seeds: *seeds, minimized_in, ..Failure::new(scenario, report, &replay) })
 }
 
-impl Found {
-    /// The page of the original run. `minimized_in` is the place where the minimized run is shown, if there is one.
-    pub(super) fn page(&self, minimized_in: Option<&str>) -> String {
-        let options = if minimized_in.is_some() { shrink_options(Effort::DEFAULT) } else { String::new() };
-        let replay = self.command("replay").map_or_else(|| self.test(), |replay| replay + &options);
-        failure_page(&Failure {
-            seeds: self.seeds,
-            minimized_in,
-            ..Failure::new(&self.scenario, &self.report, &replay)
-        })
-    }
+/// The page of the minimized run, whose plan is saved; `None` if the run cannot be minimized.
+pub(super) fn minimized(
+    Found { scenario, report, seeds }: &Found,
+    registry: &Registry,
+    effort: Effort,
+    jobs: usize,
+) -> Option<String> {
+    let caller = &of_tested_package().map_or_else(|| Caller::Test(of_test(None)), Caller::Command);
+    let (case, called) = (registry.get(&scenario.system)?.case(scenario).ok()?, quoted(&scenario.name));
+    let run = SingleRun::of_seed(caller, scenario.clone(), &called, case, report.seed);
+    // The command may be started in another folder than the test.
+    let file = run.file_in(&test_folder().unwrap_or_else(|| caller.folder()), report.seed);
+    let mut minimized = Minimizer { caller, effort, jobs }
+        .run(&run, report.seed, run.check_to_minimize(report)?, &file)
+        .ok()??;
+    let keep = match caller {
+        Caller::Command(_) => caller.line(&format!("keep {called} --seed {}", report.seed)),
+        Caller::Test(_) => {
+            minimized.repeat = replay(scenario, report);
+            caller.line_for("keep", &file)
+        }
+    };
+    Some(minimized.page(Failure { seeds: *seeds, keep: Some(&keep), ..Failure::new(scenario, report, "") }))
+}
 
-    /// The page of the minimized run, or of the original run if it cannot be minimized.
-    pub(super) fn minimized(&self, registry: &Registry, effort: Effort, jobs: usize) -> String {
-        let case = registry.get(&self.scenario.system).and_then(|subject| subject.case(&self.scenario).ok());
-        let minimized =
-            case.and_then(|case| minimize_failure(&*case, &self.report, &self.scenario.expect, effort, jobs));
-        let Some(minimized) = minimized else { return self.page(None) };
-        let (replay, command_to_continue) = match self.command("replay") {
-            Some(replay) => (
-                format!("{replay}{}", shrink_options(effort)),
-                command_to_continue(&minimized, &replay, effort),
-            ),
-            None => {
-                let more = || format!("STORMGLASS_EFFORT={} {}", effort.more(), self.test());
-                (self.test(), (minimized.ended == EndReason::Spent).then(more))
-            }
-        };
-        failure_page(&Failure {
-            seeds: self.seeds,
-            minimized: Some(&minimized),
-            command_to_continue: command_to_continue.as_deref(),
-            keep: self.command("keep").as_deref(),
-            ..Failure::new(&self.scenario, &self.report, &replay)
-        })
-    }
-
-    /// The command line that applies `verb` to this run, if the tested package has a command that knows the scenario.
-    fn command(&self, verb: &str) -> Option<String> {
-        let command = of_tested_package()?;
-        Some(format!("{command} {verb} {} --seed {}", quoted(&self.scenario.name), self.report.seed))
-    }
-
-    /// The command line that tests only this seed.
-    fn test(&self) -> String {
-        format!("STORMGLASS_SEED={} {}", self.report.seed, of_test(Some(&self.scenario.name)))
+/// The command that replays the seed if the tested package has one, and otherwise the command line that tests only this seed.
+pub(super) fn replay(scenario: &Scenario, Report { seed, .. }: &Report) -> String {
+    match of_tested_package() {
+        Some(command) => format!("{command} replay {} --seed {seed}", quoted(&scenario.name)),
+        None => format!("STORMGLASS_SEED={seed} {}", of_test(Some(&scenario.name))),
     }
 }

@@ -2,12 +2,11 @@
 //!
 //! A saved or minimized plan can end, or skip a release, while a client holds a lock. Requests for that lock then wait until the end of the run.
 
-use std::collections::BTreeMap;
-
 use crate::served_at;
 use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::id::ClientId;
 use stormglass_core::op::lock::LockOp;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::plan::PlannedOperation;
 
@@ -17,13 +16,13 @@ use crate::history::Outline;
 pub(super) type Request<'r> = (&'r PlannedOperation, Option<OperationId>);
 
 /// The lock that a client acquired last, and when, if it was never asked to release it.
-type Holders = BTreeMap<ClientId, (u64, Time)>;
+type Holders = SortedMap<ClientId, (u64, Time)>;
 
 /// Splits requests, which are in order, into those that the service owes an answer and the others. Those are the ones that wait for a lock
 /// that is never released or behind such a request, and the ones that a client refuses by itself.
 pub(super) fn owed<'r>(requests: Vec<Request<'r>>, outline: &Outline) -> [Vec<Request<'r>>; 2] {
     let holders = holders(&requests, outline);
-    let mut is_waiting: BTreeMap<ClientId, bool> = BTreeMap::new();
+    let mut is_waiting: SortedMap<ClientId, bool> = SortedMap::new();
     let (owed, others) = requests.into_iter().partition(|&(planned, sent)| {
         let waits = is_waiting.entry(planned.client).or_default();
         let Some(operation) = sent.map(|id| outline.operation(id)) else { return !*waits };

@@ -1,6 +1,5 @@
 //! Times without a fault in which requests were due and none succeeded. They show a system that is dead, whatever it promises.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::judge::RECOVERS;
@@ -8,6 +7,7 @@ use crate::{FinishedRun, due_operations, served_at};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::id::ClientId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::plan::{Plan, Timeline};
@@ -128,7 +128,7 @@ impl<'r> Silences<'r> {
     /// A violation if an operation from before the promised time never completed, and kept its client from sending a request that was due after it.
     pub(super) fn blocked_client(&self, promised: Time, longest_wait: Duration) -> Verdict {
         let is_stuck = |it: &Operation<_, _>| it.completed.is_none() && it.invoked.at < promised;
-        let mut open: BTreeMap<ClientId, OperationId> = BTreeMap::new();
+        let mut open: SortedMap<ClientId, OperationId> = SortedMap::new();
         for &(planned, sent) in &self.requests {
             match (sent, open.get(&planned.client)) {
                 (Some(id), _) if is_stuck(self.outline.operation(id)) => _ = open.insert(planned.client, id),

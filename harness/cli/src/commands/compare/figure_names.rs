@@ -60,7 +60,7 @@ pub(super) fn check_early(wanted: &[String], sweeps: &[PreparedSweep]) -> Result
             tally.add(report, &loaded.scenario.expect);
             ControlFlow::Continue(())
         };
-        progress::during(format!("finding the figures of {}", loaded.scenario.name), || {
+        progress::during(&format!("finding the figures of {}", loaded.scenario.name), || {
             first.run(&**case, add)
         })
         .map_err(|problem| loaded.error(&problem))?;

@@ -13,18 +13,17 @@ use super::fork_pool::{ForkPool, with_fork_pool};
 use super::fork_worker::{ForkRequest, ForkWorker};
 use super::forks::{Forks, Passes};
 use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Moment};
+use crate::explain::shrink::effort::{USUAL_WORK, slowness};
 use crate::explain::timeline;
 use crate::prepare::Trial;
 use crate::run::fresh_thread;
 use crate::run::panics::catch_panic;
 use crate::run::probing::observe;
 
-/// The default effort, in simulated events.
-const DEFAULT_WORK: u64 = 16_000_000;
-/// The same for a system whose runs are costly, in forks.
+/// The default effort for a system whose runs are costly, in forks.
 const COSTLY_WORK: u64 = 1_000;
-/// The same on other engines, where each fork repeats the run from its beginning.
-const OTHER_ENGINE_WORK: u64 = 4 * DEFAULT_WORK;
+/// On other engines, each fork repeats the run from its beginning, so the effort is this many times the usual one.
+const OTHER_ENGINES: u64 = 4;
 /// The number of points of the curve.
 const POINTS: usize = 12;
 
@@ -114,10 +113,11 @@ impl<'i> BlameSearch<'i> {
     fn with_pool<R>(&self, main: impl FnOnce(&ActiveSearch<'_>) -> R) -> R {
         let Forks { effort, jobs, stop, .. } = *self.forks;
         let worker = || ForkWorker::new(self.trial, self.check, jobs);
+        let facts = self.trial.system.facts();
         let usual = match self.trial.setup.engine {
-            Some(_) => OTHER_ENGINE_WORK,
-            None if self.trial.system.facts().is_costly => COSTLY_WORK,
-            None => DEFAULT_WORK,
+            Some(_) => OTHER_ENGINES * USUAL_WORK,
+            None if facts.is_costly => COSTLY_WORK,
+            None => USUAL_WORK / slowness(facts),
         };
         with_fork_pool(jobs, effort.of(usual), stop, &worker, |pool| {
             main(&ActiveSearch { search: self, pool })

@@ -4,12 +4,12 @@
 use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
 use stormglass_core::numbered::sort_by_key;
 
 use crate::names::WORKER;
+use crate::threads::{Receiver, Sender, channel, spawn_in};
 
 /// Runs the forks of one thread.
 pub(crate) trait Worker<Request> {
@@ -53,7 +53,7 @@ struct Batch<Request> {
 
 /// Starts `jobs` threads, each with its own worker, and calls `main` with the pool. The pool stops when `work` is
 /// spent.
-pub(crate) fn with_fork_pool<Request: Send + Sync, W: Worker<Request>, R>(
+pub(crate) fn with_fork_pool<Request: Send + Sync + 'static, W: Worker<Request>, R>(
     jobs: usize,
     work: u64,
     stop: &AtomicBool,
@@ -70,13 +70,12 @@ pub(crate) fn with_fork_pool<Request: Send + Sync, W: Worker<Request>, R>(
             let work = move || {
                 let mut worker = worker();
                 for batch in batches {
-                    if results.send(batch.work(&mut worker, stop)).is_err() {
+                    if !results.send(batch.work(&mut worker, stop)) {
                         return;
                     }
                 }
             };
-            let thread = thread::Builder::new().name(WORKER.to_owned());
-            thread.spawn_scoped(scope, work).expect("the system can start one thread per core");
+            spawn_in(scope, thread::Builder::new().name(WORKER.to_owned()), Box::new(work));
         }
         drop(results);
         main(&ForkPool { senders, done, budget: Cell::new(work) })
@@ -107,7 +106,7 @@ impl<Request> Batch<Request> {
     }
 }
 
-impl<Request> ForkPool<Request> {
+impl<Request: Send + Sync + 'static> ForkPool<Request> {
     /// Counts how many forks with the salts `from + 1` to `last` pass, up to `max_passes`. Returns `None` if the
     /// remaining work is not sufficient.
     pub(crate) fn count_passes(
@@ -126,11 +125,11 @@ impl<Request> ForkPool<Request> {
             passed: AtomicU64::new(0),
             work: AtomicU64::new(0),
         });
-        let running = self.senders.iter().filter(|sender| sender.send(batch.clone()).is_ok()).count();
+        let running = self.senders.iter().filter(|sender| sender.send(batch.clone())).count();
         let mut forks = Vec::new();
         for _ in 0..running {
             // A missing result means that a thread panicked. The thread scope reports the panic.
-            forks.extend(self.done.recv().ok()?);
+            forks.extend(self.done.receive()?);
         }
         // Salts are assigned in order, so none is missing. Forks are counted in this order, as if one thread had run
         // them. Forks that ran in parallel beyond the result are ignored.

@@ -1,7 +1,5 @@
 //! Collects the milestones of a run, without repetitions.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::Address;
 use stormglass_core::milestone::{Milestone, MilestoneKind, StateOf};
 use stormglass_core::numbered::sort_by_key;
@@ -29,7 +27,7 @@ pub struct Marks {
     by_kind: SortedMap<MilestoneKind, Vec<Mark>>,
     left_out: SortedMap<MilestoneKind, u64>,
     /// The latest state of each kind: of a host, or of the system.
-    states: BTreeMap<(MilestoneKind, Option<Address>), String>,
+    states: SortedMap<(MilestoneKind, Option<Address>), String>,
 }
 
 impl Marks {

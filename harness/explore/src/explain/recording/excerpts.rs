@@ -1,9 +1,7 @@
 //! Chooses the times of a long run whose messages its page shows.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::numbered::{sort_by, sort_by_key};
-use stormglass_core::sorted::SortedMap;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::InjectedFault;
@@ -136,7 +134,7 @@ pub(super) fn shortened(text: String, most: usize) -> String {
 /// A page stores equal texts once.
 fn bytes_in_page(recording: &Recording) -> u64 {
     let records = &recording.trace.records;
-    let texts: BTreeSet<&str> = records.iter().map(|record| &record.text[..]).collect();
+    let texts: SortedSet<&str> = records.iter().map(|record| &record.text[..]).collect();
     let text_bytes: usize = texts.iter().map(|text| text.len()).sum();
     (text_bytes + records.len() * EVENT_BYTES + recording.operations.len() * OPERATION_BYTES) as u64
 }

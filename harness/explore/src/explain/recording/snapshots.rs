@@ -1,8 +1,7 @@
 //! Saves the states of nodes and clients after some of their steps.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::id::Address;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::probe::LiveRun;
 
@@ -33,11 +32,11 @@ pub(super) struct Snapshots {
     steps: u64,
     bytes: usize,
     /// The last snapshot of each node and client, as an index of `states`.
-    last: BTreeMap<Address, usize>,
+    last: SortedMap<Address, usize>,
     /// In excerpts, how many bytes each host may print for each step of the run.
     bytes_per_step: Option<usize>,
     /// The step before which a host with a large state prints no other.
-    rests_until: BTreeMap<Address, u64>,
+    rests_until: SortedMap<Address, u64>,
 }
 
 impl Snapshots {
@@ -56,9 +55,9 @@ impl Snapshots {
             close_taken: 0,
             steps: 0,
             bytes: 0,
-            last: BTreeMap::new(),
+            last: SortedMap::new(),
             bytes_per_step: None,
-            rests_until: BTreeMap::new(),
+            rests_until: SortedMap::new(),
         }
     }
 

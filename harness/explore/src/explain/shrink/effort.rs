@@ -6,8 +6,18 @@ use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
+use stormglass_core::facts::Facts;
+
 /// The cost of a run besides its events: copying the plan, starting nodes, and judging the history.
 pub(crate) const RUN_COST: u64 = 100;
+
+/// The default effort, in events.
+pub(crate) const USUAL_WORK: u64 = 16_000_000;
+
+/// All limits of work are divided by this for a system.
+pub(crate) const fn slowness(facts: Facts) -> u64 {
+    if facts.has_slow_events { 10 } else { 1 }
+}
 
 /// How much work to spend on a failure, as a multiple of the usual amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

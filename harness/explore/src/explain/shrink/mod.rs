@@ -1,7 +1,7 @@
 //! Minimizes a failing plan: finds the smallest plan that fails in the same way.
 //!
 //! ```text
-//!  plan ─▶ cut · window · thin ─▶ passes, repeated until none finds a smaller plan ─▶ minimized plan
+//!  plan ─▶ easy passes · window · thin ─▶ passes, repeated until none finds a smaller plan ─▶ minimized plan
 //!            cut · window · points · faults · start times · operations · members · gaps · triggers · noise · narrow · values
 //!            each: candidates ─▶ run ─▶ same violation? ─▶ the first that shows it is the new best plan
 //! ```
@@ -34,10 +34,9 @@ pub use finding::{Attempt, Finding, Signature, Trial};
 pub use search::{EndReason, Options, Progress};
 pub use size::{Change, Size};
 
-use pass::{OtherSeeds, REMOVING, SIMPLIFYING};
+use pass::{EASY, OtherSeeds, REMOVING, SIMPLIFYING};
 use runners::{RunCandidate, with_runners};
-use search::Pass;
-use search::Search;
+use search::{OnBest, Pass, Search};
 
 /// The largest number of rounds over all passes. Few plans need more than three.
 const ROUNDS: usize = 12;
@@ -70,16 +69,31 @@ pub struct Smallest {
 /// does not fail. The result does not depend on the number of jobs, unless the search is stopped from outside.
 #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
 pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
-    shrink_open(&|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())), plan.open().ok()?, options)
+    shrink_open(
+        &|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())),
+        plan.open().ok()?,
+        1,
+        options,
+        &|_| {},
+    )
 }
 
 /// As [`shrink`], with a function that may continue copies of earlier runs.
-pub(crate) fn shrink_open(run: RunCandidate<'_>, plan: OpenPlan, options: &Options<'_>) -> Option<Smallest> {
-    with_runners(run, options.jobs, |runners| Search::new(runners, plan, options).map(all_passes))
+pub(crate) fn shrink_open(
+    run: RunCandidate<'_>,
+    plan: OpenPlan,
+    slowness: u64,
+    options: &Options<'_>,
+    on_best: OnBest<'_>,
+) -> Option<Smallest> {
+    with_runners(run, options.jobs, |runners| {
+        Search::new(runners, plan, slowness, options, on_best).map(all_passes)
+    })
 }
 
 fn all_passes(mut search: Search<'_>) -> Smallest {
     search.run(pass::cut, 0);
+    try_own_seed(&mut search);
     search.run(pass::window, OTHER_SEEDS);
     let Size { faults, operations, .. } = Size::of_open(&search.best);
     if faults > LARGE.0 || operations > LARGE.1 {
@@ -94,6 +108,21 @@ fn all_passes(mut search: Search<'_>) -> Smallest {
     let Search { best, finding, runs, cut_short, .. } = search;
     let plan = Arc::unwrap_or_clone(best).into();
     Smallest { plan, finding, runs, ended: cut_short.unwrap_or(EndReason::Minimal) }
+}
+
+/// Removes what is easy to remove, before any candidate runs under other seeds, which costs many times as much.
+fn try_own_seed(search: &mut Search<'_>) {
+    for _ in 0..ROUNDS {
+        let before = Size::of_open(&search.best);
+        EASY.into_iter().for_each(|pass| search.try_pass(pass));
+        let after = Size::of_open(&search.best);
+        let is_clearly_smaller = after.operations * 5 < before.operations * 4
+            || after.faults * 5 < before.faults * 4
+            || after.span * 5 < before.span * 4;
+        if !is_clearly_smaller {
+            return;
+        }
+    }
 }
 
 /// Repeats passes until none of them makes the plan clearly smaller.

@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 
 use stormglass_plan::plan::OpenPlan;
@@ -11,6 +10,7 @@ use stormglass_plan::plan::OpenPlan;
 use super::finding::Attempt;
 use crate::explain::checkpoints::{Best, Checkpoints};
 use crate::names::WORKER;
+use crate::threads::{Receiver, Sender, channel, spawn_in};
 
 /// Runs one candidate. It may use the copies of earlier runs on its thread.
 pub(crate) type RunCandidate<'r> = &'r (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> Attempt + Sync);
@@ -37,11 +37,10 @@ pub(crate) fn with_runners<T>(
                 let mut checkpoints = Checkpoints::default();
                 for (plan, best) in candidates {
                     checkpoints.follow(Some(best));
-                    _ = results.send(catch_unwind(AssertUnwindSafe(|| run(&plan, &mut checkpoints))));
+                    results.send(catch_unwind(AssertUnwindSafe(|| run(&plan, &mut checkpoints))));
                 }
             };
-            let helper = thread::Builder::new().name(WORKER.to_owned());
-            helper.spawn_scoped(scope, work).expect("the system can start one thread per core");
+            spawn_in(scope, thread::Builder::new().name(WORKER.to_owned()), Box::new(work));
             (orders, attempts)
         };
         search(&Runners { run, checkpoints: RefCell::default(), helpers: (1..jobs).map(start).collect() })
@@ -68,10 +67,10 @@ impl Runners<'_> {
             .iter()
             .zip(plans)
             .map(|((orders, _), plan)| orders.send((plan.clone(), best.clone())));
-        let busy = sent.filter(Result::is_ok).count();
+        let busy = sent.filter(|&is_sent| is_sent).count();
         let mut attempts = Vec::from_iter(own.map(|plan| self.attempt(plan, Some(best))));
         for (_, results) in &self.helpers[..busy] {
-            let result = results.recv().expect("a helper lives as long as the search");
+            let result = results.receive().expect("a helper lives as long as the search");
             attempts.push(result.unwrap_or_else(|panic| resume_unwind(panic)));
         }
         attempts

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use stormglass_core::random::Seed;
 use stormglass_plan::plan::OpenPlan;
 
-use super::effort::Effort;
+use super::effort::{Effort, USUAL_WORK};
 use super::finding::{Attempt, Finding};
 use super::runners::Runners;
 use super::size::Size;
@@ -18,12 +18,16 @@ use crate::explain::checkpoints::Best;
 /// Makes the best plan of the search smaller or simpler.
 pub(super) type Pass = fn(&mut Search<'_>);
 
+/// Gets the original plan, and then each plan that replaces it.
+pub(crate) type OnBest<'b> = &'b dyn Fn(&Arc<OpenPlan>);
+
 pub use crate::compat::search::*;
 
-/// The default effort in events …
-const DEFAULT_WORK: u64 = 16_000_000;
-/// … plus this many runs of the original failure, because long runs need more work.
+/// The default effort has this many runs of the original failure besides the usual work, because long runs need more.
 const LONG_RUNS: u64 = 32;
+
+/// A pass that is only tried gets this many runs for each tenth of the plan that it removes.
+const PATIENCE: u64 = 96;
 
 /// The largest number of other seeds for one candidate.
 const MOST_SEEDS: u64 = 1_024;
@@ -70,6 +74,7 @@ pub enum EndReason {
 pub(crate) struct Search<'s> {
     runners: &'s Runners<'s>,
     options: &'s Options<'s>,
+    on_best: OnBest<'s>,
     /// The smallest failing plan so far.
     pub(crate) best: Arc<OpenPlan>,
     /// The violation that it shows.
@@ -78,24 +83,40 @@ pub(crate) struct Search<'s> {
     /// The work done so far, and its limit.
     pub(crate) work: u64,
     budget: u64,
+    slowness: u64,
     /// Candidates that do not fail under their own seed run under other seeds, up to this many events.
     pub(crate) other_seeds: u64,
+    /// Set while a pass may give up.
+    patience: Option<Patience>,
     /// The cost of running the best plan.
     cost: u64,
     /// Why the search ended early.
     pub(crate) cut_short: Option<EndReason>,
 }
 
+/// A pass gives up after this number of runs, unless the plan has fewer elements by then.
+#[derive(Clone, Copy)]
+struct Patience {
+    runs: u64,
+    elements: usize,
+}
+
 impl<'s> Search<'s> {
-    /// Starts from a failing plan; `None` if it does not fail.
+    /// Starts from a failing plan of a system with this [slowness](super::effort::slowness); `None` if it does not fail.
     pub(crate) fn new(
         runners: &'s Runners<'s>,
         plan: OpenPlan,
+        slowness: u64,
         options: &'s Options<'s>,
+        on_best: OnBest<'s>,
     ) -> Option<Search<'s>> {
         let best = Arc::new(plan);
         let Attempt { finding, work } = runners.attempt(&best, None);
-        Some(Search::with_budget(runners, best, finding?, work, DEFAULT_WORK + LONG_RUNS * work, options))
+        let usual = USUAL_WORK / slowness + LONG_RUNS * work;
+        Some(Search {
+            slowness,
+            ..Search::with_budget(runners, best, finding?, work, usual, options, on_best)
+        })
     }
 
     /// Starts from a plan whose run has taken this `work`. With the default effort, the search may do the work `usual`.
@@ -106,17 +127,22 @@ impl<'s> Search<'s> {
         work: u64,
         usual: u64,
         options: &'s Options<'s>,
+        on_best: OnBest<'s>,
     ) -> Search<'s> {
+        on_best(&best);
         let budget = options.effort.of(usual);
         Search {
             runners,
             options,
+            on_best,
             best,
             finding,
             runs: 1,
             work,
             budget,
+            slowness: 1,
             other_seeds: 0,
+            patience: None,
             cost: work,
             cut_short: None,
         }
@@ -132,17 +158,74 @@ impl<'s> Search<'s> {
     /// each.
     pub(crate) fn run(&mut self, pass: Pass, other_seeds: u64) {
         if !self.is_over() {
-            self.other_seeds = other_seeds;
+            self.other_seeds = other_seeds / self.slowness;
+            let (w, r) = (self.work, self.runs); //DBG
             pass(self);
+            if std::env::var_os("DBG").is_some() {
+                let z = Size::of_open(&self.best);
+                let mut n = String::new();
+                for (k, p) in [
+                    ("cut", super::pass::cut as Pass),
+                    ("window", super::pass::window),
+                    ("thin", super::pass::thin),
+                    ("faults", super::pass::faults),
+                    ("ops", super::pass::operations),
+                    ("start", super::pass::start_times),
+                ] {
+                    if p as usize == pass as usize {
+                        n = k.into()
+                    }
+                }
+                eprintln!(
+                    "{n:8} os={other_seeds:6} work={:6}k runs={:5} total={:6}k cost={:6} ops={} f={} c={} {} seed={}",
+                    (self.work - w) / 1000,
+                    self.runs - r,
+                    self.work / 1000,
+                    self.cost,
+                    z.operations,
+                    z.faults,
+                    z.clients,
+                    z.span,
+                    self.best.seed
+                );
+            } //DBG
         }
+    }
+
+    /// Runs a pass under the plan's own seed, for as long as it makes good progress.
+    pub(crate) fn try_pass(&mut self, pass: Pass) {
+        self.patience = Some(self.new_patience());
+        self.run(pass, 0);
+        self.patience = None;
+    }
+
+    fn new_patience(&self) -> Patience {
+        Patience { runs: self.runs + PATIENCE, elements: self.elements() * 9 / 10 }
+    }
+
+    /// A product, so that removing a tenth of the operations or of the faults counts the same.
+    fn elements(&self) -> usize {
+        (self.best.operations.len() + 1) * (self.best.faults.len() + 1)
+    }
+
+    fn has_given_up(&mut self) -> bool {
+        if self.patience.is_some_and(|patience| self.elements() <= patience.elements) {
+            self.patience = Some(self.new_patience());
+        }
+        self.patience.is_some_and(|patience| self.runs >= patience.runs)
     }
 
     /// Runs the candidates in order until one fails. It becomes the best plan, and its index is returned. Candidates
     /// that are invalid or equal to the best plan are skipped.
     pub(crate) fn first(&mut self, candidates: impl IntoIterator<Item = OpenPlan>) -> Option<usize> {
+        self.first_of(&mut candidates.into_iter())
+    }
+
+    /// Without types, so that it is compiled once.
+    fn first_of(&mut self, candidates: &mut dyn Iterator<Item = OpenPlan>) -> Option<usize> {
         let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
         let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty();
-        let candidates = candidates.into_iter().enumerate().filter(|(_, plan)| is_valid(plan));
+        let candidates = candidates.enumerate().filter(|(_, plan)| is_valid(plan));
         let mut candidates = candidates.flat_map(|(index, plan)| {
             let span = |plan: &OpenPlan| plan.timeline.end.as_nanos() / 1000 + 1;
             // A shorter run costs less.
@@ -153,7 +236,7 @@ impl<'s> Search<'s> {
         let hint = Best { plan: best.clone(), violated_at: self.finding.at, cost };
         loop {
             // Check before creating candidates: creating one from a long plan can take longer than running a short one.
-            if self.stopped() {
+            if self.stopped() || self.has_given_up() {
                 return None;
             }
             let batch: Vec<(usize, Arc<OpenPlan>)> =
@@ -164,13 +247,14 @@ impl<'s> Search<'s> {
             let attempts = self.runners.race(batch.iter().map(|(_, plan)| plan), &hint);
             // Count in order, as if one thread had run them. Later results are ignored.
             for ((index, plan), Attempt { finding, work }) in batch.into_iter().zip(attempts) {
-                if self.is_spent() {
+                if self.is_spent() || self.has_given_up() {
                     return None;
                 }
                 self.runs += 1;
                 self.work += work;
                 if let Some(finding) = finding {
                     (self.best, self.finding, self.cost) = (plan, finding, work);
+                    (self.on_best)(&self.best);
                     self.report_progress();
                     return Some(index);
                 }

@@ -1,10 +1,8 @@
 //! Finds requests and responses that are repeated without progress during an outage.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use stormglass_core::id::Address;
-use stormglass_core::numbered::sort_by_key;
-use stormglass_core::random::CausalId;
+use stormglass_core::numbered::{NumberMap, sort_by_key};
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 
@@ -19,19 +17,19 @@ const SHOWN: usize = 4;
 
 /// Messages of one kind from one sender that all had the same result.
 struct Exchange {
-    receivers: BTreeSet<Address>,
+    receivers: SortedSet<Address>,
     item: Item,
 }
 
 /// The exchanges that were repeated until the end of the outage.
 pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time, end: Time) -> Vec<Item> {
     let fates = fates(records, parents);
-    let mut exchanges: BTreeMap<(Address, String), Exchange> = BTreeMap::new();
+    let mut exchanges: SortedMap<(Address, String), Exchange> = SortedMap::new();
     for (index, record) in records.iter().enumerate() {
         let (Kind::Send, Some(sender), Some(receiver)) = (record.kind, record.address, record.peer) else {
             continue;
         };
-        let Some(fate) = fates.get(&(record.id, receiver)) else { continue };
+        let Some(fate) = fates.get(record.id.as_u64()).and_then(|all| all.get(&receiver)) else { continue };
         // Responses are shown with their request.
         if record.at < from
             || record.at > end
@@ -42,7 +40,7 @@ pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time
         }
         let text = format!("{}{fate}", wording::brief(&record.text));
         let exchange = exchanges.entry((sender, shape_of(&text))).or_insert_with(|| Exchange {
-            receivers: BTreeSet::new(),
+            receivers: SortedSet::new(),
             item: Item { needed: true, count: 0, ..Item::new(record.at, "", text.clone()) },
         });
         exchange.receivers.insert(receiver);
@@ -67,21 +65,25 @@ pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time
 }
 
 /// The result of each message, by its id and receiver: lost, answered, or only delivered.
-fn fates(records: &[Record], parents: &[Option<usize>]) -> BTreeMap<(CausalId, Address), String> {
-    let mut fates = BTreeMap::new();
+fn fates(records: &[Record], parents: &[Option<usize>]) -> NumberMap<SortedMap<Address, String>> {
+    let mut fates = NumberMap::<SortedMap<Address, String>>::new();
     for (index, record) in records.iter().enumerate() {
         match (record.kind, record.address, record.peer) {
             (Kind::Drop, _, Some(receiver)) => {
-                fates.insert((record.id, receiver), format!(", lost: {}", record.text));
+                fates.get_or_default(record.id.as_u64()).insert(receiver, format!(", lost: {}", record.text));
             }
             (Kind::Deliver, Some(receiver), _) => {
-                fates.entry((record.cause, receiver)).or_insert_with(String::new);
+                fates.get_or_default(record.cause.as_u64()).entry(receiver).or_default();
             }
             (Kind::Send, Some(receiver), Some(sender)) => {
                 let Some(request) = request_of(index, records, parents) else { continue };
                 if records[request].peer == Some(sender) {
                     let answer = format!(", answered {}", wording::brief(&record.text));
-                    fates.entry((records[request].cause, receiver)).or_default().push_str(&answer);
+                    fates
+                        .get_or_default(records[request].cause.as_u64())
+                        .entry(receiver)
+                        .or_default()
+                        .push_str(&answer);
                 }
             }
             _ => {}

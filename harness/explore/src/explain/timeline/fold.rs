@@ -1,9 +1,9 @@
 //! Fits a timeline into a number of lines: folds repeated events, then removes the most frequent ones.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 
 use super::item::Item;
@@ -45,8 +45,8 @@ pub(super) fn fit(items: Vec<Item>, lines: usize) -> Vec<Item> {
 }
 
 /// Counts the items that are not needed, by key.
-fn counted<K: Ord>(items: &[Item], key: impl Fn(&Item) -> K) -> BTreeMap<K, usize> {
-    let mut counts = BTreeMap::new();
+fn counted<K: Ord>(items: &[Item], key: impl Fn(&Item) -> K) -> SortedMap<K, usize> {
+    let mut counts = SortedMap::new();
     for item in items.iter().filter(|item| !item.needed) {
         *counts.entry(key(item)).or_default() += item.count;
     }
@@ -76,7 +76,7 @@ fn joined(items: Vec<Item>) -> Vec<Item> {
 /// too.
 fn folded(items: Vec<Item>, folds: &dyn Fn(&Item) -> bool, key: &dyn Fn(&Item) -> &String) -> Vec<Item> {
     let mut folded: Vec<Item> = Vec::with_capacity(items.len());
-    let mut open: BTreeMap<(String, String), usize> = BTreeMap::new();
+    let mut open: SortedMap<(String, String), usize> = SortedMap::new();
     for item in items {
         if item.needed {
             open.clear();

@@ -1,11 +1,10 @@
 //! Collects what a timeline can show: operations, faults, crashes, events of nodes, and the messages that led to the
 //! violation.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::history::OperationId;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::reach::FIRED;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
@@ -59,7 +58,7 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
 }
 
 /// The openings of the events that also happen without faults: in the second half of the time before the first one.
-fn routine(items: &[Item], run: &TracedRun<'_>) -> BTreeSet<String> {
+fn routine(items: &[Item], run: &TracedRun<'_>) -> SortedSet<String> {
     let first = run.injected_faults.first().map_or(Time::ZERO, |injected| injected.at);
     let calm = (Time::ZERO + (first.since(Time::ZERO) / 2).max(AFTERMATH))..first;
     items.iter().filter(|item| item.is_event() && calm.contains(&item.at)).map(opening).collect()
@@ -86,16 +85,16 @@ fn outage(violation: &Violation, run: &TracedRun<'_>) -> Option<(Time, Time)> {
 
 /// The conflicting and the `named` operations, and those that wrote the values that they returned. A single operation explains nothing, such as a
 /// read of a value from another key, so a small run then shows all operations.
-fn operations(violation: &Violation, run: &TracedRun<'_>, named: &BTreeSet<OperationId>) -> Vec<Item> {
-    let conflicting: BTreeSet<OperationId> = violation.operations.iter().copied().collect();
-    let mut sources: BTreeSet<OperationId> =
+fn operations(violation: &Violation, run: &TracedRun<'_>, named: &SortedSet<OperationId>) -> Vec<Item> {
+    let conflicting: SortedSet<OperationId> = violation.operations.iter().copied().collect();
+    let mut sources: SortedSet<OperationId> =
         conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
     let all = run.outline.operations().len();
     let lacks_one = conflicting.len() > 1 && all == conflicting.len() + 1;
     if (conflicting.len() == 1 && sources.is_empty() || lacks_one) && all <= FEW_OPERATIONS {
         sources.extend((0..all).map(OperationId));
     }
-    sources.extend(named);
+    sources.extend(named.iter().chain(&conflicting).copied());
     let item = |&id: &OperationId| {
         let operation = run.outline.operation(id);
         let invoked = operation.invoked.at;
@@ -116,7 +115,7 @@ fn operations(violation: &Violation, run: &TracedRun<'_>, named: &BTreeSet<Opera
             ..Item::new(at, "", text)
         }
     };
-    conflicting.union(&sources).map(item).collect()
+    sources.iter().map(item).collect()
 }
 
 /// What is known about a violation while the items of its timeline are selected.
@@ -127,7 +126,7 @@ struct ViolationContext<'g> {
     parents: Vec<Option<usize>>,
     path: Path,
     /// The names and numbers in the summary of the violation.
-    named: BTreeSet<String>,
+    named: SortedSet<String>,
     /// The parts of the run that its words name.
     words: Named,
     /// When the violation was complete.

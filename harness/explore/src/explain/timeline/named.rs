@@ -1,10 +1,10 @@
 //! What the words of a violation name: faults, operations and moments. Its timeline always contains them.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::random::CausalId;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
@@ -18,9 +18,9 @@ pub(super) struct Named {
     /// The beginnings of faults, named as `wan-cut at 2.000s`.
     pub(super) faults: Vec<CausalId>,
     /// Operations, named as `write 2 ← 71 of c6`.
-    pub(super) operations: BTreeSet<OperationId>,
+    pub(super) operations: SortedSet<OperationId>,
     /// For each time in the summary, the index of the event that it means.
-    pub(super) events: BTreeSet<usize>,
+    pub(super) events: SortedSet<usize>,
     /// When the first of them happened.
     pub(super) since: Option<Time>,
 }
@@ -48,8 +48,8 @@ impl Named {
 }
 
 /// Of equal operations of one client, the last is meant.
-fn operations(summary: &str, run: &TracedRun<'_>, violated_at: Time) -> BTreeSet<OperationId> {
-    let mut seen = BTreeSet::new();
+fn operations(summary: &str, run: &TracedRun<'_>, violated_at: Time) -> SortedSet<OperationId> {
+    let mut seen = SortedSet::new();
     let all = run.outline.operations().iter().enumerate().rev();
     let earlier =
         all.filter(|(_, operation)| operation.invoked.at <= violated_at && summary.contains(" of c"));
@@ -61,7 +61,7 @@ fn operations(summary: &str, run: &TracedRun<'_>, violated_at: Time) -> BTreeSet
 }
 
 /// Of the events at a time, the one that shares the most words with the summary is meant. The time of a fault means that fault.
-fn events(summary: &str, records: &[Record], faults: &[&InjectedFault]) -> BTreeSet<usize> {
+fn events(summary: &str, records: &[Record], faults: &[&InjectedFault]) -> SortedSet<usize> {
     let meant = |word: &String| {
         let is_fault = faults.iter().any(|injected| injected.at.to_string() == *word);
         let at = Time::ZERO + word.parse::<Duration>().ok().filter(|_| !is_fault)?;

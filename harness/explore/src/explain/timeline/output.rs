@@ -4,10 +4,10 @@
 //! the latest.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
 use stormglass_core::numbered::{sort_by, sort_by_key};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 use super::shape::shape_of;
@@ -35,7 +35,7 @@ pub(super) fn add_to(timeline: &mut Vec<Line>, output: &[Output<'_>], first_faul
     let earlier =
         output.iter().take_while(|line| line.at <= until).filter(|line| !line.text.trim().is_empty());
     let shaped: Vec<(String, &Output<'_>)> = earlier.map(|line| (shape_of(line.text), line)).collect();
-    let (mut counts, mut last_lines) = (BTreeMap::<&str, usize>::new(), BTreeMap::new());
+    let (mut counts, mut last_lines) = (SortedMap::<&str, usize>::new(), SortedMap::new());
     for (index, (shape, line)) in shaped.iter().enumerate() {
         *counts.entry(shape).or_default() += 1;
         last_lines.extend((line.at >= from).then_some(((&shape[..], line.host), index)));

@@ -1,8 +1,8 @@
 //! Finds the records that led to a violation: the events that show it, and their causes.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
 
@@ -20,20 +20,20 @@ const FEW_MESSAGES: usize = 12;
 /// Indices of records in the trace.
 pub(super) struct Path {
     /// The events that show the violation, or the step that panicked with its events.
-    pub(super) shown: BTreeSet<usize>,
+    pub(super) shown: SortedSet<usize>,
     /// Their direct causes, with all events of these steps.
-    pub(super) causes: BTreeSet<usize>,
+    pub(super) causes: SortedSet<usize>,
 }
 
 impl Path {
     /// Finds the path of a violation. `parents` are those of the trace.
     pub(super) fn of(violation: &Violation, run: &TracedRun<'_>, parents: &[Option<usize>]) -> Path {
         let records = &run.trace.records;
-        let shown: BTreeSet<usize> = match violation.operations.is_empty() {
+        let shown: SortedSet<usize> = match violation.operations.is_empty() {
             true => shown(violation, records, parents),
-            false => BTreeSet::new(),
+            false => SortedSet::new(),
         };
-        let mut causes = BTreeSet::new();
+        let mut causes = SortedSet::new();
         for start in shown.iter().copied().chain(answer(violation, run)) {
             let (mut index, mut hops) = (start, 0);
             loop {
@@ -77,16 +77,16 @@ fn answer(violation: &Violation, run: &TracedRun<'_>) -> Option<usize> {
 
 /// The event at which a monitor reported the violation, and earlier equal events, such as two nodes that became leader
 /// of one term.
-fn shown(violation: &Violation, records: &[Record], parents: &[Option<usize>]) -> BTreeSet<usize> {
+fn shown(violation: &Violation, records: &[Record], parents: &[Option<usize>]) -> SortedSet<usize> {
     if violation.check == PANIC {
         let is_step = |record: &Record| {
             matches!(record.kind, Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Start | Kind::Invoke)
         };
-        let Some(step) = records.iter().rposition(is_step) else { return BTreeSet::new() };
+        let Some(step) = records.iter().rposition(is_step) else { return SortedSet::new() };
         let events = (step..records.len()).filter(|&index| records[index].kind == Kind::Event);
         return events.filter(|&index| parents[index] == Some(step)).chain([step]).collect();
     }
-    let Some(at) = violation.at else { return BTreeSet::new() };
+    let Some(at) = violation.at else { return SortedSet::new() };
     let named = tokens(&violation.summary);
     let from = records.partition_point(|record| record.at < at);
     let until = records.partition_point(|record| record.at <= at);
@@ -96,16 +96,21 @@ fn shown(violation: &Violation, records: &[Record], parents: &[Option<usize>]) -
     let similarity = |index: usize| {
         let words = words(&records[index]);
         let same = words.split(' ').filter(|word| word.len() > 3 && violation.summary.contains(word));
-        let same: BTreeSet<&str> = same.collect();
-        (tokens(&words).intersection(&named).count(), same.len(), parents[index], Reverse(index))
+        let same: SortedSet<&str> = same.collect();
+        (
+            tokens(&words).iter().filter(|token| named.contains(token)).count(),
+            same.len(),
+            parents[index],
+            Reverse(index),
+        )
     };
-    let Some(last) = events.max_by_key(|&index| similarity(index)) else { return BTreeSet::new() };
+    let Some(last) = events.max_by_key(|&index| similarity(index)) else { return SortedSet::new() };
     let same =
         |index: &usize| records[*index].kind == Kind::Event && records[*index].text == records[last].text;
-    let equal: BTreeSet<usize> = (0..last).filter(same).chain([last]).collect();
+    let equal: SortedSet<usize> = (0..last).filter(same).chain([last]).collect();
     let is_first_boot =
         |index: &usize| parents[*index].is_none_or(|parent| records[parent].kind == Kind::Start);
-    if equal.len() > RARE || equal.iter().any(is_first_boot) { BTreeSet::from([last]) } else { equal }
+    if equal.len() > RARE || equal.iter().any(is_first_boot) { SortedSet::from([last]) } else { equal }
 }
 
 /// The text of an event with the name of its node.
@@ -115,7 +120,7 @@ pub(super) fn words(record: &Record) -> String {
 }
 
 /// The names and numbers in a text: all words with digits.
-pub(super) fn tokens(text: &str) -> BTreeSet<String> {
+pub(super) fn tokens(text: &str) -> SortedSet<String> {
     let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '.');
     let words = words.map(|word| word.trim_matches('.'));
     words.filter(|word| word.contains(|letter: char| letter.is_ascii_digit())).map(str::to_owned).collect()

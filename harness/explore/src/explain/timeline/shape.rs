@@ -10,11 +10,14 @@ pub(super) fn shape_of(text: &str) -> String {
 /// Combines the first and last text of the same shape: `committed index 3 to 41`.
 pub(super) fn span(first: &str, last: &str) -> String {
     let mut text = String::with_capacity(first.len() + 8);
-    for (first, last) in words(first).zip(words(last)) {
-        text.push_str(first);
-        if first != last {
-            text.push_str(" to ");
-            text.push_str(last);
+    let mut pairs = words(first).zip(words(last)).peekable();
+    while let Some((first, last)) = pairs.next() {
+        // The ports of a packet, as in `44859→8080`, form no range.
+        let is_port = text.ends_with('→') || pairs.peek().is_some_and(|(next, _)| *next == "→");
+        match first == last {
+            true => text.push_str(first),
+            false if is_port => text.push('*'),
+            false => text.extend([first, " to ", last]),
         }
     }
     text
@@ -55,6 +58,15 @@ fn is_number(word: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn numbers_become_ranges_but_ports_do_not() {
+        assert_eq!(span("read 1 → 2", "read 3 → 4"), "read 1 to 3 → 2 to 4");
+        assert_eq!(
+            span("Syn 44859→80, answered 80→44859", "Syn 47630→80, answered 80→47630"),
+            "Syn *→80, answered 80→*"
+        );
+    }
 
     #[test]
     fn the_first_and_last_entry_are_shown_as_one_range() {

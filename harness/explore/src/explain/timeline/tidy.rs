@@ -1,9 +1,9 @@
 //! Prepares a trace for readers, as the system asks: routine records are left out, and the output of programs becomes log lines.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use stormglass_core::id::Address;
+use stormglass_core::numbered::NumberMap;
 use stormglass_core::random::CausalId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_subject::{AnySystem, Detail};
 
@@ -11,19 +11,19 @@ use stormglass_subject::{AnySystem, Detail};
 pub(crate) struct Tidier<'s> {
     system: &'s dyn AnySystem,
     /// The last step of each host that is shown.
-    last_steps: BTreeMap<Address, CausalId>,
+    last_steps: SortedMap<Address, CausalId>,
     /// For each step that is left out, the step that takes over its effects.
-    replaced: BTreeMap<CausalId, CausalId>,
-    hidden_messages: BTreeSet<CausalId>,
+    replaced: NumberMap<CausalId>,
+    hidden_messages: NumberMap<()>,
 }
 
 impl<'s> Tidier<'s> {
     pub(crate) fn new(system: &'s dyn AnySystem) -> Tidier<'s> {
         Tidier {
             system,
-            last_steps: BTreeMap::new(),
-            replaced: BTreeMap::new(),
-            hidden_messages: BTreeSet::new(),
+            last_steps: SortedMap::new(),
+            replaced: NumberMap::new(),
+            hidden_messages: NumberMap::new(),
         }
     }
 
@@ -35,19 +35,19 @@ impl<'s> Tidier<'s> {
         let stepping = record.address.filter(|_| is_step);
         if self.system.detail(&record) == Detail::Routine {
             match stepping.and_then(|host| self.last_steps.get(&host)) {
-                Some(&earlier) => _ = self.replaced.insert(record.id, earlier),
-                None => _ = self.hidden_messages.insert(record.id),
+                Some(&earlier) => *self.replaced.get_or_insert(record.id.as_u64(), earlier) = earlier,
+                None => _ = self.hidden_messages.get_or_default(record.id.as_u64()),
             }
             return None;
         }
         if record.kind == Kind::Drop
-            && [record.id, record.cause].iter().any(|id| self.hidden_messages.contains(id))
+            && [record.id, record.cause].iter().any(|id| self.hidden_messages.get(id.as_u64()).is_some())
         {
             return None;
         }
         self.last_steps.extend(stepping.map(|host| (host, record.id)));
         if !matches!(record.kind, Kind::Deliver | Kind::Drop) {
-            record.cause = self.replaced.get(&record.cause).copied().unwrap_or(record.cause);
+            record.cause = self.replaced.get(record.cause.as_u64()).copied().unwrap_or(record.cause);
         }
         output_as_log(self.system, &mut record);
         Some(record)

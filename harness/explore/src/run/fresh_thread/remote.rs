@@ -1,7 +1,7 @@
 //! A simulation that lives on a thread of its own. The caller waits for each of its answers.
 
 use std::cell::OnceCell;
-use std::sync::{Arc, mpsc};
+use std::sync::Arc;
 
 use stormglass_core::clock::LocalClock;
 use stormglass_core::disk::Disk;
@@ -22,6 +22,7 @@ use stormglass_threads::outside::thread_builder;
 
 use super::send;
 use crate::run::panics::{Panic, catch_panic};
+use crate::threads::{Sender, channel, spawn};
 
 /// The simulation of the thread and its copies. Those that have ended are `None`.
 type Simulations = Vec<Option<Box<dyn Simulation>>>;
@@ -29,7 +30,7 @@ type Job<T = ()> = Box<dyn FnOnce(&mut Simulations) -> T + Send>;
 type AnyResult = Box<dyn std::any::Any + Send>;
 
 pub(super) struct RemoteSimulation {
-    jobs: mpsc::Sender<Job>,
+    jobs: Sender<Job>,
     index: usize,
     plan: Arc<Plan>,
     copier: HistoryCopier,
@@ -54,12 +55,12 @@ impl RemoteSimulation {
         tracing: Tracing,
         copier: HistoryCopier,
     ) -> RemoteSimulation {
-        let (jobs, queue) = mpsc::channel::<Job>();
+        let (jobs, queue) = channel::<Job>();
         let serve = move || {
             let mut simulations = vec![None];
-            queue.into_iter().for_each(|job| job(&mut simulations));
+            queue.for_each(|job| job(&mut simulations));
         };
-        thread_builder().spawn(serve).expect("the system can start another thread");
+        spawn(thread_builder(), Box::new(serve)).expect("the system can start another thread");
         let remote =
             RemoteSimulation { jobs, index: 0, plan: plan.clone(), copier, fetched: Fetched::default() };
         let (system, plan) = (system.clone(), plan.clone());
@@ -74,12 +75,13 @@ impl RemoteSimulation {
 
     /// Without types, so that it is compiled once.
     fn execute(&self, job: Job<AnyResult>) -> Result<AnyResult, Panic> {
-        let (sender, result) = mpsc::sync_channel(1);
+        let (sender, result) = channel();
         let logs = tracing::dispatcher::get_default(Clone::clone);
         let job: Job = Box::new(move |all| {
-            drop(sender.send(tracing::dispatcher::with_default(&logs, || catch_panic(|| job(all)))));
+            sender.send(tracing::dispatcher::with_default(&logs, || catch_panic(|| job(all))));
         });
-        self.jobs.send(job).ok().and_then(|()| result.recv().ok()).expect("the thread catches every panic")
+        self.jobs.send(job);
+        result.receive().expect("the thread catches every panic")
     }
 
     fn ask<T: Send + 'static>(&self, job: impl FnOnce(&mut Box<dyn Simulation>) -> T + Send + 'static) -> T {

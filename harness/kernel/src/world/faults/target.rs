@@ -46,7 +46,7 @@ impl Targets {
         };
         let names: Vec<String> = on.iter().map(name).collect();
         let names = if names.is_empty() { "no host".to_owned() } else { names.join(" ") };
-        format!("{} begins on {names}", self.plan.faults[fault].inject.name())
+        format!("{} begins on {names}", self.plan.faults[fault].inject.unlimited().name())
     }
 }
 

@@ -23,7 +23,7 @@ pub(crate) use observed::Observed;
 
 use super::pass::ending;
 use super::runners::with_runners;
-use super::search::Search;
+use super::search::{OnBest, Search};
 use super::{Attempt, EndReason, Options, Smallest};
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
@@ -50,6 +50,7 @@ pub(crate) fn shrink(
     first: (Attempt, Option<Observed>),
     last_fixed_time: Option<Time>,
     options: &Options<'_>,
+    on_best: OnBest<'_>,
 ) -> Option<Smallest> {
     let (plan, (Attempt { finding, work }, observed)) = (Arc::new(plan), first);
     let first_success = observed.as_ref().and_then(|observed| observed.first_success);
@@ -58,7 +59,7 @@ pub(crate) fn shrink(
     let runs = Mutex::new(Vec::from_iter(observed.map(|observed| (plan.clone(), observed))));
     let trial = ObservingTrial { observe, original_work: work.max(1), runs };
     with_runners(&|plan, _| trial.attempt(plan), options.jobs, |runners| {
-        let search = Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options);
+        let search = Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
         let mut costly =
             CostlySearch { search, trial: &trial, tried: vec![plan], ready, keeps_timeline: false };
         costly.cut();

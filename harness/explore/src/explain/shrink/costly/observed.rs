@@ -1,7 +1,5 @@
 //! What really happened to the operations and faults of a plan in one run.
 
-use std::collections::BTreeMap;
-
 use stormglass_availability::LeadershipChange;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
@@ -19,11 +17,11 @@ use crate::judging::JudgedRun;
 #[derive(Clone, Debug)]
 pub(crate) struct Observed {
     /// When each operation was invoked.
-    pub(super) invoked: BTreeMap<u64, Time>,
+    pub(super) invoked: SortedMap<u64, Time>,
     /// When the first operation succeeded. The system may need this long to start.
     pub(super) first_success: Option<Time>,
     /// The answers to the operations that succeeded.
-    pub(super) answers: BTreeMap<u64, Answer>,
+    pub(super) answers: SortedMap<u64, Answer>,
     /// Conflicting operations, each with an operation that wrote what it returned.
     pub(super) sources: Vec<(u64, u64)>,
     /// The faults that began.

@@ -3,8 +3,6 @@
 //! This is probabilistic delta debugging (Wang et al., ESEC/FSE 2021) with two changes. The first estimates come from the distance to the
 //! witness. And a candidate with all needed elements still passes quite often, so one that passes raises the estimates only a little.
 
-use std::collections::BTreeMap;
-
 use stormglass_core::numbered::sort_by;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
@@ -51,7 +49,7 @@ impl Group {
 
 /// For each element of the best plan, the probability that the violation needs it.
 pub(super) struct Suspects {
-    needed: BTreeMap<Element, f64>,
+    needed: SortedMap<Element, f64>,
     witness: Selection,
 }
 
@@ -77,7 +75,7 @@ impl Suspects {
             };
             groups.entry(group).or_default().push((distance(&moments, *at, *at), Element::Operation(*id)));
         }
-        let mut suspects = Suspects { needed: BTreeMap::new(), witness: Selection::new() };
+        let mut suspects = Suspects { needed: SortedMap::new(), witness: Selection::new() };
         for (group, mut elements) in groups {
             sort_by(&mut elements, Ord::cmp);
             for (rank, (_, element)) in (0..).zip(elements) {

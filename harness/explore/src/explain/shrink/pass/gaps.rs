@@ -1,7 +1,5 @@
 //! Shortens the time in which nothing is planned. Everything later moves forward.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::{OpenPlan, Timeline};
@@ -41,7 +39,7 @@ pub(super) fn shorten(search: &mut Search<'_>) {
 /// The longest gap between two planned events that has not been tried without success.
 fn longest_gap(plan: &OpenPlan, tried: &SortedSet<Duration>) -> Option<(Time, Time)> {
     let Timeline { warm_up, chaos, heal, settle, end } = plan.timeline;
-    let mut times: BTreeSet<Time> = BTreeSet::from([Time::ZERO, warm_up, chaos, heal, settle, end]);
+    let mut times: SortedSet<Time> = SortedSet::from([Time::ZERO, warm_up, chaos, heal, settle, end]);
     times.extend(plan.operations.iter().map(|operation| operation.at));
     times.extend(plan.faults.iter().flat_map(|fault| [fault.at, fault.until]));
     let times: Vec<Time> = times.into_iter().collect();

@@ -1,9 +1,8 @@
 //! Removes nodes, clients and the topology if the violation does not need them.
 
-use std::collections::BTreeSet;
-
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::sorted::SortedSet;
 use stormglass_plan::fault::{OpenFault, Target};
 use stormglass_plan::plan::OpenPlan;
 
@@ -21,7 +20,7 @@ pub(super) fn remove(search: &mut Search<'_>) {
 
 /// First removes clients without operations. Then moves the operations of one client to another.
 pub(in crate::explain::shrink) fn clients(search: &mut Search<'_>) {
-    let used: BTreeSet<u32> = search.best.operations.iter().map(|operation| operation.client.0).collect();
+    let used: SortedSet<u32> = search.best.operations.iter().map(|operation| operation.client.0).collect();
     let active: Vec<u32> = used.iter().copied().collect();
     let packed = renamed(&search.best, |client| {
         active.binary_search(&client).expect("the list contains every client with operations") as u32
@@ -132,7 +131,7 @@ fn leave_region(plan: &mut OpenPlan, member: usize) {
         false => region.clients -= 1,
     }
     topology.regions.retain(|region| region.nodes > 0 || region.clients > 0);
-    let named: BTreeSet<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
+    let named: SortedSet<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
     topology.latency.retain(|from, row| {
         row.retain(|to, _| named.contains(to));
         named.contains(from)

@@ -46,6 +46,9 @@ pub(super) enum OtherSeeds {
     Never,
 }
 
+/// The passes that often remove most of a plan under its own seed.
+pub(super) const EASY: [Pass; 6] = [window, faults, start_times, operations, cut, gaps::shorten];
+
 /// The passes that remove something.
 pub(super) const REMOVING: [(OtherSeeds, Pass); 8] = [
     (OtherSeeds::Later, cut),

@@ -1,0 +1,115 @@
+//! The tour: a short test of everything, with a row for each family of systems.
+
+use std::io::Write;
+use std::ops::Range;
+
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedSet;
+use stormglass_plan::scenario::{Expect, Scenario};
+
+use crate::app::App;
+use crate::exit::UsageError;
+use crate::output::{count, print};
+use crate::stop::Stoppable;
+use crate::sweep_report::SweepResult;
+use crate::sweeps::{PreparedSweep, Until, run_announcing};
+
+/// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one, and those that the app leaves
+/// out. Returns their number.
+pub(super) fn shorten(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
+    let mut shown = SortedSet::new();
+    let is_repeated = |sweep: &mut PreparedSweep| {
+        let Scenario { name, system, bug: Some(_), expect: Expect::ViolatedBy(checks), .. } =
+            &sweep.loaded.scenario
+        else {
+            return false;
+        };
+        name.contains("/bug-")
+            && app.library.is_original(name)
+            && !shown.insert((system.clone(), checks.first().cloned()))
+            && app.example() != Some(name)
+    };
+    let repeated = sweeps.extract_if(.., is_repeated).count();
+    let is_beyond = |name: &str| app.beyond_tour.contains(&name) && app.library.is_original(name);
+    repeated + sweeps.extract_if(.., |sweep| is_beyond(&sweep.loaded.scenario.name)).count()
+}
+
+/// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.
+pub(super) fn seeds(scenario: &Scenario) -> Range<u64> {
+    let all = scenario.seed_range();
+    match scenario.expect.is_ok() {
+        false => all,
+        true => all.start..all.end.min(all.start + scenario.seeds.div_ceil(10).max(5)),
+    }
+}
+
+/// What the sweep is going to do, in one sentence.
+pub(super) fn introduction(sweeps: &[PreparedSweep]) -> String {
+    let (mut systems, mut passing, mut planted) = (Vec::new(), 0, 0);
+    for PreparedSweep { loaded, .. } in sweeps {
+        let scenario = &loaded.scenario;
+        if !systems.contains(&&scenario.system) {
+            systems.push(&scenario.system);
+        }
+        *if scenario.must_find_bug() { &mut planted } else { &mut passing } += 1;
+    }
+    let systems = count(systems.len(), "system");
+    let scenarios = count(passing, "scenario");
+    let bugs = if planted == 0 { String::new() } else { format!(", and {planted} must find a planted bug") };
+    format!("Testing {systems} under random faults: {scenarios} must pass{bugs}.")
+}
+
+/// Runs the sweeps row by row, and prints each row when it is complete.
+pub(super) fn run(
+    app: &App,
+    mut sweeps: Vec<PreparedSweep>,
+    (until, jobs): (Until, usize),
+    stoppable: &Stoppable,
+    out: &mut dyn Write,
+) -> Result<Vec<SweepResult>, UsageError> {
+    sort_by_key(&mut sweeps, |sweep| row_of(app, sweep));
+    let width = sweeps.iter().map(|sweep| row_of(app, sweep).1.chars().count()).fold(7, usize::max);
+    let line = |[name, passed, found, runs, operations, faults]: [&str; 6]| {
+        format!(" {name:<width$}  {passed:<10}  {found:<10}  {runs:>6}  {operations:>10}  {faults:>7}")
+    };
+    print(out, &line(["systems", "passed", "bugs found", "runs", "operations", "faults"]))?;
+    let mut all = Vec::new();
+    while let Some(row) = sweeps.first().map(|first| row_of(app, first)).filter(|_| !stoppable.requested()) {
+        let of_row = sweeps.extract_if(.., |sweep| row_of(app, sweep) == row).collect();
+        let results = run_announcing(of_row, until, jobs, stoppable, app.console().caller)?;
+        let expected = |planted: bool| {
+            let all = || results.iter().filter(|result| result.scenario.must_find_bug() == planted);
+            match all().count() {
+                0 => String::new(),
+                count => format!("{} of {count}", all().filter(|result| result.is_expected()).count()),
+            }
+        };
+        let sum = |of: fn(&SweepResult) -> u64| results.iter().map(of).sum::<u64>().to_string();
+        let (runs, operations, faults) =
+            (sum(|it| it.tally.runs), sum(|it| it.tally.operations), sum(|it| it.tally.faults));
+        print(out, &line([&row.1, &expected(false), &expected(true), &runs, &operations, &faults]))?;
+        all.extend(results);
+    }
+    Ok(all)
+}
+
+/// The place and the name of its row: the family of a shipped scenario, and otherwise its system.
+fn row_of(app: &App, sweep: &PreparedSweep) -> (usize, String) {
+    let Scenario { name, system, .. } = &sweep.loaded.scenario;
+    let family = app.families.iter().position(|(_, systems)| systems.contains(&&system[..]));
+    match family.filter(|_| app.library.is_original(name)) {
+        Some(index) => (index, app.families[index].0.to_owned()),
+        None => (usize::MAX, system.clone()),
+    }
+}
+
+/// What to try after a tour of the shipped scenarios.
+pub(super) fn print_next_steps(app: &App, out: &mut dyn Write) -> Result<(), UsageError> {
+    let steps = [
+        ("test your Rust code", app.line("init my-tests")),
+        ("test real programs", format!("{} && {}", app.line("unpack etcd"), app.line("run etcd/storm"))),
+        ("study a design", app.line("run deployment/region-loss --availability")),
+    ];
+    print(out, "\nNext steps:")?;
+    steps.iter().try_for_each(|(what, line)| print(out, &format!(" {what:<20}  {line}")))
+}

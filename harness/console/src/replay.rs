@@ -1,0 +1,149 @@
+//! Shows one run as text.
+
+use std::io::Write;
+use std::path::Path;
+
+use stormglass_core::trace::Kind;
+use stormglass_core::verdict::Verdict;
+use stormglass_explore::report::ALERTS;
+use stormglass_explore::shrink::Effort;
+use stormglass_explore::{Registry, Report, traced};
+use stormglass_plan::engine::Tracing;
+use stormglass_story::availability::availability_page;
+use stormglass_story::failure::{Failure, failure_page};
+use stormglass_story::figures::{all_figures, figures_table};
+
+use crate::exit::{ExitStatus, UsageError};
+use crate::invocation::extended;
+use crate::kept::missing_violation;
+use crate::minimizing::{MinimizedRun, Minimizer, shrink_options};
+use crate::output::{print, warn_about};
+use crate::single_run::{SingleRun, minimized_case};
+
+/// A run to show.
+pub struct Shown {
+    /// The minimized run, if there is one.
+    pub run: SingleRun,
+    /// The report of the original run, and the result of minimizing it.
+    pub minimized: Option<(Report, MinimizedRun)>,
+    /// Whether its command can be given the option `--shrink`.
+    pub can_be_minimized: bool,
+}
+
+/// Replaces the run with the minimized run, which is saved in `file` or in the usual folder.
+///
+/// # Errors
+/// If `file` cannot be written. Unless minimizing `is_optional`, also if the run passes or has no plan to minimize.
+pub fn minimize(
+    registry: &Registry,
+    minimizer: Minimizer<'_>,
+    run: &mut SingleRun,
+    file: Option<&Path>,
+    is_optional: bool,
+) -> Result<Option<(Report, MinimizedRun)>, UsageError> {
+    let original = run.report()?;
+    let usual = run.file_in(&minimizer.caller.folder(), original.seed);
+    let result = match run.check_to_minimize(&original) {
+        Some(check) => minimizer.run(run, original.seed, check, file.unwrap_or(&usual))?,
+        None => None,
+    };
+    let Some(result) = result else {
+        let (name, Report { seed, verdict, .. }) = (&run.scenario.name, original);
+        let error = format!(
+            "`{name}` seed {seed} has no minimized run ({verdict}); remove --shrink to see the run itself"
+        );
+        return if is_optional { Ok(None) } else { Err(UsageError::new(error)) };
+    };
+    if file.is_some() {
+        result.saved.clone()?;
+    }
+    run.case = minimized_case(registry, &result.minimized)?;
+    run.seed = result.minimized.report.seed;
+    Ok(Some((original, result)))
+}
+
+impl Shown {
+    /// Prints every event with [`Tracing::On`], and otherwise the log lines.
+    ///
+    /// # Errors
+    /// If no plan can be drawn for the seed, or `out` cannot be written to.
+    pub fn print_events(&self, tracing: Tracing, out: &mut dyn Write) -> Result<(), UsageError> {
+        let traced =
+            traced(&*self.run.case, self.run.seed, tracing).map_err(|problem| self.run.error(&problem))?;
+        for record in traced.trace.unwrap_or_default().records {
+            if tracing == Tracing::On || record.kind == Kind::Log {
+                print(out, &record.to_string())?;
+            }
+        }
+        print(out, "")
+    }
+
+    /// Prints the availability if it is measured, the figures, and the story. `saved` is a file that the user has named.
+    ///
+    /// # Errors
+    /// As [`Shown::print_events`].
+    pub fn print(&self, saved: Option<&Path>, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        let (run, report) = (&self.run, self.run.report()?);
+        match report.availability.as_deref() {
+            Some(Ok(measured)) => print(out, &format!("{}\n", availability_page(measured)))?,
+            Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,
+            None => {}
+        }
+        let figures = all_figures(&report);
+        if !figures.is_empty() {
+            print(out, &format!("{}\n", figures_table(&figures)))?;
+        }
+        let failure = self.failure(&report);
+        print(
+            out,
+            &self.minimized.as_ref().map_or_else(|| failure_page(&failure), |(_, it)| it.page(failure)),
+        )?;
+        saved.map_or(Ok(()), |file| print(out, &format!(" saved    {}", file.display())))?;
+        let Report { digest, stats, succeeded, invoked, .. } = &report;
+        // Saved plans are minimized already, and calculations, which have no operations, cannot be.
+        if self.can_be_minimized
+            && self.minimized.is_none()
+            && run.file.is_none()
+            && *invoked > 0
+            && run.check_to_minimize(&report).is_some_and(|check| check != ALERTS)
+        {
+            print(out, &format!(" minimize {}", extended(&run.replay, &shrink_options(Effort::DEFAULT))))?;
+        }
+        // A run that has not begun, or that another engine has lost, has no counts.
+        if digest.0 != 0 || !["panic", "hang"].contains(&report.verdict.check()) {
+            let events = stats.events;
+            print(
+                out,
+                &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
+            )?;
+        }
+        warn_about(&run.scenario.name, &run.case.remarks());
+        self.unmet_expectation(&report).map_or(Ok(()), |warning| print(out, &format!("\n{warning}")))?;
+        Ok(self.exit_status(&report))
+    }
+
+    /// The content of its page, whose run has this report.
+    #[must_use]
+    pub fn failure<'f>(&'f self, report: &'f Report) -> Failure<'f> {
+        let failure = Failure::new(&self.run.scenario, report, &self.run.replay);
+        self.minimized.as_ref().map_or(failure, |(report, it)| it.added_to(Failure { report, ..failure }))
+    }
+
+    /// A plan that has lost its violation is undecided: the code of a violation would tell a script that it still shows it.
+    #[must_use]
+    pub fn exit_status(&self, report: &Report) -> ExitStatus {
+        match report.verdict {
+            Verdict::Ok if self.unmet_expectation(report).is_none() => ExitStatus::Ok,
+            Verdict::Ok | Verdict::Unknown(_) => ExitStatus::Undecided,
+            Verdict::Violated(_) => ExitStatus::Violated,
+        }
+    }
+
+    /// The warning for a saved plan whose run lacks the expected violation. A scenario does not expect it of every seed.
+    #[must_use]
+    pub fn unmet_expectation(&self, report: &Report) -> Option<String> {
+        let missing =
+            missing_violation(&self.run.scenario.expect, report).filter(|_| self.run.file.is_some())?;
+        Some(format!("NOT AS EXPECTED  {missing}"))
+    }
+}

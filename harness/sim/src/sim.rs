@@ -1,0 +1,35 @@
+//! A test made of async functions and assertions.
+//!
+//! ```
+//! # use stormglass_sim as stormglass;
+//! let mut sim = stormglass::Sim::<u64>::new();
+//! let server = sim.node(async |cx| {
+//!     loop {
+//!         let (from, number) = cx.recv().await;
+//!         cx.reply(from, number + 1);
+//!     }
+//! });
+//! sim.client(async move |cx, round| assert_eq!(cx.call(server, round).await, round + 1));
+//! sim.run();
+//! ```
+//!
+//! [`Sim`] collects the functions, and each of them gets a [`Context`].
+
+mod answers;
+mod builder;
+mod conditions;
+mod context;
+mod envelope;
+mod events;
+mod exposure;
+mod repeating;
+mod returns;
+mod round;
+mod slow_rounds;
+mod system;
+
+pub use builder::Sim;
+pub use context::Context;
+pub use envelope::{Message, Sender};
+pub use round::Round;
+pub use system::{SimSystem, Value};

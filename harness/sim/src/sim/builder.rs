@@ -1,0 +1,306 @@
+//! Collects the nodes, clients and checks of a test, and runs them.
+
+use std::cell::Cell;
+use std::iter::repeat_n;
+use std::sync::Arc;
+
+use stormglass_async::race;
+use stormglass_console::plain_test::{as_invalid, scenario_name};
+use stormglass_console::test_sweep::warn_about;
+use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
+use stormglass_explore::Report;
+use stormglass_linearizability::{Model, linearizable};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::nemesis::{Nemesis, Profile};
+use stormglass_plan::scenario::{Expect, Phases, Scenario};
+use stormglass_plan::workload::{Operations, Workload};
+use stormglass_subject::judge::Judge;
+
+use super::answers::Answers;
+use super::events::AssertingMonitor;
+use super::repeating::difference;
+use super::returns::Returns;
+use super::system::program;
+use super::{Context, Message, Round, SimSystem, Value, exposure, slow_rounds};
+use crate::{Registry, SystemUnderTest, testing};
+
+type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
+
+thread_local! {
+    /// How many simulations the current test has run.
+    static RUNS: Cell<u32> = const { Cell::new(0) };
+}
+
+/// Async functions that exchange messages of the type `M` under a storm. See the [module](super) for an example.
+///
+/// A test [with a workload](Sim::with_workload) also has operations `O` with results `R`.
+pub struct Sim<M: Message, O: Value = Round, R: Value = u64> {
+    system: SimSystem<M, O, R>,
+    workload: Workload,
+    nemesis: Nemesis,
+    judges: Vec<Judge<O, R>>,
+    edits: Vec<Edit>,
+    returns: Returns,
+    must_run: MustRun,
+}
+
+impl<M: Message> Sim<M> {
+    /// A test with 100 seeds, and all faults of nodes, disks, clocks and the network. Its clients never crash.
+    #[must_use]
+    pub fn new() -> Sim<M> {
+        let mut sim = Sim::with_workload(Workload::Custom(Default::default()));
+        sim.nemesis.except = vec![Kind::ClientDeath, Kind::StaleClient];
+        sim
+    }
+
+    /// Adds a client. Its function is called about ten times a second, before, during and after the faults, with the number of the
+    /// round from 0. A round begins after the last one has returned. The test fails if one never does.
+    pub fn client(&mut self, mut function: impl AsyncFnMut(Context<M>, u64) + Clone + Send + Sync + 'static) {
+        let mut rounds = 0;
+        self.workload_clients(1, async move |cx, Round {}| {
+            function(cx, rounds).await;
+            rounds += 1;
+            Outcome::Ok(rounds - 1)
+        });
+    }
+
+    /// Fails a run in which a client keeps asking, with calls or plain messages, and receives nothing after the faults. Without
+    /// this, the test only warns, because some clients expect silence.
+    pub const fn require_answers(&mut self) {
+        self.system.answers.are_required = true;
+    }
+}
+
+impl<M: Message> Default for Sim<M> {
+    fn default() -> Sim<M> {
+        Sim::new()
+    }
+}
+
+impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
+    /// A test whose [clients](Sim::workload_clients) execute the operations of a workload. They crash too.
+    #[must_use]
+    pub fn with_workload(workload: impl Into<Workload>) -> Sim<M, O, R> {
+        let system = SimSystem {
+            nodes: Vec::new(),
+            clients: Vec::new(),
+            monitors: Vec::new(),
+            allowed: Vec::new(),
+            buggify_points: Vec::new(),
+            recovers_within: Phases::default().settle,
+            warm_up: Time::ZERO,
+            exposures: Vec::new(),
+            conditions: Arc::default(),
+            answers: Answers::default(),
+        };
+        Sim {
+            system,
+            workload: workload.into(),
+            nemesis: Nemesis::default(),
+            judges: Vec::new(),
+            edits: Vec::new(),
+            returns: Returns::default(),
+            must_run: MustRun,
+        }
+    }
+
+    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured. The test warns if it returns.
+    pub fn node(
+        &mut self,
+        function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
+    ) -> NodeId {
+        let (id, returns) = (NodeId(self.system.nodes.len() as u32 + 1), self.returns.clone());
+        self.system.nodes.push(program(async move |cx| {
+            function(cx).await;
+            returns.add(id);
+        }));
+        Arc::make_mut(&mut self.system.conditions).add(id.into());
+        id
+    }
+
+    /// Adds several nodes with the same function.
+    pub fn nodes(
+        &mut self,
+        count: usize,
+        function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
+    ) -> Vec<NodeId> {
+        repeat_n(function, count).map(|function| self.node(function)).collect()
+    }
+
+    /// Adds clients that call this function for each operation of the workload.
+    pub fn workload_clients(
+        &mut self,
+        count: usize,
+        mut function: impl AsyncFnMut(Context<M, O, R>, O) -> Outcome<R> + Clone + Send + Sync + 'static,
+    ) {
+        let client = program(async move |cx: Context<M, O, R>| {
+            let operations = async {
+                loop {
+                    let op = cx.next_operation().await;
+                    cx.complete(function(cx.clone(), op).await);
+                }
+            };
+            race(operations, cx.listen()).await;
+        });
+        for client in repeat_n(client, count) {
+            let id = ClientId(self.system.clients.len() as u32);
+            Arc::make_mut(&mut self.system.conditions).add(id.into());
+            self.system.clients.push(client);
+            self.system.exposures.push(Arc::default());
+        }
+    }
+
+    /// Calls `assert` for each [event](Context::emit) of the type `E`, with the node or client that emitted it. Each run has a fresh clone
+    /// of what it has captured, which survives crashes. The test fails if it panics, or if no run has such an event.
+    pub fn monitor<E: 'static>(
+        &mut self,
+        name: &'static str,
+        assert: impl FnMut(Address, &E) + Clone + Send + Sync + 'static,
+    ) {
+        self.system.monitors.push(AssertingMonitor::new(name, assert));
+    }
+
+    /// Checks that the results of the workload are those of a single object that behaves like `model`.
+    pub fn linearizable(&mut self, model: impl Model<Op = O, Ret = R> + Send + Sync + 'static) {
+        self.judge("linearizable", move |history| linearizable(&model, history));
+    }
+
+    /// Judges the history of each run. The verdicts get this name.
+    pub fn judge(
+        &mut self,
+        name: &'static str,
+        judge: impl Fn(&History<O, R>) -> Verdict + Send + Sync + 'static,
+    ) {
+        let judge = Box::new(move |history: &History<O, R>| {
+            let mut verdict = judge(history);
+            match &mut verdict {
+                Verdict::Violated(violation) => violation.check = name.to_owned(),
+                Verdict::Unknown(undecided) => undecided.check = name.to_owned(),
+                Verdict::Ok => {}
+            }
+            verdict
+        });
+        self.judges.push(Judge { name, about: "a check of this test", judge });
+    }
+
+    /// Draws only the faults of this profile.
+    pub const fn faults(&mut self, profile: Profile) {
+        self.nemesis.profile = profile;
+    }
+
+    /// Lets storms turn on these points of [`buggify`](stormglass_async::AsyncContext::buggify).
+    pub fn buggify_points(&mut self, names: &[&'static str]) {
+        self.system.buggify_points.extend(names);
+    }
+
+    /// Sets how long the nodes may take to serve again after the last fault. A round or an operation may then take a quarter of this.
+    /// The default is 5 seconds.
+    pub const fn recovers_within(&mut self, span: Duration) {
+        self.system.recovers_within = span;
+    }
+
+    /// Lets all nodes and clients use this part of the real machine.
+    pub fn allow(&mut self, real: Real) {
+        self.system.allowed.push(real);
+    }
+
+    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, or `panic`
+    /// for an assertion of a node or client.
+    pub fn expect_violation(&mut self, check: &str) {
+        let expect = Expect::ViolatedBy(vec![check.to_owned()]);
+        self.scenario(|it| it.expect(expect));
+    }
+
+    /// Changes anything else, such as the seeds, the network, or faults at fixed times: `sim.scenario(|it| it.seeds(1000))`.
+    pub fn scenario(&mut self, edit: impl FnOnce(Scenario) -> Scenario + 'static) {
+        self.edits.push(Box::new(edit));
+    }
+
+    /// Runs the seeds, as [`testing::check`] does.
+    ///
+    /// # Panics
+    /// If a run fails. The message is its story, minimized, with the commands to repeat, trace and keep it.
+    #[track_caller]
+    pub fn run(self) {
+        let scenario = self.default_scenario();
+        let Sim { mut system, judges, edits, returns, must_run, .. } = self;
+        std::mem::forget(must_run);
+        let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
+        system.warm_up = Time::ZERO + scenario.phases.warm_up;
+        assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
+        assert!(
+            judges.is_empty() || !system.clients.is_empty(),
+            "the test judges a history, but has no clients"
+        );
+        if system.monitors.is_empty() && system.clients.is_empty() {
+            let warning = "without a client or a monitor, a node that never reaches its assertions passes";
+            warn_about(&scenario, &[warning.to_owned()]);
+        }
+        if system.monitors.is_empty() && judges.is_empty() && !system.has_rounds() {
+            let warning =
+                "the results of the workload are NOT CHECKED: add `Sim::linearizable` or `Sim::judge`";
+            warn_about(&scenario, &[warning.to_owned()]);
+        }
+        let tested = judges
+            .into_iter()
+            .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
+        let registry = Registry::new().with(tested.fixed(system.clone()));
+        let advice = |report: &Report| {
+            let is_stuck = system.has_rounds() && ["recovers", "vacuity"].contains(&report.verdict.check());
+            is_stuck
+                .then(|| slow_rounds::advice(&registry, &scenario, report.seed, system.recovers_within))?
+        };
+        let outcome = testing::outcome(&registry, scenario.clone(), &advice);
+        warn_about(&scenario, returns.warning().as_slice());
+        // State that outlives runs may also be the cause of a failure. The replay of a failure has been told so before.
+        if system.allowed.is_empty()
+            && !(outcome.is_err() && testing::executes_command())
+            && let Some(difference) = difference(&registry, &scenario)
+        {
+            panic!(
+                "{}{difference}",
+                outcome.err().map(|page| as_invalid(&page) + "\n\n").unwrap_or_default()
+            );
+        }
+        if let Err(message) = outcome {
+            panic!("{message}");
+        }
+        warn_about(&scenario, &system.answers.warnings());
+        warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
+        if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
+            assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
+        }
+    }
+
+    fn default_scenario(&self) -> Scenario {
+        let name = match RUNS.replace(RUNS.get() + 1) {
+            0 => scenario_name(),
+            earlier => format!("{}/{}", scenario_name(), earlier + 1),
+        };
+        let (within, usual) = (self.system.recovers_within, Phases::default());
+        // An operation is stuck after a quarter of `within`, and the last ones of a workload have a quarter of this phase.
+        let finish = if self.system.has_rounds() { within * 2 / 5 } else { within };
+        let mut nemesis = self.nemesis.clone();
+        nemesis.except.retain(|&kind| self.nemesis.profile.kinds().any(|drawn| drawn == kind));
+        let scenario = Scenario::named(name)
+            .system(SimSystem::<M, O, R>::NAME)
+            .nodes(self.system.nodes.len() as u32)
+            .clients(self.system.clients.len() as u32)
+            .phases(Phases { settle: within, finish: usual.finish.max(finish), ..usual })
+            .nemesis(nemesis);
+        match self.system.clients.is_empty() {
+            true => scenario.checks(["-vacuity", "-recovers"]),
+            false => scenario.workload(self.workload.clone()),
+        }
+    }
+}
+
+/// Fails a test that would pass because it has forgotten to run.
+struct MustRun;
+
+impl Drop for MustRun {
+    fn drop(&mut self) {
+        assert!(std::thread::panicking(), "the `Sim` was never run: end the test with `sim.run()`");
+    }
+}

@@ -1,0 +1,128 @@
+//! The functions of a test as a [`System`].
+
+use std::any::TypeId;
+use std::fmt::{Debug, Display};
+use std::hash::Hash;
+use std::pin::Pin;
+use std::sync::Arc;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use stormglass_async::AsyncProcess;
+use stormglass_core::prelude::*;
+use stormglass_core::real::Real;
+
+use super::answers::{Answers, KeepsAnswering};
+use super::conditions::{AWAITS_ANSWER, Conditions};
+use super::envelope::Envelope;
+use super::events::{AssertingMonitor, Event};
+use super::exposure::Exposure;
+use super::{Context, Message, Round};
+
+/// An operation of a workload, or its result. Plans store them, and stories show them with `Display`.
+pub trait Value:
+    Clone + Debug + Display + Hash + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static
+{
+}
+
+impl<V: Clone + Debug + Display + Hash + PartialEq + Serialize + DeserializeOwned + Send + Sync + 'static>
+    Value for V
+{
+}
+
+pub(super) type Program<M, O, R> =
+    Arc<dyn Fn(Context<M, O, R>) -> Pin<Box<dyn Future<Output = ()>>> + Send + Sync>;
+
+/// The system that a [`Sim`](super::Sim) runs. It appears in types such as [`Journal`](stormglass_async::Journal).
+#[derive(Clone)]
+pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
+    pub(super) nodes: Vec<Program<M, O, R>>,
+    pub(super) clients: Vec<Program<M, O, R>>,
+    pub(super) monitors: Vec<AssertingMonitor>,
+    pub(super) allowed: Vec<Real>,
+    pub(super) buggify_points: Vec<&'static str>,
+    pub(super) recovers_within: Duration,
+    /// When the faults can begin.
+    pub(super) warm_up: Time,
+    /// One for each client.
+    pub(super) exposures: Vec<Arc<Exposure>>,
+    pub(super) conditions: Arc<Conditions>,
+    pub(super) answers: Answers,
+}
+
+impl<M: Message, O: Value, R: Value> SimSystem<M, O, R> {
+    /// Whether the clients have rounds, and not the operations of a workload, whose failures they report themselves.
+    pub(super) fn has_rounds(&self) -> bool {
+        TypeId::of::<O>() == TypeId::of::<Round>()
+    }
+}
+
+/// Each boot runs a fresh copy of the function, with everything that it has captured.
+pub(super) fn program<M: Message, O: Value, R: Value>(
+    function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
+) -> Program<M, O, R> {
+    Arc::new(move |cx| {
+        let function = function.clone();
+        Box::pin(async move { function(cx).await })
+    })
+}
+
+impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
+    const NAME: &'static str = "sim";
+    const COPIES: bool = false;
+    const SLOW_EVENTS: bool = true;
+    type Node = AsyncProcess<Self>;
+    type Client = AsyncProcess<Self>;
+    type Message = Envelope<M>;
+    type Timer = ();
+    type Event = Event;
+    type Op = O;
+    type Ret = R;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> AsyncProcess<Self> {
+        AsyncProcess::new((), |cx| {
+            self.nodes[id.0 as usize - 1](Context::new(cx, id.into(), cluster.nodes(), self))
+        })
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> AsyncProcess<Self> {
+        AsyncProcess::new((), |cx| {
+            self.clients[id.0 as usize](Context::new(cx, id.into(), cluster.nodes(), self))
+        })
+    }
+
+    /// Functions have captured the ids of nodes, so minimizing removes only clients.
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        let (nodes, clients) = (self.nodes.len() as u32, self.clients.len());
+        match cluster.nodes().iter().map(|node| node.0).eq(1..=nodes) && cluster.clients().count() <= clients
+        {
+            true => Ok(()),
+            false => Err(format!("the test has the nodes n1 to n{nodes}, and {clients} clients")),
+        }
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
+        let mut monitors: Vec<Box<dyn Monitor<Self>>> =
+            self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as _).collect();
+        if self.has_rounds() && !self.clients.is_empty() {
+            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within, self.answers.clone())));
+        }
+        monitors
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        Vec::from_iter(self.answers.are_required.then_some(AWAITS_ANSWER))
+    }
+
+    fn buggify_points(&self) -> Vec<&'static str> {
+        self.buggify_points.clone()
+    }
+
+    fn allows(&self, real: Real) -> bool {
+        self.allowed.contains(&real)
+    }
+
+    fn recovers_within(&self, _nodes: usize, _stopped: usize) -> Option<Duration> {
+        Some(self.recovers_within)
+    }
+}

@@ -1,0 +1,200 @@
+//! What each check has judged and excused, in one run or in a sweep, and which written faults never happened.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use stormglass_core::coverage::{Counted, Coverage};
+use stormglass_core::figure::{Figure, Key};
+use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
+use stormglass_plan::scenario::Scenario;
+
+use crate::figures::Figures;
+use crate::table::filled_columns;
+
+#[doc(hidden)]
+pub const HEADINGS: [&str; 5] = ["check", "cases", "judged", "excused", ""];
+
+/// The cases of all checks. Runs carry them as figures, so that sweeps add them up.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(transparent)]
+pub struct Checked {
+    /// By check, then by the kind of its cases.
+    checks: BTreeMap<String, BTreeMap<String, Counts>>,
+    /// For each written fault, the members that it hit, and as excused those that the budget spared.
+    #[serde(skip)]
+    faults: BTreeMap<String, Counts>,
+    /// How often a node took a new role after the first fault; `None` if the roles of the system are fixed.
+    #[serde(skip)]
+    role_changes: Option<Counts>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+struct Counts {
+    judged: u64,
+    excused: u64,
+}
+
+/// Whether a figure is a measurement, and not a count of the cases of a check or of what a run has reached.
+#[must_use]
+pub fn is_measurement(name: &str) -> bool {
+    matches!(Key::of(name), Key::Measurement(_))
+}
+
+impl Checked {
+    /// The cases of one run.
+    #[must_use]
+    pub fn in_run(figures: &[Figure]) -> Checked {
+        Checked::of(&mut figures.iter().map(|figure| (&figure.name[..], figure.value)))
+    }
+
+    /// The cases of all runs of a sweep.
+    #[must_use]
+    pub fn in_sweep(figures: &Figures) -> Checked {
+        Checked::of(&mut figures.0.iter().map(|(name, one)| (&name[..], one.total())))
+    }
+
+    fn of(figures: &mut dyn Iterator<Item = (&str, f64)>) -> Checked {
+        let mut checked = Checked::default();
+        for (name, value) in figures {
+            let Key::Cases { check, of, counted } = Key::of(name) else { continue };
+            let counts = match of {
+                TARGETS => checked.faults.entry(check.to_owned()).or_default(),
+                Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {
+                    checked.role_changes.get_or_insert_default()
+                }
+                _ => checked.checks.entry(check.to_owned()).or_default().entry(of.to_owned()).or_default(),
+            };
+            match counted {
+                Counted::Judged => counts.judged += value.round() as u64,
+                Counted::Excused => counts.excused += value.round() as u64,
+            }
+        }
+        checked
+    }
+
+    /// Whether there are no checks. A calculation has none, and neither has a run that panicked.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.checks.is_empty()
+    }
+
+    /// The checks that judged nothing.
+    #[must_use]
+    pub fn idle(&self) -> Vec<&str> {
+        self.idle_where(&|_, _| true)
+    }
+
+    /// The checks that had cases of some kind, and excused all of them.
+    #[must_use]
+    pub fn all_excused(&self) -> Vec<&str> {
+        let excused = |counts: &Counts| counts.judged == 0 && counts.excused > 0;
+        self.checks
+            .iter()
+            .filter(|(_, kinds)| kinds.values().any(excused))
+            .map(|(check, _)| &check[..])
+            .collect()
+    }
+
+    /// What the scenario asks for by name, and did not get: a check that judged nothing, or a fault that never happened.
+    #[must_use]
+    pub fn missing(&self, scenario: &Scenario) -> Option<String> {
+        if let Some((fault, _)) =
+            self.faults.iter().find(|(_, targets)| targets.judged == 0 && targets.excused > 0)
+        {
+            return Some(format!("{fault} never happened, because the `budget` spared all its nodes"));
+        }
+        if let Some(fault) = self.not_injected().first().filter(|_| scenario.nemesis.is_none()) {
+            return Some(format!("{fault} never happened, because it never had a target"));
+        }
+        // A scenario lists checks to turn the others off, so one idle check among others is no mistake. A monitor that saw no event may still
+        // judge the end of the run.
+        let named = scenario.checks.as_ref()?;
+        let idle = self
+            .idle_where(&|check, (of, _)| of != Coverage::EVENTS && named.iter().any(|name| name == check));
+        let has_others = self
+            .checks
+            .keys()
+            .any(|check| !["vacuity", WITHIN_BOUNDS].contains(&&check[..]) && !idle.contains(&&check[..]));
+        (!idle.is_empty() && !has_others).then(|| format!("{} judged nothing", idle.join(", ")))
+    }
+
+    /// A sentence for each written fault that missed all of its targets, or some because of the budget.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<String> {
+        let warning = |(fault, targets): (&String, &Counts)| match *targets {
+            Counts { judged: 0, excused: 0 } => Some(format!("{fault} never had a target")),
+            Counts { excused: 0, .. } => None,
+            Counts { judged, excused } => Some(format!(
+                "the `budget` spared {excused} of the {} nodes that {fault} selected",
+                judged + excused
+            )),
+        };
+        self.faults.iter().filter_map(warning).collect()
+    }
+
+    /// The number of runs that passed although a figure was beyond its bound.
+    #[doc(hidden)]
+    pub fn beyond_bounds(&self) -> u64 {
+        self.checks.get(WITHIN_BOUNDS).into_iter().flat_map(BTreeMap::values).map(|runs| runs.excused).sum()
+    }
+
+    /// Whether nodes could have changed their roles under the faults, and none did.
+    pub(crate) fn kept_all_roles(&self) -> bool {
+        self.role_changes.is_some_and(|changes| changes.judged == 0)
+    }
+
+    /// The written faults that never hit anything.
+    #[must_use]
+    pub fn not_injected(&self) -> Vec<&str> {
+        self.faults.iter().filter(|(_, targets)| targets.judged == 0).map(|(fault, _)| &fault[..]).collect()
+    }
+
+    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, and the faults that never happened.
+    #[must_use]
+    pub fn omissions(&self) -> Vec<(&str, &'static str)> {
+        let checks = self
+            .all_excused()
+            .into_iter()
+            .map(|check| (check, "was NOT CHECKED: it excused all of its cases"));
+        checks
+            .chain(
+                self.not_injected()
+                    .into_iter()
+                    .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
+            )
+            .collect()
+    }
+
+    /// A table with a row for each check and kind of cases.
+    #[must_use]
+    pub fn table(&self) -> String {
+        filled_columns(&HEADINGS, &self.rows())
+    }
+
+    /// The cells of this table.
+    #[doc(hidden)]
+    pub fn rows(&self) -> Vec<Vec<String>> {
+        let mut rows = Vec::new();
+        for (check, kinds) in &self.checks {
+            for (of, &Counts { judged, excused }) in kinds {
+                let note = match (judged == 0, excused) {
+                    (true, 0) => "judged nothing".to_owned(),
+                    (true, _) => "NOT CHECKED: everything was excused".to_owned(),
+                    (false, 0) => String::new(),
+                    (false, _) => {
+                        format!("{} % judged", u128::from(judged) * 100 / u128::from(judged + excused))
+                    }
+                };
+                rows.push(vec![check.clone(), of.clone(), judged.to_string(), excused.to_string(), note]);
+            }
+        }
+        rows
+    }
+
+    fn idle_where(&self, holds: &dyn Fn(&str, (&String, &Counts)) -> bool) -> Vec<&str> {
+        let idle = self.checks.iter().filter(|(check, kinds)| {
+            kinds.values().all(|counts| counts.judged == 0) && kinds.iter().any(|kind| holds(check, kind))
+        });
+        idle.map(|(check, _)| &check[..]).collect()
+    }
+}
