@@ -61,10 +61,10 @@ test *arguments:
 [group('test')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
-    ruff format --no-cache --check .ci/releases .ci/mutants.py
-    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests scenarios/benches
-    mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    ruff format --no-cache --check .ci/releases .ci/mutants.py .ci/dist .ci/light.py
+    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py .ci/dist .ci/light.py harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests scenarios/benches
+    mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py .ci/dist .ci/light.py
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
@@ -396,6 +396,23 @@ linking-test $CARGO_TARGET_DIR="target/linking":
 [group('release')]
 install-test *sources:
     .ci/install-test {{sources}}
+
+# Builds the command as a wheel and as an archive in target/dist. With the URL of the repository, `stormglass init` needs no option there.
+[group('release')]
+dist url="":
+    .ci/tools dist
+    .ci/dist/build {{quote(url)}}
+
+# Installs these two in an empty folder without Rust, and runs the tour and a storm of etcd.
+[group('release')]
+dist-test:
+    .ci/tools dist
+    .ci/dist/test
+
+# Builds the first test outside the checkout with the newest dependencies, follows its replay lines, and compares its build with turmoil's.
+[group('release')]
+light-test *arguments:
+    python3 -B .ci/light.py {{arguments}}
 
 # Packages every crate and builds it from its package, without uploading. `--no-verify` leaves out the builds.
 [group('release')]

@@ -10,6 +10,7 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
+import moved
 from release import ROOT, checkout, conclude
 from signatures import Signatures
 
@@ -22,7 +23,7 @@ class Library:
     manifest: Path
 
 
-def document(root: Path, workspace: str, only: list[str]) -> dict[str, Library]:
+def document(root: Path, workspace: str) -> dict[str, Library]:
     """Writes rustdoc's JSON for the published libraries of a workspace."""
     folder = root / workspace
     metadata = subprocess.check_output(["cargo", "metadata", "--no-deps", "--format-version=1"], cwd=folder)
@@ -33,7 +34,7 @@ def document(root: Path, workspace: str, only: list[str]) -> dict[str, Library]:
         )
         for package in json.loads(metadata)["packages"]
         for target in package["targets"]
-        if package["publish"] != [] and "lib" in target["kind"] and (not only or package["name"] in only)
+        if package["publish"] != [] and "lib" in target["kind"]
     }
     if libraries:
         command = ["cargo", "doc", "--quiet", "--locked", "--no-deps", "--lib", "--all-features", "--target-dir=target"]
@@ -75,14 +76,14 @@ def main() -> None:
     selection.add_argument("-p", "--package", action="append", default=[], help="compare only this crate")
     selection.add_argument("--workspace", action="store_true", help="compare all crates (the default)")
     arguments = parser.parse_args()
-    old, new = (
-        document(root, ".", arguments.package) | document(root, "harness/engines", arguments.package)
-        for root in (checkout(arguments.commit), ROOT)
-    )
+    old, new = (document(root, ".") | document(root, "harness/engines") for root in (checkout(arguments.commit), ROOT))
     if unknown := set(arguments.package) - set(old):
         parser.error(f"{arguments.commit} has no published crate {min(unknown)}")
-    problems = [problem for name in old for problem in compare(name, old[name], new.get(name))]
-    conclude(problems, f"{len(old)} crates keep the interfaces of {arguments.commit}")
+    names = arguments.package or list(old)
+    for name in set(names) & set(new):
+        moved.include(new[name].rustdoc, [library.rustdoc for other, library in new.items() if other not in old])
+    problems = [problem for name in names for problem in compare(name, old[name], new.get(name))]
+    conclude(problems, f"{len(names)} crates keep the interfaces of {arguments.commit}")
 
 
 if __name__ == "__main__":

@@ -13,16 +13,20 @@ pub(crate) struct Commit {
 /// The source code from which this program was built.
 pub(crate) enum Origin {
     Registry,
-    /// `cargo install --git`, or `cargo install --path` in a clone.
+    /// `cargo install --git`, `cargo install --path` in a clone, or a download.
     Git(Commit),
     /// A checkout, in which the program was built.
     Checkout(PathBuf),
-    /// A folder in cargo's cache, without a record of its repository.
+    /// A folder in cargo's cache, or a download, without a record of its repository.
     Unknown,
 }
 
 impl Origin {
     pub(crate) fn of_program() -> Origin {
+        // `just dist` sets this, because its program runs on machines that do not have the checkout.
+        if let Some(source) = option_env!("STORMGLASS_DIST_SOURCE") {
+            return git_source(source).map_or(Origin::Unknown, Origin::Git);
+        }
         let built_in = Path::new(env!("CARGO_MANIFEST_DIR"));
         let root = built_in.ancestors().nth(2).filter(|_| built_in.ends_with("harness/init"));
         let Some(root) = root else { return Origin::Registry };

@@ -25,7 +25,7 @@ impl Source {
             (None, Origin::Checkout(root)) => Source::checkout(&root)?,
             (None, Origin::Registry) => Source::Registry,
             (None, Origin::Unknown) => {
-                return Err("cargo has no record of the git repository from which this program was built; \
+                return Err("there is no record of the git repository from which this program was built; \
                             specify its URL with --stormglass"
                     .to_owned());
             }

@@ -50,7 +50,7 @@ impl SweepResult {
         self.tally.outcome(&self.scenario)
     }
 
-    pub(super) fn is_expected(&self) -> bool {
+    pub(crate) fn is_expected(&self) -> bool {
         self.exit_status() == ExitStatus::Ok
     }
 
