@@ -8,6 +8,10 @@ use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
 use crate::output::print;
 
+/// People run `doctor` on their own computer, and then the same scenarios in the container of their CI.
+const CONTAINERS: &str = "A container must allow ptrace and personality(ADDR_NO_RANDOMIZE). With Docker and Podman, that takes\n\
+                          `--security-opt seccomp=unconfined`. It needs neither root nor `--privileged`.";
+
 /// Test whether this computer can run unmodified programs as nodes, and say what to change if it cannot
 #[derive(Debug, Args)]
 pub(crate) struct Doctor {}
@@ -24,9 +28,10 @@ impl Doctor {
         }
         if requirements.iter().any(|requirement| requirement.missing.is_some()) {
             print(out, "\nThis computer cannot run programs. All other systems work.")?;
+            print(out, CONTAINERS)?;
             return Ok(ExitStatus::Violated);
         }
-        print(out, "\nThis computer can run programs.")?;
+        print(out, &format!("\n{CONTAINERS}\nThis computer can run programs."))?;
         Ok(ExitStatus::Ok)
     }
 }

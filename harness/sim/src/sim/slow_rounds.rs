@@ -18,7 +18,8 @@ pub(super) fn advice(
     seed: Seed,
     within: Duration,
 ) -> Option<String> {
-    let calm = Scenario { nemesis: None, faults: Vec::new(), ..without_storms(scenario) };
+    // `params` has only further settings of the storm, which are invalid without one.
+    let calm = Scenario { nemesis: None, faults: Vec::new(), params: Default::default(), ..scenario.clone() };
     let case = registry.get(&calm.system)?.case(&calm).ok()?;
     let records = traced(&*case, seed, Tracing::On).ok()?.trace?.records;
     let mut clients =
@@ -28,14 +29,6 @@ pub(super) fn advice(
         (!seen.contains(&client)).then(|| seen.push(client))?;
         of_client(client, &records, within)
     })
-}
-
-/// The settings of storms are invalid without one.
-fn without_storms(scenario: &Scenario) -> Scenario {
-    Scenario {
-        params: stormglass_plan::configure::own_settings(&scenario.params).into_owned(),
-        ..scenario.clone()
-    }
 }
 
 fn of_client(client: Address, records: &[Record], within: Duration) -> Option<String> {
