@@ -409,7 +409,7 @@ dist-test:
     .ci/tools dist
     .ci/dist/test
 
-# Builds the first test outside the checkout with the newest dependencies, follows its replay lines, and compares its build with turmoil's.
+# Uses the light crate of the last commit outside the checkout. `--newest` takes the newest dependencies, and compares the cold build with turmoil's.
 [group('release')]
 light-test *arguments:
     python3 -B .ci/light.py {{arguments}}

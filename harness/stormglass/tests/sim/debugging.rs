@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use stormglass::outside::Real;
+
 use crate::assert_contains;
 use crate::first_test::tickets;
 
@@ -14,6 +16,14 @@ fn tickets_grow() {
     let mut sim = tickets(std::env::var_os("FORGET").is_none());
     if std::env::var_os("ABORT").is_some() {
         sim.node(async |_| std::process::abort());
+    }
+    if let Some(file) = std::env::var_os("INTERRUPT") {
+        sim.allow(Real::Files);
+        sim.client(async move |_, _| {
+            if Path::new(&file).exists() {
+                std::process::exit(130);
+            }
+        });
     }
     sim.run();
 }
@@ -40,10 +50,15 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     let (passed, output) = run(&plain);
     assert!(!passed);
     let line = |word: &str| {
-        output.lines().find_map(|line| line.strip_prefix(&format!(" {word:<8} "))).expect(&output)
+        output.lines().rev().find_map(|line| line.strip_prefix(&format!(" {word:<8} "))).expect(&output)
     };
     assert_contains(&std::fs::read_to_string(line("page")).unwrap(), &["<html", "came after"]);
-    assert_contains(&run(line("replay")).1, &[line("shrunk")]);
+    let replayed = run(line("replay")).1;
+    assert!(line("replay").contains(line("plan")) && !replayed.contains("Minimizing"), "{replayed}");
+    assert_contains(&replayed, &["VIOLATED", "came after"]);
+    assert_contains(&run(line("repeat")).1, &[line("shrunk")]);
+    let (at_once, _) = output.split_once("Minimizing").expect(&output);
+    assert_contains(at_once, &["VIOLATED", "came after", &format!(" replay   {}", line("repeat"))]);
     assert_contains(&run(line("trace")).1, &["n1 ← c0  receives 0", "came after"]);
     assert_contains(&run(&line("trace").replace("--trace", "--at 0s --node n1")).1, &["last: 0"]);
     assert_contains(
@@ -73,4 +88,22 @@ fn a_run_that_ends_the_process_can_be_repeated() {
     assert!(!passed);
     let replay = output.lines().find_map(|line| line.strip_prefix(" replay ")).expect(&output);
     assert_contains(&run(replay).1, &["VIOLATED", "called `abort`", replay]);
+}
+
+#[test]
+#[cfg(unix)]
+fn a_test_that_is_ended_while_it_minimizes_leaves_a_plan_that_fails() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |line: &str| follow(&format!("FORGET=1 CARGO_TARGET_DIR=target {line}"), folder.path()).1;
+    let plain = format!("cargo test -p stormglass --test sim -- --exact {TEST}");
+    let complete = run(&format!("INTERRUPT=never {plain}"));
+    let plan = complete.lines().find_map(|line| line.strip_prefix(" plan     ")).expect(&complete);
+    std::fs::remove_file(folder.path().join(plan)).unwrap();
+
+    let interrupted = run(&format!("INTERRUPT='{plan}' {plain}"));
+    assert!(!interrupted.contains(" shrunk "), "{interrupted}");
+    let replay =
+        interrupted.lines().rev().find_map(|line| line.strip_prefix(" replay ")).expect(&interrupted);
+    assert_contains(&std::fs::read_to_string(folder.path().join(plan)).unwrap(), &["the best plan so far"]);
+    assert_contains(&run(&format!("INTERRUPT=never {replay}")), &["VIOLATED", "came after"]);
 }

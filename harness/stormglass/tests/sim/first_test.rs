@@ -28,7 +28,9 @@ fn a_client_that_waits_for_a_lost_message_fails_beside_one_that_is_served() {
         cx.send(server, round);
         cx.recv().await;
     });
-    assert_contains(&failure(sim), &["VIOLATED", "recovers", "c1", ", lost: "]);
+    let failure = failure(sim);
+    assert_contains(&failure, &["VIOLATED", "recovers", "c1", ", lost: "]);
+    assert!(!failure.contains("help:"), "the client needs a fault to get stuck:\n{failure}");
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod one_message;
 mod orphans;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
+mod stumbling;
 mod warnings;
 
 use stormglass::threads::panics::catch_quietly;
