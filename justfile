@@ -70,6 +70,7 @@ lint:
     cargo fmt --all --check
     rustfmt --check --edition 2024 harness/plan/src/fault/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
+    cargo clippy -p stormglass-sim -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
 # Runs everything that the gate leaves out, with these seeds of each storm: `just nightly 5000..10000`.

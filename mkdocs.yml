@@ -8,7 +8,7 @@ hooks: [docs/hooks.py]
 exclude_docs: |
   *.py
   *.pyc
-  *.rs
+  /*.rs
   Cargo.toml
 validation:
   omitted_files: warn
@@ -31,46 +31,20 @@ nav:
   - Start:
       - index.md
       - install.md
-      - first-test.md
-      - tutorial.md
-      - first-scenario.md
       - limits.md
-  - Your system:
+  - Test your Rust code:
+      - first-test.md
+      - operations.md
       - your-crate.md
+      - tutorial.md
       - first-system.md
       - async.md
       - blocking.md
       - applications.md
-      - programs.md
-      - maelstrom.md
-      - operations.md
       - outside.md
-      - monitors.md
-      - settings.md
-      - storms.md
-      - reach.md
       - composing.md
-  - Failures and CI:
-      - page.md
-      - debugging.md
-      - showing.md
-      - ci.md
-      - fleet.md
-  - Shipped systems:
-      - systems.md
-      - storage.md
-      - backup.md
-      - replication.md
-      - balancing.md
-      - routing.md
-      - deployment.md
-      - recovery.md
-      - changes.md
-      - comparing.md
-      - downtime.md
-      - elections.md
-      - alerts.md
-  - Real servers:
+  - Test real programs:
+      - programs.md
       - servers.md
       - servers/etcd.md
       - servers/zookeeper.md
@@ -79,31 +53,41 @@ nav:
       - servers/postgres.md
       - servers/balancers.md
       - servers/stack.md
-  - Reference:
+      - maelstrom.md
+      - histories.md
+  - Study a design:
+      - first-scenario.md
+      - deployment.md
+      - systems.md
+      - recovery.md
+      - changes.md
+      - comparing.md
+      - downtime.md
+      - alerts.md
+  - For everyone:
+      - debugging.md
+      - page.md
+      - faults.md
+      - storms.md
+      - checks.md
+      - measures.md
+      - ci.md
+      - fleet.md
+      - engines.md
+  - Look-up:
       - reference/commands.md
       - reference/scenarios.md
       - reference/faults.md
-      - faults.md
-      - checks.md
-      - measures.md
-      - histories.md
-      - engines.md
       - performance.md
       - stability.md
-      - upgrading.md
+      - repository/CHANGELOG.md
       - glossary.md
-  - Decisions:
+  - Developers:
+      - repository/ARCHITECTURE.md
+      - repository/CONTRIBUTING.md
       - decisions/README.md
       - decisions/builds.md
-      - decisions/checks.md
       - decisions/compatibility.md
       - decisions/determinism.md
-      - decisions/disks.md
-      - decisions/engines.md
-      - decisions/fleet.md
-      - decisions/kernel.md
-      - decisions/minimizing.md
-      - decisions/pages.md
       - decisions/plans.md
       - decisions/programs.md
-      - decisions/systems.md

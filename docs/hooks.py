@@ -1,6 +1,7 @@
 """Adapts the guides, which are also read in the repository and run by tests, to MkDocs."""
 
 import os
+import posixpath
 import re
 import subprocess
 from pathlib import Path
@@ -11,17 +12,55 @@ from mkdocs.structure.files import File, InclusionLevel
 ROOT = Path(__file__).resolve().parent.parent
 COMMAND = os.environ.get("STORMGLASS", ROOT / "target/debug/stormglass")
 ENVIRONMENT = os.environ | {"STORMGLASS_COMMAND": "stormglass"}
-# A link from a guide to a file outside docs/.
-OUTSIDE = re.compile(r"\]\(\.\./([^)#]+)")
+LINK = re.compile(r"\]\((?![a-z]+://|#)([^)#]+)")
 # A command in page.md that writes a page, at the end of its block.
 PAGE = re.compile(r"^stormglass (.*) --output (\S+\.html).*\n```$", re.M)
 
 
+def place(file: Path) -> str:
+    """The path of a file of the repository in the book."""
+    if file.is_relative_to(ROOT / "docs") and file.suffix != ".rs":
+        return file.relative_to(ROOT / "docs").as_posix()
+    return f"repository/{file.relative_to(ROOT).as_posix()}{'.md' if file.suffix == '.rs' else ''}"
+
+
+def links(file: Path) -> set[Path]:
+    return {(file.parent / link).resolve() for link in LINK.findall(file.read_text("utf-8"))} if file.suffix == ".md" else set()
+
+
+def relinked(text: str, file: Path) -> str:
+    folder = posixpath.dirname(place(file)) or "."
+    return LINK.sub(lambda link: "](" + posixpath.relpath(place((file.parent / link[1]).resolve()), folder), text)
+
+
+def documentation(file: Path) -> str:
+    """The documentation of a module as a page, without rustdoc's links. An example has none, and is shown whole."""
+    source, title = file.read_text("utf-8"), f"# `{file.relative_to(ROOT).as_posix()}`"
+    lines = [line[4:] for line in source.splitlines() if line.startswith("//!")]
+    if not lines:
+        return f"{title}\n\n```rust\n{source}```\n"
+    page, in_code = [title, ""], False
+    for line in lines:
+        if line.startswith("```"):
+            in_code = not in_code
+            line = "```rust" if in_code and line in ("```", "```no_run") else line
+        elif not in_code:
+            line = re.sub(r"\[([^]]+)\]\((?!http)[\w:()]+\)|\[(`[^]]+`)\](?!\()", r"\1\2", re.sub("^#", "##", line))
+        page.append(line)
+    return "\n".join(page) + "\n"
+
+
 def on_files(files, config):
     """Adds the linked files of the repository, and pages fresh from the command."""
-    guides = (ROOT / "docs").glob("*.md")
-    linked = {path for guide in guides for path in OUTSIDE.findall(guide.read_text("utf-8"))}
-    added = {f"repository/{path}": (ROOT / path).read_bytes() for path in linked}
+    found = {*(ROOT / "docs").rglob("*.md"), ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md"}
+    while more := {link for file in found for link in links(file)} - found:
+        found |= more
+    added = {}
+    for file in (file for file in found if place(file).startswith("repository/")):
+        if file.suffix == ".md":
+            added[place(file)] = relinked(file.read_text("utf-8"), file)
+        else:
+            added[place(file)] = documentation(file) if file.suffix == ".rs" else file.read_bytes()
     for arguments, name in PAGE.findall((ROOT / "docs/page.md").read_text("utf-8")):
         run = subprocess.run([COMMAND, *arguments.split()], cwd=ROOT, env=ENVIRONMENT, capture_output=True)
         if not run.stdout.startswith(b"<!doctype"):
@@ -32,8 +71,8 @@ def on_files(files, config):
 
 
 def on_page_markdown(text, page, **_):
-    if "/" not in page.file.src_uri:
-        text = OUTSIDE.sub(r"](repository/\1", text)
+    if not page.file.src_uri.startswith("repository/"):
+        text = relinked(text, ROOT / "docs" / page.file.src_uri)
     if page.file.src_uri == "page.md":
         page.meta["hide"] = ["toc"]
         frame = r'<iframe src="pages/\2" title="\2" style="width: 100%; height: 85vh; border: 1px solid gray"></iframe>'

@@ -90,6 +90,11 @@
 //! [`blocking()`] runs code that is not async, such as a storage engine, on the disk of the node.
 //!
 //! This crate does not depend on any engine.
+//!
+//! # Design
+//!
+//! **An async node is polled by its inputs.** The same protocol has the same digest, whether it is
+//! written as a function or as a state machine.
 
 mod process;
 mod context;

@@ -32,6 +32,25 @@
 //!
 //! They check values in memory; `stormglass check HISTORY` checks files. They read no clock, no file and no random
 //! numbers: the same history gives the same verdict everywhere.
+//!
+//! # Design
+//!
+//! **Each kind of checker is a crate.** The kernel and the systems need few of them, and an edit compiles only what uses it. `stormglass-check` re-exports all, so that other projects
+//! need one dependency. Features of one crate would not help: Cargo compiles a workspace with all features that any member asks for.
+//!
+//! **A history is a list of operations.** Each operation has the positions of its invocation and of its completion in one common order. Checkers need both together, so a history is not a
+//! list of separate events.
+//!
+//! **Linearizability has several algorithms behind one function.** Registers with unique values are decided by zones; queues, stacks, sets, lists and counters by rules of their own; everything else by a
+//! search with an incremental hash. Each shortcut of the search can be switched off, and the plain search is the reference for tests.
+//!
+//! **Some models have operations of their own.** One request of a client can be several steps of an object: draining a queue takes many values, one after the other. Models of such objects have
+//! their own type of operations. Registers, texts and counters use the type in the history.
+//!
+//! **Plans use the checker's type for bounds of availability.** `[availability]` in a scenario is read into this type, so the plan and the kernel depend on `stormglass-availability`.
+//!
+//! **The availability formulas are tested as a system.** In the system `regions`, each region is a node that only crashes and recovers. The kernel runs thousands of virtual years, and the measured availability must lie in
+//! the interval that the formula predicts.
 
 pub use stormglass_availability as availability;
 #[cfg(feature = "isolation")]

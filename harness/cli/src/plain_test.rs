@@ -7,12 +7,43 @@ use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_console::plain_test::{self, warn_about_orphans};
 pub use stormglass_console::plain_test::{as_invalid, is_invalid, scenario_name};
 use stormglass_console::test_sweep::{Found, TestSweep, seeds_to_run};
-use stormglass_explore::{Case, Registry};
+use stormglass_explore::shrink::Effort;
+use stormglass_explore::{Case, Registry, Report};
 use stormglass_plan::scenario::Scenario;
 
-pub use crate::compat::PlainTest;
 use crate::exit::{ExitStatus, UsageError};
 use crate::{App, Library, kept};
+
+/// One scenario in the test of the current thread, with every subcommand.
+pub struct PlainTest(plain_test::PlainTest);
+
+impl PlainTest {
+    /// The test of this scenario.
+    #[must_use]
+    pub fn new(registry: &Registry, scenario: &Scenario) -> PlainTest {
+        PlainTest(plain_test::PlainTest::new(registry, scenario))
+    }
+
+    /// Executes a command, and prints its output. Returns `None` if the command is about another scenario.
+    #[must_use]
+    pub fn execute(self, command: &str) -> Option<Result<(), String>> {
+        self.0.execute(command, execute)
+    }
+
+    /// Runs the kept plans of the scenario.
+    ///
+    /// # Errors
+    /// The page of the first one that has another result than it expects.
+    pub fn run_kept(&self) -> Result<(), String> {
+        self.0.run_kept()
+    }
+
+    /// Minimizes a failure, saves its plan and its page, and returns its text.
+    #[must_use]
+    pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
+        self.0.explain(scenario, case, report, effort)
+    }
+}
 
 /// Warns about the kept plans that neither the scenarios of this command nor any plain test runs.
 pub fn warn_about_unused_plans(app: &App) {

@@ -29,10 +29,11 @@ fn output(arguments: &[&str]) -> String {
 #[test]
 fn all_scenarios_are_summarized_by_system() {
     insta::assert_snapshot!(output(&["run"]), @"
-    Testing 1 system under random faults: 1 scenario must pass, and 1 must find a planted bug. `run --all` runs up to ten times as many seeds.
+    Testing 1 system under random faults: 1 scenario must pass, and 1 must find a planted bug.
+    `run --all` runs up to ten times as many seeds.
 
-     system   passed  bugs found  runs  operations  faults
-     regions  1 of 1  1 of 1      4     0           87093
+     systems  passed      bugs found    runs  operations   faults
+     regions  1 of 1      1 of 1           4           0    87093
 
     2 scenarios, 4 runs, 0 s of virtual time; planted bugs found: 1 of 1; everything as expected
     ");

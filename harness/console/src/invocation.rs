@@ -51,24 +51,20 @@ impl Caller {
     pub fn line_for(&self, subcommand: &str, file: &Path) -> String {
         self.line(&format!("{subcommand} {}", quoted(&file.to_string_lossy())))
     }
-
-    /// The folder for the plans and pages of failures: `stormglass` in cargo's target folder.
-    #[must_use]
-    pub fn folder(&self) -> PathBuf {
-        let Some(folder) = test_folder().filter(|_| matches!(self, Caller::Test(_))) else {
-            return "target/stormglass".into();
-        };
-        env::current_dir()
-            .ok()
-            .and_then(|here| Some(folder.strip_prefix(here).ok()?.to_owned()))
-            .unwrap_or(folder)
-    }
 }
 
-/// The whole path of that folder, if this process is a test.
+/// Where a command saves the plans of failures, below its working directory.
+pub const FAILURES: &str = "target/stormglass";
+
+/// The folder for the plans and pages of failures. That of a test is in cargo's target folder.
 #[must_use]
-pub fn test_folder() -> Option<PathBuf> {
-    Some(test_binary()?.0.with_file_name("stormglass"))
+pub fn failures_folder() -> PathBuf {
+    let Some((profile, _)) = test_binary() else { return FAILURES.into() };
+    let folder = profile.with_file_name("stormglass");
+    env::current_dir()
+        .ok()
+        .and_then(|here| Some(folder.strip_prefix(here).ok()?.to_owned()))
+        .unwrap_or(folder)
 }
 
 /// The words before the subcommand that start this command again.

@@ -9,6 +9,7 @@ use stormglass_explore::Report;
 use stormglass_story::failure::{Failure, failure_page};
 
 use crate::exit::{ExitStatus, UsageError};
+use crate::invocation::failures_folder;
 use crate::minimizing::{Minimizer, command_to_continue};
 use crate::output::print;
 use crate::single_run::SingleRun;
@@ -40,7 +41,7 @@ impl Keeping<'_> {
         // The first words of the file identify the failure.
         let title = format!("# Kept from {}{}, seed {seed}: {check}: ", run.scenario.name, self.variant);
         let file = self.choose_file(&run.scenario.name, seed, &title)?;
-        let result = self.minimizer.run(run, seed, &check, &run.file_in(&caller.folder(), seed))?;
+        let result = self.minimizer.run(run, seed, &check, &run.file_in(&failures_folder(), seed))?;
         let no_plan = || {
             UsageError::new(format!("seed {} cannot be kept: `{check}` does not depend on a plan", run.seed))
         };

@@ -15,6 +15,7 @@ use stormglass_story::failure::{Failure, failure_page};
 
 use crate::exit::UsageError;
 use crate::invocation::{Caller, extended};
+use crate::output::count;
 use crate::single_run::SingleRun;
 use crate::{files, plan_file, progress, stop};
 
@@ -109,16 +110,16 @@ fn minimize_saving(
     let place = saving.map(|(file, _)| format!(", saved in {}", file.display())).unwrap_or_default();
     progress.borrow_mut().show(&format!("minimizing for `{check}`"));
     let watch = |Progress { spent, best, .. }: Progress| {
-        let (operations, faults, span) = (best.operations, best.faults, best.span.rough());
-        let text = format!(
-            "minimizing, {spent} % of the effort spent: {operations} operations, {faults} faults, {span}{place}"
-        );
+        let (operations, faults, span) =
+            (count(best.operations, "operation"), count(best.faults, "fault"), best.span.rough());
+        let text =
+            format!("minimizing, {spent} % of the effort spent: {operations}, {faults}, {span}{place}");
         progress.borrow_mut().show(&text);
     };
     // If the file cannot be written, saving the result reports it.
     let save = saving.map(|(file, title)| {
         move |plan: &str| {
-            drop(files::replace_quickly(file, &format!("{title}the best plan so far\n#\n{plan}")))
+            drop(files::replace_quickly(file, &format!("{title}the best plan so far\n#\n{plan}")));
         }
     });
     let stoppable = stop::stoppable();

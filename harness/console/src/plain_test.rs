@@ -18,7 +18,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_story::failure::Failure;
 
 use crate::exit::{ExitStatus, UsageError};
-use crate::invocation::{Caller, TEST_ARGUMENTS, of_test, quoted, test_binary};
+use crate::invocation::{Caller, TEST_ARGUMENTS, failures_folder, of_test, quoted, test_binary};
 use crate::minimizing::{MinimizedRun, Minimizer};
 use crate::output::notice;
 use crate::single_run::SingleRun;
@@ -149,7 +149,7 @@ impl PlainTest {
     /// Minimizes a failure, saves its plan and its page, and returns its text.
     #[must_use]
     pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
-        let page = html_page::file_in(&self.caller.folder(), &scenario.name, report.seed);
+        let page = html_page::file_in(&failures_folder(), &scenario.name, report.seed);
         let (plan, repeat) = (page.with_extension("toml"), replay_line(self.caller.words(), report.seed));
         let minimized = self.minimize(scenario, report, effort, &plan);
         let saved = match &minimized {

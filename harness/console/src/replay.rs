@@ -14,7 +14,7 @@ use stormglass_story::failure::{Failure, failure_page};
 use stormglass_story::figures::{all_figures, figures_table};
 
 use crate::exit::{ExitStatus, UsageError};
-use crate::invocation::extended;
+use crate::invocation::{extended, failures_folder};
 use crate::kept::missing_violation;
 use crate::minimizing::{MinimizedRun, Minimizer, shrink_options};
 use crate::output::{print, warn_about};
@@ -42,7 +42,7 @@ pub fn minimize(
     is_optional: bool,
 ) -> Result<Option<(Report, MinimizedRun)>, UsageError> {
     let original = run.report()?;
-    let usual = run.file_in(&minimizer.caller.folder(), original.seed);
+    let usual = run.file_in(&failures_folder(), original.seed);
     let result = match run.check_to_minimize(&original) {
         Some(check) => minimizer.run(run, original.seed, check, file.unwrap_or(&usual))?,
         None => None,

@@ -15,13 +15,16 @@ use crate::plain_test::{as_invalid, is_invalid};
 use crate::progress::SweepProgress;
 use crate::seeds::seeds;
 
+/// Adds checks to the case of a scenario.
+pub type Extend<'t> = &'t dyn Fn(Box<dyn Case>, &Scenario) -> Box<dyn Case>;
+
 /// What differs between the kinds of tests.
 #[derive(Clone, Copy)]
 pub struct TestSweep<'t> {
     /// The systems.
     pub registry: &'t Registry,
     /// Adds checks to the case of a scenario, such as those of its alerts.
-    pub extend: &'t dyn Fn(Box<dyn Case>, &Scenario) -> Box<dyn Case>,
+    pub extend: Extend<'t>,
     /// The command that replays a seed of a scenario.
     pub replay: &'t dyn Fn(&Scenario, &Report) -> String,
     /// It is called if all runs pass.

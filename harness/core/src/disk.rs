@@ -17,6 +17,51 @@
 //! A sparse file takes memory only for the pages that were written: see `disk/sparse.rs`.
 //!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
+//!
+//! # Faults
+//!
+//! A node reads from a page cache, and a power loss leaves only what is on the disk. A *page* is a sector of 512 bytes, or `atomic-write` if that
+//! is larger. For programs, the pages of a failed sync have at least the 4,096 bytes that they have in Linux.
+//!
+//! | fault | what happens |
+//! |---|---|
+//! | a power loss | Any subset of the unsynced pages survives, and a prefix of the unsynced creations, renames and removals. |
+//! | `fail-sync`, `fail-sync-once` | The sync has written any subset of its pages. The cache still shows the others, but later syncs skip them. After another write to such a page, the next sync writes all of it. |
+//! | `full-disk` | A node cannot create a file, make one longer, or write into a hole that `set_len` or a write behind the end has left. |
+//! | `bit-rot` | Different bits flip in the durable content of files that are not deleted. |
+//!
+//! Failed syncs follow Rebello et al., *Can Applications Recover from fsync Failures?* (ATC 2020). The model has these limits:
+//!
+//! - The cache evicts nothing. Reads show bit rot, misdirected writes and the losses of a failed sync only after a power loss, or with `read_direct`.
+//! - A failed sync never reverts the cache, reports its error late, or makes the file system read-only. Real file systems differ in these points.
+//! - A write does not repair bit rot elsewhere in its page, and a block never shows the old content of another file.
+//! - Bit rot spares names and lengths, and a misdirected write stays within its file.
+//! - A full disk has no size. Deleting a file frees no space, overwriting needs none, and syncs never fail for lack of it.
+//!
+//! Saved plans of format 1 keep a simpler model. There, a failed sync loses all its writes, bit rot also hits deleted files, and a write into a hole succeeds on a full disk.
+//!
+//! # Design
+//!
+//! **A process that dies leaves its writes in the page cache.** The restarted process reads them, and a later power loss can still remove them. A system that answers on the basis of what it read, without a
+//! sync of its own, is caught.
+//!
+//! *Rejected*: a process crash that makes its writes durable. It would hide exactly these bugs.
+//!
+//! **A crash in recovery also tries the extremes.** If each of thirty sectors survives with a probability of one half, a crash almost never keeps only the header, or all but the header. Yet these states look
+//! most like valid ones. `unsynced = "any"` draws them often. The crashes that a nemesis draws keep only a random share of the sectors:
+//! another choice would change the runs of existing seeds.
+//!
+//! **A recovery ends when a node waits for nothing.** All its syncs have completed, and `Node::awaits` returns nothing. So a crash can happen at any position of a recovery, and each position can be
+//! tried once.
+//!
+//! **A sparse file differs only in its memory.** A database may reserve 64 MB for a log and write a few pages of it. A sparse file stores only the pages that were written, and its two contents share
+//! equal pages. Syncs, crashes and faults use the same code for both kinds of files, and a test compares them on random sequences of operations.
+//! Bit rot spares the holes of a sparse file. Unsynced writes stay in the list until a sync, however many there are.
+//!
+//! *Rejected*: pages for all files. Nodes borrow the whole content of a file as one slice.
+//!
+//! **Folders are metadata in the journal of names.** The disk has flat names. A file system on top of it keeps its folders and links as keys and values. Each update is one entry of the journal that
+//! orders the changes of names, so a rename is atomic, and a power loss keeps a prefix of both kinds of entries.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -17,6 +17,8 @@
 //!   2020). The journal therefore writes and syncs again all records that are not known to be durable.
 //!
 //! There is at most one sync at a time. It covers all records that were written before it started.
+//!
+//! Keep votes, epochs and reserved numbers as the last records of small journals. A disk that writes single bytes would tear anything that is overwritten in place.
 
 use crate::context::Context;
 use crate::cost;

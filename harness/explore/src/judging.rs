@@ -1,4 +1,22 @@
 //! Combines the verdicts of all checks on a finished run, and counts what each of them has judged.
+//!
+//! # Design
+//!
+//! **An expected loss excuses only violations that it explains.** If a scenario allows faults beyond the budget, violations before that moment still count, and so do bounds of availability. The plan also runs
+//! again with crashes in the place of wipes. What it violates then is no result of the loss.
+//!
+//! **The verdict on bounds comes last.** `within-bounds` reads the finished figures, after all checks have made their excuses. So no check can let a printed miss pass, and a new figure needs
+//! no check of its own.
+//!
+//! **One place computes each measure.** `Measures` has every number about clients, from the due times in the plan and the answers in the history. Bounds, figures and pages only read it.
+//! Systems add predictions, and report the writes that they lost.
+//!
+//! *Rejected*: dropping a request in the kernel when its time limit has passed. The kernel does not know that limit, and saved plans would run differently.
+//!
+//! **A system states its fault model, and writes no excuses.** An excuse that a system writes for itself tends to be as wide as its failures. The harness derives excuses from the nodes that a system needs and
+//! the degradation that it tolerates, and counts them. Monitors ask `core/src/excuse.rs` what a fault can explain.
+//!
+//! **The counts of checks are figures.** `Report`, `Tally` and `Summary` are closed types. As named figures, the counts are added up over seeds and machines like any other number.
 
 mod bounded;
 mod expected_loss;

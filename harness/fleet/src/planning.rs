@@ -1,4 +1,6 @@
 //! Begins a sweep in a folder, or continues the one that is there.
+//!
+//! `fleet run` itself runs the first few seeds here, so one of them that ends its process also ends that command.
 
 use std::num::NonZero;
 use std::ops::{ControlFlow, Range};

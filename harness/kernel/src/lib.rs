@@ -84,6 +84,45 @@
 //! assert_eq!(world.digest(), copy.digest());
 //! assert_eq!((ticks(&world, 1), ticks(&world, 2)), (Some(100), Some(81)));
 //! ```
+//!
+//! # Design
+//!
+//! **A step returns a list of effects.** A node's step writes down what it wants: send, write, sync, set a timer. The engine executes the effects in order. A crash in the middle of a
+//! step executes only the first part of the list.
+//!
+//! *Rejected*: effects that happen during the step. A crash could then only fall between steps.
+//!
+//! **One event queue, one clock, one thread.** A run is a plain value: it can be copied, forked and compared. Parallelism comes from running many seeds at once.
+//!
+//! **The event queue is a timing wheel with sorted slots.** A heap holds the far future. The order is exact, and inserting an event costs about as much as in a hash table. The width of the slots
+//! changes only the speed.
+//!
+//! **A timer is one event, however often it is reset.** Postponing a timer changes only its deadline. If its event comes up before that deadline, the kernel queues it again.
+//!
+//! **Rare faults cost nothing while they are absent.** Links without faults take one draw per message. Pending crashes and slow hosts share one counter. A disk without faults skips all checks.
+//!
+//! **A busy client delays its next operations.** Operations whose phase is over are dropped, so that there is no traffic in the idle phase: some systems stall only then.
+//!
+//! **A restarted client remembers nothing.** Clients of replicated systems therefore number their operations from their monotonic clock.
+//!
+//! **A run that hangs ends the process.** It shares its thread with the sweep, and a thread cannot be stopped. Commands and tests print its seed after a minute of real time, and exit with 3 after two.
+//!
+//! **Work has no event of its own.** Nodes report how long their steps take (`Context::work`), and most are free again before the next input arrives. The end of work is an event only
+//! if something waits for it. The fault `slow` reports how much longer inputs really waited.
+//!
+//! **An operating system outlives its process.** The TCP of a host answers with resets after its process was killed, and it acknowledges segments while the process is paused. So with
+//! `System::OPERATING_SYSTEM` the kernel keeps the node in both cases, and tells it what has happened. For targets, monitors and measures, a killed node
+//! is down. The setting is a constant, so other systems do not compile this code.
+//!
+//! *Rejected*: a second host for the operating system. Targets, links and regions would all need to know about it.
+//!
+//! **A killed process finishes its step.** The surviving TCP would send again what the crash has cut off. A power loss still falls between two effects. Timers and events do not count as
+//! effects there, because they belong to the model and not to the program.
+//!
+//! **A monitor can stop a run at a limit.** A program can loop forever or use too much memory. The monitor that sees this reports `unknown` for the check `limits`. The run stops, and only the
+//! verdicts of monitors so far count. Such a run has no digest, because the moment can depend on real time.
+//!
+//! **A fault on the next leader waits for it.** It begins when a node becomes leader. A plan cannot contain that time, because it is known only during the run.
 
 mod kernel;
 mod monitored_run;

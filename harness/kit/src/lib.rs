@@ -23,6 +23,15 @@
 //! Each system defines what an entry holds besides its command, such as a term or an epoch: see [`LogEntry`].
 //!
 //! This crate contains no protocol: no elections, no replication, no rule for when an entry is committed.
+//!
+//! # Design
+//!
+//! **Shared monitors check claims.** A protocol translates its events to claims (`kit::monitors`): applied, durable on these disks, promised. The monitors need nothing else of it.
+//!
+//! **The configuration is a part of the state machine.** `Administered<M>` adds it to any state machine, and administrative operations are commands. So sessions, snapshots and clients work unchanged, and
+//! a group with fixed members pays nothing. An operation picks among the servers that it applies to, because a plan cannot know the configuration.
+//!
+//! **Monitors belong to the system, judges to its crate.** `System::monitors` check nodes and disks; `systems()` of the crate adds the judges of histories. One line registers all of it.
 
 mod admin;
 mod checksum;

@@ -19,6 +19,10 @@
 //! assert!(listener.logs().take()[0].ends_with("became leader term=3"));
 //! # Ok::<(), stormglass_logging::InvalidInput>(())
 //! ```
+//!
+//! # Design
+//!
+//! **Log lines wait until the engine asks for them.** `logging` turns `tracing` events into lines and knows neither time nor node; the kernel adds them to the trace after the event whose step logged them.
 
 mod interest;
 mod layer;

@@ -1,6 +1,19 @@
 //! Modes: features of a system that only some seeds turn on.
 //!
 //! A scenario has groups of modes, and each seed draws one mode of each group. A plan has the resulting settings, and no modes.
+//!
+//! If `[params]` has a setting of some modes, seeds draw only among those that agree with it. So `--set params.lease-reads=true` turns a feature on for
+//! all seeds, with the rest of its mode. Groups are drawn in alphabetical order, and leave out the modes that contradict an earlier one. If no mode of a
+//! group is left, the seed has none. Every combination that can be drawn must be valid.
+//!
+//! `explain` shows the modes of a seed. A sweep counts the seeds of each mode, and names those that none drew. A saved plan has only the
+//! resulting settings. In Rust, `Scenario::mode` adds a mode.
+//!
+//! Use modes for features and for settings that belong together. A single number or switch that may have any value in a range is simpler in
+//! `System::drawn_settings`, where the settings of an embedded part have a path: `raft.pre-vote`.
+//!
+//! A system that cannot survive a damaged disk may still promise to notice the damage and stop. Give it a mode in which `System::survives` allows
+//! the damage, and whose `except` lists what it cannot notice. `checkpoint/storm` does this for flipped bits.
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;

@@ -1,6 +1,52 @@
 //! The nemesis draws the faults of each seed.
 //!
 //! A seed first draws the [`Shape`] of its storm. Each shape has a module that draws its faults.
+//!
+//! # Shapes
+//!
+//! | shape | seeds | what happens |
+//! |---|---|---|
+//! | `spread` | 2 of 10 | Faults of up to a few seconds are spread over the phases of the scenario. They seldom coincide. |
+//! | `dense` | 6 of 10 | Faults of a few kinds follow each other closely, and last about as long as a timer of the system. Some come in pairs, and some restarts are faster than a message. Messages may be late or repeated all the time, and clocks may drift apart as far as the nemesis allows. The run is often shorter, with fewer nodes, and more of the settings are drawn. |
+//! | `long` | 1 of 10 | Up to four faults outlast a timer of the system several times. The chaos phase grows to eight times that timer, and the system gets three times the timer to settle. |
+//! | `lasting` | 1 of 10 | Some nodes stay away for twice the recovery time of the system, in half of these seeds after dense faults. No other fault begins then, so the system must serve without them. Without a promise, the recovery time is the settle phase. |
+//!
+//! `shapes = ["dense"]` in `[nemesis]` chooses among them. By default, a nemesis with `intensity = "light"` has no dense faults, and
+//! programs have only spread ones. So have scenarios with `[availability]` or `[alerts]`, whose bounds were written for their phases.
+//! A scenario with faults at fixed times is never shortened.
+//!
+//! A seed that is not spread may lower the rate of the workload during the chaos phase, which makes it cheaper. A quarter of the dense seeds give a key-value
+//! workload long spells in which it only reads, because a client that waits for a write cannot see a stale value. If the scenario has bounds, or the system has a recovery
+//! objective, seeds change neither the rate nor the mix, because clients notice the end of an outage only by their requests. If a check of your own depends on the rate or the mix, set
+//! `keep-rate = true` in `[nemesis]`.
+//!
+//! Some kinds of faults are never drawn where they cannot apply: a ring of fewer than four nodes, a cut between the nodes of a cluster of one, and
+//! crash points in programs. Only programs get `reject` and `short-io`. A profile that leaves out a kind also leaves out its variations with `reject` and `only`. If `faults` names no other kind, the report warns that they had no effect. Faults that the budget spares are only in spread seeds, so that the report can warn of them.
+//!
+//! # Timers
+//!
+//! The timers of a system are all durations among its settings, including their defaults. If your timeouts are constants in the code, name them in
+//! `[nemesis]`: `timers = ["200ms", "30s"]`. A service that probes every 30 s then meets outages of up to three minutes.
+//!
+//! A dense seed follows the timers between a two-hundredth and a quarter of the chaos phase, or similar durations if there are none.
+//! A long seed stretches that phase at most thirty times, so it ignores timers
+//! that are more than 3.75 times as long as the phase. A timer that you name and that no shape follows causes a warning.
+//!
+//! # Faults that follow events
+//!
+//! Many faults of a dense seed wait for an event, and then hit the node that caused it. Your system need not declare anything.
+//!
+//! | event | a node has just |
+//! |---|---|
+//! | `role-change` | taken another role |
+//! | `unsynced-write` | asked for a sync, which has not completed |
+//! | `reply` | sent a message to a client |
+//! | `restart` | started again after a crash |
+//! | `unusual-message` | sent a kind of message that was not among its last 16 messages to nodes, such as a vote. The variants of your enum of messages are the kinds. |
+//!
+//! In a saved plan, such a fault has a trigger: `after = { event = { kind = "reply", nth = 2 } }`. It counts the events of all nodes from its time `at` on,
+//! and then lasts for `until` − `at`. A target that leaves a choice, such as `one` or `minority`, takes the node of the event first. If the event does not
+//! happen before all faults end, the fault never begins. For applications with their own sockets, faults begin at their own times.
 
 use std::sync::Arc;
 

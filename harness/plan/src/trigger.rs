@@ -3,7 +3,13 @@
 //! A fault with a trigger waits for the event from its time `at` on. Once it has begun, it lasts for `until - at`, but not beyond the
 //! beginning of the heal phase. If the event does not happen before that, the fault never begins.
 //!
-//! A file has the trigger in the line of its fault: `after = { answer = { operation = 17 } }`.
+//! | key of a fault | meaning |
+//! |---|---|
+//! | `after = { answer = { operation = 17 } }` | It waits until a node has sent the answer to the operation with the id 17. It begins at the end of that step, while the answer is in flight. |
+//! | `after = { answer = { operation = 17, message = 2 } }` | The same for the second message that nodes send to the client during this operation. Acknowledgements of TCP do not count (`System::has_payload`). |
+//! | `after = { event = { kind = "reply", nth = 2 } }` | It waits for an event of a node: see [`nemesis`](crate::nemesis). |
+//!
+//! Only the kernel runs faults that wait for an answer. The minimizer writes them for any system that sets `System::COSTLY`.
 
 use std::fmt;
 

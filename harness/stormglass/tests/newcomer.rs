@@ -153,7 +153,8 @@ fn panics() -> Result<(), Failed> {
     {
         let output = run_as(mode, folder.path(), arguments);
         let (shown, printed) = (String::from_utf8(output.stdout)?, String::from_utf8(output.stderr)?);
-        if !shown.contains("the code panicked: the shop is full") || !printed.is_empty() {
+        let is_ours = |line: &str| ["VIOLATED", " replay", "["].iter().any(|start| line.starts_with(start));
+        if !shown.contains("the code panicked: the shop is full") || !printed.lines().all(is_ours) {
             return Err(format!("{mode}: {shown}\nand on standard error:\n{printed}").into());
         }
     }

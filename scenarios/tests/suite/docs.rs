@@ -1,7 +1,8 @@
 //! Tests of the documentation: its links work, and its commands do what the text says.
 //!
-//! Each guide is executed from top to bottom in an empty folder. A block with `file=PATH` is written to that file. Each
-//! line of a `sh` block runs, and must exit with 0 unless its comment is `# exits with N`.
+//! Each guide is executed from top to bottom in an empty folder. A block with `file=PATH` is written to that file, and a `diff` with `in=PATH` is applied
+//! to it. Each line of a `sh` block runs, and must exit with 0 unless its comment is `# exits with N`. The same holds for the slow commands in
+//! `console` blocks, which must also print the lines below them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -79,8 +80,8 @@ fn the_readme_shows_the_first_test_of_the_guide() {
     assert!(guide.contains(test) && test.lines().count() <= 15, "{test}");
 }
 
-/// Executes one line of a guide.
-fn execute(line: &str, folder: &Path) {
+/// Executes one line of a guide, and returns its output.
+fn execute(line: &str, folder: &Path) -> String {
     let (command, comment) = line.split_once('#').unwrap_or((line, ""));
     let expected = comment.split_once("exits with ").map_or(0, |(_, code)| code.trim().parse().unwrap());
     // As in a shell, what stands between single quotes is one word.
@@ -98,19 +99,44 @@ fn execute(line: &str, folder: &Path) {
                 .unwrap();
             let output = [run.stdout, run.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
             assert_eq!(run.status.code(), Some(expected), "`{line}`:\n{}", output.join("\n"));
+            output.concat()
         }
         ["just", recipe, ..] => {
             let justfile = fs::read_to_string(project().join("justfile")).unwrap();
             let known = justfile.lines().any(|line| line.split([' ', ':']).next() == Some(recipe));
             assert!(known, "there is no recipe `{recipe}`");
+            String::new()
         }
         _ => panic!("no test can check the line `{line}` of a guide"),
     }
 }
 
+/// A page, or the documentation of a module.
+fn text_of(file: &Path) -> String {
+    let text = fs::read_to_string(file).unwrap();
+    match file.extension().is_some_and(|ending| ending == "rs") {
+        true => text
+            .lines()
+            .filter_map(|line| line.strip_prefix("//!"))
+            .map(|line| format!("{}\n", line.trim_start()))
+            .collect(),
+        false => text,
+    }
+}
+
+/// Runs the commands of `stormglass` in the `console` blocks of a page.
+pub(crate) fn follow_slowly(page: &str) {
+    let (folder, text) = (tempfile::tempdir().unwrap(), text_of(&project().join(page)));
+    let blocks = text.split("```console").skip(1).filter_map(|rest| rest.split("```").next());
+    for step in blocks.flat_map(|block| block.split("\n$ ")).filter(|step| step.starts_with("stormglass ")) {
+        let output = execute(step.lines().next().unwrap(), folder.path());
+        step.lines().skip(1).for_each(|line| assert!(output.contains(line), "{line}\n{output}"));
+    }
+}
+
 pub(crate) fn follow(guide: &str) {
     let folder = tempfile::tempdir().unwrap();
-    let text = fs::read_to_string(project().join("docs").join(guide)).unwrap();
+    let text = text_of(&project().join("docs").join(guide));
     let mut lines = text.lines();
     while let Some(fence) = lines.next() {
         let Some(info) = fence.strip_prefix("```") else { continue };
@@ -123,8 +149,19 @@ pub(crate) fn follow(guide: &str) {
             if block.first().is_some_and(|line| line.starts_with("#!")) {
                 fs::set_permissions(file, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
             }
+        } else if let Some(file) = info.strip_prefix("diff in=").map(|file| folder.path().join(file)) {
+            let [old, new] = ['+', '-'].map(|other| {
+                block
+                    .iter()
+                    .filter(|line| !line.starts_with(other))
+                    .map(|line| format!("{}\n", &line[1..]))
+                    .collect::<String>()
+            });
+            let content = fs::read_to_string(&file).unwrap();
+            assert_eq!(content.matches(&old).count(), 1, "{old}");
+            fs::write(file, content.replace(&old, &new)).unwrap();
         } else if info == "sh" {
-            block.iter().for_each(|line| execute(line, folder.path()));
+            block.iter().for_each(|line| drop(execute(line, folder.path())));
         }
     }
 }
@@ -136,9 +173,8 @@ fn the_guides_to_comparisons_and_alerts_work() {
 }
 
 #[test]
-fn the_guides_to_downtime_and_elections_work() {
+fn the_guide_to_downtime_works() {
     follow("downtime.md");
-    follow("elections.md");
 }
 
 #[test]
@@ -157,24 +193,15 @@ fn the_guide_to_installation_works() {
 }
 
 #[test]
-fn the_guide_to_balancing_works() {
-    follow("balancing.md");
-}
-
-#[test]
-fn the_guide_to_debugging_works() {
+fn the_guides_to_failures_and_pages_work() {
     follow("debugging.md");
-}
-
-#[test]
-fn the_guide_to_reach_works() {
-    follow("reach.md");
-}
-
-#[test]
-fn the_guides_to_pages_and_new_crates_work() {
     follow("page.md");
-    follow("your-crate.md");
+}
+
+#[test]
+fn the_guides_to_storms_and_measures_work() {
+    follow("storms.md");
+    follow("measures.md");
 }
 
 #[test]
@@ -184,34 +211,42 @@ fn the_guides_to_ci_and_engines_work() {
 }
 
 #[test]
-fn the_guide_to_settings_works() {
-    follow("settings.md");
-}
-
-#[test]
-fn the_guide_to_backups_works() {
-    follow("backup.md");
-}
-
-#[test]
 fn the_guide_to_sweeps_on_many_machines_works() {
     follow("fleet.md");
 }
 
 #[test]
-fn the_guides_to_faults_checks_and_systems_work() {
+fn the_guides_to_faults_checks_and_histories_work() {
     follow("faults.md");
-    follow("routing.md");
     follow("checks.md");
     follow("histories.md");
-    follow("systems.md");
-    follow("storage.md");
 }
 
 #[test]
-fn the_guides_to_regions_work() {
-    follow("replication.md");
+fn the_guides_to_systems_and_regions_work() {
+    follow("systems.md");
     follow("deployment.md");
+}
+
+#[test]
+fn the_examples_of_balancing_and_routing_work() {
+    follow("../systems-under-test/balancing/src/lib.rs");
+    follow("../systems-under-test/dns/src/lib.rs");
+    follow("../systems-under-test/detection/src/lib.rs");
+}
+
+#[test]
+fn the_examples_of_storage_and_backups_work() {
+    follow("../systems-under-test/storage/src/volume.rs");
+    follow("../systems-under-test/backup/src/service/mod.rs");
+}
+
+#[test]
+fn the_examples_of_elections_and_regions_work() {
+    follow("../systems-under-test/consensus/src/raft/election.rs");
+    follow("../systems-under-test/cross-region/src/lib.rs");
+    follow("../systems-under-test/deployment/src/measurement.rs");
+    follow("../systems-under-test/pairs/src/lib.rs");
 }
 
 #[test]
@@ -224,4 +259,30 @@ fn the_guide_to_programs_works() {
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 fn the_guide_to_maelstrom_works() {
     follow("maelstrom.md");
+}
+
+#[test]
+#[ignore = "takes minutes, and downloads servers: just nightly"]
+fn the_slow_commands_work() {
+    follow_slowly("docs/recovery.md");
+    follow_slowly("docs/servers/stack.md");
+}
+
+/// The gate itself runs the two commands of the README.
+#[test]
+fn every_page_with_commands_is_followed() {
+    let tests = [include_str!("docs.rs"), include_str!("servers.rs")].concat();
+    for page in pages().iter().filter(|page| !page.ends_with("../README.md")) {
+        let (text, name) = (text_of(page), page.file_name().unwrap().to_str().unwrap());
+        let has_commands = text.contains("```sh\n") || text.contains("\n$ stormglass ");
+        assert!(!has_commands || tests.contains(&format!("{name}\")")), "no test follows {name}");
+    }
+}
+
+#[test]
+fn the_manual_stays_short() {
+    let written = pages().into_iter().filter(|page| !page.parent().unwrap().ends_with("reference"));
+    let words: usize = written.map(|page| text_of(&page).split_whitespace().count()).sum();
+    assert!(words <= 48_000, "the written pages have {words} words");
+    assert!(text_of(&project().join("README.md")).lines().count() <= 120);
 }

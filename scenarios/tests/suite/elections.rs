@@ -1,4 +1,4 @@
-//! The election experiment of the Raft paper has the paper's set-up, and the results that `docs/elections.md` reports.
+//! The election experiment of the Raft paper has the paper's set-up, and the results that the module `raft::election` reports.
 
 use serde_json::Value;
 use stormglass::core::random::Seed;

@@ -28,10 +28,11 @@ fn the_monitors_of_the_other_parts_find_their_bugs_in_the_deployment() {
 }
 
 #[test]
-fn each_check_of_a_part_runs_in_the_deployment_or_its_guide_says_why_not() {
+fn each_check_of_a_part_runs_in_the_deployment_or_its_documentation_says_why_not() {
     let registry = registry();
     let checks = |system| registry.get(system).unwrap().checks().into_iter().map(|check| check.name);
-    let (_, reasons) = include_str!("../../../docs/deployment.md").split_once("| does not run |").unwrap();
+    let page = include_str!("../../../systems-under-test/deployment/src/parts.rs");
+    let (_, reasons) = page.split_once("| does not run |").unwrap();
     let (reasons, _) = reasons.split_once("\n\n").unwrap();
     for check in
         ["raft", "cross-region", "backup", "balancing", "dns", "detection"].into_iter().flat_map(checks)

@@ -85,9 +85,12 @@ fn a_file_that_only_looks_like_a_scenario_is_named() {
 
 #[test]
 fn files_of_other_tools_are_no_scenarios_but_a_broken_one_is_an_error() {
-    for (file, text) in
-        [("Cargo.toml", "[package]\nname = 'storms'"), ("raft/README.md", "# Drills"), ("raft/.#a.toml", "")]
-    {
+    for (file, text) in [
+        ("Cargo.toml", "[package]\nname = 'storms'"),
+        ("raft/README.md", "# Drills"),
+        ("raft/.#a.toml", ""),
+        ("target/stormglass/raft.a-0.toml", "format = 2"),
+    ] {
         assert!(
             run(folder_with(file, text).path(), "run --all", 0).contains("everything as expected"),
             "{file}"

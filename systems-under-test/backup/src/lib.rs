@@ -8,6 +8,20 @@
 //!
 //! The parts share [`Message`], [`Timer`] and [`Event`]. A system implements `Embeds<ObjectStore>` once, and passes each message and timer to
 //! all parts of the node. Each part ignores what is not its own.
+//!
+//! # Backups of your own state machine
+//!
+//! Implement `Embeds<ObjectStore>`, and add `stormglass_backup::monitors`.
+//!
+//! | part | the host |
+//! |---|---|
+//! | `ObjectStore` | runs one in each location |
+//! | `Writer` | starts one per location on its leader, with an epoch that grows; records applied commands, and offers a snapshot with each timer |
+//! | `Restorer` | starts one for the latest state or a point in time, or lets it run regular drills |
+//!
+//! `service/primary.rs` and `server.rs` are an example.
+//!
+//! A backup consists of a *base*, which is a snapshot, and *increments* with the commands after it. Its *manifest* is the object that lists them.
 
 mod host;
 pub mod store;

@@ -3,6 +3,21 @@
 //! They are written to be read next to their papers.
 //! All protocols implement the same bank (`bank`) and are checked against the same rules (`monitors` during the run, `judges`
 //! on the histories of clients).
+//!
+//! # Design
+//!
+//! **Two-phase commit presumes abort.** Only older transactions wait for locks of younger ones (wait-die). Reads are prepared durably too, because a crash must not remove a read lock before
+//! all participants have voted. Each request contains the incarnation of the coordinator that it is meant for.
+//!
+//! **Two-phase commit over groups logs the start of a transaction.** The coordinator commits the start of a transaction to its log before it prepares any shard. Its next leader therefore finds every open
+//! transaction and finishes it, and a shard never has to ask for an outcome or presume one. The coordinator prepares conflicting transactions in
+//! the order of its log, so there are no deadlocks.
+//!
+//! A node can run one Raft for the coordinator and one for a shard. Two shards therefore have no node in common, but the coordinator runs on
+//! nodes that also hold a shard.
+//!
+//! **Three-phase commit has one implementation for both variants.** The textbook protocol and the quorum-based one differ only in which answers are enough for a coordinator. Coordinators have nothing on disk, so any
+//! node can take over a transaction, and clients can ask any node.
 
 pub mod bank;
 pub mod two_phase_commit;

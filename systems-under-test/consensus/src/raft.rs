@@ -39,6 +39,12 @@
 //! The most important rule: **a server sends a message that promises durability only after the sync of that data has completed.**
 //! Message and timer handlers change only memory. Then `replica::Replica::persist_and_respond` writes the changes, starts syncs, and
 //! sends the messages whose data is durable.
+//!
+//! # Design
+//!
+//! **Raft changes one server at a time.** The majorities of two such configurations overlap, so Raft needs no joint consensus. The leader also sends heartbeats to servers outside the configuration: they redirect clients, and start no elections.
+//!
+//! **A leader that has tried to hand over has no lease for the rest of its term.** TimeoutNow can arrive at any later time. Reads then use ReadIndex.
 
 mod part;
 mod settings;

@@ -27,6 +27,49 @@
 //! [`Store`] is a part that any system can embed, with its [`monitors()`]. [`CrossRegion`] adds clients and a small controller.
 //!
 //! Not included: deletes, and trimming of streams. A region keeps all records, and rewinds by executing them again.
+//!
+//! # Lose a region
+//!
+//! ```sh
+//! stormglass replay cross-region/region-loss --seed 1
+//! ```
+//!
+//! Each region of the `[topology]` runs a Raft group, and ships its committed records to the others. In this drill the primary region is cut off and goes
+//! down. The next one takes over, and hands back later. The report shows these figures:
+//!
+//! | figure | meaning | check |
+//! |---|---|---|
+//! | RPO | the time from the first to the last acknowledged write that a failover lost | `loss-within-rpo` |
+//! | lost writes | their number, and the fault that caused the loss (of several faults, the likeliest) | `loss-within-rpo` |
+//! | RTO | the time from a fault until each client that is not cut off is served again | `within-rto` |
+//! | lag, longest lag | the time from the commit of a record in one region to its commit in another, within one epoch | `regions-converge` |
+//!
+//! `[params.store]` chooses what a region's loss costs:
+//!
+//! | setting | a write waits for | the loss of one of three regions costs |
+//! |---|---|---|
+//! | `mode = "synchronous"` | a majority of regions | a failover |
+//! | `mode = "asynchronous"` | its own region, unless that is `rpo` or `rpo-writes` ahead of a majority | a failover, and writes within these bounds |
+//! | `mode = "active-active"` | its own region | the writes that the others lack, even if they return with it |
+//!
+//! One of two regions is no majority, so it stops serving. With `force-failover = true` it continues alone, and loss has no bound: see
+//! `cross-region/two-regions`. Between active regions, `conflict-rule` is `last-writer-wins` or `most-updates-win`.
+//!
+//! The RTO holds while a majority of regions has a majority of its nodes, with up to 5 % of lost messages and one heartbeat of Raft of added delay. With
+//! `force-failover` or active regions, one region is enough. An asynchronous store is linearizable apart from the answers that a failover takes back:
+//! those from a state that it lost, and those of the primary that it replaced.
+//!
+//! The store is a part. Another system embeds `stormglass_cross_region::Store` with its monitors, and orders failovers with `Appoint`
+//! messages. `system.rs` is an example.
+//!
+//! # Predict the latency
+//!
+//! ```sh
+//! stormglass replay formulas/latency --seed 1
+//! ```
+//!
+//! Total latency = copy + consensus + balance. The prediction uses only the latencies of the topology and the time of a sync. It ignores queues and
+//! processing, so it appears only for one client and fixed times. A sweep of thousands of seeds is precise enough to show this small difference.
 
 mod regions;
 mod settings;

@@ -9,6 +9,14 @@
 //! **Promises.** No key is served while its data is being loaded. Classes of data return in the order of their priorities.
 //!
 //! Source: *Disaster Recovery of Workloads on AWS*, for the four strategies.
+//!
+//! # Limits
+//!
+//! - A restore of some keys takes the time of their whole classes. It begins again if its node crashes or stops leading.
+//! - A leader keeps the changes since its last backup in memory, up to 100,000 of them. If it has been replaced, a restore to such a time reaches only its last backup.
+//! - `backups-kept` limits how far back a restore can go. Every change of the leader uses one of them.
+//! - `standby = "backup"` needs exactly two regions that serve clients, and `serve-alone`. When the old primary returns, it discards the writes that the backup lacked,
+//!   also those that it acknowledged behind a `wan-cut`.
 
 mod power;
 mod seed;

@@ -31,6 +31,13 @@
 //! `monitors` and `bugs`.
 //!
 //! Not included: replicas with their own data (see the replication systems), load balancing between replicas.
+//!
+//! # Design
+//!
+//! **A failover's epoch belongs to one incarnation of a replica.** A replica that restarts must be appointed again. Otherwise the new process would execute requests that were meant for the old one.
+//!
+//! **A failover's resource has three copies, a lock's resource one.** The failover group cannot serve without its resource, so mounts and stores need a majority of copies. These need no Raft of their own: the directory
+//! has already chosen the only writer. The resources of the lock service belong to its clients, and locks are granted while they are down.
 
 mod system;
 mod settings;

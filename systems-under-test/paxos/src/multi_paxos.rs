@@ -44,6 +44,11 @@
 //! The most important rule: **an acceptor sends a promise, or says that it has accepted a proposal, only after it is on disk.**
 //!
 //! Not implemented: leases for reads, and snapshots that are too large for one message.
+//!
+//! # Design
+//!
+//! **Multi-Paxos changes its acceptors after a window.** A change takes effect `window` instances later, as in *Paxos Made Simple*, and the leader then repeats phase 1. Unlike with a stop sign, no chosen
+//! command is ever discarded, so the invariants of a single instance stay as they are.
 
 mod prelude;
 mod part;

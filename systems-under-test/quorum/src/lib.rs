@@ -20,6 +20,20 @@
 //! and Shvartsman (FTCS 1997); DeCandia et al., *Dynamo* (SOSP 2007), for sloppy quorums, hints, read repair and anti-entropy.
 //!
 //! Not included: compare-and-swap, which needs consensus; siblings for concurrent writes; Merkle trees; compaction of the journal.
+//!
+//! # Scenarios
+//!
+//! Each key has `replicas` nodes, and clients wait for `read-quorum` and `write-quorum` of them. The workload has reads, writes and deletes:
+//! `[workload.custom]` takes `keys` and `rate`.
+//!
+//! | `mode` | a read returns | check |
+//! |---|---|---|
+//! | `abd` | the latest write, also compared with other reads | `linearizable` |
+//! | `strict` | nothing older than the last completed write | `regular` |
+//! | `sloppy` | any written value: other nodes count in place of silent replicas, so any nodes that make a quorum must serve | `replicas-converge` |
+//!
+//! The figures count what read repair, hinted hand-off and anti-entropy have repaired. Tombstones are purged only when all nodes have agreed that no
+//! older copy can arrive, so they stay while a node is down. `quorum/tombstone-purged-by-age` is the planted bug with a fixed grace period instead.
 
 mod operation;
 mod settings;

@@ -7,6 +7,14 @@
 //! | [`chain`] | the head | any member of the chain | a master |
 //!
 //! Each is a [`Protocol`](stormglass_kit::Protocol), and replicates any [`StateMachine`](stormglass_kit::StateMachine).
+//!
+//! # Design
+//!
+//! **Active replicas execute before the order is final.** Each replica replies as soon as the entry is on its disk, and the client waits for equal replies of a majority in one view. If replicas executed only
+//! stable entries, any single reply would do, and the protocol would test little that Raft does not.
+//!
+//! **Members of a chain read under a lease.** The papers assume that a failed server stops. Under partitions a removed member may still be running, so it reads alone only while it has a lease from
+//! the master. Without one, reads go through the log: a master that is down costs latency and repairs, but an intact chain continues.
 
 pub mod passive;
 pub mod active;

@@ -22,6 +22,18 @@
 //! record is the commit mark; Rebello et al., *Can Applications Recover from fsync Failures?* (ATC 2020).
 //!
 //! Not included: fuzzy checkpoints. Writes wait during a checkpoint, and reads do not.
+//!
+//! # Scenarios
+//!
+//! The system `checkpoint` runs the key-value store in this way.
+//!
+//! | scenario | promise | check |
+//! |---|---|---|
+//! | `power-loss` | writes may tear at any byte | `recovered-state`, `recovers` |
+//! | `crashes-in-recovery` | an interrupted recovery has the same result | `recovery-idempotent` |
+//! | `bit-rot` | committed entries are never cut off silently | `recovered-state` |
+//! | `failed-syncs` | data is written again after a failed sync | `recovered-state`, `recovers` |
+//! | `full-disk` | recovery needs no free space | `restart-time` |
 
 mod system;
 mod server;

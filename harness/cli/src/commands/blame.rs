@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use clap::Args;
+use stormglass_console::invocation::failures_folder;
 use stormglass_explore::Case;
 use stormglass_explore::blame::Forks;
 use stormglass_explore::shrink::Effort;
@@ -46,7 +47,7 @@ impl Blame {
             self.effort.or(self.patience.map(|seconds| effort_of_patience(seconds, 60))).unwrap_or_default();
         let minimizer = Minimizer { caller: app.console().caller, effort, jobs: cores() };
         let minimized =
-            minimizer.run(&run, report.seed, check, &run.file_in(&minimizer.caller.folder(), report.seed))?;
+            minimizer.run(&run, report.seed, check, &run.file_in(&failures_folder(), report.seed))?;
         let failure = Failure::new(&run.scenario, &report, &run.replay);
         print(
             out,

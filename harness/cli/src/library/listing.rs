@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
+use stormglass_console::invocation::FAILURES;
 use stormglass_core::numbered::sort_by;
 use stormglass_files::Source;
 
@@ -61,7 +62,7 @@ impl Listing {
                 continue;
             } else if path.is_dir() {
                 // Cargo marks its folder of builds with this file.
-                if !path.join("CACHEDIR.TAG").exists() {
+                if !path.join("CACHEDIR.TAG").exists() && !path.ends_with(FAILURES) {
                     self.add(&path, &format!("{name}/"))?;
                 }
             } else if is_toml(&name)

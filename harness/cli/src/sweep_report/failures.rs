@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_explore::incident::Messages;
@@ -137,7 +138,7 @@ impl FailurePages<'_> {
             self.case(scenario)?,
             report.seed,
         );
-        let file = run.file_in(&minimizer.caller.folder(), report.seed);
+        let file = run.file_in(&failures_folder(), report.seed);
         let minimized = minimizer.run(&run, report.seed, run.check_to_minimize(report)?, &file).ok()??;
         let kind = FailureKind::of(scenario, report);
         self.minimized.extend(kind.map(|kind| (kind, format!("{} seed {}", scenario.name, report.seed))));

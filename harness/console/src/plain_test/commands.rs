@@ -78,7 +78,7 @@ fn parse(words: Vec<String>) -> Result<Arguments, String> {
         };
         match option {
             "--seed" => {
-                it.seed = Some(value().and_then(|seed| seeds::seeds(&format!("{seed}..={seed}")))?.start)
+                it.seed = Some(value().and_then(|seed| seeds::seeds(&format!("{seed}..={seed}")))?.start);
             }
             "--effort" => it.effort = Some(value()?.parse()?),
             "--name" if it.keeps => it.name = Some(value()?),

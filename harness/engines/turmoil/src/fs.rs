@@ -14,6 +14,9 @@
 //! - Errors have the same `ErrorKind`, but no error number.
 //! - [`Metadata`] and [`FileType`] are not the types of `std`.
 //! - Links, permissions, times, and conversions from and to `std` do not compile.
+//!
+//! So a sync of the wrong directory and a missing `flush` are not found. Each change of a path takes a virtual millisecond, so a crash can hit `fs::write` after it has
+//! truncated the file. `Journal` is a ready-made log of records on the same disk, and `host.disk()` accesses the disk without waiting.
 
 mod entries;
 mod file;

@@ -10,6 +10,11 @@
 //! - A datagram to a closed port causes no error.
 //! - Errors have the same `ErrorKind`, but no error number.
 //! - Unix sockets, conversions from and to `std`, slices of addresses, `linger` and the sizes of buffers do not compile.
+//! - The network neither splits nor joins segments. Lost segments are sent again, and lost datagrams stay lost.
+//! - Binding `[::]` works, and other IPv6 addresses return an error.
+//!
+//! With `NETWORK = TEST_NETWORK`, the addresses begin at 198.18.0.1, in a range that is reserved for tests. Otherwise they begin at 10.0.0.1, which
+//! a real machine near you may have.
 
 mod address;
 #[cfg(feature = "hyper-client")]

@@ -9,6 +9,54 @@
 //! ```
 //!
 //! Programs run only on Linux for x86-64. On other platforms the system exists, and its scenarios are rejected with an error.
+//!
+//! # Nodes
+//!
+//! - **Nodes.** The cluster has the nodes of all groups. Groups get theirs in alphabetical order, spread evenly over the regions, unless they name them:
+//!   `nodes = ["n1", "n4"]`. One group may leave out `nodes`, and gets the rest of the cluster.
+//! - **Addresses.** The node `nK` has the address 10.0.0.K, clients begin at 10.128.0.1, and `/etc/hosts` has all names. Packets to other addresses vanish.
+//!   A server must listen on `{ip}` or 0.0.0.0, because other hosts do not reach its 127.0.0.1.
+//! - **Commands.** A name without `/` is looked up next to the running executable, then in your `PATH`, or in `env.PATH` if the group sets it. No other
+//!   variable is inherited, so libraries outside the system folders need `env.LD_LIBRARY_PATH`. A script as an argument needs its full path,
+//!   such as `/project/server.py`. A program may go into the background. It then counts as running until its last process ends, or until one
+//!   that has no parent ends with an error or leaves a port without its listener.
+//! - **The log** is standard output and standard error. `ready`, `roles`, `never`, `sometimes` and `may-exit.lines` are
+//!   [regular expressions](https://docs.rs/regex/latest/regex/#syntax) that match anywhere in a line. Their classes contain only ASCII.
+//! - **Roles** are targets of faults: `"leader"`, or `{ role = "follower" }`. Until a pattern matches, the role of a node is the name of its group.
+//!   Measures of failovers use the roles `leader` and `candidate`.
+//!   A role stays until another pattern matches. Without a pattern for followers, `"leader"` can therefore hit a former leader.
+//!
+//! The shipped scenarios in `programs/` run only when they are named, because their programs may be missing.
+//!
+//! # Packages
+//!
+//! In `packages`, `=` selects a version, and `/` a release of Debian. That release comes from your computer's mirror of Debian, so it needs Debian itself.
+//!
+//! `stormglass unpack SCENARIO` downloads packages into `~/.cache/stormglass/packages`, or into `$STORMGLASS_PACKAGES`. It needs `apt-get` or `micromamba`,
+//! but no root, and runs no script of a package. Programs then see the files as if they were installed: Debian's at their usual paths, and conda's below
+//! `/usr/local`. Commands are looked up there instead of in your `PATH`, so `python3` is Debian's, and finds the modules of `debian:python3-…`. Links that
+//! the scripts of a package would create, such as `/usr/bin/java`, are missing. A package that is installed on your computer is used as it is.
+//!
+//! # Changes
+//!
+//! For a restart, the program gets `SIGTERM`, and is killed after 10 seconds. It then starts in the named version; `default` is the group's own. The host
+//! reboots for another version, so only its disk stays. A node that is down misses a command, but starts in the new version when it returns. Times follow the
+//! node's own clock, and the minimizer does not remove or move changes.
+//!
+//! # What a run depends on
+//!
+//! A run depends on the real files that it reads: programs, libraries, scripts. A saved plan lists them with their checksums, and `replay` names those
+//! that have changed. Programs see the same processor on every computer with AVX2. Another version of Linux can place their memory elsewhere, and code
+//! that a program generates while it runs can ask the real processor, so a seed may give another run on another computer. The simulated processor has no `rdrand`, and a
+//! program that uses it anyway does not repeat. A `fleet` does not notice a changed program, so begin a new sweep for it.
+//!
+//! A runtime that polls while it is idle makes runs slow. Start Erlang with `+sbwt none +sbwtdcpu none +sbwtdio none`.
+//!
+//! # The fault `short-io`
+//!
+//! `short-io` does only what Linux can do, so it excuses nothing. Its targets are nodes, not clients. It shortens blocking writes and interrupts `epoll_wait` and sockets
+//! with a timeout in every program, as stopping and continuing a process can. It interrupts `poll` and `select` if the program handles a signal, and other reads and writes if that handler lacks
+//! `SA_RESTART`. No handler runs.
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod system;

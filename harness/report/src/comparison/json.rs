@@ -31,7 +31,7 @@ fn variant(variant: &Variant) -> Value {
         "expected-losses": tally.expected_losses,
         "alerts-checked": tally.alerts_checked,
         "failures": failures.collect::<Value>(),
-        "figures": figures_json::figures(&figures),
+        "figures": figures_json::figures(figures),
         "distributions": figures_json::distributions(tally),
     })
 }

@@ -38,7 +38,7 @@ fn of_client(client: Address, records: &[Record], within: Duration) -> Option<St
             (Kind::Invoke, _) => open = Some((record.at, 0)),
             (Kind::Deliver, Some((_, received))) => *received += 1,
             (Kind::Complete, _) => {
-                longest = open.take().map_or(longest, |(began, _)| longest.max(record.at - began))
+                longest = open.take().map_or(longest, |(began, _)| longest.max(record.at - began));
             }
             _ => {}
         }

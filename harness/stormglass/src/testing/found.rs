@@ -1,6 +1,6 @@
 //! The pages of a run with an unexpected result.
 
-use stormglass_console::invocation::{Caller, of_test, of_tested_package, quoted, test_folder};
+use stormglass_console::invocation::{Caller, failures_folder, of_test, of_tested_package, quoted};
 use stormglass_console::minimizing::{Minimizer, shrink_options};
 use stormglass_console::single_run::SingleRun;
 use stormglass_console::test_sweep::Found;
@@ -28,7 +28,7 @@ pub(super) fn minimized(
     let (case, called) = (registry.get(&scenario.system)?.case(scenario).ok()?, quoted(&scenario.name));
     let run = SingleRun::of_seed(caller, scenario.clone(), &called, case, report.seed);
     // The command may be started in another folder than the test.
-    let file = run.file_in(&test_folder().unwrap_or_else(|| caller.folder()), report.seed);
+    let file = run.file_in(&failures_folder(), report.seed);
     let mut minimized = Minimizer { caller, effort, jobs }
         .run(&run, report.seed, run.check_to_minimize(report)?, &file)
         .ok()??;

@@ -76,6 +76,15 @@ struct Output {
     stderr: String,
 }
 
+impl Output {
+    /// Standard error, without the first word of a failure and the progress of minimizing.
+    fn noise(&self) -> String {
+        let is_ours =
+            |line: &&str| ["VIOLATED  ", " replay   ", "["].iter().any(|start| line.starts_with(start));
+        self.stderr.lines().filter(|line| !is_ours(line)).collect()
+    }
+}
+
 impl Project {
     fn new(trouble: &str, lines: &str) -> Project {
         let folder = tempfile::tempdir().unwrap();
@@ -154,7 +163,7 @@ fn a_panic_anywhere_is_a_violation_that_every_command_can_show() {
         let (project, first) = (Project::new(trouble, ""), trouble.split('+').next().unwrap());
         let message = format!("the code panicked: trouble in {first}");
         for line in ["run unruly/mine --html pages", "replay unruly/mine --seed 0 --shrink --trace"] {
-            assert_eq!(project.command(line, 1, &message).stderr, "", "{trouble}: {line}");
+            assert_eq!(project.command(line, 1, &message).noise(), "", "{trouble}: {line}");
         }
         project.command("blame unruly/mine --seed 0", 1, "panic");
         project.run("tests", "", 101, &message);
@@ -169,7 +178,12 @@ fn a_panic_in_debug_changes_no_verdict() {
     project.command("replay unruly/mine --seed 0 --trace", 0, shown);
     project.command("replay unruly/mine --seed 0 --at 1s --node n1", 0, shown);
     let page = Project::new("debug", "params.forgets = true").command("run --html pages", 1, "linearizable");
-    assert!(!page.stdout.contains("determinism") && page.stderr.is_empty(), "{}{}", page.stdout, page.stderr);
+    assert!(
+        !page.stdout.contains("determinism") && page.noise().is_empty(),
+        "{}{}",
+        page.stdout,
+        page.stderr
+    );
 }
 
 fn a_panic_before_the_first_run_is_an_error_with_its_place() {

@@ -1,4 +1,15 @@
 //! `list settings`: the keys of `[params]`, with their meanings, defaults and ranges.
+//!
+//! A setting inside a table has a dotted name, such as `store.page-size`. An optional table, such as `breaker`, has no default; the defaults of its keys apply once a file sets it.
+//!
+//! With `--json`, each line is an object with these fields:
+//!
+//! | field | content |
+//! |---|---|
+//! | `system`, `name`, `type`, `description` | text |
+//! | `default` | the value, or null if there is none |
+//! | `range` | the range in storms as text, or null |
+//! | `values` | for a choice, the `toml` and the `description` of each value |
 
 use serde_json::json;
 use stormglass_explore::Subject;

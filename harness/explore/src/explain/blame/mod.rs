@@ -6,6 +6,9 @@
 //!
 //! If all forks fail from the beginning, the plan alone decides the failure. Then the forks also cancel all faults that
 //! have not begun, to find the last fault that is needed.
+//!
+//! "Nearly all" means more than 95 of 100 at a confidence of 95 %; where 64 forks cannot tell, up to 1,024 run. Each thread has its own copies, so
+//! nodes need not be `Send`. Systems that cannot be copied run again from the start.
 
 mod bisection;
 mod blame_search;

@@ -13,6 +13,33 @@
 //! amount of work, so the result depends only on the failure and the effort.
 //!
 //! These passes need thousands of runs. Systems whose runs are costly have a search of their own: see `costly/mod.rs`.
+//!
+//! # Design
+//!
+//! **The result does not depend on the machine.** Two violations are the same if their sentences are, apart from names and numbers, and the correct version of the system must
+//! pass each candidate. The first failing candidate in order wins, however many run at once, and work is counted in that order. From outside, the search can only be
+//! stopped by a flag, and then the result says so. Blame counts its forks in the same way.
+//!
+//! **Candidates continue copies of the best run.** A run can continue with another plan that has agreed with its own so far (`OpenPlan::agrees_until`), and the result equals a run of that plan from
+//! the start. Such a candidate counts as a whole run, so copies change only the time that minimizing takes. One test run first checks that the
+//! `Clone` of the nodes shares no state with the original; otherwise all candidates run from the start.
+//!
+//! **An outage keeps its cause.** A minimizer could reduce any outage to two nodes with one of them cut off. Such a cluster serves no client, but that is no bug.
+//! So a smaller plan of an outage counts only if at least as much of the
+//! cluster is connected as before, for longer than the bound, while clients wait (`explore/src/explain/cause.rs`). A system that did not recover may wait for
+//! fewer things than before, but for nothing new.
+//!
+//! **Smaller plans are also tried under other seeds.** In a system whose messages all depend on each other, many faults are needed only because a message arrived just in time. Under another seed
+//! they can often be removed. Every candidate has the same budget of simulated events for these attempts, so a shorter plan is tried under
+//! more seeds. The seed under which it fails becomes part of the plan that is kept.
+//!
+//! **Each kind of failure is minimized once.** One bug in a core part fails many scenarios in the same way. `run` shows the first of them and names the others. Tests minimize after the last
+//! one (`stormglass/src/testing/failures.rs`), so the output does not depend on which test failed first.
+//!
+//! **proptest uses our minimizer.** proptest asks a value tree for one simpler value at a time, whereas the minimizer calls a function that runs a plan. To connect the two,
+//! the minimizer runs on its own thread. Each plan that it wants to run becomes the next value of the tree, and proptest's verdict is sent back.
+//!
+//! **The first passes keep the seed.** Most of a plan is unrelated to its failure, and one run shows that. Other seeds multiply the cost of each candidate, so they come only after these passes.
 
 pub mod effort;
 pub mod finding;

@@ -159,36 +159,7 @@ impl<'s> Search<'s> {
     pub(crate) fn run(&mut self, pass: Pass, other_seeds: u64) {
         if !self.is_over() {
             self.other_seeds = other_seeds / self.slowness;
-            let (w, r) = (self.work, self.runs); //DBG
             pass(self);
-            if std::env::var_os("DBG").is_some() {
-                let z = Size::of_open(&self.best);
-                let mut n = String::new();
-                for (k, p) in [
-                    ("cut", super::pass::cut as Pass),
-                    ("window", super::pass::window),
-                    ("thin", super::pass::thin),
-                    ("faults", super::pass::faults),
-                    ("ops", super::pass::operations),
-                    ("start", super::pass::start_times),
-                ] {
-                    if p as usize == pass as usize {
-                        n = k.into()
-                    }
-                }
-                eprintln!(
-                    "{n:8} os={other_seeds:6} work={:6}k runs={:5} total={:6}k cost={:6} ops={} f={} c={} {} seed={}",
-                    (self.work - w) / 1000,
-                    self.runs - r,
-                    self.work / 1000,
-                    self.cost,
-                    z.operations,
-                    z.faults,
-                    z.clients,
-                    z.span,
-                    self.best.seed
-                );
-            } //DBG
         }
     }
 

@@ -1,4 +1,17 @@
 //! The checks of what programs do: exits, forbidden lines, unreadable answers, and limits.
+//!
+//! | check | what must hold |
+//! |---|---|
+//! | `linearizable`, `recovers` | The same as for any store. Other workloads have other checks in place of the first. |
+//! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and locks are not only refused. If one kind never succeeds, the run is undecided, and the report has its most frequent error. |
+//! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, one of the reads with which the clients end succeeds. Otherwise lost writes would go unnoticed, and the run is undecided. |
+//! | `keeps-running` | A program exits only within 5 seconds of a disk error, on a disk that a fault has damaged, or as `may-exit` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or a programming error in the log, such as a null pointer or an index out of bounds. |
+//! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
+//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready is so again after faults, exits and restarts. Otherwise the run is undecided, and the report has the end of its log. |
+//! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
+//! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
+//! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
+//! | `limits` | Programs can start, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
 
 use std::collections::BTreeMap;
 

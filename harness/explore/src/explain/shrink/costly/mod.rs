@@ -1,4 +1,4 @@
-//! Minimizes a failure of a [costly](stormglass_core::system::System::COSTLY) system, with about a hundred runs.
+//! Minimizes a failure of a [costly](stormglass_core::system::System::COSTLY) system, with a small budget of runs.
 //!
 //! ```text
 //!  plan ─▶ cut ─▶ the witness with its nearest faults ─▶ remove what is least likely to be needed ─▶ polish
@@ -7,6 +7,27 @@
 //! Any removal changes the schedule of such a system, so a candidate that passes proves little. The search therefore builds up from the
 //! conflicting operations, keeps a probability for each element that it is needed ([`suspects`]), and writes candidates so that they
 //! depend little on the schedule ([`sketch`]).
+//!
+//! # Design
+//!
+//! **Costly systems have a search of their own.** The passes need thousands of runs, and they rely on a run staying the same when something else is removed. A run of real programs takes up to
+//! seconds, and every removal changes its schedule. With `System::COSTLY`, the budget is 40 runs of the failing plan, times the effort. A shorter run
+//! counts by its events, but at least a quarter, because programs take time to start. So it tries up to 160 plans. A few more runs make the result easier to read.
+//! The result is small, not minimal. Nodes, settings and the noise of the network stay.
+//!
+//! The search first tries the checker's witness with the 1, 2 and 4 nearest faults, and then with the first
+//! operation of each of its clients, which may have chosen their server. Then it keeps a probability for each
+//! operation and fault that it is needed, and removes the least likely ones, as many as promise the greatest gain (probabilistic delta debugging).
+//! Without a witness, the estimates come from the distance to the violation. A bound on lost writes names only writes, so their last read joins the witness.
+//!
+//! *Rejected*: the same passes with a smaller budget. They treat a candidate that passes as proof that something in it was needed.
+//!
+//! Each selection runs in two styles. One keeps the times and nodes of the best run. The other depends little on the schedule: a fault that hit the
+//! leader aims at the leader, and a fault that began soon after an answer gets a trigger. A crash at a fixed
+//! time would miss the moment between an answer and its sync in most schedules. At most two candidates run at once, because each result decides the next.
+//!
+//! **Costly systems are blamed only on request.** Their runs cannot be copied, so each fork starts from the beginning. `blame` runs at most 1,000 forks, times the effort. It first tests
+//! which faults are needed.
 
 mod observed;
 mod polish;
