@@ -48,7 +48,7 @@ def run(line: str, crate: Path, fails: bool = False) -> str:
 
 def find(pattern: str, text: str) -> str:
     """The last match."""
-    matches: list[str] = re.findall(pattern, text, re.M | re.S)
+    matches: list[str] = re.findall(pattern, text, re.MULTILINE | re.DOTALL)
     return matches[-1] if matches else sys.exit(f"{text}\nlacks `{pattern}`")
 
 

@@ -3,7 +3,8 @@
 //! A client's time starts with the fault that began between its last success and its first failure. Without such a fault, it starts with that
 //! failure. If others were served long before the client asked, the time before it asked counts at most as long as it then waited.
 //! The time ends with the next success. If the client paused for much longer than it then waited, it ends with its last failure, or with the outage of its region. That outage also ends with its last failure if the clients paused for most of it.
-//! While a fault stops the client or cuts its region off, that time is subtracted from what it has waited so far, because the service may have returned meanwhile. A bound is `unknown` if the waits before and after such a cut exceed it together, or if requests end before the service returns and it may have been missed. The report of one run shows the largest sample.
+//! While a fault stops the client or cuts its region off, it does not wait. Afterwards its wait continues where it was, less the length of the cut.
+//! A bound is `unknown` if the waits before and after such a cut exceed it together, or if requests end before the service returns and it may have been missed. The report of one run shows the largest sample.
 //!
 //! Any success ends a client's time, also that of a read. To bound the time without writes, use `unavailable-at-most` with `of = "each-kind"`.
 

@@ -28,8 +28,15 @@ macro_rules! original {
             FOUND.store(find(RTLD_NEXT, concat!(stringify!($name), "\0").as_ptr().cast()), Relaxed);
         }
         let found = std::mem::transmute::<Opaque, Option<unsafe extern "C-unwind" fn($($type),*) -> $result>>(FOUND.load(Relaxed));
-        found.expect("the C library has this function")($($argument),*)
+        found.map_or_else(|| missing() as $result, |found| found($($argument),*))
     }};
+}
+
+/// The result of a function that the C library lacks, such as `getrandom` before glibc 2.25. Callers then take another way.
+fn missing() -> isize {
+    // SAFETY: each thread has this variable.
+    unsafe { *libc::__errno_location() = libc::ENOSYS };
+    -1
 }
 
 /// Both processors pass the variable arguments of `open` and `syscall` like fixed ones.

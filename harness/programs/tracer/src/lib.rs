@@ -35,6 +35,6 @@ mod vdso;
 pub use error::Error;
 pub use image::Image;
 pub use memory::Memory;
-pub use page::{Clock, Tracer};
+pub use page::{Clock, Tracer, memory_file};
 pub use spawn::{Program, USER};
 pub use thread::{Fault, Stop, TICK_NANOS, Thread};

@@ -1,14 +1,16 @@
 //! Two pages that all programs of a machine share with the tracer: one with code, and one with the clock.
 
+use std::ffi::CStr;
 use std::fs::File;
 use std::num::NonZeroUsize;
+use std::os::fd::{FromRawFd, RawFd};
 use std::os::unix::fs::FileExt;
 use std::ptr::NonNull;
 use std::rc::Rc;
 use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::errno::Errno;
 use nix::sys::mman::{MapFlags, ProtFlags, mmap, munmap};
 
 use crate::error::Error;
@@ -74,7 +76,7 @@ impl Tracer {
     pub fn new() -> Result<Tracer, Error> {
         const WHAT: &str = "create shared memory";
         let failed = |errno| Error::Other(WHAT, errno);
-        let pages = File::from(memfd_create(c"stormglass-clock", MFdFlags::MFD_CLOEXEC).map_err(failed)?);
+        let pages = memory_file(c"stormglass-clock").map_err(failed)?;
         pages
             .set_len(2 * PAGE)
             .and_then(|()| pages.write_all_at(&vdso::page(), 0))
@@ -105,5 +107,19 @@ impl Drop for Tracer {
     fn drop(&mut self) {
         // SAFETY: `new` has mapped this page, and no reference to it outlives `self`.
         _ = unsafe { munmap(self.clock.cast(), PAGE as usize) };
+    }
+}
+
+/// Creates a file in memory. The C library has a function for this only since glibc 2.27.
+///
+/// # Errors
+/// If Linux has no memory or descriptor for it.
+#[doc(hidden)]
+pub fn memory_file(name: &CStr) -> Result<File, Errno> {
+    // SAFETY: the name is a C string, and nothing else owns the new descriptor.
+    unsafe {
+        let descriptor =
+            Errno::result(libc::syscall(libc::SYS_memfd_create, name.as_ptr(), libc::MFD_CLOEXEC))?;
+        Ok(File::from_raw_fd(descriptor as RawFd))
     }
 }

@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::rc::Rc;
 
 use nix::errno::Errno;
-use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
 use stormglass_core::disk::FileId;
 
@@ -203,8 +202,7 @@ impl FileSystem {
         let Kind::File(content) = &mut self.inodes.get_mut(&ino).ok_or(Errno::ENOENT)?.kind else {
             return Err(Errno::ENODEV);
         };
-        let new_file =
-            || memfd_create(c"stormglass-file", MFdFlags::MFD_CLOEXEC).map(File::from).map(Rc::new);
+        let new_file = || stormglass_tracer::memory_file(c"stormglass-file").map(Rc::new);
         let io = |error| errno(&error);
         match content {
             Content::Shared(file)
