@@ -115,7 +115,7 @@ impl Drop for Tracer {
 /// # Errors
 /// If Linux has no memory or descriptor for it.
 #[doc(hidden)]
-#[expect(unsafe_code)]
+#[allow(unsafe_code, reason = "it makes the system call itself")]
 pub fn memory_file(name: &CStr) -> Result<File, Errno> {
     // SAFETY: the name is a C string, and nothing else owns the new descriptor.
     unsafe {

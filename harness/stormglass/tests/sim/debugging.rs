@@ -58,7 +58,7 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     assert_contains(&replayed, &["VIOLATED", "came after"]);
     assert_contains(&run(line("repeat")).1, &[line("shrunk")]);
     let (at_once, _) = output.split_once("Minimizing").expect(&output);
-    assert_contains(at_once, &["VIOLATED", "came after", &format!(" replay   {}", line("repeat"))]);
+    assert_contains(at_once, &["VIOLATED", "seed 0", "came after"]);
     assert_contains(&run(line("trace")).1, &["n1 ← c0  receives 0", "came after"]);
     assert_contains(&run(&line("trace").replace("--trace", "--at 0s --node n1")).1, &["last: 0"]);
     assert_contains(
@@ -66,7 +66,7 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
         &["STORMGLASS_ARGS: ", "--tracer", "FAILED"],
     );
 
-    let replayed = run(&format!("STORMGLASS_ARGS='replay sim/debugging/tickets_grow --seed 0' {plain}")).1;
+    let replayed = run(at_once.lines().find_map(|line| line.strip_prefix(" replay ")).expect(at_once)).1;
     assert_contains(&replayed, &[" digest "]);
     let minimize = replayed.lines().find_map(|line| line.strip_prefix(" minimize ")).expect(&replayed);
     assert_contains(&run(minimize).1, &[" shrunk ", "--seed 0 --shrink' cargo test"]);

@@ -28,11 +28,12 @@ pub(in crate::explain::shrink) fn cut(search: &mut Search<'_>) {
     // The violation may depend on less than the whole run, or may have no time. Bisection finds a shorter run.
     let mut high = search.best.timeline.end.as_nanos();
     let mut low = 0;
-    while high - low > (high / 16).max(1) && !search.is_over() {
+    while high - low > high / 16 && !search.is_over() {
         let middle = low + (high - low) / 2;
         let candidate = ending(&search.best, Time::from_nanos(middle));
         match search.first([candidate]) {
             Some(_) => high = middle,
+            None if middle == low => return,
             None => low = middle,
         }
     }
