@@ -1,7 +1,7 @@
 //! Tests of the documentation: its links work, and its commands do what the text says.
 //!
 //! Each guide is executed from top to bottom in an empty folder. A block with `file=PATH` is written to that file, and a `diff` with `in=PATH` is applied
-//! to it. Each line of a `sh` block runs, and must exit with 0 unless its comment is `# exits with N`. The same holds for the slow commands in
+//! to it. Each line of a `sh` block runs, and must exit with 0 unless its comment is `# exits with N`. The same holds for the commands in
 //! `console` blocks, which must also print the lines below them.
 
 use std::collections::BTreeSet;
@@ -125,7 +125,7 @@ fn text_of(file: &Path) -> String {
 }
 
 /// Runs the commands of `stormglass` in the `console` blocks of a page.
-pub(crate) fn follow_slowly(page: &str) {
+fn follow_console(page: &str) {
     let (folder, text) = (tempfile::tempdir().unwrap(), text_of(&project().join(page)));
     let blocks = text.split("```console").skip(1).filter_map(|rest| rest.split("```").next());
     for step in blocks.flat_map(|block| block.split("\n$ ")).filter(|step| step.starts_with("stormglass ")) {
@@ -195,6 +195,7 @@ fn the_guide_to_installation_works() {
 #[test]
 fn the_guides_to_failures_and_pages_work() {
     follow("debugging.md");
+    follow_console("docs/debugging.md");
     follow("page.md");
 }
 
@@ -264,8 +265,9 @@ fn the_guide_to_maelstrom_works() {
 #[test]
 #[ignore = "takes minutes, and downloads servers: just nightly"]
 fn the_slow_commands_work() {
-    follow_slowly("docs/recovery.md");
-    follow_slowly("docs/servers/stack.md");
+    follow_console("README.md");
+    follow_console("docs/recovery.md");
+    follow_console("docs/servers/stack.md");
 }
 
 /// The gate itself runs the two commands of the README.

@@ -108,12 +108,6 @@ fn the_guide_to_real_servers_works() {
 }
 
 #[test]
-#[ignore = "downloads etcd: just servers-test"]
-fn the_readme_shows_what_its_commands_print() {
-    crate::docs::follow_slowly("README.md");
-}
-
-#[test]
 #[ignore = "needs Python and Node.js: just servers-test"]
 fn servers_in_python_and_node_pass_a_storm() {
     crate::installed::run(&tempdir().unwrap(), "run programs/python programs/node --seeds 1..3", 0);
