@@ -35,6 +35,7 @@ def include(rustdoc: Path, new_crates: list[Path]) -> None:
         own = ((number, item) for number, item in other["paths"].items() if item["crate_id"] == 0)
         moved |= {(item["kind"], *item["path"]): int(number) + offset for number, item in own}
     for item in crate["index"].values():
-        if (use := item["inner"].get("use")) and (target := crate["paths"].get(str(use["id"]))):
-            use["id"] = moved.get((target["kind"], *target["path"]), use["id"])
+        alias = item["inner"].get("type_alias", {}).get("type", {}).get("resolved_path")
+        if (link := item["inner"].get("use") or alias) and (target := crate["paths"].get(str(link["id"]))):
+            link["id"] = moved.get((target["kind"], *target["path"]), link["id"])
     rustdoc.write_text(json.dumps(crate), "utf-8")

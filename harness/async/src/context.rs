@@ -39,6 +39,9 @@ struct Mailbox<S: System> {
     role: Role,
     awaited: Option<Awaited>,
     boot: Arc<Boot>,
+    is_client: bool,
+    /// The files that are open, and that must have only one handle.
+    claims: Vec<Weak<str>>,
     shown: Vec<(&'static str, Weak<RefCell<dyn fmt::Debug>>)>,
 }
 
@@ -115,11 +118,30 @@ impl<S: System> AsyncContext<S> {
         self.completed(sync)
     }
 
+    pub(crate) fn become_client(&self) {
+        self.mailbox().is_client = true;
+    }
+
+    /// Reserves a file for as long as the result lives. `None` if it is reserved.
+    pub(crate) fn claim(&self, name: &str) -> Option<Rc<str>> {
+        let claims = &mut self.mailbox().claims;
+        claims.retain(|claim| claim.strong_count() > 0);
+        let is_free = claims.iter().filter_map(Weak::upgrade).all(|claim| *claim != *name);
+        let claim = is_free.then(|| Rc::from(name))?;
+        claims.push(Rc::downgrade(&claim));
+        Some(claim)
+    }
+
     pub(crate) fn in_step<T>(&self, act: impl FnOnce(&mut Context<'_, S>) -> T) -> T {
         self.mailbox().step.with(act)
     }
 
     pub(crate) fn completed(&self, sync: SyncId) -> impl Future<Output = Result<(), DiskError>> + use<'_, S> {
+        let is_client = self.mailbox().is_client;
+        assert!(
+            !is_client,
+            "a client cannot sync a file, and so has no journal: keep its state in variables"
+        );
         poll_fn(move |_| self.poll_sync(sync))
     }
 
@@ -226,6 +248,8 @@ impl<S: System> AsyncContext<S> {
             awaited: None,
             boot: Arc::new(Boot::new()),
             shown: Vec::new(),
+            is_client: false,
+            claims: Vec::new(),
         };
         AsyncContext { mailbox: Rc::new(RefCell::new(mailbox)) }
     }

@@ -103,6 +103,7 @@ impl<S: System> Node<S> for AsyncProcess<S> {
 
 impl<S: System> Client<S> for AsyncProcess<S> {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
+        self.context.become_client();
         self.poll(cx);
     }
 

@@ -6,6 +6,7 @@
 use std::any::type_name;
 use std::marker::PhantomData;
 use std::pin::Pin;
+use std::rc::Rc;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -30,6 +31,7 @@ type Piece = [u64; WORDS];
 /// After a crash, a record is either whole or missing. To add several values together, make them one record.
 pub struct Journal<T> {
     file: Box<dyn File>,
+    _claim: Rc<str>,
     records: PhantomData<fn(T) -> T>,
 }
 
@@ -51,18 +53,24 @@ impl<T: Serialize + DeserializeOwned> Journal<T> {
     /// If a durable record is corrupt. Storms do that only to a system that [survives](System::survives) the loss of a copy.
     ///
     /// # Panics
-    /// If the file has records of another type.
+    /// If the file has records of another type, or is open already, or this is a client.
     pub async fn open<S: System>(
         cx: &AsyncContext<S>,
         name: &str,
     ) -> Result<(Journal<T>, Vec<T>), RecoveryError> {
+        let _claim = cx.claim(name).unwrap_or_else(|| {
+            panic!("the journal `{name}` is open already: two handles would overwrite each other's records")
+        });
         let (file, pieces) = crate::Journal::<S, WORDS>::open(cx, name).await?;
         let read = |bytes: &Vec<u8>| {
             decode(bytes).unwrap_or_else(|| {
                 panic!("the journal `{name}` has a record that is no `{}`", type_name::<T>())
             })
         };
-        Ok((Journal { file: Box::new(file), records: PhantomData }, join(&pieces).iter().map(read).collect()))
+        Ok((
+            Journal { file: Box::new(file), _claim, records: PhantomData },
+            join(&pieces).iter().map(read).collect(),
+        ))
     }
 
     /// Adds a record, and returns when it is durable. If this is cancelled, the record may still become durable.

@@ -78,7 +78,7 @@ pub fn judge_with_page(
     let report = run(&*kept.case)?;
     let wrong = match &expect {
         Expect::Ok if !report.verdict.is_ok() => {
-            Some("This plan was kept because it failed once. It must pass now.".to_owned())
+            Some("This plan was kept because it failed once. It must pass now. If you have changed a setting or a file of its scenario, change the plan's copy too.".to_owned())
         }
         _ if kept.correct_version.is_some() => {
             missing_violation(&expect, &report).map(|_| BUG_NOT_FOUND.to_owned())

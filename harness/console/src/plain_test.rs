@@ -103,6 +103,10 @@ impl PlainTest {
         let Some(words) = shlex::split(command) else {
             return Some(Err(format!("{TEST_ARGUMENTS}: a quotation mark is not closed")));
         };
+        if let Some(file) = words.get(1).filter(|word| plan_file::is_toml(word) && !Path::new(word).exists())
+        {
+            return Some(Err(format!("{TEST_ARGUMENTS}: the file `{file}` does not exist")));
+        }
         if !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
             notice(&format!(
                 "warning: {TEST_ARGUMENTS} names neither `{}` nor a file with one of its plans, so its seeds run as usual",

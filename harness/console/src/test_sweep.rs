@@ -85,7 +85,14 @@ impl TestSweep<'_> {
                 found(scenario, tally.found.as_ref(), tally.runs)
             }
             // The scenario is outside of what the system promises.
-            Outcome::Found if scenario.bug.is_none() => Ok(None),
+            Outcome::Found if scenario.bug.is_none() => {
+                // Any panic counts, also one of a mistake in the test.
+                let found = tally.found.iter().filter_map(|report| report.verdict.violation());
+                for panic in found.filter(|violation| violation.check == "panic") {
+                    notice(&format!("note: {}: as expected, {}", scenario.name, panic.summary));
+                }
+                Ok(None)
+            }
             Outcome::Found => {
                 let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
                 let tally = self.swept(&correct, range.start..range.start + tally.runs)?;

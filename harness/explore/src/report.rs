@@ -101,3 +101,7 @@ pub struct Line {
     /// Whether it is part of the violation: one of the operations or events that conflict.
     pub conflicting: bool,
 }
+
+/// The cases of a check that excuses single failures after the faults, because the system promises no time of recovery. Reports warn of these.
+#[doc(hidden)]
+pub const LATE_OPERATIONS: &str = "operations after the faults";

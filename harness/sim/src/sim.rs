@@ -28,16 +28,18 @@
 //! | `in most runs, the clients are done before the faults begin` | The faults begin after a second, or about ten rounds. One client that uses the network later prevents this warning. |
 //! | `no run reached: a client waits for an answer` | The test requires answers, but no client ever calls or receives. |
 //! | `c0 gave up its calls and got no more answers` | The client uses `cx.call`, was answered before, and then received nothing from the faults to the end of a run. |
+//! | `n1 no longer answered c0 in time` | The node answered before the faults, and not at the end of a run, although the client kept asking and no other node took its place. |
+//! | `the monitor … got events until the faults, and none after them` | The test has no client, and its nodes may wait for ever. |
 //!
 //! # Required answers
 //!
-//! After the faults, the nodes have five seconds to recover, and the run ends two seconds later. A round still succeeds if `cx.timeout` cancels its call, so the last
-//! warning is the only sign of a dead server. [`Sim::require_answers`] turns it into a violation of `keeps-answering`. That also covers a client that was never
+//! After the faults, the nodes have five seconds to recover, and the run ends two seconds later. A round still succeeds if `cx.timeout` cancels its call, so only a
+//! warning shows a dead server. [`Sim::require_answers`] turns it into a violation of `keeps-answering`. That also covers a client that was never
 //! answered, and one that uses `cx.send` and `cx.recv`. Leave it out if silence is expected, for example when a standby waits for a lock. The check has these limits:
 //!
 //! - It watches only clients, so it misses a dead backup if its primary answers without it.
-//! - Any message ends a silence, also a reply that comes after its timeout. So a server that has become too slow passes, and a living server hides a dead one
-//!   from a client that calls both. To require timely answers, leave out the timeout, or use a workload.
+//! - Any message ends a silence, also a reply that comes after its timeout. So a server that has become too slow, or a dead one beside a living one,
+//!   causes only a warning. To require timely answers, leave out the timeout, or use a workload.
 //! - It skips seeds whose network loses messages even without a fault.
 //! - It judges a client only if the client sends a request in the first 0.75 seconds after the recovery time. A later request might not be answered before
 //!   the run ends. There is no warning about a client that is left out for this reason.
@@ -58,6 +60,7 @@ mod answers;
 mod builder;
 mod conditions;
 mod context;
+mod dropouts;
 mod envelope;
 mod events;
 mod exposure;
@@ -65,6 +68,7 @@ mod repeating;
 mod returns;
 mod round;
 mod slow_rounds;
+mod standstill;
 mod system;
 
 pub use builder::Sim;

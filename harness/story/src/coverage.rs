@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
+use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -129,7 +130,15 @@ impl Checked {
                 judged + excused
             )),
         };
-        self.faults.iter().filter_map(warning).collect()
+        let late =
+            self.checks.values().filter_map(|rows| rows.get(LATE_OPERATIONS)).filter(|late| late.excused > 0);
+        let failures = late.map(|Counts { judged, excused }| {
+            let all = judged + excused;
+            format!(
+                "{excused} of {all} {LATE_OPERATIONS} failed; with `params.recovers-within`, such a run fails"
+            )
+        });
+        self.faults.iter().filter_map(warning).chain(failures).collect()
     }
 
     /// The number of runs that passed although a figure was beyond its bound.

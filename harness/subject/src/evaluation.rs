@@ -170,10 +170,7 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
     let checks = (0..).map_while(|index| Some((index, steps.check(index)?)));
     for (index, (name, _)) in checks.filter(|&(_, (name, has_figures))| has_figures || wanted(name)) {
         let Recoveries { judgement, figures: more, excuse } = steps.judge(index, it, &figures);
-        later.extend(
-            more.into_iter()
-                .map(|figure| Figure { at_most: figure.at_most.filter(|_| wanted(name)), ..figure }),
-        );
+        later.extend(more);
         if wanted(name) {
             judgement.coverage.add_to(name, &mut later);
             verdicts.extend(excuse.into_iter().chain([judgement.verdict]));

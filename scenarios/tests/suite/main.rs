@@ -59,5 +59,6 @@ mod stories;
 mod timelines;
 mod upgrading;
 mod verdicts;
+mod weak;
 mod wrappers;
 mod support;

@@ -28,6 +28,7 @@ impl Prepared {
         let (mut scenario, mut checks) = (closed.open()?, subject.checks());
         warnings.extend(no_effect::reserved_checks(&checks));
         warnings.extend(no_effect::missing_leader(&roles, faults()));
+        warnings.extend(no_effect::too_weak(&scenario, system.facts()));
         if scenario.alerts.is_some() {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }

@@ -9,9 +9,10 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 
+use super::dropouts::Dropouts;
 use super::events::Event;
 
-const CHECK: &str = "keeps-answering";
+pub(super) const CHECK: &str = "keeps-answering";
 /// An answer may take as long as the recovery time divided by this.
 const PATIENCE_DIVISOR: u64 = 4;
 /// A server may ignore single requests.
@@ -90,6 +91,7 @@ pub(super) struct Answers {
     pub(super) are_required: bool,
     /// Shared by all runs.
     unanswered: Arc<Mutex<SortedSet<ClientId>>>,
+    pub(super) dropouts: Dropouts,
 }
 
 impl Answers {
@@ -100,7 +102,15 @@ impl Answers {
                  see such a run fail, or `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
             )
         };
-        self.unanswered.lock().unwrap_or_else(PoisonError::into_inner).iter().map(warning).collect()
+        let unanswered = self.unanswered.lock().unwrap_or_else(PoisonError::into_inner);
+        let dropouts = self.dropouts.found().into_iter().filter(|(client, _)| !unanswered.contains(client));
+        let dropouts = dropouts.map(|(client, node)| {
+            format!(
+                "in some runs, {node} no longer answered {client} in time after the faults: wait for it without a timeout to see \
+                 such a run fail, or add `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
+            )
+        });
+        unanswered.iter().map(warning).chain(dropouts).collect()
     }
 }
 
@@ -147,7 +157,11 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         let promised = world.calm_since().map_or(Time::MAX, |calm| calm + self.within);
         // One lost reply can silence a slow server until the end of the run.
-        if !self.coverage.count(at >= promised && !world.loses_messages()) {
+        let can_judge = at >= promised && !world.loses_messages();
+        if can_judge || self.answers.are_required {
+            self.coverage.count(can_judge);
+        }
+        if !can_judge {
             return Verdict::Ok;
         }
         let mut silent =

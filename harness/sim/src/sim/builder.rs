@@ -17,7 +17,7 @@ use stormglass_plan::scenario::{Expect, Phases, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_subject::judge::Judge;
 
-use super::answers::Answers;
+use super::answers::{Answers, CHECK as KEEPS_ANSWERING};
 use super::events::AssertingMonitor;
 use super::repeating::difference;
 use super::returns::Returns;
@@ -228,6 +228,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         std::mem::forget(must_run);
         let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
         system.warm_up = Time::ZERO + scenario.phases.warm_up;
+        system.monitors.iter_mut().for_each(|monitor| monitor.standstill.warm_up = system.warm_up);
         assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
         assert!(
             judges.is_empty() || !system.clients.is_empty(),
@@ -266,7 +267,17 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         if let Err(message) = outcome {
             panic!("{message}");
         }
-        warn_about(&scenario, &system.answers.warnings());
+        // The runs of a command, such as those of minimizing, say nothing about the test.
+        if testing::executes_command() {
+            return;
+        }
+        let is_off = |check: &String| check.strip_prefix('-') == Some(KEEPS_ANSWERING);
+        if !scenario.checks.iter().flatten().any(is_off) {
+            warn_about(&scenario, &system.answers.warnings());
+        }
+        for monitor in system.monitors.iter().filter(|_| system.clients.is_empty()) {
+            warn_about(&scenario, monitor.standstill.warning(monitor.name).as_slice());
+        }
         warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
         if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
             assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");

@@ -17,6 +17,7 @@ use stormglass_core::time::{Duration, Time};
 
 use super::answers::Listener;
 use super::conditions::{AWAITS_ANSWER, Conditions};
+use super::dropouts::Watch;
 use super::envelope::{Envelope, Message, Purpose, Sender};
 use super::events::Event;
 use super::exposure::Counter;
@@ -45,6 +46,7 @@ struct Inbox<M> {
     calls: SortedMap<u64, Option<M>>,
     /// Only clients with rounds have one.
     listener: Option<Listener>,
+    watch: Option<Watch>,
 }
 
 impl<M: Message, O: Value, R: Value> Context<M, O, R> {
@@ -59,7 +61,11 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         let listener = is_listening
             .then(|| Listener::new(system.recovers_within, requires_answers.then_some(Time::ZERO)));
         let all_runs = me.client().filter(|_| is_listening).map(|id| system.exposures[id.0 as usize].clone());
-        let inbox = Inbox { messages: VecDeque::new(), calls: SortedMap::new(), listener };
+        let watch = |client| {
+            Watch::new(system.answers.dropouts.clone(), client, system.warm_up, system.recovers_within)
+        };
+        let watch = me.client().filter(|_| is_listening).map(watch);
+        let inbox = Inbox { messages: VecDeque::new(), calls: SortedMap::new(), listener, watch };
         Context {
             inner,
             me,
@@ -96,6 +102,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         if self.requires_answers {
             self.note_request();
         }
+        self.inbox.borrow_mut().watch.iter_mut().for_each(|watch| watch.asked(to));
         self.inner.send(to, Envelope { purpose: Purpose::Plain, message });
     }
 
@@ -113,7 +120,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         let answers = self.conditions.answers(to, self.me);
         self.note_waiting();
         self.sometimes(answers, false);
-        let mut open = OpenCall { inbox: &self.inbox, id, is_answered: false };
+        let mut open = OpenCall { inbox: &self.inbox, id, to, is_answered: false };
         loop {
             self.note_request();
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
@@ -186,9 +193,13 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     /// Sorts what has arrived, and then takes something from the inbox.
     fn take<T>(&self, take: impl FnOnce(&mut Inbox<M>) -> Option<T>) -> Option<T> {
         let inbox = &mut *self.inbox.borrow_mut();
+        inbox.watch.iter_mut().for_each(|watch| watch.now = self.elapsed());
         while let Some((address, Envelope { purpose, message })) = self.inner.try_recv() {
             if let Some(end) = inbox.listener.as_mut().and_then(|listener| listener.hears(self.elapsed())) {
                 self.emit(end);
+            }
+            if !matches!(purpose, Purpose::Reply(id) if !inbox.calls.contains_key(&id)) {
+                inbox.watch.iter_mut().for_each(|watch| watch.answered(address));
             }
             match purpose {
                 Purpose::Plain => inbox.messages.push_back((Sender { address, call: None }, message)),
@@ -222,6 +233,7 @@ impl<M: Message, O: Value, R: Value> Deref for Context<M, O, R> {
 struct OpenCall<'c, M> {
     inbox: &'c RefCell<Inbox<M>>,
     id: u64,
+    to: Address,
     is_answered: bool,
 }
 
@@ -231,6 +243,7 @@ impl<M> Drop for OpenCall<'_, M> {
         inbox.calls.remove(&self.id);
         if let Some(listener) = inbox.listener.as_mut().filter(|_| !self.is_answered) {
             listener.gives_up();
+            inbox.watch.iter_mut().for_each(|watch| watch.asked(self.to));
         }
     }
 }

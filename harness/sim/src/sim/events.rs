@@ -10,6 +10,8 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_threads::panics::catch_quietly;
 
+use super::standstill::Standstill;
+
 trait AnyEvent: Any + Debug + Send + Sync {}
 
 impl<E: Any + Debug + Send + Sync> AnyEvent for E {}
@@ -52,12 +54,13 @@ impl<F: FnMut(Address, &dyn Any) -> bool + Clone + Send + Sync + 'static> Assert
 
 /// A monitor whose panic is its violation.
 pub(super) struct AssertingMonitor {
-    name: &'static str,
+    pub(super) name: &'static str,
     event_type: &'static str,
     assertion: Box<dyn Assertion>,
     judged: u64,
     /// Shared by all runs.
     was_called: Arc<AtomicBool>,
+    pub(super) standstill: Standstill,
 }
 
 impl AssertingMonitor {
@@ -74,6 +77,7 @@ impl AssertingMonitor {
             assertion,
             judged: 0,
             was_called: Arc::default(),
+            standstill: Standstill::default(),
         }
     }
 
@@ -92,6 +96,7 @@ impl AssertingMonitor {
         let result = catch_quietly(|| (self.assertion)(from, &*event.0 as &dyn Any));
         if result != Ok(false) {
             self.judged += 1;
+            self.standstill.on_event(at);
             self.was_called.store(true, Ordering::Relaxed);
         }
         result.map_or_else(
@@ -106,6 +111,7 @@ impl Clone for AssertingMonitor {
         AssertingMonitor {
             assertion: (*self.assertion).boxed_clone(),
             was_called: self.was_called.clone(),
+            standstill: self.standstill.clone(),
             ..*self
         }
     }
@@ -122,6 +128,11 @@ impl<S: System<Event = Event>> Monitor<S> for AssertingMonitor {
 
     fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
         self.check(at, client.into(), event)
+    }
+
+    fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
+        self.standstill.on_end(at, world.calm_since());
+        Verdict::Ok
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -74,7 +74,9 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
     let compared = run(&format!("STORMGLASS_ARGS='{compare}' {plain}")).1;
     let replay = compared.lines().find_map(|line| line.strip_prefix(" replay ")).expect(&compared);
     assert_contains(&run(replay).1, &["VIOLATED", " digest "]);
-    assert!(run(line("keep")).0);
+    assert_contains(&run(&line("replay").replace(".toml", "-gone.toml")).1, &["does not exist", "FAILED"]);
+    let (is_kept, kept) = run(line("keep"));
+    assert!(is_kept && !kept.contains("warning"), "{kept}");
     assert_contains(&run(&plain).1, &["snapshots/tests/sim.debugging.tickets_grow/", "It must pass now"]);
     assert!(follow(&plain, folder.path()).0);
 }

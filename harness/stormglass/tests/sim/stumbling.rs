@@ -70,3 +70,19 @@ fn a_client_that_sleeps_is_told_a_recovery_time_with_which_it_passes() {
     sim.recovers_within(Duration::from_secs(16));
     sim.run();
 }
+
+#[test]
+fn a_journal_is_refused_in_a_client_and_while_it_is_open() {
+    let mut sim = Sim::new();
+    sim.node(add_one);
+    sim.client(async |cx, _| drop(Journal::<u64>::open(&cx, "log").await));
+    assert_contains(&failure(sim), &["a client cannot sync a file"]);
+
+    let mut sim = Sim::new();
+    sim.node(async |cx| {
+        drop(Journal::<u64>::open(&cx, "closed").await);
+        let _open = (Journal::<u64>::open(&cx, "closed").await, Journal::<u64>::open(&cx, "log").await);
+        drop(Journal::<u64>::open(&cx, "log").await);
+    });
+    assert_contains(&failure(sim), &["the journal `log` is open already"]);
+}

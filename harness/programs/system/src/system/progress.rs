@@ -7,11 +7,12 @@ use stormglass_core::history::{History, Outcome};
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::op::lock::LockRet;
-use stormglass_core::system::Node;
+use stormglass_core::system::{Node, System};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_plan::workload::Operations;
-use stormglass_subject::WholeRun;
+use stormglass_subject::{Judgement, WholeRun};
 
 use super::event::{Event, Progress};
 use super::monitors::quoted;
@@ -143,7 +144,7 @@ const FAILURES: usize = 3;
 
 /// A server that only reads, or only writes, has not recovered. If a kind has never succeeded, the run is undecided, with the most
 /// frequent error as the reason.
-pub(super) fn every_kind_recovers(run: &WholeRun<'_, Programs>) -> Verdict {
+pub(super) fn every_kind_recovers(run: &WholeRun<'_, Programs>) -> Judgement {
     let operations = run.history.operations();
     let kinds: BTreeSet<&str> = operations.iter().map(|operation| operation.op.kind()).collect();
     let refusals = needless_refusals(run.history);
@@ -174,7 +175,15 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, Programs>) -> Verdict {
             Violation { at: Some(run.ended), evidence: vec![usual], ..Violation::new(EVERY_KIND, summary) };
         if count < FAILURES { Verdict::Ok } else { violation.into() }
     };
-    kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and)
+    // With a promise, `recovers` judges the failures that are excused here.
+    let (mut late, is_promised) =
+        (Coverage::new(LATE_OPERATIONS, 0, 0), run.system.recovers_within(0, 0).is_some());
+    for operation in
+        operations.iter().filter(|it| it.invoked.at >= run.plan.timeline.settle && it.completed.is_some())
+    {
+        late.count(is_promised || operation.outcome.ok().is_some());
+    }
+    Judgement::new(kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and), late)
 }
 
 pub(super) const FINAL_READS: &str = "final-reads";

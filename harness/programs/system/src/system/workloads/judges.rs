@@ -29,7 +29,7 @@ const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads sh
 
 /// The system with the judges of these promises.
 pub(in crate::system) fn judged(promises: &Promises) -> SystemUnderTest<Programs> {
-    let system = of_workload(promises).run_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
+    let system = of_workload(promises).partly_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
     let system = match promises.workload {
         WorkloadKind::Lock | WorkloadKind::Echo | WorkloadKind::UniqueIds => system,
         _ => system.run_judged_by(FINAL_READS, ABOUT_FINAL_READS, final_reads),

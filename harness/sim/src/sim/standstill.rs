@@ -1,0 +1,52 @@
+//! Notices nodes that stop for good in a test without clients, where no round can be stuck.
+//!
+//! Nodes may also be quiet because their work is done. So this counts only events that kept coming until the faults began.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use stormglass_core::time::{Duration, Time};
+
+/// Counts of runs.
+#[derive(Default)]
+struct Runs {
+    all: AtomicU64,
+    steady: AtomicU64,
+    stopped: AtomicU64,
+}
+
+/// Watches the events of one monitor in one run. Clones share the counts of all runs.
+#[derive(Clone, Default)]
+pub(super) struct Standstill {
+    pub(super) warm_up: Time,
+    runs: Arc<Runs>,
+    is_steady: bool,
+    last_event: Time,
+}
+
+impl Standstill {
+    pub(super) fn on_event(&mut self, at: Time) {
+        self.is_steady |= at <= self.warm_up && self.warm_up - at < at - Time::ZERO;
+        self.last_event = at;
+    }
+
+    pub(super) fn on_end(&self, at: Time, calm_since: Option<Time>) {
+        let is_quiet =
+            calm_since.is_some_and(|calm| self.last_event < calm && at - calm > Duration::from_secs(1));
+        self.runs.all.fetch_add(1, Relaxed);
+        self.runs.steady.fetch_add(self.is_steady.into(), Relaxed);
+        self.runs.stopped.fetch_add((self.is_steady && is_quiet).into(), Relaxed);
+    }
+
+    pub(super) fn warning(&self, monitor: &str) -> Option<String> {
+        let [all, steady, stopped] =
+            [&self.runs.all, &self.runs.steady, &self.runs.stopped].map(|count| count.load(Relaxed));
+        (stopped > 0 && steady * 2 > all).then(|| {
+            format!(
+                "in some runs, the monitor `{monitor}` got events until the faults, and none after them: the nodes may wait for \
+                 ever, which only a client can turn into a failure"
+            )
+        })
+    }
+}
