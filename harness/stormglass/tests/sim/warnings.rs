@@ -125,7 +125,7 @@ fn example_with_a_server_that_stops_beside_one_that_answers() {
     let stopping = sim.node(async |cx| {
         let end = if is_careful() { Duration::from_secs(1_000) } else { Duration::from_secs(1) };
         _ = cx.timeout(end, add_one(cx.clone())).await;
-        std::future::pending().await;
+        std::future::pending::<()>().await;
     });
     sim.client(async move |cx, round| {
         for server in [living, stopping] {
