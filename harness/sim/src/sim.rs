@@ -29,7 +29,7 @@
 //! | `no run reached: a client waits for an answer` | The test requires answers, but no client ever calls or receives. |
 //! | `c0 gave up its calls and got no more answers` | The client uses `cx.call`, was answered before, and then received nothing from the faults to the end of a run. |
 //! | `n1 no longer answered c0 in time` | The node answered before the faults, and not at the end of a run, although the client kept asking and no other node took its place. |
-//! | `the monitor … got events until the faults, and none after them` | The test has no client, and its nodes may wait for ever. |
+//! | `the monitor … got events until the faults, and none at the end` | The test has no client, and its nodes may wait for ever. |
 //!
 //! # Required answers
 //!

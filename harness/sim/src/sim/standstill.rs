@@ -32,8 +32,9 @@ impl Standstill {
     }
 
     pub(super) fn on_end(&self, at: Time, calm_since: Option<Time>) {
-        let is_quiet =
-            calm_since.is_some_and(|calm| self.last_event < calm && at - calm > Duration::from_secs(1));
+        // The last restart may cause a few events before the nodes stop again.
+        let is_quiet = calm_since
+            .is_some_and(|calm| at - calm > Duration::from_secs(2) && at - self.last_event > (at - calm) / 2);
         self.runs.all.fetch_add(1, Relaxed);
         self.runs.steady.fetch_add(self.is_steady.into(), Relaxed);
         self.runs.stopped.fetch_add((self.is_steady && is_quiet).into(), Relaxed);
@@ -44,7 +45,7 @@ impl Standstill {
             [&self.runs.all, &self.runs.steady, &self.runs.stopped].map(|count| count.load(Relaxed));
         (stopped > 0 && steady * 2 > all).then(|| {
             format!(
-                "in some runs, the monitor `{monitor}` got events until the faults, and none after them: the nodes may wait for \
+                "in some runs, the monitor `{monitor}` got events until the faults, and none at the end: the nodes may wait for \
                  ever, which only a client can turn into a failure"
             )
         })

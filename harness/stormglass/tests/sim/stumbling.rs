@@ -75,7 +75,7 @@ fn a_client_that_sleeps_is_told_a_recovery_time_with_which_it_passes() {
 fn a_journal_is_refused_in_a_client_and_while_it_is_open() {
     let mut sim = Sim::new();
     sim.node(add_one);
-    sim.client(async |cx, _| drop(Journal::<u64>::open(&cx, "log").await));
+    sim.client(async |cx, _| Journal::open(&cx, "log").await.unwrap().0.append(&1).await);
     assert_contains(&failure(sim), &["a client cannot sync a file"]);
 
     let mut sim = Sim::new();

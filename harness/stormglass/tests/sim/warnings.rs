@@ -121,7 +121,7 @@ fn example_with_a_backup_that_returns() {
 #[test]
 fn example_with_a_server_that_stops_beside_one_that_answers() {
     let mut sim = Sim::new();
-    let living = sim.nodes(5, add_one)[4];
+    let living = sim.node(add_one);
     let stopping = sim.node(async |cx| {
         let end = if is_careful() { Duration::from_secs(1_000) } else { Duration::from_secs(1) };
         _ = cx.timeout(end, add_one(cx.clone())).await;
@@ -141,17 +141,18 @@ fn example_with_a_ring_that_loses_its_token() {
     let mut sim = Sim::new();
     sim.nodes(2, async |cx| {
         let next = cx.peers().next().unwrap();
-        loop {
+        if next == NodeId(2) {
             cx.send(next, 0);
-            cx.sleep(Duration::from_millis(100)).await;
-            if !is_careful() {
-                cx.recv().await;
-            }
+        }
+        loop {
+            _ = cx.timeout(Duration::from_secs(if is_careful() { 1 } else { 1_000 }), cx.recv()).await;
             cx.emit(());
+            cx.sleep(Duration::from_millis(100)).await;
+            cx.send(next, 0);
         }
     });
     sim.monitor("turns", |_, (): &()| {});
-    sim.scenario(|it| it.seeds(10));
+    sim.scenario(|it| it.seeds(30));
     sim.run();
 }
 
@@ -171,7 +172,7 @@ fn only_careless_tests_warn() {
         "a client waits for an answer",
         "n2 receives a message",
         "the function of n4 returned",
-        "n6 no longer answered c0 in time",
+        "n2 no longer answered c0 in time",
         "the monitor `turns` got events until the faults",
         "never reaches its assertions",
         "the workload are NOT CHECKED",
