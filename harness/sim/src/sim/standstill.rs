@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 
 /// Counts of runs.
 #[derive(Default)]
@@ -32,9 +32,8 @@ impl Standstill {
     }
 
     pub(super) fn on_end(&self, at: Time, calm_since: Option<Time>) {
-        // The last restart may cause a few events before the nodes stop again.
-        let is_quiet = calm_since
-            .is_some_and(|calm| at - calm > Duration::from_secs(2) && at - self.last_event > (at - calm) / 2);
+        // The last restart may cause a few events before the nodes stop again. A run in which nothing more can happen ends early.
+        let is_quiet = calm_since.is_some_and(|calm| at - self.last_event > (at - calm) / 2);
         self.runs.all.fetch_add(1, Relaxed);
         self.runs.steady.fetch_add(self.is_steady.into(), Relaxed);
         self.runs.stopped.fetch_add((self.is_steady && is_quiet).into(), Relaxed);
