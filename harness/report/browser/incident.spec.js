@@ -90,7 +90,7 @@ test("markup in a milestone is escaped", async ({ page }) => {
 });
 
 test("times carry into minutes, and nines are never rounded up", () => {
-  const source = readFileSync(new URL("../page/format.js", import.meta.url), "utf8");
+  const source = readFileSync(new URL("../../story/page/format.js", import.meta.url), "utf8");
   const [formatTime, formatNines] = new Function(`${source}; return [formatTime, formatNines];`)();
   expect([formatTime(59.9996e9, 3), formatTime(10752.211e9, 0), formatTime(90_000e9, 0)]).toEqual(["1 min 0.000 s", "2 h 59 min 12 s", "1 d 1 h"]);
   expect([0, 1000, 1001, 500_000].map((bad) => formatNines(bad, 1e6))).toEqual(["100 %", "99.9 % (3.0 nines)", "99.89 % (2.9 nines)", "50 %"]);
