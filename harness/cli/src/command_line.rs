@@ -33,6 +33,7 @@ impl App {
         };
         signals::handle_signals();
         match app.execute(parsed, &mut ReservedStdout::take()) {
+            Ok(ExitStatus::Violated) if let Some(&status) = crate::exit::PASSED_ON.get() => status.into(),
             Ok(status) => status.into(),
             Err(error) => report(&error),
         }

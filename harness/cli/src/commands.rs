@@ -21,6 +21,8 @@ mod completions;
 mod copy;
 #[cfg(feature = "programs")]
 mod doctor;
+#[cfg(feature = "programs")]
+mod exec;
 mod explain;
 #[cfg(feature = "fleet")]
 mod fleet;
@@ -111,6 +113,7 @@ commands! {
     alerts::Alerts,
     bugs::Bugs,
     fleet::Fleet if "fleet",
+    exec::Exec if "programs",
     maelstrom::Maelstrom if "programs",
     check::Check if "formats",
     model::Model,

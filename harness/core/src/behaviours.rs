@@ -15,6 +15,24 @@ pub struct Behaviours {
     pub(crate) holes_have_space: bool,
     /// Empty writes, and writes to deleted files, can be misdirected too.
     pub(crate) misdirects_any_write: bool,
+    /// Programs can change only `/data`, `/var` and the folders in memory, and packages bring no folders or accounts.
+    pub only_data_is_on_disk: bool,
+    /// The log of a program is only what it prints, and not also what it writes to `/var/log` or `/dev/log`.
+    pub logs_only_output: bool,
+    /// Folders list their names in order.
+    pub folders_are_sorted: bool,
+    /// A write to a full disk fails as a whole.
+    pub full_disk_cuts_no_write: bool,
+    /// The monotonic clocks of all hosts begin with one value, and continue through a boot.
+    pub uptime_is_shared: bool,
+    /// TCP sends jumbo frames, and delays neither small segments nor acknowledgements.
+    pub tcp_is_prompt: bool,
+    /// A connection to a host that is down always times out, and never fails with `EHOSTUNREACH`.
+    pub neighbours_always_answer: bool,
+    /// A program that exits before it was ever ready is started again, like any other.
+    pub retries_failed_start: bool,
+    /// Hosts have no IPv6.
+    pub lacks_ipv6: bool,
 }
 
 impl Behaviours {
@@ -27,6 +45,15 @@ impl Behaviours {
             bit_rot_is_blind: format < 2,
             holes_have_space: format < 2,
             misdirects_any_write: format < 2,
+            only_data_is_on_disk: format < 3,
+            logs_only_output: format < 3,
+            folders_are_sorted: format < 3,
+            full_disk_cuts_no_write: format < 3,
+            uptime_is_shared: format < 3,
+            tcp_is_prompt: format < 3,
+            neighbours_always_answer: format < 3,
+            retries_failed_start: format < 3,
+            lacks_ipv6: format < 3,
         }
     }
 }

@@ -104,6 +104,13 @@ impl<'a, S: System> Context<'a, S> {
         self.clock.elapsed(self.now)
     }
 
+    /// The behaviours of the model that the plan has.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn behaviours(&self) -> crate::behaviours::Behaviours {
+        self.disk.behaviours
+    }
+
     /// The random number generator of this step.
     #[inline]
     pub fn rng(&mut self) -> &mut Draws {

@@ -56,7 +56,7 @@
 //!
 //! **A sparse file differs only in its memory.** A database may reserve 64 MB for a log and write a few pages of it. A sparse file stores only the pages that were written, and its two contents share
 //! equal pages. Syncs, crashes and faults use the same code for both kinds of files, and a test compares them on random sequences of operations.
-//! Bit rot spares the holes of a sparse file. Unsynced writes stay in the list until a sync, however many there are.
+//! Bit rot spares the holes of a sparse file. Unsynced writes stay in the list until a sync, however many there are, and share their whole pages with the cache.
 //!
 //! *Rejected*: pages for all files. Nodes borrow the whole content of a file as one slice.
 //!
@@ -84,7 +84,9 @@ mod drives;
 mod failed_sync;
 mod file;
 mod names;
+mod operating_system;
 mod pages;
+mod pending;
 mod power_loss;
 mod sparse;
 mod syncs;
@@ -178,7 +180,7 @@ pub struct Disk {
     /// What the changes of the current step replaced, newest last. `None` if no crash can happen within the step.
     undo: Option<Vec<Undo>>,
     drives: Option<Box<Drives>>,
-    behaviours: Behaviours,
+    pub(crate) behaviours: Behaviours,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -187,6 +189,8 @@ struct Sync {
     target: SyncTarget,
     /// The sync covers the changes before this one.
     before: WriteMark,
+    /// The first byte and the end of the part that it covers; `None` for the whole file.
+    part: Option<(usize, usize)>,
 }
 
 impl Disk {

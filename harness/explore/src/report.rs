@@ -105,3 +105,7 @@ pub struct Line {
 /// The cases of a check that excuses single failures after the faults, because the system promises no time of recovery. Reports warn of these.
 #[doc(hidden)]
 pub const LATE_OPERATIONS: &str = "operations after the faults";
+
+/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
+#[doc(hidden)]
+pub const WARNED: &str = "runs with this warning";

@@ -9,6 +9,7 @@
 //! | placeholder | value |
 //! |---|---|
 //! | `{name}`, `{ip}` | the host name and address: `n2` and `10.0.0.2`, or `c0` and `10.128.0.1` |
+//! | `{hostname}`, `{ip6}` | the name from `hostnames`, or else `{name}`; the IPv6 address: `fd00::a00:2` |
 //! | `{number}` | the number in the name: 2 for `n2` |
 //! | `{index}` | the position in the group or among the clients, from 0 |
 //! | `{region}` | the name of the region |
@@ -22,12 +23,15 @@
 
 mod change;
 mod client;
+mod date;
 mod forms;
+mod hosts;
 mod outline;
 mod tables;
 mod workload;
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -38,7 +42,9 @@ use stormglass_plan::problem::Problem;
 
 pub use change::{Change, Version, last_change};
 pub use client::{Answer, Choice, Client, Meaning, Neighbors, Protocol, Request, Sentinel};
+pub use date::Date;
 pub use forms::{Nodes, TextOr};
+pub use hosts::{FileSystem, Lookups};
 pub use outline::outline;
 pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
@@ -77,7 +83,12 @@ pub struct Settings {
     pub survives: u32,
     /// This long after all faults have ended, all new operations must succeed. Without it, only some must.
     pub recovers_within: Option<Duration>,
-    /// In a saved plan: the real files that its run has read, each with its size and checksum.
+    /// What the wall clocks show when a run begins, in UTC: `"2026-03-01"` or `"2026-03-01T12:00:00Z"`. Choose a time at which your
+    /// certificates are valid. Default: 2020-09-13.
+    pub date: Option<Date>,
+    /// Whether lookups of the names of groups, `hostnames` and `aliases` suffer faults.
+    pub lookups: Lookups,
+    /// In a saved plan: the real files that its run has read, each with its size and checksum, and the real processor.
     #[schemars(skip)]
     pub inputs: BTreeMap<String, String>,
 }
@@ -90,6 +101,7 @@ impl Settings {
     pub fn read(params: &toml::Table) -> Result<Settings, Problem> {
         let read: Settings = system_settings(params)?;
         tables::check_groups(&read.program)?;
+        hosts::check(&read.program)?;
         if let Some((client, written)) = read.client.as_ref().zip(params.get("client")) {
             client.check(written, &read.program)?;
         }
@@ -112,15 +124,31 @@ pub struct Program {
     /// gets them.
     #[serde(default)]
     pub packages: Vec<String>,
-    /// Environment variables. `PATH`, `HOME` and `TZ` have defaults, and nothing is inherited.
+    /// The user that runs the commands: `root`, an account of a package, or a number such as `1001` or `1001:0`. It owns the files of the
+    /// computer. Default: a user that is not root, but may change addresses, its root folder and its user.
+    pub user: Option<String>,
+    /// The host name of each node, in the order of the nodes. All hosts can look it up.
+    #[serde(default)]
+    pub hostnames: Vec<String>,
+    /// Further names of the group. Like its own name, each one has the addresses of all its nodes.
+    #[serde(default)]
+    pub aliases: Vec<String>,
+    /// A further private IPv4 address of each node, in the order of the nodes. Its names then have that address.
+    #[serde(default)]
+    #[schemars(with = "Vec<String>")]
+    pub addresses: Vec<Ipv4Addr>,
+    /// The files whose lines belong to the log, in addition to standard output, standard error and `/dev/log`. `*` stands for any text.
+    /// Default: `["/var/log/*"]`.
+    pub logs: Option<Vec<String>>,
+    /// Environment variables. `PATH`, `HOME`, `TZ` and `PYTHONDONTWRITEBYTECODE` have defaults, and nothing is inherited.
     #[serde(default)]
     pub env: BTreeMap<String, String>,
     /// Files by their paths, each with its text or a table. A relative path begins in `/data`. Files in `/data` and `/var` are written once
-    /// per disk, the others at each boot.
+    /// per disk. The others are installed, and reach the disk only when a program changes them.
     #[serde(default)]
     pub files: BTreeMap<String, TextOr<File>>,
     /// Commands that run only once for all nodes and seeds, as the group's first node, without a network or faults. An empty disk begins
-    /// with what they leave in `/data` and `/var`; `files` and `setup` follow.
+    /// with the files that they leave; `files` and `setup` follow.
     #[serde(default)]
     pub prepare: Vec<Vec<String>>,
     /// Commands that run in order before the first start on an empty disk. Their results are synced.
@@ -153,8 +181,10 @@ pub struct Program {
     /// The number of processor cores that the program sees.
     #[serde(default = "cores")]
     pub cores: u32,
-    /// Whether the sync of a file also makes all earlier changes of names durable, as a commit of the journal of ext4 does. POSIX promises
-    /// this only for the sync of a folder.
+    /// Whose guarantees hold at a power loss.
+    #[serde(default)]
+    pub file_system: FileSystem,
+    /// Whether the sync of a file also makes all earlier changes of names durable. This is one of the guarantees of `file-system = "ext4"`.
     #[serde(default)]
     pub syncs_names: bool,
     /// What the programs of one node may use.
@@ -167,7 +197,7 @@ pub struct Program {
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct File {
-    /// The real file to copy, or a real folder to show read-only. A relative path begins in the working directory.
+    /// The real file to copy, or a real folder to show. A relative path begins in the working directory. Programs never change the real one.
     pub from: Option<String>,
     /// A text file in the folder of the scenario, instead of `from`. It is read when the scenario is loaded, so plans contain it.
     pub beside: Option<String>,
@@ -175,6 +205,8 @@ pub struct File {
     pub text: Option<String>,
     /// Whether placeholders in the content are replaced. Default: only in `text`.
     pub placeholders: Option<bool>,
+    /// The permissions of a file: `0o600`. Default: `0o644`, or `0o755` for a program.
+    pub mode: Option<u32>,
 }
 
 /// A text with an item for each node of a group.

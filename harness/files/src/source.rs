@@ -37,13 +37,13 @@ impl Source {
         }
     }
 
-    /// The text in the bytes of a file, without a byte order mark.
+    /// The text in the bytes of a file, without a byte order mark, and with LF for CRLF. So a text in it means the same in every checkout.
     ///
     /// # Errors
     /// If the bytes are not UTF-8. The error shows the first invalid byte.
     pub fn from_bytes(file: impl Into<String>, bytes: Vec<u8>) -> Result<Source, Diagnostics> {
         match String::from_utf8(bytes) {
-            Ok(text) => Ok(Source::new(file, text.trim_start_matches('\u{feff}'))),
+            Ok(text) => Ok(Source::new(file, text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))),
             Err(error) => {
                 let offset = error.utf8_error().valid_up_to();
                 let byte = error.as_bytes()[offset];

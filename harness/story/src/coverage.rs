@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
-use stormglass_explore::report::LATE_OPERATIONS;
+use stormglass_explore::report::{LATE_OPERATIONS, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -27,6 +27,9 @@ pub struct Checked {
     /// How often a node took a new role after the first fault; `None` if the roles of the system are fixed.
     #[serde(skip)]
     role_changes: Option<Counts>,
+    /// The warnings of the system, by their texts.
+    #[serde(skip)]
+    warned: BTreeMap<String, Counts>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -60,6 +63,7 @@ impl Checked {
             let Key::Cases { check, of, counted } = Key::of(name) else { continue };
             let counts = match of {
                 TARGETS => checked.faults.entry(check.to_owned()).or_default(),
+                WARNED => checked.warned.entry(check.to_owned()).or_default(),
                 Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {
                     checked.role_changes.get_or_insert_default()
                 }
@@ -119,7 +123,7 @@ impl Checked {
         (!idle.is_empty() && !has_others).then(|| format!("{} judged nothing", idle.join(", ")))
     }
 
-    /// A sentence for each written fault that missed all of its targets, or some because of the budget.
+    /// A sentence for each written fault that missed all of its targets, or some because of the budget, and the warnings of the system.
     #[must_use]
     pub fn warnings(&self) -> Vec<String> {
         let warning = |(fault, targets): (&String, &Counts)| match *targets {
@@ -138,7 +142,13 @@ impl Checked {
                 "{excused} of {all} {LATE_OPERATIONS} failed; with `params.recovers-within`, such a run fails"
             )
         });
-        self.faults.iter().filter_map(warning).chain(failures).collect()
+        let warned = self.warned.iter().filter(|(_, runs)| runs.judged == 0 && runs.excused > 0);
+        self.faults
+            .iter()
+            .filter_map(warning)
+            .chain(failures)
+            .chain(warned.map(|(text, _)| text.clone()))
+            .collect()
     }
 
     /// The number of runs that passed although a figure was beyond its bound.

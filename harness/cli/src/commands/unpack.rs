@@ -14,7 +14,7 @@ use crate::plan_file;
 /// Download the packages that scenarios name, and unpack them into a cache without installing anything
 ///
 /// The cache is $STORMGLASS_PACKAGES, or stormglass/packages in $XDG_CACHE_HOME or ~/.cache. Packages of Debian need apt-get, and those of
-/// conda-forge need micromamba. No script of a package runs, and no root is needed.
+/// conda-forge need micromamba. No root is needed: the scripts of a package run in the simulation, and change nothing real.
 #[derive(Debug, Args)]
 pub(crate) struct Unpack {
     /// Scenarios, folders, patterns ('etcd/bug-*'), saved plans, or packages (debian:etcd-server, conda:consul=1.7.3)

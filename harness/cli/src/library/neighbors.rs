@@ -8,6 +8,9 @@ use stormglass_files::programs;
 
 use super::Shipped;
 
+/// The same limit as that of the scenario itself.
+const TEXT_MAX: u64 = 16 << 20;
+
 /// Where the files of a scenario are.
 #[derive(Clone, Debug)]
 pub(super) enum Neighbors {
@@ -45,8 +48,15 @@ impl Neighbors {
 /// A real file, or why it cannot be read.
 pub(super) fn read_text(path: &Path) -> Result<Source, String> {
     // A pipe or a device may never end.
-    if !path.metadata().map_err(|error| error.to_string())?.is_file() {
+    let metadata = path.metadata().map_err(|error| error.to_string())?;
+    if !metadata.is_file() {
         return Err("it is not a regular file".to_owned());
+    }
+    if metadata.len() > TEXT_MAX {
+        return Err(format!(
+            "it has more than {} MiB, the limit for a part of a scenario; `from` takes files of any size",
+            TEXT_MAX >> 20
+        ));
     }
     let bytes = std::fs::read(path).map_err(|error| error.to_string())?;
     Source::from_bytes(path.display().to_string(), bytes).map_err(|_| "it is not text in UTF-8".to_owned())

@@ -6,6 +6,7 @@ use super::WriteMark;
 use super::content::{Content, Replaced};
 use super::failed_sync::FailedPages;
 use super::pages::Pages;
+use super::pending::PendingBytes;
 use super::sparse::Reserved;
 
 #[derive(Clone, Debug, Default)]
@@ -14,8 +15,7 @@ pub(super) struct File {
     pub(super) durable: Content,
     /// The unsynced changes, in order.
     pub(super) pending: Vec<Change>,
-    /// The bytes of all pending writes. One buffer avoids an allocation for each write.
-    pub(super) pending_bytes: Vec<u8>,
+    pub(super) pending_bytes: PendingBytes,
     /// `None` if no sync has failed since the cache was last empty.
     pub(super) failed: Option<Box<FailedPages>>,
     pub(super) reserved: Reserved,
@@ -51,7 +51,8 @@ impl File {
     /// An empty sparse file.
     pub(super) fn sparse() -> File {
         let empty = || Content::Sparse(Pages::default());
-        File { cached: empty(), durable: empty(), ..File::default() }
+        let pending_bytes = PendingBytes::Sparse(Pages::default());
+        File { cached: empty(), durable: empty(), pending_bytes, ..File::default() }
     }
 
     /// Drops the content of a deleted file. An ordinary file keeps it, unless the node has closed it.
@@ -75,20 +76,19 @@ impl File {
     /// Writes to the cached content at `offset`. A sync will write the same bytes to the disk at `disk_offset`.
     pub(super) fn write(&mut self, mark: WriteMark, offset: usize, disk_offset: usize, bytes: &[u8]) {
         self.cached.put(offset, bytes);
-        let start = self.pending_bytes.len();
-        let disk_offset = match &self.failed {
+        let kind = match &self.failed {
             Some(failed) if disk_offset == offset => {
                 let dirty = failed.dirtied_by(offset..offset + bytes.len(), self.cached.len());
-                self.pending_bytes.resize(start + dirty.len(), 0);
-                self.cached.get(dirty.start, &mut self.pending_bytes[start..]);
-                dirty.start
+                let mut bytes = vec![0; dirty.len()];
+                self.cached.get(dirty.start, &mut bytes);
+                let start = self.pending_bytes.append(&bytes, &self.cached, dirty.start);
+                ChangeKind::Write { offset: dirty.start, start, len: bytes.len() }
             }
             _ => {
-                self.pending_bytes.extend_from_slice(bytes);
-                disk_offset
+                let start = self.pending_bytes.append(bytes, &self.cached, offset);
+                ChangeKind::Write { offset: disk_offset, start, len: bytes.len() }
             }
         };
-        let kind = ChangeKind::Write { offset: disk_offset, start, len: self.pending_bytes.len() - start };
         self.pending.push(Change { mark, kind });
     }
 
@@ -104,7 +104,7 @@ impl File {
         for change in &self.pending[..count] {
             match change.kind {
                 ChangeKind::Write { offset, start, len } => {
-                    self.durable.put(offset, &self.pending_bytes[start..start + len]);
+                    self.pending_bytes.copy(start, len, &mut self.durable, offset);
                     if let Some(failed) = &mut self.failed {
                         failed.repair(&change.range());
                     }
@@ -118,11 +118,45 @@ impl File {
             }
             // With thousands of files, buffers that are kept for later writes would double the memory.
             if count == self.pending.len() {
-                (self.pending, self.pending_bytes) = (Vec::new(), Vec::new());
-                return;
+                self.pending = Vec::new();
+                return self.drop_old_bytes();
             }
         }
         self.pending.drain(..count);
+        self.drop_old_bytes();
+    }
+
+    /// The same for the changes of the length, and for what the writes have changed in `part`.
+    pub(super) fn make_part_durable(&mut self, before: WriteMark, part: Range<usize>) {
+        let later = self.pending.split_off(self.pending.partition_point(|change| change.mark < before));
+        let (mut inside, mut outside, mut limit) = (Vec::new(), Vec::new(), usize::MAX);
+        for &change in self.pending.iter().rev() {
+            let ChangeKind::Write { offset, start, len } = change.kind else {
+                limit = untruncated(limit, &[change]);
+                inside.push(change);
+                continue;
+            };
+            let within = |from: usize, to: usize| {
+                let (from, to) = (from.max(offset), to.min(offset + len).min(limit));
+                let kind = |len| ChangeKind::Write { offset: from, start: start + from - offset, len };
+                (from < to).then(|| Change { kind: kind(to - from), ..change })
+            };
+            inside.extend(within(part.start, part.end));
+            outside.extend(within(part.end, usize::MAX).into_iter().chain(within(0, part.start)));
+        }
+        for change in inside.into_iter().rev() {
+            match change.kind {
+                ChangeKind::Write { offset, start, len } => {
+                    self.pending_bytes.copy(start, len, &mut self.durable, offset);
+                    self.failed.iter_mut().for_each(|failed| failed.repair(&change.range()));
+                }
+                ChangeKind::SetLen { len } => self.durable.resize(len),
+            }
+        }
+        if let (Content::Sparse(durable), Content::Sparse(cached)) = (&mut self.durable, &self.cached) {
+            durable.share(cached, &part);
+        }
+        self.pending = outside.into_iter().rev().chain(later).collect();
         self.drop_old_bytes();
     }
 
@@ -143,7 +177,7 @@ impl File {
     /// Drops everything that is not durable: the effect of a power loss.
     pub(super) fn lose_cache(&mut self) {
         self.pending.clear();
-        self.pending_bytes.clear();
+        self.drop_old_bytes();
         self.failed = None;
         self.cached.copy_from(&self.durable);
         self.reserved.truncate(self.durable.len());
@@ -154,19 +188,17 @@ impl File {
         self.pending.iter().map(|change| change.range().len() as u64).sum()
     }
 
-    /// Removes bytes that no pending write needs, when they are at least half of the buffer. Without this, the buffer of a file that
-    /// always has a pending write would grow forever.
+    /// Removes bytes that no pending write needs. Without this, the buffer of a file that always has a pending write would grow forever.
     pub(super) fn drop_old_bytes(&mut self) {
         let start = |change: &Change| match change.kind {
             ChangeKind::Write { start, .. } => Some(start),
             ChangeKind::SetLen { .. } => None,
         };
         let kept = self.pending.iter().find_map(start).unwrap_or(self.pending_bytes.len());
-        if kept * 2 >= self.pending_bytes.len() {
-            self.pending_bytes.drain(..kept);
+        if let moved @ 1.. = self.pending_bytes.drop_before(kept) {
             for change in &mut self.pending {
                 if let ChangeKind::Write { start, .. } = &mut change.kind {
-                    *start -= kept;
+                    *start -= moved;
                 }
             }
         }

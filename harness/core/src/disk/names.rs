@@ -19,8 +19,8 @@ pub(super) enum NameChange {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Metadata {
-    cached: BTreeMap<Vec<u8>, Vec<u8>>,
-    durable: BTreeMap<Vec<u8>, Vec<u8>>,
+    pub(super) cached: BTreeMap<Vec<u8>, Vec<u8>>,
+    pub(super) durable: BTreeMap<Vec<u8>, Vec<u8>>,
 }
 
 impl Disk {

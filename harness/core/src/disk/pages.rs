@@ -57,6 +57,43 @@ impl Pages {
         }
     }
 
+    /// Appends bytes that `cached` has at `offset`, and returns their start. The pages that they complete are shared with it.
+    pub(super) fn append(&mut self, bytes: &[u8], cached: &Pages, offset: usize) -> usize {
+        let gap = (offset + PAGE - self.len % PAGE) % PAGE;
+        let start = self.len + if bytes.len() >= PAGE || self.len == 0 { gap } else { 0 };
+        self.put(start, bytes);
+        for (number, page) in self.pages.range_mut(start / PAGE..self.len / PAGE) {
+            let equal = cached.pages.get(&(number + offset / PAGE - start / PAGE)).filter(|it| *it == page);
+            if let Some(equal) = equal {
+                *page = Arc::clone(equal);
+            }
+        }
+        start
+    }
+
+    /// Writes the `len` bytes that `other` has from `start` on. Whole pages are shared.
+    pub(super) fn put_from(&mut self, offset: usize, other: &Pages, start: usize, len: usize) {
+        self.len = self.len.max(offset + len);
+        for (number, in_page, in_bytes) in pieces(start, len) {
+            let (page, at) = (&other.pages[&number], offset + in_bytes.start);
+            match in_page.len() == PAGE && at.is_multiple_of(PAGE) {
+                true => drop(self.pages.insert(at / PAGE, Arc::clone(page))),
+                false => self.put(at, &page.bytes[in_page]),
+            }
+        }
+    }
+
+    /// Turns the whole pages before an offset into a hole.
+    pub(super) fn free_before(&mut self, offset: usize) {
+        self.pages = self.pages.split_off(&(offset / PAGE));
+    }
+
+    /// A copy that has only the pages with these bytes.
+    pub(super) fn excerpt(&self, bytes: &Range<usize>) -> Pages {
+        let pages = self.pages.range(units(bytes, PAGE)).map(|(&number, page)| (number, Arc::clone(page)));
+        Pages { len: self.len, pages: pages.collect() }
+    }
+
     pub(super) fn resize(&mut self, len: usize) {
         if len < self.len {
             self.pages.split_off(&len.div_ceil(PAGE));

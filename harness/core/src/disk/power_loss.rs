@@ -88,7 +88,7 @@ impl File {
                     let mut held = 0;
                     while let Some((_, range)) = kept.next_if(|(write, _)| *write == index) {
                         let from = start + range.start - offset;
-                        self.durable.put(range.start, &self.pending_bytes[from..from + range.len()]);
+                        self.pending_bytes.copy(from, range.len(), &mut self.durable, range.start);
                         held += range.len();
                     }
                     damage.bytes_lost += (len - held) as u64;

@@ -15,7 +15,7 @@ impl Disk {
     pub fn begin_sync(&mut self, target: SyncTarget) -> SyncId {
         self.syncs_begun += 1;
         let id = SyncId(self.syncs_begun);
-        self.syncs.push(Sync { id, target, before: WriteMark(self.changes) });
+        self.syncs.push(Sync { id, target, before: WriteMark(self.changes), part: None });
         id
     }
 
@@ -87,13 +87,16 @@ impl Disk {
         draws: Option<&mut Draws>,
     ) -> Option<Result<(), DiskError>> {
         let index = self.syncs.iter().position(|sync| sync.id == id)?;
-        let Sync { target, before, .. } = self.syncs.remove(index);
+        let Sync { target, before, part, .. } = self.syncs.remove(index);
         match target {
             SyncTarget::File(file) => match fate {
                 SyncFate::Lied if self.is_exposed(file) => {
                     self.damage_drive();
                 }
-                SyncFate::Durable | SyncFate::Lied => self.files[file.0 as usize].make_durable(before),
+                SyncFate::Durable | SyncFate::Lied => match part {
+                    None => self.files[file.0 as usize].make_durable(before),
+                    Some((start, end)) => self.files[file.0 as usize].make_part_durable(before, start..end),
+                },
                 SyncFate::Failed if self.behaviours.failed_sync_loses_all => {
                     self.files[file.0 as usize].drop_writes(before);
                 }

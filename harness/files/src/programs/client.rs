@@ -12,7 +12,7 @@ use super::{File, Limits, MayExit, Program, TextOr, cores};
 /// The keys that every kind of client has, and those of each kind.
 const COMMON: [&str; 2] = ["timeout", "wait"];
 const OF_COMMAND: [&str; 7] = ["command", "packages", "env", "files", "may-exit", "cores", "limits"];
-const OF_BUILT_IN: [&str; 6] = ["protocol", "to", "port", "choose", "retry", "keep-alive"];
+const OF_BUILT_IN: [&str; 7] = ["protocol", "to", "host", "port", "choose", "retry", "keep-alive"];
 const OF_MAELSTROM: [&str; 4] = ["protocol", "to", "first-id", "topology"];
 const OF_HTTP: [&str; 5] = ["read", "write", "cas", "answers", "redirects"];
 
@@ -51,6 +51,9 @@ pub struct Client {
     pub limits: Limits,
     /// With `protocol`: the group to which clients connect. Default: all nodes.
     pub to: Option<String>,
+    /// With `protocol`: the only address to which clients connect, instead of `to`. It can be a virtual one that moves between nodes.
+    #[schemars(with = "Option<String>")]
+    pub host: Option<std::net::Ipv4Addr>,
     /// With `protocol`: the port. Default: 80 for HTTP, 6379 for Redis, 26379 with `sentinel`.
     pub port: Option<u16>,
     /// With `protocol`: how a client chooses the node for an operation.

@@ -4,30 +4,43 @@
 //! passed, or when a signal interrupts it. [`Progress`] has what it must remember in between.
 
 mod addresses;
+mod async_io;
 mod attributes;
 mod buffers;
 mod call;
 mod clone;
+mod constants;
+mod control_messages;
+mod copy;
 mod descriptor;
+mod extended_attributes;
 mod file;
 mod futex;
+mod interfaces;
 mod io;
+mod limits;
 mod lock;
 mod machine;
 mod memory;
 mod message;
 mod name;
 mod netlink;
+mod obstacles;
 mod open;
 mod poll;
 mod process;
+mod scheduling;
 mod segments;
+mod semaphores;
 mod short_io;
 mod signal;
 mod socket;
 mod socket_options;
+mod terminal;
 mod time;
 mod timer;
+mod users;
+mod watch;
 
 use std::cell::Cell;
 use std::fmt::Write;
@@ -40,17 +53,23 @@ use crate::clock::Deadline;
 use crate::descriptors::{self, FileId};
 use crate::fs::Lock;
 use crate::interface::{Failure, Notice};
+use crate::net::Socket;
 use crate::os::Os;
 use crate::readiness::Edges;
+use crate::scheduler::{Turn, note_turn};
 use crate::tasks::futex::Key;
 use crate::tasks::{Id, State, signals};
 use call::Call;
 
+pub(crate) use async_io::{AsyncIo, complete as complete_async_io};
+pub(crate) use limits::MOST_DESCRIPTORS;
+pub(crate) use message::open_log;
 pub(crate) use segments::Segment;
+pub(crate) use semaphores::Semaphores;
 pub(crate) use short_io::ShortIo;
 
 /// The tables, with the most frequent calls first.
-const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 20] = [
+const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 28] = [
     io::execute,
     poll::execute,
     futex::execute,
@@ -71,6 +90,14 @@ const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 20] = [
     clone::execute,
     machine::execute,
     segments::execute,
+    users::execute,
+    scheduling::execute,
+    limits::execute,
+    copy::execute,
+    async_io::execute,
+    watch::execute,
+    extended_attributes::execute,
+    semaphores::execute,
 ];
 
 type Outcome = Result<u64, Abort>;
@@ -121,7 +148,11 @@ pub(crate) struct Progress {
     pub(crate) checked: Cell<u64>,
     /// The file on which it waits. It stays open even if another thread closes its descriptor.
     file: Option<FileId>,
+    /// The same for the descriptors of `poll` and `select`.
+    watched: Vec<FileId>,
     syncs: Vec<SyncId>,
+    /// Whether its process has stopped and continued meanwhile.
+    was_stopped: bool,
 }
 
 /// What a blocked call waits for, apart from its deadline.
@@ -130,7 +161,9 @@ pub(crate) enum Wait {
     Time,
     /// Events of `poll`.
     File(FileId, i16),
-    Descriptors(Vec<(i32, i16)>),
+    Descriptors(Vec<(FileId, i16)>),
+    /// The peer has all bytes of a socket that lingers.
+    Sent(Socket),
     /// Other edges of a file.
     Edge(FileId, Edges),
     /// Another value of [`Files::changes`](descriptors::Files::changes).
@@ -159,15 +192,36 @@ impl Pending {
     pub(crate) fn new(number: u64, arguments: [u64; 6]) -> Pending {
         Pending { number, arguments, wait: None, progress: Progress::default() }
     }
+
+    pub(crate) fn name(&self) -> &'static str {
+        Sysno::new(self.number as usize).map_or("an unknown call", |name| name.name())
+    }
+
+    /// The call is executed again if it is of a kind that a stop can interrupt.
+    pub(crate) fn continue_after_stop(&mut self) {
+        if self
+            .wait
+            .take_if(|wait| matches!(wait, Wait::File(..) | Wait::Edge(..) | Wait::Signals(_)))
+            .is_some()
+        {
+            self.progress.was_stopped = true;
+        }
+    }
 }
 
 impl Progress {
     /// The call has returned, or its thread has ended.
     pub(crate) fn end(self, os: &mut Os) {
-        if let Some(file) = self.file {
+        for file in self.file.into_iter().chain(self.watched) {
             descriptors::release(os, file);
         }
     }
+}
+
+/// Ends what a process has left in the tables of calls.
+pub(crate) fn forget_process(os: &mut Os, id: Id) {
+    async_io::forget(os, id);
+    semaphores::undo(os, id);
 }
 
 /// Executes the call of a thread, for the first time or again.
@@ -188,6 +242,10 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     {
         let line = describe(&call, name, &outcome);
         call.os.report.notices.push(Notice::Call(line));
+    }
+    let turn = turn_of(&call, name, &outcome);
+    if let Err(Abort::Error(errno)) = outcome {
+        obstacles::note(&mut call, name, errno);
     }
     let (mut progress, restarts) = (call.progress, matches!(outcome, Err(Abort::Restart)));
     let result = match outcome {
@@ -217,7 +275,22 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
             thread.yields = 0;
         }
     }
+    note_turn(os, id, turn);
     Ok(())
+}
+
+/// Whether a call was work, or polling.
+fn turn_of(call: &Call<'_>, name: Option<Sysno>, outcome: &Outcome) -> Turn {
+    use Sysno::*;
+    match (name, outcome) {
+        (Some(sched_yield), _) => Turn::Other,
+        _ if call.has_transferred || call.progress.is_repeated => Turn::Progress,
+        (_, Err(Abort::Error(Errno::EAGAIN | Errno::ETIMEDOUT | Errno::EALREADY))) => Turn::InVain,
+        (_, Err(Abort::Error(Errno::ENOENT))) if obstacles::is_repeated(call) => Turn::InVain,
+        (Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | epoll_pwait2), _) => Turn::InVain,
+        (Some(wait4 | waitid | io_getevents | recvfrom | recvmsg | clock_gettime), Ok(0)) => Turn::InVain,
+        _ => Turn::Other,
+    }
 }
 
 /// `None` if no table has the call.

@@ -7,8 +7,6 @@ pub(crate) const MICROSECOND: Nanos = 1_000;
 pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
-/// What the monotonic clock of programs shows when a run begins. Some programs subtract from it, or take 0 for "never".
-pub(crate) const UPTIME: Nanos = 1_000 * SECOND;
 /// Longer spans are as good as endless. Sums of a few of them do not overflow.
 pub(crate) const LONGEST: Nanos = 1 << 61;
 
@@ -18,6 +16,8 @@ pub(crate) struct Clock {
     pub(crate) now: Nanos,
     /// How far the wall clock is ahead of that.
     pub(crate) wall_offset: Nanos,
+    /// How far the monotonic clock of programs is ahead of it.
+    pub(crate) uptime_offset: Nanos,
 }
 
 /// The clock that a program has named.
@@ -35,7 +35,7 @@ impl Clock {
     /// What programs read.
     pub(crate) const fn read(&self, base: Base) -> Nanos {
         match base {
-            Base::Monotonic => self.now + UPTIME,
+            Base::Monotonic => self.now + self.uptime_offset,
             Base::Wall => self.now + self.wall_offset,
         }
     }

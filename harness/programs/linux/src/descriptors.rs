@@ -3,6 +3,7 @@
 pub(crate) mod epoll;
 mod pipe;
 mod table;
+pub(crate) mod terminal;
 pub(crate) mod unix;
 
 use std::collections::BTreeMap;
@@ -13,7 +14,7 @@ use slab::Slab;
 pub(crate) use pipe::Pipe;
 pub(crate) use table::Table;
 
-use crate::calls::Segment;
+use crate::calls::{AsyncIo, Segment, Semaphores};
 use crate::clock::{Alarm, Base, Nanos};
 use crate::fs::{Device, Ino, Owner};
 use crate::interface::{Job, Stream};
@@ -33,7 +34,10 @@ pub(crate) struct Files {
     /// The pipe of each FIFO that is open.
     pub(crate) fifos: BTreeMap<Ino, usize>,
     pub(crate) unix: unix::Sockets,
+    pub(crate) terminals: Slab<terminal::Terminal>,
     pub(crate) segments: Vec<Segment>,
+    pub(crate) semaphores: Semaphores,
+    pub(crate) async_io: AsyncIo,
     /// The open timers and epoll instances.
     timers: Vec<FileId>,
     epolls: Vec<FileId>,
@@ -48,7 +52,12 @@ pub(crate) struct OpenFile {
     pub(crate) flags: i32,
     /// The file in the tree, which this one holds.
     pub(crate) inode: Option<Ino>,
-    holders: u32,
+    /// The failed syncs of that file that it has reported, or that were known when it was opened.
+    pub(crate) seen_failures: u64,
+    pub(crate) is_log: bool,
+    /// Whether it has replaced the content of the file.
+    pub(crate) has_truncated: bool,
+    pub(crate) holders: u32,
 }
 
 #[derive(Debug)]
@@ -77,11 +86,18 @@ pub(crate) enum Object {
         base: Base,
         alarm: Alarm,
         expirations: u64,
+        /// Whether a jump of the wall clock cancels it, and whether that has happened.
+        watches_clock: Option<bool>,
         edges: Edges,
     },
     /// A signalfd.
     Signals(signals::Set),
     Epoll(epoll::Epoll),
+    /// An instance of inotify.
+    Watcher(usize),
+    /// A pidfd.
+    Process(Id),
+    Terminal(usize, terminal::Side),
     Inet(Socket),
     Unix(unix::SocketId),
 }
@@ -103,11 +119,21 @@ impl OpenFile {
 impl Files {
     /// Opens a file that the caller holds. The caller has held the inode for it.
     pub(crate) fn open(&mut self, object: Object, flags: i32, inode: Option<Ino>) -> FileId {
-        let (id, file) = (FileId(self.open.vacant_key()), OpenFile { object, flags, inode, holders: 1 });
+        let id = FileId(self.open.vacant_key());
+        let file = OpenFile {
+            object,
+            flags,
+            inode,
+            seen_failures: 0,
+            is_log: false,
+            has_truncated: false,
+            holders: 1,
+        };
         match file.object {
             Object::Pipe(pipe) => self.pipes[pipe].open(file.can_read(), file.can_write()),
             Object::Timer { .. } => self.timers.push(id),
             Object::Epoll(_) => self.epolls.push(id),
+            Object::Terminal(terminal, side) => self.terminals[terminal].open(side),
             _ => {}
         }
         self.open.insert(file);
@@ -118,6 +144,21 @@ impl Files {
     pub(crate) fn open_pipe(&mut self, flags: i32) -> [FileId; 2] {
         let pipe = self.pipes.insert(Pipe::default());
         [libc::O_RDONLY, libc::O_WRONLY].map(|access| self.open(Object::Pipe(pipe), access | flags, None))
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (FileId, &OpenFile)> {
+        self.open.iter().map(|(index, file)| (FileId(index), file))
+    }
+
+    /// The wall clock has jumped.
+    pub(crate) fn cancel_timers(&mut self) {
+        for id in &self.timers {
+            if let Object::Timer { watches_clock: Some(has_jumped), edges, .. } = &mut self.open[id.0].object
+            {
+                *has_jumped = true;
+                edges.readable();
+            }
+        }
     }
 
     pub(crate) fn get(&self, id: FileId) -> &OpenFile {
@@ -173,9 +214,20 @@ pub(crate) fn release(os: &mut Os, id: FileId) {
         }
         Object::Inet(socket) => os.network.close(socket),
         Object::Unix(socket) => unix::close(os, socket),
+        Object::Watcher(instance) => os.fs.watches.close(instance),
+        Object::Terminal(index, side) => terminal::close(os, index, side),
         _ => {}
     }
     if let Some(inode) = file.inode {
+        if file.has_truncated && os.config.host.orders_replacements {
+            os.fs.write_back_now(inode);
+        }
+        if !matches!(file.object, Object::Path) {
+            os.fs.announce(
+                inode,
+                if file.can_write() { libc::IN_CLOSE_WRITE } else { libc::IN_CLOSE_NOWRITE },
+            );
+        }
         os.fs.locks.release_all(inode, Owner::File(id));
         os.fs.locks.release_all(inode, Owner::WholeFile(id));
         os.fs.release(inode);
@@ -193,7 +245,15 @@ pub(crate) fn readiness(os: &Os, thread: Id, id: FileId) -> Readiness {
         Object::Counter { value, edges, .. } => {
             Readiness::new(*edges).with(POLLIN, *value > 0).with(POLLOUT, *value < u64::MAX - 1)
         }
-        Object::Timer { expirations, edges, .. } => Readiness::new(*edges).with(POLLIN, *expirations > 0),
+        Object::Timer { expirations, watches_clock, edges, .. } => {
+            Readiness::new(*edges).with(POLLIN, *expirations > 0 || *watches_clock == Some(true))
+        }
+        Object::Watcher(instance) => os.fs.watches.readiness(*instance),
+        Object::Process(id) => {
+            let has_ended = !os.tasks.processes.contains_key(id);
+            Readiness::new(Edges { reads: has_ended.into(), writes: 0 }).with(POLLIN, has_ended)
+        }
+        Object::Terminal(index, side) => os.files.terminals[*index].readiness(*side),
         Object::Signals(set) => {
             let edges = Edges { reads: os.tasks.signals_sent, writes: 0 };
             Readiness::new(edges).with(POLLIN, signals::pending(&os.tasks, thread) & set != 0)

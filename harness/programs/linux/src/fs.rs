@@ -2,41 +2,55 @@
 //!
 //! | place | has | lasts |
 //! |---|---|---|
-//! | the simulated disk | `/data`, `/var` | as the disk decides |
-//! | memory | `/tmp`, `/run`, `/dev/shm`, and files that the scenario puts elsewhere | until the machine loses power |
-//! | the real computer, and layers over its files | everything else | cannot be changed |
+//! | memory | `/tmp`, `/run` and `/dev/shm` | until the machine loses power |
+//! | the simulated disk | everything else, as far as programs have created or changed it | as the disk decides |
+//! | installed | the files of the scenario, of layers and of the real computer | until a program changes them, which copies them to the disk |
 //!
 //! All paths are resolved here. Linux opens real files only for reading, and only for the supervisor.
 
+mod attributes;
 mod content;
+mod installed;
 mod layout;
+mod listings;
 mod locks;
 mod names;
 mod records;
 mod save;
 mod snapshot;
 mod syncs;
+mod watches;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::rc::Rc;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{Disk, DiskError};
-use stormglass_tracer::USER;
 use stormglass_tracer::arch::Stat;
 
-pub(crate) use content::Content;
+pub(crate) use attributes::{Attributes, Change};
+pub(crate) use content::{Content, PAGE};
+pub(crate) use installed::Given;
 pub use layout::is_visible;
-pub(crate) use layout::{Device, PROC, ROOT};
+pub(crate) use layout::{Device, PROC, ROOT, TERMINALS};
+pub use listings::Listings;
 pub(crate) use locks::{Lock, Locks, Owner};
 pub(crate) use names::Renaming;
 pub use save::save_files;
 pub use snapshot::Snapshot;
+pub(crate) use syncs::Scope;
+pub(crate) use watches::Watches;
 
 use crate::clock::Nanos;
+use crate::credentials::{Capability, Credentials, Owners};
+use crate::interface::HostConfig;
 
 /// The number of a file. That of a file on the disk stays the same across boots.
 pub(crate) type Ino = u64;
+
+/// The folders of the root that are in memory, or that have no stored files.
+pub(crate) const VOLATILE: [&str; 5] = ["tmp", "run", "dev", "proc", "sys"];
 
 /// The first numbers of files that programs create on the disk, and in memory.
 const FIRST_ON_DISK: Ino = 100;
@@ -48,11 +62,18 @@ pub(crate) struct FileSystem {
     pub(crate) disk: Disk,
     /// The wall clock, for the times of files.
     pub(crate) now: Nanos,
+    /// Who makes the current call.
+    pub(crate) actor: Rc<Credentials>,
+    config: Rc<HostConfig>,
     inodes: BTreeMap<Ino, Inode>,
+    installed: installed::Installed,
+    pub(crate) watches: Watches,
     next_on_disk: Ino,
     next_in_memory: Ino,
     /// The bytes in all files that programs have written.
     pub(crate) used: u64,
+    most_used: u64,
+    has_disk: bool,
     pub(crate) locks: Locks,
     syncs: syncs::Syncs,
     pub(crate) events: Events,
@@ -65,14 +86,17 @@ pub(crate) struct Events {
     pub(crate) disk_failed: bool,
     /// The real files that were opened for the first time, with their paths for programs.
     pub(crate) opened: Vec<(String, PathBuf)>,
+    /// The same for the real folders that were listed.
+    pub(crate) listed: Vec<(String, PathBuf)>,
 }
 
 #[derive(Debug)]
 pub(crate) struct Inode {
     pub(crate) kind: Kind,
     pub(crate) place: Place,
-    pub(crate) permissions: u32,
-    pub(crate) modified: Nanos,
+    pub(crate) attributes: Attributes,
+    /// Whether it is as the machine has begun with it, and not stored. Such a folder stays installed when its content changes.
+    is_installed: bool,
     /// The number of its names.
     pub(crate) links: u64,
     /// The number of open files, working directories and sockets that use it.
@@ -88,7 +112,7 @@ pub(crate) struct Inode {
 pub(crate) enum Place {
     Disk = 1,
     Memory,
-    /// On the real computer, or built in.
+    /// Built in, such as `/proc`.
     ReadOnly,
 }
 
@@ -108,22 +132,34 @@ pub(crate) enum Kind {
 pub(crate) struct Folder {
     pub(crate) entries: BTreeMap<Vec<u8>, Ino>,
     /// The real folders that have more entries. The first one with a name decides what that name is.
-    real: Vec<layout::Real>,
+    real: Vec<installed::Real>,
+    /// The names whose installed files have been removed, replaced or changed.
+    covered: BTreeSet<Vec<u8>>,
+    /// Whether programs have changed its names, and whether they have listed them.
+    pub(crate) is_changed: bool,
+    is_listed: bool,
 }
 
 impl Inode {
-    pub(crate) const fn new(kind: Kind, place: Place, permissions: u32, modified: Nanos) -> Inode {
+    /// A file of root.
+    pub(crate) fn new(kind: Kind, place: Place, permissions: u32, created: Nanos) -> Inode {
+        let attributes = Attributes::new(permissions, Owners::default(), created);
         Inode {
             kind,
             place,
-            permissions,
-            modified,
+            attributes,
+            is_installed: false,
             links: 0,
             users: 0,
             parent: ROOT,
             name: Vec::new(),
             used: 0,
         }
+    }
+
+    pub(crate) const fn owned_by(mut self, owners: Owners) -> Inode {
+        self.attributes.owners = owners;
+        self
     }
 
     /// The bits of its type in `st_mode`.
@@ -142,18 +178,26 @@ impl Inode {
     pub(crate) const fn is_folder(&self) -> bool {
         matches!(self.kind, Kind::Folder(_))
     }
-
-    /// Checks `R_OK`, `W_OK` and `X_OK`. The user of programs owns every file.
-    pub(crate) const fn allows(&self, access: i32) -> Result<(), Errno> {
-        let is_stored = matches!(self.kind, Kind::File(_) | Kind::Folder(_));
-        if access & libc::W_OK != 0 && is_stored && matches!(self.place, Place::ReadOnly) {
-            return Err(Errno::EROFS);
-        }
-        if access as u32 & !(self.permissions >> 6) == 0 { Ok(()) } else { Err(Errno::EACCES) }
-    }
 }
 
 impl FileSystem {
+    /// Checks `R_OK`, `W_OK` and `X_OK`.
+    pub(crate) fn allows(&self, ino: Ino, access: i32) -> Result<(), Errno> {
+        let inode = self.inode(ino);
+        let Attributes { permissions, owners, .. } = inode.attributes;
+        let is_stored = matches!(inode.kind, Kind::File(_) | Kind::Folder(_));
+        if access & libc::W_OK != 0 && is_stored && inode.place == Place::ReadOnly {
+            return Err(Errno::EROFS);
+        }
+        let allowed = match self.actor.has(Capability::OverridePermissions) {
+            true => 0o6 | u32::from(inode.is_folder() || permissions & 0o111 != 0),
+            false if self.actor.users[1] == owners.user => permissions >> 6,
+            false if self.actor.is_in(owners.group) => permissions >> 3,
+            false => permissions,
+        };
+        if access as u32 & !allowed == 0 { Ok(()) } else { Err(Errno::EACCES) }
+    }
+
     pub(crate) fn inode(&self, ino: Ino) -> &Inode {
         self.inodes.get(&ino).unwrap_or_else(|| panic!("file {ino} is in use, but does not exist"))
     }
@@ -181,6 +225,7 @@ impl FileSystem {
             && let Some(inode) = self.inodes.remove(&ino)
         {
             self.used -= inode.used;
+            self.watches.forget(ino);
             if let Kind::File(Content::Disk(file)) = inode.kind {
                 _ = self.disk.remove(&file.name);
             }
@@ -192,6 +237,32 @@ impl FileSystem {
         self.next_in_memory += 1;
         self.inodes.insert(self.next_in_memory, inode);
         self.next_in_memory
+    }
+
+    /// Adds an empty file in memory that has no name, and that belongs to the caller.
+    pub(crate) fn add_memory_file(&mut self, permissions: u32) -> Ino {
+        let inode = Inode::new(Kind::File(Content::Bytes(Vec::new())), Place::Memory, permissions, self.now);
+        self.add_anonymous(inode.owned_by(self.actor.owners()))
+    }
+
+    /// The absolute path that a file had last, as text.
+    pub(crate) fn path_text(&self, ino: Ino) -> String {
+        String::from_utf8_lossy(&self.path_of(ino)).into_owned()
+    }
+
+    /// The folder in the root that has a file.
+    pub(crate) fn top_folder(&self, mut ino: Ino) -> Ino {
+        while let Some(parent) = self.parent(ino).filter(|&parent| parent != ROOT) {
+            ino = parent;
+        }
+        ino
+    }
+
+    /// Whether Linux too would have a file in memory.
+    pub(crate) fn is_volatile(&self, ino: Ino) -> bool {
+        self.inode(ino).place == Place::Memory
+            && (self.has_disk
+                || VOLATILE.iter().any(|it| it.as_bytes() == self.inode(self.top_folder(ino)).name))
     }
 
     /// The absolute path that a file had last.
@@ -209,17 +280,20 @@ impl FileSystem {
         let (len, links, special_device) = match &inode.kind {
             Kind::File(_) => (self.len(ino), inode.links, 0),
             // A count below 2 tells `find` that it does not count the folders inside.
-            Kind::Folder(_) if inode.place == Place::ReadOnly => (4096, 1, 0),
+            Kind::Folder(folder) if inode.place == Place::ReadOnly || !folder.real.is_empty() => (4096, 1, 0),
             Kind::Folder(folder) => {
                 let inside = folder.entries.values().filter(|&&child| self.inode(child).is_folder()).count();
                 (4096, inode.links * (2 + inside as u64), 0)
             }
             Kind::Link(target) => (target.len() as u64, inode.links, 0),
-            Kind::Device(device) => (0, 1, 1 << 8 | *device as u64),
+            Kind::Device(device) => (0, 1, device.number()),
             _ => (0, inode.links, 0),
         };
-        let (device, mode) = (inode.place as u64, inode.file_type() | inode.permissions);
-        Stat { device, inode: ino, links, mode, owner: USER, special_device, len, times: [inode.modified; 3] }
+        // Servers may insist on a drive of their own.
+        let device = if self.top_folder(ino) == layout::DATA { 4 } else { inode.place as u64 };
+        let Attributes { permissions, owners, times, .. } = inode.attributes;
+        let mode = inode.file_type() | permissions;
+        Stat { device, inode: ino, links, mode, owner: owners.user, special_device, len, times }
     }
 
     /// Converts the error of a fault.

@@ -1,14 +1,19 @@
 //! What goes into a [`Machine`](crate::Machine), and what comes out.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 
+use stormglass_core::behaviours::Behaviours;
+use stormglass_core::clock::EPOCH;
 use stormglass_core::disk::Disk;
 use stormglass_core::random::Draws;
 use stormglass_core::time::{Duration, Time};
+use stormglass_tracer::USER;
 
-use crate::net::Packet;
+use crate::fs::Listings;
+use crate::net::{Neighbourhood, Packet};
 
 /// The settings of a machine.
 #[derive(Clone, Debug)]
@@ -22,11 +27,11 @@ pub struct Config {
     pub hosts: Vec<(Ipv4Addr, String)>,
     /// The number of processor cores that programs see.
     pub cores: u32,
-    /// Whether `/data` and `/var` are on the simulated disk. Otherwise they are in memory, and syncs end at once.
+    /// Whether files are on the simulated disk. Otherwise they are in memory, and syncs end at once.
     pub has_disk: bool,
     /// Whether the sync of a file also makes all earlier changes of names durable. Otherwise only that of a folder does.
     pub syncs_names: bool,
-    /// Real files and folders that programs can read, each with the absolute path at which they see it.
+    /// Real files and folders that programs find, each with the absolute path at which they see it.
     pub mounts: Vec<(String, PathBuf)>,
     /// Real folders that lie over the root of the computer. Folders with the same path are merged. Of other files, programs see that of
     /// the first layer.
@@ -35,6 +40,58 @@ pub struct Config {
     pub limits: Limits,
     /// Whether each system call becomes a [`Notice::Call`].
     pub traces_calls: bool,
+    /// The settings that only Stormglass itself uses.
+    #[doc(hidden)]
+    pub host: HostConfig,
+}
+
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct HostConfig {
+    pub behaviours: Behaviours,
+    /// Commands start as this user, and it owns the files that the machine begins with.
+    pub user: User,
+    /// The user, the group and the permissions of those installed files and folders that have their own.
+    pub attributes: BTreeMap<String, [u32; 3]>,
+    /// Further empty folders.
+    pub folders: Vec<String>,
+    /// Whether the data of a file is written before it replaces another one, as in ext4.
+    pub orders_replacements: bool,
+    /// The paths of log files. `*` stands for any text.
+    pub logs: Vec<String>,
+    pub neighbourhood: Neighbourhood,
+    pub listings: Listings,
+    /// What the wall clock shows when the run begins.
+    pub date: Time,
+}
+
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct User {
+    pub id: u32,
+    pub group: u32,
+    pub other_groups: Vec<u32>,
+    /// Whether it has the capabilities with which servers start.
+    pub is_privileged: bool,
+}
+
+/// Something that a program has wanted in vain. It may explain why the program does not start.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// As in [`Notice::Refused`].
+    Unsupported(String),
+    MissingFile(String),
+    /// The permissions of this path have forbidden a call.
+    Forbidden(String),
+    /// This call needs a privilege.
+    NotPermitted(String),
+    UnknownName(String),
+    /// The host does not have the address to which a socket was to be bound.
+    ForeignAddress(String),
+    /// The first line of this script ends with CRLF.
+    LineEnds(String),
 }
 
 impl Config {
@@ -52,6 +109,17 @@ impl Config {
             layers: Vec::new(),
             limits: Limits::default(),
             traces_calls: false,
+            host: HostConfig {
+                behaviours: Behaviours::default(),
+                user: User { id: USER, group: USER, other_groups: Vec::new(), is_privileged: false },
+                attributes: BTreeMap::new(),
+                folders: Vec::new(),
+                orders_replacements: false,
+                logs: Vec::new(),
+                neighbourhood: Neighbourhood::default(),
+                listings: Listings::default(),
+                date: EPOCH,
+            },
         }
     }
 }
@@ -132,7 +200,7 @@ pub struct Step {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Notice {
-    /// A packet leaves for this address, which may belong to no host.
+    /// A packet leaves for this address, which may belong to no host. A packet for all hosts has the broadcast address.
     Send(Ipv4Addr, Packet),
     /// A process of this job has written these bytes. They need not be whole lines.
     Output(Job, Stream, Vec<u8>),
@@ -146,7 +214,7 @@ pub enum Notice {
     Ended(Job),
     /// A program has begun to listen on a TCP port, or has bound a UDP port of its choice.
     Listening(u16),
-    /// A program has made a call that is not supported, for the first time on this machine: `io_uring_setup`, `ioctl 0x5413`.
+    /// A program has made a call that is not supported, for the first time on this machine: `io_uring_setup`, `ioctl SIOCETHTOOL`.
     Refused(String),
     /// A program has opened a real file, for the first time on this machine: its path for programs, and its real path.
     Opened(String, PathBuf),
@@ -156,6 +224,21 @@ pub enum Notice {
     Synced(bool),
     /// A system call with its thread, arguments and result.
     Call(String),
+    /// A program has written these bytes to the log file with this number, or to `/dev/log`.
+    #[doc(hidden)]
+    Logged(u64, Vec<u8>),
+    /// A program has synced a file in this folder, which is in memory, for the first time on this machine.
+    #[doc(hidden)]
+    SyncedMemory(String),
+    /// A program has looked up a name that no host has, for the first time on this machine.
+    #[doc(hidden)]
+    UnknownName(String),
+    /// A program has listed a real folder, for the first time on this machine: its path for programs, and its real path.
+    #[doc(hidden)]
+    Listed(String, PathBuf),
+    /// A program waits for the standard input of this job, which is empty.
+    #[doc(hidden)]
+    WantsInput(Job),
     /// The machine cannot continue. All its processes are gone.
     Failed(Failure),
 }

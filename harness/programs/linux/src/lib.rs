@@ -8,10 +8,10 @@
 //! | `machine`, `interface` | what the simulation calls, and what it gets back |
 //! | `scheduler` | chooses the thread that runs, and ends waits |
 //! | `calls` | the system calls, one file for each area |
-//! | `tasks` | processes, threads and signals |
-//! | `descriptors` | open files, pipes, Unix sockets and epoll |
+//! | `tasks`, `credentials` | processes, threads, signals and users |
+//! | `descriptors` | open files, pipes, Unix sockets, terminals and epoll |
 //! | `fs`, `paths`, `proc` | the tree of files, how paths lead through it, and `/proc` |
-//! | [`net`] | TCP and UDP |
+//! | [`net`] | TCP, UDP, addresses and names |
 //!
 //! The crate is empty except on Linux on x86-64.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -22,6 +22,7 @@ mod os;
 mod scheduler;
 mod calls;
 mod tasks;
+mod credentials;
 mod descriptors;
 mod readiness;
 mod fs;
@@ -31,7 +32,10 @@ pub mod net;
 mod clock;
 mod requirements;
 
-pub use fs::{Snapshot, is_visible, save_files};
+pub use fs::{Listings, Snapshot, is_visible, save_files};
 pub use interface::{Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream};
+pub use interface::{HostConfig, Obstacle, User};
 pub use machine::Machine;
 pub use requirements::requirements;
+#[doc(hidden)]
+pub use stormglass_tracer::arch::real_processor;

@@ -2,18 +2,20 @@
 
 use std::io;
 use std::net::Ipv4Addr;
+use std::rc::Rc;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{Disk, DiskError, SyncId};
 use stormglass_core::random::Ratio;
-use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::random::{CausalId, Draws, Purpose, mix};
 use stormglass_core::time::{Duration, Time};
 use stormglass_tracer::Tracer;
 
-use crate::clock::{Clock, Nanos};
+use crate::clock::{Clock, MILLISECOND, Nanos, SECOND};
+use crate::credentials::Credentials;
 use crate::descriptors::Files;
-use crate::fs::{Content, FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, Snapshot};
-use crate::interface::{Command, Config, Failure, Host, Job, Notice, Step};
+use crate::fs::{Content, FileSystem, Folder, Given, Ino, Kind, Place, ROOT, Snapshot, VOLATILE};
+use crate::interface::{Command, Config, Failure, Host, Job, Notice, Obstacle, Step};
 use crate::net::{Network, Packet};
 use crate::os::{Os, Report};
 use crate::paths::{self, Follow};
@@ -30,6 +32,8 @@ pub struct Machine {
     is_paused: bool,
     /// The syncs of [`Machine::sync_all`].
     syncing: Option<Vec<SyncId>>,
+    /// Those with which the scenario changes files.
+    credentials: Rc<Credentials>,
 }
 
 impl Machine {
@@ -39,28 +43,39 @@ impl Machine {
     /// If a mounted file does not exist, or the real computer lacks memory or descriptors.
     pub fn boot(config: Config, host: &mut Host<'_>) -> Result<Machine, Failure> {
         let tracer = Tracer::new()?;
-        let mut fs = FileSystem::boot(&config, std::mem::take(host.disk), host.wall.as_nanos() as Nanos);
-        std::mem::swap(&mut fs.disk, host.disk);
-        for (path, real) in &config.mounts {
-            fs.mount(path, real)?;
-        }
-        let os = Os {
+        let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos)?;
+        let elapsed = host.elapsed.as_nanos() as Nanos;
+        // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.
+        let uptime_offset = match (config.host.behaviours.uptime_is_shared, elapsed < MILLISECOND) {
+            (true, _) => 1_000 * SECOND,
+            (false, true) => host.draws.between(1_000 * SECOND as u64, 1_000_000 * SECOND as u64) as Nanos,
+            (false, false) => host.draws.between(20 * SECOND as u64, 120 * SECOND as u64) as Nanos - elapsed,
+        };
+        let mut os = Os {
             tasks: Tasks::default(),
             tracer,
-            clock: Clock::default(),
+            clock: Clock {
+                now: elapsed,
+                wall_offset: host.wall.as_nanos() as Nanos - elapsed,
+                uptime_offset,
+            },
+            boot_id: mix(host.draws.clone().next(), config.address.to_bits().into()),
             draws: host.draws.clone(),
             files: Files::default(),
             fs,
-            network: Network::new(config.address),
+            network: Network::among(config.address, &config.host.neighbourhood, config.host.behaviours),
             report: Report::default(),
             short_io: Default::default(),
             activity: 0,
             config,
         };
-        Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None })
+        crate::calls::open_log(&mut os);
+        let credentials = os.fs.actor.clone();
+        Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None, credentials })
     }
 
-    /// Creates or replaces a file, and the folders above it. In `/data` and `/var` it is on the disk, elsewhere in memory.
+    /// Creates or replaces a file, and the folders above it. In `/data` and `/var` it is written to the disk. Elsewhere it is
+    /// installed, unless a program has changed the same file before this boot.
     ///
     /// # Errors
     /// If the path leads through a file, or the disk fails.
@@ -71,25 +86,20 @@ impl Machine {
         executable: bool,
         host: &mut Host<'_>,
     ) -> io::Result<()> {
-        let (above, name) =
-            path.rsplit_once('/').filter(|(_, name)| !name.is_empty()).ok_or(Errno::EINVAL)?;
-        Ok(self.on(host, |machine| {
-            let folder = create_folders(&mut machine.os, above)?;
-            let (fs, name) = (&mut machine.os.fs, name.as_bytes());
-            match fs.child(folder, name).map(|ino| fs.inode(ino)) {
-                Some(old) if old.is_folder() => return Err(Errno::EISDIR),
-                Some(old) if old.place != Place::ReadOnly => fs.remove((folder, name), false)?,
-                _ => {}
-            }
-            let ino = add(
-                fs,
-                folder,
-                name,
-                Kind::File(Content::Bytes(Vec::new())),
-                if executable { 0o755 } else { 0o644 },
-            )?;
-            fs.write(ino, 0, bytes)
-        })?)
+        self.write_file_with(path, bytes, if executable { 0o755 } else { 0o644 }, host)
+    }
+
+    /// The same with any permissions.
+    #[doc(hidden)]
+    pub fn write_file_with(
+        &mut self,
+        path: &str,
+        bytes: &[u8],
+        permissions: u32,
+        host: &mut Host<'_>,
+    ) -> io::Result<()> {
+        let file = Given { path: path.to_owned(), bytes: bytes.into(), permissions };
+        Ok(self.on(host, |machine| machine.add_file(file))?)
     }
 
     /// Creates a folder, and those above it.
@@ -97,10 +107,10 @@ impl Machine {
     /// # Errors
     /// If the path leads through a file, or the disk is full.
     pub fn create_folder(&mut self, path: &str, host: &mut Host<'_>) -> io::Result<()> {
-        Ok(self.on(host, |machine| create_folders(&mut machine.os, path).map(drop))?)
+        Ok(self.on(host, |machine| machine.create_folders(path).map(drop))?)
     }
 
-    /// Whether a file with this absolute path would be on the disk.
+    /// Whether a file with this absolute path would be written to the disk.
     #[must_use]
     pub fn is_on_disk(&self, path: &str) -> bool {
         let is_in = |folder: &&str| std::path::Path::new(path).starts_with(folder);
@@ -111,15 +121,31 @@ impl Machine {
 
     /// Removes everything from the disk. No process may run.
     pub fn erase_disk(&mut self, host: &mut Host<'_>) {
-        self.on(host, |machine| machine.os.fs.erase_disk(ROOT));
+        if host.disk.names().next().is_none() && host.disk.metadata().next().is_none() {
+            return;
+        }
+        host.disk.wipe();
+        let os = &mut self.os;
+        let Ok(fs) = FileSystem::boot(&os.config, host.disk, os.fs.now) else { return };
+        let given = std::mem::replace(&mut os.fs, fs).take_given();
+        (os.files, self.syncing) = (Files::default(), None);
+        crate::calls::open_log(os);
+        self.on(host, |machine| given.into_iter().for_each(|file| _ = machine.add_file(file)));
     }
 
-    /// Copies what is in `/data` and `/var`.
+    /// Copies what programs have written, apart from the folders in memory.
     ///
     /// # Errors
     /// If the files with their holes exceed the limit on files, or the disk fails.
     pub fn snapshot(&mut self, host: &mut Host<'_>) -> io::Result<Snapshot> {
-        Ok(self.on(host, |machine| machine.os.fs.snapshot(machine.os.config.limits.files))?)
+        Ok(self.on(host, |machine| machine.os.fs.snapshot(&VOLATILE, machine.os.config.limits.files))?)
+    }
+
+    /// The same with `/run`.
+    #[doc(hidden)]
+    pub fn snapshot_with_run(&mut self, host: &mut Host<'_>) -> io::Result<Snapshot> {
+        let without: Vec<&str> = VOLATILE.into_iter().filter(|&name| name != "run").collect();
+        Ok(self.on(host, |machine| machine.os.fs.snapshot(&without, machine.os.config.limits.files))?)
     }
 
     /// Writes the files of a snapshot to an empty disk.
@@ -151,6 +177,36 @@ impl Machine {
         if let Some(&input) = self.os.tasks.inputs.get(&job) {
             self.os.files.pipe_of(input).append(bytes);
         }
+    }
+
+    /// Ends the standard input of a job.
+    #[doc(hidden)]
+    pub fn close_input(&mut self, job: Job) {
+        tasks::close_input(&mut self.os, job);
+    }
+
+    /// What programs have lately wanted in vain, latest last.
+    #[doc(hidden)]
+    pub fn obstacles(&self) -> impl DoubleEndedIterator<Item = &Obstacle> {
+        self.os.report.obstacles.iter()
+    }
+
+    #[doc(hidden)]
+    pub fn forget_obstacles(&mut self) {
+        self.os.report.obstacles.clear();
+    }
+
+    /// Each thread with the call in which it waits: `thread 103 of etcd waits in futex`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn describe_threads(&self) -> Vec<String> {
+        let describe = |(&id, thread): (&_, &tasks::Thread)| match &thread.state {
+            tasks::State::Calling(pending) => {
+                format!("{} waits in {}", self.os.tasks.describe(id), pending.name())
+            }
+            _ => format!("{} runs", self.os.tasks.describe(id)),
+        };
+        self.os.tasks.threads.iter().map(describe).collect()
     }
 
     /// Kills the processes of a job, or all. Their connections are closed or reset. No [`Notice::Exited`] or [`Notice::Ended`] follows.
@@ -219,6 +275,11 @@ impl Machine {
         let events = std::mem::take(&mut fs.events);
         let mut notices = Vec::from_iter(events.disk_failed.then_some(Notice::DiskFailed));
         notices.extend(events.opened.into_iter().map(|(path, real)| Notice::Opened(path, real)));
+        notices.extend(events.listed.into_iter().map(|(path, real)| Notice::Listed(path, real)));
+        for name in network.take_unknown_names() {
+            report.hinder(Obstacle::UnknownName(name.clone()));
+            report.tell_once(name, Notice::UnknownName);
+        }
         notices.append(&mut report.notices);
         notices.extend(network.take_packets().into_iter().map(|(to, packet)| Notice::Send(to, packet)));
         let timers = [wake, network.next_timer().map(|at| at.as_nanos() as Nanos)];
@@ -237,6 +298,8 @@ impl Machine {
     /// Returns when threads or the disk need the next step.
     fn run_threads(&mut self) -> Option<Nanos> {
         let os = &mut self.os;
+        os.fs.store_synced();
+        crate::calls::complete_async_io(os);
         let result = if self.is_paused { Ok(None) } else { self.scheduler.run(os) };
         let wake = result.unwrap_or_else(|failure| {
             tasks::kill_job(os, None);
@@ -249,6 +312,7 @@ impl Machine {
     /// Does something with the clocks, random numbers and disk of the host.
     fn on<T>(&mut self, host: &mut Host<'_>, work: impl FnOnce(&mut Machine) -> T) -> T {
         self.advance(host);
+        self.os.fs.actor = self.credentials.clone();
         std::mem::swap::<Disk>(&mut self.os.fs.disk, host.disk);
         let result = work(self);
         std::mem::swap(&mut self.os.fs.disk, host.disk);
@@ -258,34 +322,48 @@ impl Machine {
     fn advance(&mut self, host: &mut Host<'_>) {
         let (os, elapsed) = (&mut self.os, host.elapsed.as_nanos() as Nanos);
         // Without faults both clocks keep their distance, so neither goes back.
-        os.clock =
-            Clock { now: os.clock.now.max(elapsed), wall_offset: host.wall.as_nanos() as Nanos - elapsed };
+        let (now, wall_offset) = (os.clock.now.max(elapsed), host.wall.as_nanos() as Nanos - elapsed);
+        // No clock that only runs fast or slow gains that much.
+        if (wall_offset - os.clock.wall_offset).abs() > MILLISECOND + (now - os.clock.now) / 10 {
+            os.files.cancel_timers();
+        }
+        os.clock = Clock { now, wall_offset, ..os.clock };
         os.fs.now = host.wall.as_nanos() as Nanos;
         let mut fork = || Draws::new(CausalId::from_u64(host.draws.next()), Purpose::Node);
         os.draws = fork();
         os.network.advance(Time::from_nanos(os.clock.now as u64), fork());
     }
-}
 
-fn create_folders(os: &mut Os, path: &str) -> Result<Ino, Errno> {
-    let mut folder = ROOT;
-    for name in path.split('/').filter(|name| !name.is_empty()) {
-        let found = paths::walk(os, INIT, folder, name.as_bytes(), Follow::Yes)?;
-        folder = match found.file {
-            Some(ino) if os.fs.inode(ino).is_folder() => ino,
-            Some(_) => return Err(Errno::ENOTDIR),
-            None => add(&mut os.fs, found.folder, &found.name, Kind::Folder(Folder::default()), 0o755)?,
-        };
+    fn add_file(&mut self, file: Given) -> Result<(), Errno> {
+        let path = file.path.clone();
+        let (above, name) =
+            path.rsplit_once('/').filter(|(_, name)| !name.is_empty()).ok_or(Errno::EINVAL)?;
+        let (folder, name, is_on_disk) =
+            (self.create_folders(above)?, name.as_bytes(), self.is_on_disk(&path));
+        let fs = &mut self.os.fs;
+        if !is_on_disk || fs.inode(folder).place != Place::Disk {
+            return fs.give(folder, name, file);
+        }
+        if fs.child(folder, name).is_some() {
+            fs.remove((folder, name), false)?;
+        }
+        let ino = fs.create((folder, name), Kind::File(Content::Bytes(Vec::new())), file.permissions)?;
+        fs.write(ino, 0, &file.bytes)
     }
-    Ok(folder)
-}
 
-/// Creates a file, also in a folder that programs cannot change.
-fn add(fs: &mut FileSystem, folder: Ino, name: &[u8], kind: Kind, permissions: u32) -> Result<Ino, Errno> {
-    if fs.inode(folder).place != Place::ReadOnly {
-        return fs.create((folder, name), kind, permissions);
+    fn create_folders(&mut self, path: &str) -> Result<Ino, Errno> {
+        let (mut folder, is_on_disk, os) = (ROOT, self.is_on_disk(path), &mut self.os);
+        for name in path.split('/').filter(|name| !name.is_empty()) {
+            let found = paths::walk(os, INIT, folder, name.as_bytes(), Follow::Yes)?;
+            folder = match found.file {
+                Some(ino) if os.fs.inode(ino).is_folder() => ino,
+                Some(_) => return Err(Errno::ENOTDIR),
+                None if is_on_disk && os.fs.inode(found.folder).place == Place::Disk => {
+                    os.fs.create((found.folder, &found.name), Kind::Folder(Folder::default()), 0o755)?
+                }
+                None => os.fs.give_folder(found.folder, &found.name),
+            };
+        }
+        Ok(folder)
     }
-    let ino = fs.add_anonymous(Inode::new(kind, Place::Memory, permissions, fs.now));
-    fs.attach(folder, name, ino);
-    Ok(ino)
 }

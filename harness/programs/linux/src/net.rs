@@ -1,34 +1,62 @@
-//! The TCP and UDP of one host, over IPv4. Packets are values that the simulated network can lose, repeat and reorder.
+//! The TCP, UDP and raw sockets of one host, over IPv4 and IPv6. Packets are values that the simulated network can lose, repeat and reorder.
 //!
 //! [`Network`] has no clock and does no I/O. A step calls [`Network::advance`], passes packets and calls of sockets, and ends with
 //! [`Network::take_packets`].
 
 mod connection;
+mod datagrams;
+mod names;
+mod neighbours;
 mod options;
 mod packet;
+mod ports;
 mod segments;
 mod tcp;
-mod udp;
+mod wire;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
 
 pub use nix::errno::Errno;
 use slab::Slab;
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 
-pub(crate) use options::Options;
+pub(crate) use datagrams::{Datagram, Sending};
+pub(crate) use names::RESOLVER;
+pub(crate) use options::{Key, Options, PASS_CREDENTIALS};
 pub use packet::Packet;
+pub(crate) use wire::{Interface, InterfaceAddress};
 
 use crate::clock::Nanos;
 use crate::readiness::{Edges, Readiness};
 use connection::Connection;
 use packet::Body;
+use wire::{Route, Wire};
 
-/// The ports that Linux chooses for sockets that name none.
-const EPHEMERAL: std::ops::RangeInclusive<u16> = 32_768..=60_999;
-const UNBOUND: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+/// The IPv6 address of the host with this IPv4 address: `fd00::a00:1` for 10.0.0.1.
+#[doc(hidden)]
+#[must_use]
+pub const fn ipv6_of(address: Ipv4Addr) -> Ipv6Addr {
+    Ipv6Addr::from_bits(0xfd00 << 112 | address.to_bits() as u128)
+}
+
+/// What a host knows of the others.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Neighbourhood {
+    /// The first address of each host, in order. Without any, packets go to every address directly.
+    pub hosts: Arc<[Ipv4Addr]>,
+    /// The names that its resolver knows, each with a host, and with the address of the answer.
+    pub names: Arc<[(String, Ipv4Addr, Ipv4Addr)]>,
+    /// Whether the resolver leaves out the hosts that do not answer it.
+    pub asks_hosts: bool,
+    /// Its further addresses.
+    pub addresses: Vec<Ipv4Addr>,
+}
 
 /// A socket of one [`Network`]. It is valid until it is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,12 +72,15 @@ pub struct Network {
     connections: BTreeMap<u64, Socket>,
     /// Connections that have ended recently, oldest first.
     time_wait: VecDeque<tcp::TimeWait>,
+    resolver: names::Resolver,
 }
 
 #[derive(Clone, Debug)]
 struct Endpoint {
     state: State,
-    local: SocketAddrV4,
+    /// An IPv6 socket that uses IPv4 has an IPv4 address here.
+    local: SocketAddr,
+    is_ipv6: bool,
     options: Options,
     /// The error that the next call returns.
     error: Option<Errno>,
@@ -67,45 +98,16 @@ enum State {
         backlog: usize,
     },
     Connected(Box<Connection>),
-    Udp(udp::Datagrams),
+    Datagrams(Box<datagrams::Datagrams>),
 }
 
-/// The time, and the packets that the host has sent.
-#[derive(Clone, Debug)]
-struct Wire {
-    address: Ipv4Addr,
-    now: Nanos,
-    outgoing: Vec<(Ipv4Addr, Packet)>,
-    /// Packets to the host itself. They arrive before the call that has sent them returns.
-    local: VecDeque<(SocketAddrV4, SocketAddrV4, Body)>,
-}
-
-impl Wire {
-    fn is_local(&self, address: Ipv4Addr) -> bool {
-        address == self.address || address.is_loopback()
-    }
-
-    fn send(&mut self, from: SocketAddrV4, to: SocketAddrV4, body: Body) {
-        match self.is_local(*to.ip()) {
-            true => self.local.push_back((from, to, body)),
-            false => self.outgoing.push((*to.ip(), Packet { from: from.port(), to: to.port(), body })),
-        }
-    }
-
-    /// Both ends of a route from a socket with the address `local`.
-    fn route(&self, local: SocketAddrV4, to: SocketAddrV4) -> Result<(SocketAddrV4, SocketAddrV4), Errno> {
-        let target = if to.ip().is_unspecified() { Ipv4Addr::LOCALHOST } else { *to.ip() };
-        let source = match *local.ip() {
-            _ if !target.is_loopback() && target.octets()[0] != self.address.octets()[0] => {
-                return Err(Errno::ENETUNREACH);
-            }
-            own if own.is_loopback() && !self.is_local(target) => return Err(Errno::EINVAL),
-            Ipv4Addr::UNSPECIFIED if target.is_loopback() => Ipv4Addr::LOCALHOST,
-            Ipv4Addr::UNSPECIFIED => self.address,
-            own => own,
-        };
-        Ok((SocketAddrV4::new(source, local.port()), SocketAddrV4::new(target, to.port())))
-    }
+/// A socket, as `/proc/net` lists it.
+pub(crate) struct Listed {
+    pub(crate) socket: Socket,
+    pub(crate) protocol: i32,
+    pub(crate) is_ipv6: bool,
+    pub(crate) ends: (SocketAddr, Option<SocketAddr>),
+    pub(crate) state: i32,
 }
 
 impl Network {
@@ -117,12 +119,20 @@ impl Network {
     /// A host without sockets. It reaches the addresses that have the same first number as its own.
     #[must_use]
     pub fn new(address: Ipv4Addr) -> Network {
+        Network::among(address, &Neighbourhood::default(), Behaviours::of_format(2))
+    }
+
+    /// A host that finds the other addresses of its neighbours by asking for them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn among(address: Ipv4Addr, neighbourhood: &Neighbourhood, behaviours: Behaviours) -> Network {
         Network {
             sockets: Slab::new(),
-            wire: Wire { address, now: 0, outgoing: Vec::new(), local: VecDeque::new() },
+            wire: Wire::new(address, neighbourhood, behaviours),
             draws: Draws::new(CausalId::from_u64(address.to_bits().into()), Purpose::Node),
             connections: BTreeMap::new(),
             time_wait: VecDeque::new(),
+            resolver: names::Resolver::new(neighbourhood),
         }
     }
 
@@ -131,13 +141,22 @@ impl Network {
         self.draws = draws;
         self.wire.now = self.wire.now.max(now.as_nanos() as Nanos);
         self.fire_timers();
+        for address in self.wire.ask_again() {
+            self.fail_to_reach(address);
+        }
+        self.resolver.answer_due(&mut self.wire);
         self.deliver_local();
     }
 
     /// A packet arrives.
     pub fn receive(&mut self, from: Ipv4Addr, packet: Packet) {
-        let to = SocketAddrV4::new(self.wire.address, packet.to);
-        self.deliver(SocketAddrV4::new(from, packet.from), to, packet.body);
+        if let Body::IsAt(address) = packet.body {
+            self.resolver.hear(address, &mut self.wire);
+        }
+        if let Some((route, body)) = self.wire.receive(from, packet) {
+            self.deliver(route, body);
+        }
+        self.deliver_local();
     }
 
     /// Sets whether the program has seen how many bytes have arrived, and returns what held before.
@@ -166,7 +185,11 @@ impl Network {
             State::Connected(connection) => connection.next_timer(&endpoint.options),
             _ => None,
         });
-        timers.min().map(|at| Time::from_nanos(at as u64))
+        timers
+            .chain(self.wire.neighbours.next_timer())
+            .chain(self.resolver.next_timer())
+            .min()
+            .map(|at| Time::from_nanos(at as u64))
     }
 
     /// Closes a socket. A connection still sends what was written to it.
@@ -177,24 +200,26 @@ impl Network {
                 self.stop_listening(socket);
                 self.sockets.remove(socket.0);
             }
-            State::Fresh | State::Udp(_) => drop(self.sockets.remove(socket.0)),
+            State::Fresh | State::Datagrams(_) => drop(self.sockets.remove(socket.0)),
         }
         self.deliver_local();
     }
 
-    pub(crate) fn open_tcp(&mut self) -> Socket {
-        self.open(State::Fresh)
+    pub(crate) fn open_tcp(&mut self, is_ipv6: bool) -> Socket {
+        self.open(State::Fresh, is_ipv6)
     }
 
-    pub(crate) fn open_udp(&mut self) -> Socket {
-        self.open(State::Udp(udp::Datagrams::default()))
+    /// Opens a socket of UDP, or a raw one of another protocol.
+    pub(crate) fn open_datagrams(&mut self, raw: Option<u8>, is_ipv6: bool) -> Socket {
+        self.open(State::Datagrams(Box::new(datagrams::Datagrams::new(raw))), is_ipv6)
     }
 
-    fn open(&mut self, state: State) -> Socket {
-        let (options, edges) = (Options::default(), Edges::default());
+    fn open(&mut self, state: State, is_ipv6: bool) -> Socket {
+        let (options, edges, local) = (Options::default(), Edges::default(), unbound(is_ipv6));
         Socket(self.sockets.insert(Endpoint {
             state,
-            local: UNBOUND,
+            local,
+            is_ipv6,
             options,
             error: None,
             edges,
@@ -202,13 +227,67 @@ impl Network {
         }))
     }
 
+    pub(crate) fn is_ipv6(&self, socket: Socket) -> bool {
+        self.sockets[socket.0].is_ipv6
+    }
+
+    pub(crate) fn protocol(&self, socket: Socket) -> i32 {
+        match &self.sockets[socket.0].state {
+            State::Datagrams(datagrams) => datagrams.raw.map_or(libc::IPPROTO_UDP, i32::from),
+            _ => libc::IPPROTO_TCP,
+        }
+    }
+
+    /// `SOCK_STREAM`, `SOCK_DGRAM` or `SOCK_RAW`.
+    pub(crate) fn kind(&self, socket: Socket) -> i32 {
+        match &self.sockets[socket.0].state {
+            State::Datagrams(datagrams) => datagrams.raw.map_or(libc::SOCK_DGRAM, |_| libc::SOCK_RAW),
+            _ => libc::SOCK_STREAM,
+        }
+    }
+
+    /// The addresses of all interfaces.
+    pub(crate) fn addresses(&self) -> &[InterfaceAddress] {
+        &self.wire.addresses
+    }
+
+    pub(crate) const fn addresses_mut(&mut self) -> &mut Vec<InterfaceAddress> {
+        &mut self.wire.addresses
+    }
+
+    /// The address from which this host reaches another one.
+    pub(crate) fn source_for(&self, to: IpAddr) -> Result<IpAddr, Errno> {
+        self.wire.route(unbound(to.is_ipv6()), (to, 0).into()).map(|route| route.from.ip())
+    }
+
+    /// Tells all hosts that this one has an address, as a gratuitous ARP does.
+    pub(crate) fn announce(&mut self, address: IpAddr) {
+        self.wire.send_frame(Ipv4Addr::BROADCAST, Body::IsAt(address));
+    }
+
+    /// The unknown names that programs have looked up since the last call.
+    pub(crate) fn take_unknown_names(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.resolver.unknown)
+    }
+
+    /// The sockets that have a port.
+    pub(crate) fn list(&self) -> impl Iterator<Item = Listed> {
+        self.sockets.iter().filter(|(_, it)| it.local.port() != 0).map(|(index, endpoint)| {
+            let (socket, peer) = (Socket(index), self.peer_address(Socket(index)));
+            let state =
+                if peer.is_some() && self.has_datagrams(socket) { 1 } else { self.tcp_info(socket)[0] };
+            let (protocol, is_ipv6) = (self.protocol(socket), endpoint.is_ipv6);
+            Listed { socket, protocol, is_ipv6, ends: (endpoint.local, peer), state }
+        })
+    }
+
     /// Whether a packet waits to leave the host.
     pub(crate) fn has_packets(&self) -> bool {
         !self.wire.outgoing.is_empty()
     }
 
-    pub(crate) fn is_udp(&self, socket: Socket) -> bool {
-        matches!(self.sockets[socket.0].state, State::Udp(_))
+    pub(crate) fn has_datagrams(&self, socket: Socket) -> bool {
+        matches!(self.sockets[socket.0].state, State::Datagrams(_))
     }
 
     pub(crate) fn is_listening(&self, socket: Socket) -> bool {
@@ -227,14 +306,14 @@ impl Network {
         self.sockets[socket.0].error = Some(error);
     }
 
-    pub(crate) fn local_address(&self, socket: Socket) -> SocketAddrV4 {
+    pub(crate) fn local_address(&self, socket: Socket) -> SocketAddr {
         self.sockets[socket.0].local
     }
 
-    pub(crate) fn peer_address(&self, socket: Socket) -> Option<SocketAddrV4> {
+    pub(crate) fn peer_address(&self, socket: Socket) -> Option<SocketAddr> {
         match &self.sockets[socket.0].state {
             State::Connected(connection) if connection.is_open() => Some(connection.remote),
-            State::Udp(datagrams) => datagrams.peer,
+            State::Datagrams(datagrams) => datagrams.peer,
             _ => None,
         }
     }
@@ -243,7 +322,7 @@ impl Network {
     pub(crate) fn queued(&self, socket: Socket) -> (usize, usize) {
         match &self.sockets[socket.0].state {
             State::Connected(connection) => (connection.incoming.len(), connection.outgoing.len()),
-            State::Udp(datagrams) => (datagrams.queue.front().map_or(0, |(_, bytes)| bytes.len()), 0),
+            State::Datagrams(datagrams) => (datagrams.queue.front().map_or(0, |it| it.bytes.len()), 0),
             _ => (0, 0),
         }
     }
@@ -255,85 +334,38 @@ impl Network {
             State::Fresh => readiness.with(libc::POLLOUT | libc::POLLHUP, true),
             State::Listening { queue, .. } => readiness.with(libc::POLLIN, !queue.is_empty()),
             State::Connected(connection) => connection.readiness(readiness, &endpoint.options),
-            State::Udp(datagrams) => readiness
+            State::Datagrams(datagrams) => readiness
                 .with(libc::POLLOUT, true)
+                .with(libc::POLLERR, !datagrams.errors.is_empty())
                 .with(libc::POLLIN, !datagrams.queue.is_empty())
                 .with(libc::POLLIN | libc::POLLRDHUP, datagrams.shut[0])
                 .with(libc::POLLHUP, datagrams.shut == [true; 2]),
         }
     }
 
-    /// Gives a socket an address. For the port 0 it gets a free one.
-    pub(crate) fn bind(&mut self, socket: Socket, mut address: SocketAddrV4) -> Result<(), Errno> {
-        if !address.ip().is_unspecified() && !self.wire.is_local(*address.ip()) {
-            return Err(Errno::EADDRNOTAVAIL);
-        }
-        if self.sockets[socket.0].local.port() != 0 {
-            return Err(Errno::EINVAL);
-        }
-        match address.port() {
-            0 => address.set_port(self.free_port()?),
-            _ if self.is_taken(socket, address) => return Err(Errno::EADDRINUSE),
-            _ => {}
-        }
-        self.sockets[socket.0].local = address;
-        Ok(())
-    }
-
-    fn bind_if_needed(&mut self, socket: Socket) -> Result<(), Errno> {
-        if self.sockets[socket.0].local.port() == 0 { self.bind(socket, UNBOUND) } else { Ok(()) }
-    }
-
-    fn free_port(&mut self) -> Result<u16, Errno> {
-        let first = self.draws.between((*EPHEMERAL.start()).into(), (*EPHEMERAL.end()).into()) as u16;
-        let mut ports = (first..=*EPHEMERAL.end()).chain(*EPHEMERAL.start()..first);
-        let is_free = |port: &u16| self.sockets.iter().all(|(_, other)| other.local.port() != *port);
-        ports.find(is_free).ok_or(Errno::EADDRNOTAVAIL)
-    }
-
-    /// Whether another socket, or a connection that has just ended, keeps this socket from an address.
-    fn is_taken(&self, socket: Socket, address: SocketAddrV4) -> bool {
-        let (options, is_udp) = (&self.sockets[socket.0].options, self.is_udp(socket));
-        let conflicts = |local: SocketAddrV4, other: &Options, listens: bool| {
-            let shared = |option| options.is_on(option) && other.is_on(option);
-            let overlaps = accepts(local, address) || accepts(address, local);
-            overlaps && !shared(options::REUSE_PORT) && (listens || !shared(options::REUSE_ADDRESS))
-        };
-        let others = self.sockets.iter().map(|(index, other)| (Socket(index), other));
-        let mut others = others.filter(|&(id, _)| id != socket && self.is_udp(id) == is_udp);
-        others.any(|(id, other)| conflicts(other.local, &other.options, self.is_listening(id)))
-            || !is_udp && self.time_wait.iter().any(|ended| conflicts(ended.local, &ended.options, false))
-    }
-
-    /// The socket that gets a new connection or a datagram. Equally exact addresses share them by the port of the sender.
-    fn receiver(
-        &self,
-        from: SocketAddrV4,
-        to: SocketAddrV4,
-        wants: &dyn Fn(&State) -> bool,
-    ) -> Option<Socket> {
-        let matching = self.sockets.iter().filter(|(_, it)| accepts(it.local, to) && wants(&it.state));
-        let (exact, any): (Vec<_>, Vec<_>) = matching.partition(|(_, it)| it.local == to);
-        let best = if exact.is_empty() { any } else { exact };
-        Some(Socket(best[usize::from(from.port()).checked_rem(best.len())?].0))
-    }
-
-    fn deliver(&mut self, from: SocketAddrV4, to: SocketAddrV4, body: Body) {
+    fn deliver(&mut self, route: Route, body: Body) {
         match body {
-            Body::Segment(segment) => self.receive_segment(from, to, segment),
-            Body::Datagram(bytes) => self.receive_datagram(from, to, bytes),
-            Body::Unreachable => self.receive_unreachable(from, to),
+            Body::Segment(segment) => self.receive_segment(route.from, route.to, segment),
+            Body::Datagram(query) if route.to == RESOLVER => {
+                self.resolver.ask(route.from, query, &mut self.wire)
+            }
+            Body::Datagram(bytes) => self.receive_datagram(route, bytes),
+            Body::Raw(protocol, bytes) => self.receive_raw(route, protocol, &bytes),
+            Body::Unreachable => self.receive_unreachable(route),
+            Body::WhoHas(_) | Body::IsAt(_) => {}
         }
     }
 
     fn deliver_local(&mut self) {
-        while let Some((from, to, body)) = self.wire.local.pop_front() {
-            self.deliver(from, to, body);
+        while let Some((route, body)) = self.wire.local.pop_front() {
+            self.deliver(route, body);
         }
     }
 }
 
-/// Whether a socket with the address `local` gets packets for `to`.
-fn accepts(local: SocketAddrV4, to: SocketAddrV4) -> bool {
-    local.port() == to.port() && (local.ip().is_unspecified() || local.ip() == to.ip())
+pub(crate) const fn unbound(is_ipv6: bool) -> SocketAddr {
+    SocketAddr::new(
+        if is_ipv6 { IpAddr::V6(Ipv6Addr::UNSPECIFIED) } else { IpAddr::V4(Ipv4Addr::UNSPECIFIED) },
+        0,
+    )
 }

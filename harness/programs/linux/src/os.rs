@@ -1,6 +1,7 @@
 //! All state of a machine, and what it reports.
 
-use std::collections::BTreeSet;
+use std::cell::Cell;
+use std::collections::{BTreeSet, VecDeque};
 
 use stormglass_core::random::{Draws, mix};
 use stormglass_tracer::Tracer;
@@ -8,9 +9,14 @@ use stormglass_tracer::Tracer;
 use crate::clock::Clock;
 use crate::descriptors::Files;
 use crate::fs::FileSystem;
-use crate::interface::{Config, Failure, Notice};
+use crate::interface::{Config, Failure, Notice, Obstacle};
 use crate::net::Network;
 use crate::tasks::Tasks;
+
+/// The machine remembers this many obstacles.
+const MOST_OBSTACLES: usize = 64;
+/// Whenever files have grown by this much, the real computer must have room for four times as much.
+const GROWTH: u64 = 32 << 20;
 
 #[derive(Debug)]
 pub(crate) struct Os {
@@ -19,6 +25,8 @@ pub(crate) struct Os {
     pub(crate) tracer: Tracer,
     pub(crate) clock: Clock,
     pub(crate) draws: Draws,
+    /// A number that is drawn for each boot.
+    pub(crate) boot_id: u64,
     pub(crate) files: Files,
     pub(crate) fs: FileSystem,
     pub(crate) network: Network,
@@ -34,15 +42,35 @@ pub(crate) struct Report {
     pub(crate) digest: u64,
     /// The bytes that programs have written to standard output and standard error.
     pub(crate) output: u64,
-    refused: BTreeSet<String>,
+    /// What has been told, so that it is told only once.
+    told: BTreeSet<String>,
+    /// The latest one is last.
+    pub(crate) obstacles: VecDeque<Obstacle>,
+    /// The bytes of files for which the real computer was found to have room.
+    room: Cell<u64>,
 }
 
 impl Report {
     /// Notes a call that is not supported.
     pub(crate) fn refuse(&mut self, what: String) {
-        if self.refused.insert(what.clone()) {
-            self.notices.push(Notice::Refused(what));
+        self.hinder(Obstacle::Unsupported(what.clone()));
+        self.tell_once(what, Notice::Refused);
+    }
+
+    pub(crate) fn tell_once(&mut self, text: String, notice: fn(String) -> Notice) {
+        if self.told.insert(text.clone()) {
+            self.notices.push(notice(text));
         }
+    }
+
+    pub(crate) fn hinder(&mut self, obstacle: Obstacle) {
+        self.obstacles.retain(|old| *old != obstacle);
+        if self.obstacles.len() == MOST_OBSTACLES {
+            // Programs look for many files that they do not need.
+            let index = self.obstacles.iter().position(|old| matches!(old, Obstacle::MissingFile(_)));
+            self.obstacles.remove(index.unwrap_or(0));
+        }
+        self.obstacles.push_back(obstacle);
     }
 
     pub(crate) const fn digest_word(&mut self, word: u64) {
@@ -78,6 +106,17 @@ impl Os {
                 "files",
                 format!("programs have files of more than {}", size(limits.files)),
             ));
+        }
+        if self.fs.used > self.report.room.get() + GROWTH {
+            self.report.room.set(self.fs.used);
+            // A later allocation that fails would abort the whole process.
+            let mut probe = Vec::<u8>::new();
+            if probe.try_reserve_exact(4 * GROWTH as usize).is_err() {
+                let message =
+                    format!("this computer has no memory for more than {} MiB of files", self.fs.used >> 20);
+                return Err(Failure::new(message + "; raise `ulimit -v`, or use fewer `--jobs`"));
+            }
+            std::hint::black_box(probe);
         }
         if self.tasks.count() > limits.threads as usize {
             let message = format!("programs have more than {} processes and threads", limits.threads);

@@ -59,7 +59,8 @@ pub(crate) fn walk(
     path: &[u8],
     follow: Follow,
 ) -> Result<Found, Errno> {
-    let found = Walk { os, process, links: 0 }.path(start, path, follow)?;
+    let root = os.tasks.processes.get(&process).map_or(ROOT, |process| process.root);
+    let found = Walk { os, process, root, links: 0 }.path(start, path, follow)?;
     match found.file {
         Some(file) if found.wants_folder && follow != Follow::Never && !os.fs.inode(file).is_folder() => {
             Err(Errno::ENOTDIR)
@@ -71,12 +72,13 @@ pub(crate) fn walk(
 struct Walk<'a> {
     os: &'a mut Os,
     process: Id,
+    root: Ino,
     links: u32,
 }
 
 impl Walk<'_> {
     fn path(&mut self, start: Ino, path: &[u8], follow: Follow) -> Result<Found, Errno> {
-        let start = if *path.first().ok_or(Errno::ENOENT)? == b'/' { ROOT } else { start };
+        let start = if *path.first().ok_or(Errno::ENOENT)? == b'/' { self.root } else { start };
         let wants_folder = path.ends_with(b"/");
         let mut found = Found { folder: start, name: Vec::new(), file: Some(start), wants_folder };
         let mut names = path.split(|&byte| byte == b'/').filter(|name| !name.is_empty()).peekable();
@@ -95,9 +97,10 @@ impl Walk<'_> {
         if !inode.is_folder() {
             return Err(Errno::ENOTDIR);
         }
-        inode.allows(libc::X_OK)?;
+        self.os.fs.allows(folder, libc::X_OK)?;
         Ok(match name {
             b"." => Some(folder),
+            b".." if folder == self.root => Some(folder),
             b".." => self.os.fs.parent(folder),
             _ if name.len() > LONGEST_NAME => return Err(Errno::ENAMETOOLONG),
             _ => {

@@ -3,27 +3,29 @@
 //! A thread alternates between two kinds of turns: it computes until it makes a call, and the call is executed. After each turn the
 //! seed may choose another thread. Computing takes no virtual time, and calls take a little.
 
-use stormglass_tracer::{Stop, TICK_NANOS};
+mod polling;
+
+use stormglass_tracer::{Round, Stop, TICK_NANOS};
+
+pub(crate) use polling::{Polling, Turn, note_turn};
 
 use crate::calls::{self, Pending, Wait};
-use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos, UPTIME};
+use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos};
 use crate::descriptors::{self, Object};
 use crate::interface::Failure;
 use crate::os::Os;
-use crate::tasks::{Id, State, signals};
+use crate::tasks::{Id, State, Thread, signals};
 
 /// The longest step.
 const SLICE: Nanos = 200 * MICROSECOND;
 /// After one turn in this many, the seed chooses among all threads that can run.
 const SWITCH: u64 = 16;
 
-/// A call takes a microsecond, and one more for each of these numbers of calls since all threads last waited. A program that polls
-/// without a pause would otherwise make a million calls in each virtual second.
-const CALLS_PER_STEP_UP: Nanos = 2_000;
+const CALL: Nanos = MICROSECOND;
 
 /// A thread that has computed for this many ticks without a call may spin. The test is repeated whenever that time has doubled.
 const FIRST_SUSPICION: u64 = 2;
-/// For each tick, the test follows the thread for this many instructions, up to a limit.
+/// For each tick, the test looks for rounds of this many instructions, up to a limit.
 const STEPS_PER_TICK: u64 = 150;
 const MOST_STEPS: u64 = 10_000;
 /// A parked thread looks again after a quarter of the time that it has spun, within these bounds.
@@ -32,8 +34,6 @@ const PARKED: (Nanos, Nanos) = (100 * MICROSECOND, 50 * MILLISECOND);
 #[derive(Debug, Default)]
 pub(crate) struct Scheduler {
     current: Id,
-    /// The calls since all threads last waited.
-    busy_calls: Nanos,
     /// The threads that can run. It is kept for its allocation.
     ready: Vec<Id>,
 }
@@ -54,7 +54,6 @@ impl Scheduler {
             if !continues || os.draws.below(SWITCH) == 0 {
                 let next_timer = self.find_ready(os);
                 let Some(&chosen) = os.draws.pick(&self.ready) else {
-                    self.busy_calls = 0;
                     return Ok(next_timer.map(|span| os.clock.now + span));
                 };
                 if is_over {
@@ -86,7 +85,7 @@ impl Scheduler {
                     }
                     (progress.deadline, has_ended || is_interrupted && wait.is_interruptible())
                 }
-                State::Parked { until, .. } => (Some(*until), is_interrupted),
+                State::Parked { until, .. } | State::Resting(until) => (Some(*until), is_interrupted),
                 State::Ready | State::Calling(_) => (None, true),
             };
             match deadline.map(|deadline| os.clock.until(deadline)) {
@@ -105,13 +104,13 @@ impl Scheduler {
                 calls::execute(os, id, pending)?;
                 os.check_limits()
             }
-            State::Parked { since, steps, .. } if !signals::is_interrupted(&os.tasks, id) => {
-                match os.tasks.thread_mut(id).real.still_spins(steps)? {
-                    true => park(os, id, since, steps),
+            State::Parked { since, round, .. } if !signals::is_interrupted(&os.tasks, id) => {
+                match os.tasks.thread_mut(id).real.repeats(&round)? {
+                    true => park(os, id, since, round),
                     false => Ok(()),
                 }
             }
-            State::Ready | State::Parked { .. } => self.compute(os, id),
+            State::Ready | State::Resting(_) | State::Parked { .. } => self.compute(os, id),
         }
     }
 
@@ -120,21 +119,43 @@ impl Scheduler {
         if !signals::deliver(os, id) {
             return Ok(());
         }
-        os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - UPTIME);
+        os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - os.clock.uptime_offset);
         let stop = run_to_stop(os, id)?;
-        self.busy_calls += 1;
-        let cost = os.tracer.clock().spent() + MICROSECOND * (1 + self.busy_calls / CALLS_PER_STEP_UP);
+        let cost = os.tracer.clock().spent() + CALL;
         os.clock.now += cost;
-        os.tasks.charge(id, cost);
         match stop {
             Ok(Stop::Call(number, arguments)) => {
                 os.tasks.thread_mut(id).state = State::Calling(Pending::new(number, arguments));
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
-            Ok(Stop::Yield | Stop::Tick) => self.current = 0,
-            Err(steps) => park(os, id, os.clock.now, steps)?,
+            Ok(Stop::Yield | Stop::Tick) => {
+                self.current = 0;
+                note_turn(os, id, if os.tracer.clock().has_paused() { Turn::Paused } else { Turn::InVain });
+            }
+            Err(round) => park(os, id, os.clock.now, round)?,
         }
+        charge(os, id, cost);
         Ok(())
+    }
+}
+
+/// Adds to the processor time of a thread, which may fire timers.
+fn charge(os: &mut Os, id: Id, time: Nanos) {
+    let Some(thread) = os.tasks.threads.get_mut(&id) else { return };
+    thread.time += time;
+    let id = thread.process;
+    let (process, mut due) = (os.tasks.process_mut(id), Vec::new());
+    process.time += time;
+    process.signals.processor_timers.retain(|&signal, (at, interval)| {
+        if *at <= process.time {
+            due.push(signal);
+            *at = process.time + *interval;
+        }
+        *at > process.time
+    });
+    for signal in due {
+        let info = signals::Info { signal, code: libc::SI_KERNEL, ..Default::default() };
+        signals::send(os, signals::Target::Process(id), info);
     }
 }
 
@@ -146,8 +167,8 @@ fn can_continue(os: &Os, id: Id) -> bool {
     })
 }
 
-/// The inner error is the length of the round in which the thread spins.
-fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, usize>, Failure> {
+/// The inner error is the round in which the thread spins.
+fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, Round>, Failure> {
     let mut ticks = 0;
     loop {
         let real = &mut os.tasks.thread_mut(id).real;
@@ -157,9 +178,10 @@ fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, usize>, Failure> {
         }
         if ticks >= FIRST_SUSPICION
             && ticks.is_power_of_two()
-            && let Some(steps) = real.park((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize)?
+            && let Some(round) =
+                real.park_at((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize, os.report.digest)?
         {
-            return Ok(Err(steps));
+            return Ok(Err(round));
         }
         os.check_memory()?;
         let most = os.config.limits.computing;
@@ -173,7 +195,7 @@ fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, usize>, Failure> {
     }
 }
 
-fn park(os: &mut Os, id: Id, since: Nanos, steps: usize) -> Result<(), Failure> {
+fn park(os: &mut Os, id: Id, since: Nanos, round: Round) -> Result<(), Failure> {
     let (spun, most) = (os.clock.now - since, os.config.limits.computing);
     if spun as u64 > most.as_nanos() {
         let message =
@@ -181,8 +203,22 @@ fn park(os: &mut Os, id: Id, since: Nanos, steps: usize) -> Result<(), Failure> 
         return Err(Failure::beyond("computing", message));
     }
     let until = os.clock.after((spun / 4).clamp(PARKED.0, PARKED.1));
-    os.tasks.thread_mut(id).state = State::Parked { since, until, steps };
+    let thread = os.tasks.thread_mut(id);
+    thread.state = State::Parked { since, until, round };
+    abort_sequence(thread);
     Ok(())
+}
+
+/// A thread that is interrupted inside a restartable sequence continues at the handler of that.
+fn abort_sequence(thread: &mut Thread) {
+    let (memory, at) = (thread.real.memory(), thread.real.registers().instruction_pointer());
+    if thread.sequences != 0
+        && let Ok([current]) = memory.words(thread.sequences + 8)
+        && let Ok([_, start, len, handler]) = memory.words(current)
+        && at.wrapping_sub(start) < len
+    {
+        thread.real.registers_mut().jump(handler);
+    }
 }
 
 /// Whether the call of a thread would no longer block.
@@ -195,12 +231,9 @@ fn has_ended(os: &Os, id: Id, wait: &Wait) -> bool {
             _ => is_ready(*file, *events),
         },
         Wait::Edge(file, seen) => descriptors::readiness(os, id, *file).edges != *seen,
-        Wait::Descriptors(watched) => {
-            let table = &os.tasks.process_of(id).descriptors;
-            watched
-                .iter()
-                .any(|&(number, events)| table.file(number).ok().is_none_or(|file| is_ready(file, events)))
-        }
+        // Closing a descriptor wakes no thread that waits for it.
+        Wait::Descriptors(watched) => watched.iter().any(|&(file, events)| is_ready(file, events)),
+        Wait::Sent(socket) => os.network.lingers(*socket).is_none(),
         Wait::Change(seen) => os.files.changes != *seen,
         Wait::Children(seen) => os.tasks.changes != *seen,
         Wait::Signals(set) => signals::pending(&os.tasks, id) & set != 0,

@@ -7,15 +7,18 @@ pub(crate) mod signals;
 
 use std::collections::BTreeMap;
 use std::ffi::CString;
+use std::rc::Rc;
 
 pub(crate) use exec::{load, replace_program, start_job};
-pub(crate) use lifecycle::{end_process, end_thread, kill_job, tell_parent, terminate_job};
+pub(crate) use lifecycle::{close_input, end_process, end_thread, kill_job, tell_parent, terminate_job};
 
 use crate::calls::Pending;
 use crate::clock::{Deadline, Nanos};
+use crate::credentials::Credentials;
 use crate::descriptors::{FileId, Table};
 use crate::fs::Ino;
 use crate::interface::{Exit, Job};
+use crate::scheduler::Polling;
 use signals::{ProcessSignals, ThreadSignals};
 
 /// The id of a process or thread. A process has that of its first thread.
@@ -40,6 +43,8 @@ pub(crate) struct Tasks {
     ids: Id,
     /// Orders the waiters of futexes, and tells shared mappings apart.
     pub(crate) tickets: u64,
+    /// The thread that makes the current call.
+    pub(crate) caller: Id,
 }
 
 #[derive(Debug)]
@@ -56,6 +61,21 @@ pub(crate) struct Thread {
     pub(crate) time: Nanos,
     /// How often it has yielded in a row.
     pub(crate) yields: u32,
+    pub(crate) polling: Polling,
+    pub(crate) scheduling: Scheduling,
+    /// The address of its `struct rseq`, or 0.
+    pub(crate) sequences: u64,
+}
+
+/// What a thread has asked of the scheduler. It can read that again, but only the seed decides which thread runs.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Scheduling {
+    pub(crate) policy: i32,
+    pub(crate) priority: i32,
+    pub(crate) nice: i32,
+    /// The cores on which it must not run.
+    pub(crate) avoided_cores: u64,
+    pub(crate) io_priority: u64,
 }
 
 #[derive(Debug)]
@@ -63,11 +83,13 @@ pub(crate) enum State {
     /// It can compute.
     Ready,
     Calling(Pending),
-    /// It spins in a round of `steps` instructions.
+    /// It has polled for long, and computes again at this moment.
+    Resting(Deadline),
+    /// It spins in this round of instructions.
     Parked {
         since: Nanos,
         until: Deadline,
-        steps: usize,
+        round: stormglass_tracer::Round,
     },
 }
 
@@ -76,6 +98,8 @@ pub(crate) struct Process {
     pub(crate) family: Family,
     pub(crate) program: Program,
     pub(crate) descriptors: Table,
+    pub(crate) credentials: Rc<Credentials>,
+    pub(crate) root: Ino,
     pub(crate) folder: Ino,
     pub(crate) umask: u32,
     /// The soft and the hard limit of each resource.
@@ -86,8 +110,11 @@ pub(crate) struct Process {
     pub(crate) unreported: Option<i32>,
     /// What the monotonic clock showed when it was created.
     pub(crate) started: Nanos,
-    /// The virtual time that the calls of its threads have taken.
+    /// The virtual time that the calls of its threads have taken, and those of its children that have ended.
     pub(crate) time: Nanos,
+    pub(crate) children_time: Nanos,
+    /// The settings of `prctl` that have no effect here, by the option that sets them.
+    pub(crate) settings: BTreeMap<i32, u64>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -109,6 +136,7 @@ pub(crate) struct Program {
     pub(crate) file: Ino,
     pub(crate) arguments: Vec<CString>,
     pub(crate) arguments_address: u64,
+    pub(crate) environment: Rc<[CString]>,
     pub(crate) shared: Vec<futex::SharedMapping>,
 }
 
@@ -137,6 +165,9 @@ impl Thread {
             robust_list: 0,
             time: 0,
             yields: 0,
+            polling: Polling::default(),
+            scheduling: Scheduling::default(),
+            sequences: 0,
         }
     }
 }
@@ -188,15 +219,17 @@ impl Tasks {
         self.processes.keys().filter_map(one_thread).map(|thread| thread.real.memory().resident()).sum()
     }
 
-    pub(crate) fn charge(&mut self, id: Id, time: Nanos) {
-        let thread = self.thread_mut(id);
-        thread.time += time;
-        let process = thread.process;
-        self.process_mut(process).time += time;
-    }
-
     /// `thread 103 of etcd`.
     pub(crate) fn describe(&self, id: Id) -> String {
         format!("thread {id} of {}", self.process_of(id).program.name())
+    }
+}
+
+/// The threads of a process continue after a stop. Their calls are executed again, and some then fail with `EINTR`.
+pub(crate) fn interrupt_waits(tasks: &mut Tasks, process: Id) {
+    for thread in tasks.threads.values_mut().filter(|thread| thread.process == process) {
+        if let State::Calling(pending) = &mut thread.state {
+            pending.continue_after_stop();
+        }
     }
 }

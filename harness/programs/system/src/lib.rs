@@ -63,7 +63,12 @@ mod system;
 #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
 #[path = "unsupported.rs"]
 mod system;
+mod ending;
 mod requirement;
 
+#[doc(hidden)]
+pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
+#[doc(hidden)]
+pub use system::Execution;
 pub use system::{requirements, save_files, subject, unpack};

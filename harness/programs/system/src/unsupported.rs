@@ -6,6 +6,7 @@ use std::path::Path;
 
 use stormglass_core::bug::Bug;
 use stormglass_core::disk::Disk;
+use stormglass_core::time::Duration;
 use stormglass_explore::{Case, Regression, Subject};
 use stormglass_files::programs::SYSTEM;
 use stormglass_files::{Diagnostics, Source};
@@ -13,6 +14,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_subject::CheckInfo;
 
+use crate::ending::{Ending, Surroundings};
 use crate::requirement::{PLATFORM, Requirement};
 
 const CURE: &str = "use a virtual machine with Linux for x86-64";
@@ -41,8 +43,34 @@ pub fn save_files(_: &Disk, _: &Path) -> io::Result<()> {
 ///
 /// # Errors
 /// Always, on this platform.
-pub fn unpack(_: &[String], _: &mut dyn io::Write) -> io::Result<()> {
+pub fn unpack(
+    _: &[String],
+    _: std::collections::BTreeMap<String, String>,
+    _: &mut dyn io::Write,
+) -> io::Result<()> {
     Err(io::Error::other(problem().message))
+}
+
+/// One command that runs without a scenario.
+#[derive(Debug)]
+pub enum Execution {}
+
+impl Execution {
+    /// Always fails on this platform.
+    pub fn new(
+        _: &toml::Table,
+        _: &[String],
+        _: std::collections::BTreeMap<String, String>,
+        _: Duration,
+    ) -> Result<Execution, Problem> {
+        Err(problem())
+    }
+
+    pub const fn trace_calls(&mut self) {}
+
+    pub fn run(&self, _: u64, _: &mut dyn Surroundings) -> Ending {
+        match *self {}
+    }
 }
 
 fn problem() -> Problem {

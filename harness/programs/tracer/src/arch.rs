@@ -1,6 +1,7 @@
 //! Everything that depends on x86-64. A port to another processor replaces this module.
 
 mod code;
+mod effects;
 mod instructions;
 mod layouts;
 mod processor;
@@ -8,10 +9,13 @@ mod registers;
 mod signal_frame;
 
 pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, code};
-pub(crate) use instructions::{CONTEXT, PATTERNS, TRAP, Trapped, can_step, execute_trapped, must_trap};
+pub(crate) use effects::{Effects, Place};
+pub(crate) use instructions::{
+    CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap,
+};
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
 pub(crate) use processor::auxiliary_value;
-pub use processor::{MODEL_NAME, NAME, has_all_features};
+pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};
 pub(crate) use signal_frame::extended_state;
 pub use signal_frame::{Interrupted, SignalFrame};

@@ -6,13 +6,13 @@ use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
 use crate::arch;
 
 /// These calls only change the private memory of a process. Their results are the same in every run.
-const UNSTOPPED: [i64; 5] =
-    [libc::SYS_munmap, libc::SYS_mprotect, libc::SYS_brk, libc::SYS_madvise, libc::SYS_mremap];
+const UNSTOPPED: [i64; 4] = [libc::SYS_munmap, libc::SYS_brk, libc::SYS_madvise, libc::SYS_mremap];
 
 // The offsets of the fields of `struct seccomp_data`.
 const NUMBER: u32 = 0;
 const ARCHITECTURE: u32 = 4;
 const ADDRESS: u32 = 8;
+const THIRD_ARGUMENT: u32 = 16 + 2 * 8;
 const FOURTH_ARGUMENT: u32 = 16 + 3 * 8;
 
 /// An instruction: its code, how many instructions it skips if a test is true and if it is false, and its operand.
@@ -42,12 +42,15 @@ pub(crate) fn instructions() -> Vec<u8> {
     for number in UNSTOPPED {
         filter.extend([(EQUALS, 0, 1, number as u32), ALLOW]);
     }
-    // Mappings of new private memory need no stop either.
+    // Mappings of new private memory and changes of rights need no stop either, unless they are for code.
     filter.extend([
-        (EQUALS, 0, 4, libc::SYS_mmap as u32),
+        (EQUALS, 4, 0, libc::SYS_mprotect as u32),
+        (EQUALS, 0, 6, libc::SYS_mmap as u32),
         (LOAD, 0, 0, FOURTH_ARGUMENT),
-        (HAS_BITS, 2, 0, libc::MAP_SHARED as u32),
-        (HAS_BITS, 0, 1, libc::MAP_ANONYMOUS as u32),
+        (HAS_BITS, 4, 0, libc::MAP_SHARED as u32),
+        (HAS_BITS, 0, 3, libc::MAP_ANONYMOUS as u32),
+        (LOAD, 0, 0, THIRD_ARGUMENT),
+        (HAS_BITS, 1, 0, libc::PROT_EXEC as u32),
         ALLOW,
         STOP,
     ]);

@@ -1,7 +1,8 @@
 //! The code in a program or library, and the instructions in it that must trap.
 //!
 //! Some instructions read the real time or describe the real processor. Linux can make them trap, but not on every processor, and in
-//! a virtual machine this triples the cost of each system call. So they are found in the file, and replaced in memory.
+//! a virtual machine this triples the cost of each system call. So they are found in the file, and programs map a copy in which
+//! they are replaced. A patch in memory would be gone when a program drops the page.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -10,7 +11,7 @@ use std::ops::Range;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use elf::endian::NativeEndian;
 use elf::segment::ProgramHeader;
@@ -18,7 +19,7 @@ use elf::{ElfStream, abi};
 
 use crate::arch;
 use crate::error::Error;
-use crate::memory::Memory;
+use crate::page::memory_file;
 
 /// Identifies the content of a file: its device, inode, length and time of change.
 type Version = (u64, u64, u64, i64, i64);
@@ -27,6 +28,11 @@ type Version = (u64, u64, u64, i64, i64);
 static KNOWN: Mutex<BTreeMap<Version, Option<Arc<Image>>>> = Mutex::new(BTreeMap::new());
 /// Programs can write new files without end.
 const MOST_KNOWN: usize = 4096;
+/// Each copy takes a descriptor and memory.
+const MOST_COPIES: usize = 256;
+const MOST_COPIED_BYTES: u64 = 2 << 30;
+/// The descriptor of the loader while a program is executed, and the path that its copy has for it.
+pub(crate) const LOADER: (i32, &[u8]) = (2, b"/proc/self/fd/2\0");
 
 /// The number of bytes that are searched at once.
 const CHUNK: u64 = 1 << 18;
@@ -39,6 +45,8 @@ pub struct Image {
     segments: Vec<ProgramHeader>,
     /// The offsets in the file of the instructions that must trap.
     traps: Vec<u64>,
+    /// The copy with the traps, and that which also names [`LOADER`].
+    copies: [OnceLock<File>; 2],
 }
 
 impl Image {
@@ -48,8 +56,13 @@ impl Image {
         let about = file.metadata().ok()?;
         let version = (about.dev(), about.ino(), about.len(), about.ctime(), about.ctime_nsec());
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.len() >= MOST_KNOWN {
-            known.clear();
+        if !known.contains_key(&version) {
+            let copied = known.iter().filter(|(_, image)| image.as_ref().is_some_and(|it| it.is_copied()));
+            let (count, bytes) =
+                copied.fold((0, 0), |(count, bytes), (version, _)| (count + 1, bytes + version.2));
+            if known.len() >= MOST_KNOWN || count >= MOST_COPIES || bytes > MOST_COPIED_BYTES {
+                known.clear();
+            }
         }
         known.entry(version).or_insert_with(|| Image::read(file).map(Arc::new)).clone()
     }
@@ -81,7 +94,13 @@ impl Image {
         if code.is_empty() {
             code.extend(segments.iter().filter(|segment| is_code(segment)).map(bytes_of));
         }
-        let mut image = Image { entry: elf.ehdr.e_entry, interpreter, segments, traps: Vec::new() };
+        let mut image = Image {
+            entry: elf.ehdr.e_entry,
+            interpreter,
+            segments,
+            traps: Vec::new(),
+            copies: Default::default(),
+        };
         for range in code {
             for offset in candidates(file, &range) {
                 let start = functions.as_ref().and_then(|table| image.function_at(file, table, offset));
@@ -121,26 +140,40 @@ impl Image {
         self.segments.iter().find(contains).and_then(|it| it.p_offset.checked_add(address - it.p_vaddr))
     }
 
-    /// Sets the traps after Linux has loaded the whole file, `bias` bytes above the addresses that it names.
-    pub(crate) fn patch_loaded(&self, memory: Memory, bias: u64) -> Result<(), Error> {
-        let addresses = self.traps.iter().filter_map(|&offset| self.address_of(offset));
-        patch(memory, addresses.map(|address| address.wrapping_add(bias)))
+    fn is_copied(&self) -> bool {
+        self.copies.iter().any(|copy| copy.get().is_some())
     }
 
-    /// Sets the traps in these bytes of the file, which are mapped privately at an address.
-    pub(crate) fn patch_mapped(&self, memory: Memory, address: u64, bytes: &Range<u64>) -> Result<(), Error> {
-        let offsets = self.traps.iter().filter(|offset| bytes.contains(offset));
-        patch(memory, offsets.map(|offset| address + offset - bytes.start))
+    /// What programs map instead of `file`, which has this code.
+    pub(crate) fn with_traps<'f>(&'f self, file: &'f File) -> Result<&'f File, Error> {
+        if self.traps.is_empty() { Ok(file) } else { self.copy(file, None) }
     }
-}
 
-fn patch(memory: Memory, addresses: impl Iterator<Item = u64>) -> Result<(), Error> {
-    for address in addresses {
-        memory
-            .patch(address, arch::TRAP)
-            .map_err(|errno| Error::Other("change the code of a program", errno))?;
+    /// What is executed instead of `file`. It has the traps, and takes its loader from [`LOADER`] if it can.
+    pub(crate) fn executable<'f>(&'f self, file: &'f File) -> Result<&'f File, Error> {
+        self.loader_path().map_or_else(|| self.with_traps(file), |path| self.copy(file, Some(path.p_offset)))
     }
-    Ok(())
+
+    /// The segment with the path of the loader, if [`LOADER`] fits into it.
+    pub(crate) fn loader_path(&self) -> Option<&ProgramHeader> {
+        self.segments.iter().find(|it| it.p_type == abi::PT_INTERP && it.p_filesz >= LOADER.1.len() as u64)
+    }
+
+    fn copy(&self, file: &File, loader_at: Option<u64>) -> Result<&File, Error> {
+        const WHAT: &str = "copy a program";
+        let slot = &self.copies[usize::from(loader_at.is_some())];
+        if let Some(copy) = slot.get() {
+            return Ok(copy);
+        }
+        let copy = memory_file(c"stormglass-code").map_err(|errno| Error::Other(WHAT, errno))?;
+        let end = file.metadata().map_err(Error::io(WHAT))?.len();
+        let chunks = (0..end).step_by(CHUNK as usize).map(|at| (at, read(file, at..end.min(at + CHUNK))));
+        let traps = self.traps.iter().map(|&offset| (offset, arch::TRAP.to_vec()));
+        for (at, bytes) in chunks.chain(traps).chain(loader_at.map(|at| (at, LOADER.1.to_vec()))) {
+            copy.write_all_at(&bytes, at).map_err(Error::io(WHAT))?;
+        }
+        Ok(slot.get_or_init(|| copy))
+    }
 }
 
 fn is_code(segment: &ProgramHeader) -> bool {

@@ -13,6 +13,8 @@
 //! | `filter` | decides which calls stop a thread |
 //! | `page`, `vdso` | the code and the clock that all programs of a machine share with the tracer |
 //! | `image` | finds the instructions in a file that would reveal the real processor or the real time |
+//! | `generated` | finds them in the code that a program generates |
+//! | `pauses` | decides which `pause` instructions take time |
 //! | `spin` | recognizes loops that wait for another thread without any call |
 //! | `pin` | keeps the tracer and its programs on one core |
 //! | [`arch`] | everything that depends on x86-64 |
@@ -23,9 +25,11 @@
 pub mod arch;
 mod error;
 mod filter;
+mod generated;
 mod image;
 mod memory;
 mod page;
+mod pauses;
 mod pin;
 mod spawn;
 mod spin;
@@ -37,4 +41,5 @@ pub use image::Image;
 pub use memory::Memory;
 pub use page::{Clock, Tracer, memory_file};
 pub use spawn::{Program, USER};
+pub use spin::Round;
 pub use thread::{Fault, Stop, TICK_NANOS, Thread};

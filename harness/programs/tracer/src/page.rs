@@ -37,6 +37,8 @@ pub struct Clock {
     pub(crate) monotonic: AtomicI64,
     pub(crate) wall_offset: AtomicI64,
     pub(crate) readings_left: AtomicI64,
+    /// How many of the readings were `pause` instructions.
+    pauses: AtomicI64,
 }
 
 impl Clock {
@@ -45,12 +47,25 @@ impl Clock {
         self.monotonic.store(monotonic, Relaxed);
         self.wall_offset.store(wall_offset, Relaxed);
         self.readings_left.store(READINGS, Relaxed);
+        self.pauses.store(0, Relaxed);
     }
 
     /// The time that readings have taken since [`Clock::set`], in nanoseconds.
     #[must_use]
     pub fn spent(&self) -> i64 {
         (READINGS - self.readings_left.load(Relaxed).clamp(0, READINGS)) * READING
+    }
+
+    /// Whether the thread has executed a `pause` since [`Clock::set`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_paused(&self) -> bool {
+        self.pauses.load(Relaxed) > 0
+    }
+
+    /// A `pause` takes as long as a reading. Returns whether the thread has read the clock since its last stop, and whether it must stop.
+    pub(crate) fn pause(&self) -> (bool, bool) {
+        (self.spent() > self.pauses.fetch_add(1, Relaxed) * READING, self.read().1)
     }
 
     /// Reads the monotonic clock for a program. Also returns whether the thread must stop.

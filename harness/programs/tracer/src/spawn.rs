@@ -3,6 +3,7 @@
 use std::ffi::{CString, c_char, c_int, c_void};
 use std::fs::File;
 use std::os::fd::AsRawFd;
+use std::os::unix::ffi::OsStrExt;
 use std::ptr;
 
 use nix::errno::Errno;
@@ -10,7 +11,7 @@ use nix::sys::ptrace::{self, Options};
 use nix::unistd::Pid;
 
 use crate::error::Error;
-use crate::image::Image;
+use crate::image::{Image, LOADER};
 use crate::memory::Memory;
 use crate::page::{CODE, DATA, PAGE, Tracer};
 use crate::thread::{TICK_NANOS, Thread};
@@ -45,7 +46,25 @@ impl Tracer {
     /// # Errors
     /// If Linux does not execute the file, or forbids something that tracing needs.
     pub fn spawn(&self, program: &Program<'_>) -> Result<Thread, Error> {
-        let pid = execute(&self.pages, program)?;
+        let loader = program.image.interpreter().and_then(|path| File::open(path).ok());
+        self.spawn_as(program, loader.as_ref(), [USER; 4])
+    }
+
+    /// The same with the file of its loader, and with its real and effective user and group.
+    #[doc(hidden)]
+    pub fn spawn_as(
+        &self,
+        program: &Program<'_>,
+        loader: Option<&File>,
+        ids: [u32; 4],
+    ) -> Result<Thread, Error> {
+        let loader = loader.and_then(|file| Some((file, Image::of(file)?)));
+        let loader = loader.as_ref().map(|(file, image)| image.with_traps(file)).transpose()?;
+        if loader.is_none() && program.image.interpreter().is_some() {
+            return Err(Error::Exec(Errno::ENOENT));
+        }
+        let file = program.image.executable(program.file)?;
+        let pid = execute([&self.pages, file, loader.unwrap_or(file)], program)?;
         let mut thread = Thread::executed(pid)?;
         // With the first option, no program outlives its tracer.
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESECCOMP;
@@ -66,46 +85,53 @@ impl Tracer {
         thread.call_before_filter(libc::SYS_seccomp, arguments)?.map_err(Error::Seccomp)?;
 
         let (memory, stack) = (thread.memory(), thread.registers().stack_pointer());
-        let (entry, loader) = replace_auxiliary_vector(memory, stack, program.random)
+        let entry = replace_auxiliary_vector(memory, stack, program.random, ids)
             .map_err(|errno| Error::Other("change the stack of a program", errno))?;
-        program.image.patch_loaded(memory, entry.wrapping_sub(program.image.entry))?;
-        if let Some(image) = program.image.interpreter().and_then(|path| Image::of(&File::open(path).ok()?)) {
-            image.patch_loaded(memory, loader)?;
+        // The loader takes its own name from here.
+        if let Some((segment, path)) = program.image.loader_path().zip(program.image.interpreter()) {
+            let address = segment.p_vaddr.wrapping_add(entry.wrapping_sub(program.image.entry));
+            let path = [path.as_os_str().as_bytes(), &[0]].concat();
+            for (at, word) in (address..).step_by(8).zip(path[..path.len().min(LOADER.1.len())].chunks(8)) {
+                _ = memory.patch(at, word);
+            }
         }
         Ok(thread)
     }
 }
 
-/// Replaces the facts about the real computer that Linux has written on a new stack. Returns the entry point of the program, and the
-/// address of its loader.
-fn replace_auxiliary_vector(memory: Memory, stack: u64, random: [u8; 16]) -> Result<(u64, u64), Errno> {
+/// Replaces the facts about the real computer that Linux has written on a new stack. Returns the entry point of the program.
+fn replace_auxiliary_vector(
+    memory: Memory,
+    stack: u64,
+    random: [u8; 16],
+    ids: [u32; 4],
+) -> Result<u64, Errno> {
     let [count, name] = memory.words(stack)?;
     let mut at = stack + 8 * (count + 2);
     while memory.words(at)? != [0] {
         at += 8;
     }
-    let (mut entry, mut loader) = (0, 0);
+    let mut entry = 0;
     for at in (at + 8..).step_by(16) {
         let [key, value] = memory.words(at)?;
         let replace = |value: u64| memory.write_words(at + 8, [value]);
         match key {
             libc::AT_NULL => break,
             libc::AT_ENTRY => entry = value,
-            libc::AT_BASE => loader = value,
             libc::AT_RANDOM => memory.write(value, &random)?,
-            libc::AT_UID | libc::AT_EUID | libc::AT_GID | libc::AT_EGID => replace(USER.into())?,
+            libc::AT_UID..=libc::AT_EGID => replace(ids[(key - libc::AT_UID) as usize].into())?,
             libc::AT_SYSINFO_EHDR => replace(CODE)?,
             libc::AT_EXECFN => replace(name)?,
             key => arch::auxiliary_value(key).map_or(Ok(()), replace)?,
         }
     }
-    Ok((entry, loader))
+    Ok(entry)
 }
 
 /// What the child needs until it executes the program. It shares this memory, so it can also report its error here.
 struct Child {
-    pages: c_int,
-    file: c_int,
+    /// The shared pages, the program and its loader.
+    files: [c_int; 3],
     arguments: Vec<*const c_char>,
     environment: Vec<*const c_char>,
     error: Option<Error>,
@@ -116,11 +142,10 @@ struct Child {
 /// As in `posix_spawn`, the child shares our memory while this thread waits. A fork would copy the page tables, and slow down all
 /// other threads.
 #[allow(unsafe_code, reason = "no safe function lets a child with shared memory ask to be traced")]
-fn execute(pages: &File, program: &Program<'_>) -> Result<Pid, Error> {
+fn execute(files: [&File; 3], program: &Program<'_>) -> Result<Pid, Error> {
     let pointers = |strings: &[CString]| strings.iter().map(|it| it.as_ptr()).chain([ptr::null()]).collect();
     let mut child = Child {
-        pages: pages.as_raw_fd(),
-        file: program.file.as_raw_fd(),
+        files: files.map(AsRawFd::as_raw_fd),
         arguments: pointers(program.arguments),
         environment: pointers(program.environment),
         error: None,
@@ -163,13 +188,17 @@ fn prepare_and_execute(child: &Child) -> Result<(), Error> {
         libc::prctl(libc::PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
         Errno::result(libc::personality(libc::ADDR_NO_RANDOMIZE as _)).map_err(Error::Personality)?;
         // The size of the stack decides where Linux places all other memory.
-        Errno::result(libc::setrlimit(libc::RLIMIT_STACK, &limit(STACK_SIZE)))
+        let mut stack = limit(0);
+        libc::getrlimit(libc::RLIMIT_STACK, &raw mut stack);
+        Errno::result(libc::setrlimit(libc::RLIMIT_STACK, &libc::rlimit { rlim_cur: STACK_SIZE, ..stack }))
             .map_err(other("give a program a stack of 8 MiB"))?;
         libc::setrlimit(libc::RLIMIT_CORE, &limit(0));
-        let [pages, file] = [child.pages, child.file].map(|old| libc::fcntl(old, libc::F_DUPFD_CLOEXEC, 2));
-        Errno::result(libc::dup2(pages, PAGES).min(libc::dup3(file, FILE, libc::O_CLOEXEC)))
+        let [pages, file, loader] = child.files.map(|old| libc::fcntl(old, libc::F_DUPFD_CLOEXEC, 3));
+        let passed =
+            libc::dup3(file, FILE, libc::O_CLOEXEC).min(libc::dup3(loader, LOADER.0, libc::O_CLOEXEC));
+        Errno::result(libc::dup2(pages, PAGES).min(passed))
             .map_err(other("pass descriptors to a program"))?;
-        libc::syscall(libc::SYS_close_range, 2, u32::MAX, 0);
+        libc::syscall(libc::SYS_close_range, 3, u32::MAX, 0);
         // A child that stops for a signal before it executes would wait for its tracer, which waits for it.
         let all_but_trap = !(1_u64 << (libc::SIGTRAP - 1));
         libc::syscall(libc::SYS_rt_sigprocmask, libc::SIG_SETMASK, &raw const all_but_trap, 0, 8);

@@ -1,17 +1,21 @@
 //! Recognizes loops that wait for another thread without any system call.
 //!
-//! Only one thread runs at a time, so such a loop would never end. Its registers and memory return to the same state in every round.
-//! The thread is parked at the smallest state of the round, which does not depend on the real moment at which it was interrupted.
+//! Only one thread runs at a time, so such a loop would never end. Each round executes the same instructions, and leaves the same
+//! registers and memory, apart from counters on which the loop does not depend. The thread is parked in a state that does not depend
+//! on the real moment at which it was interrupted: at a fixed instruction of the round, and with counters that have run on to a fixed
+//! value. The real loop would reach that state too.
 
-use std::hash::{DefaultHasher, Hasher};
+mod counters;
 
-use crate::arch::{self, Registers};
+use crate::arch::{self, Effects, Registers};
 use crate::error::Error;
-use crate::memory::Memory;
 use crate::thread::Thread;
+use counters::{Counter, Snapshot};
 
-/// Larger mappings are mostly reserved space. Only their beginning is compared.
-const LARGEST_MAPPING: u64 = 256 << 20;
+/// The instructions of one round, in the order of their execution.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Round(Vec<u64>);
 
 impl Thread {
     /// Parks the thread if it spins in a round of at most `steps` instructions, and returns their number. Otherwise the thread has
@@ -20,22 +24,28 @@ impl Thread {
     /// # Errors
     /// If its process is gone.
     pub fn park(&mut self, steps: usize) -> Result<Option<usize>, Error> {
+        Ok(self.park_at(steps, 0)?.map(|round| round.0.len()))
+    }
+
+    /// The same. `choice` selects the instruction at which it stays, so that it does not always hold the same locks.
+    #[doc(hidden)]
+    pub fn park_at(&mut self, steps: usize, choice: u64) -> Result<Option<Round>, Error> {
+        let longest = steps.max(self.longest_round());
+        let Some(trace) = self.trace(2 * longest + 2)? else { return Ok(None) };
         // The first step gives the flags that every later one has.
-        if !self.step_in_loop()? {
-            return Ok(None);
+        let trace = &trace[1..];
+        let places: Vec<_> = trace.iter().map(|it| (it.instruction_pointer(), it.stack_pointer())).collect();
+        let states: Vec<_> = trace.iter().map(|it| it.words()).collect();
+        // The same instructions may need several rounds to return to the same values.
+        let mut lens: Vec<usize> = [period(&places), period(&states)].into_iter().flatten().collect();
+        lens.dedup();
+        for len in lens {
+            if let Some(round) = self.settle(len, choice)? {
+                self.note_round(len);
+                return Ok(Some(round));
+            }
         }
-        let Some(round) = self.round(steps)? else { return Ok(None) };
-        // The loop may count in memory, or in vector registers.
-        let before = self.other_state();
-        if self.round(steps)?.as_ref() != Some(&round) || self.other_state() != before {
-            return Ok(None);
-        }
-        let smallest =
-            (0..round.len()).min_by_key(|&index| round[index].words()).expect("a round has a step");
-        for _ in 0..=smallest {
-            self.step()?;
-        }
-        Ok(Some(round.len()))
+        Ok(None)
     }
 
     /// Lets a parked thread execute one round of `steps` instructions. Returns whether it still spins.
@@ -43,46 +53,83 @@ impl Thread {
     /// # Errors
     /// If its process is gone.
     pub fn still_spins(&mut self, steps: usize) -> Result<bool, Error> {
-        Ok(self.round(steps)?.is_some())
+        let start = self.registers().instruction_pointer();
+        Ok(self.trace(steps)?.is_some() && self.registers().instruction_pointer() == start)
     }
 
-    /// The registers after each step until they are again what they are now.
-    fn round(&mut self, steps: usize) -> Result<Option<Vec<Registers>>, Error> {
-        let (start, mut round) = (*self.registers(), Vec::new());
-        while round.len() < steps && self.step_in_loop()? {
-            round.push(*self.registers());
-            if *self.registers() == start {
-                return Ok(Some(round));
+    /// The same for a known round, which it stops following at the first other instruction.
+    #[doc(hidden)]
+    pub fn repeats(&mut self, round: &Round) -> Result<bool, Error> {
+        for &expected in &round.0 {
+            if !self.step_in_loop()? || self.registers().instruction_pointer() != expected {
+                return Ok(false);
             }
         }
-        Ok(None)
+        Ok(true)
+    }
+
+    /// Parks the thread if it spins in rounds of `len` instructions.
+    fn settle(&mut self, len: usize, choice: u64) -> Result<Option<Round>, Error> {
+        let Some(trace) = self.trace(2 * len)? else { return Ok(None) };
+        let keys: Vec<_> =
+            trace.iter().zip(&trace[len..]).map(|(one, next)| unchanged(*one, *next)).collect();
+        let from = |first: usize| keys[first..].iter().chain(&keys[..first]);
+        let smallest = (0..len).min_by(|&one, &other| from(one).cmp(from(other))).unwrap_or(0);
+        if self.trace(smallest + 1)?.is_none() {
+            return Ok(None);
+        }
+        let Some(counters) = self.counters(len)? else { return Ok(None) };
+        if !counters::run_on(&counters, self) || self.trace(len + (choice % len as u64) as usize)?.is_none() {
+            return Ok(None);
+        }
+        let addresses = |trace: Vec<Registers>| trace.iter().map(Registers::instruction_pointer).collect();
+        Ok(self.trace(len)?.map(|trace| Round(addresses(trace))))
+    }
+
+    /// Executes three rounds, and returns what they change. `None` unless that proves that the loop never ends by itself.
+    fn counters(&mut self, len: usize) -> Result<Option<Vec<Counter>>, Error> {
+        let (mut effects, mut addresses) = (Vec::new(), Vec::new());
+        for _ in 0..len {
+            let Some(next) = Effects::of_next(*self.registers(), self.memory()) else { return Ok(None) };
+            if !self.step_in_loop()? {
+                return Ok(None);
+            }
+            effects.push(next);
+            addresses.push(self.registers().instruction_pointer());
+        }
+        let (round, mut snapshots) = (Round(addresses), vec![Snapshot::of(self, &effects)]);
+        for _ in 0..2 {
+            if !self.repeats(&round)? {
+                return Ok(None);
+            }
+            snapshots.push(Snapshot::of(self, &effects));
+        }
+        Ok(counters::find(&snapshots, &effects))
+    }
+
+    /// The registers after each of these steps. `None` if the thread comes to an instruction that no such loop has.
+    fn trace(&mut self, steps: usize) -> Result<Option<Vec<Registers>>, Error> {
+        let mut trace = Vec::new();
+        while trace.len() < steps && self.step_in_loop()? {
+            trace.push(*self.registers());
+        }
+        Ok((trace.len() == steps).then_some(trace))
     }
 
     fn step_in_loop(&mut self) -> Result<bool, Error> {
         Ok(arch::can_step(self.registers(), self.memory()) && self.step()?)
     }
-
-    /// A hash of the vector registers and of all writable memory.
-    fn other_state(&self) -> u64 {
-        let mut hasher = DefaultHasher::new();
-        hasher.write(&arch::extended_state(self.memory().0).unwrap_or_default());
-        hash_writable(self.memory(), &mut hasher);
-        hasher.finish()
-    }
 }
 
-fn hash_writable(memory: Memory, hasher: &mut DefaultHasher) {
-    let mut buffer = vec![0; 1 << 16];
-    let zeros = buffer.clone();
-    for line in memory.maps().lines() {
-        let fields: Vec<&str> = line.splitn(4, ['-', ' ']).collect();
-        let address = |index: usize| u64::from_str_radix(fields.get(index)?, 16).ok();
-        let (Some(start), Some(end), Some(&"rw")) = (address(0), address(1), fields.get(2)) else { continue };
-        for at in (start..end.min(start + LARGEST_MAPPING)).step_by(zeros.len()) {
-            let buffer = &mut buffer[..zeros.len().min((end - at) as usize)];
-            if memory.read(at, buffer).is_ok() && *buffer != zeros[..buffer.len()] {
-                hasher.write(buffer);
-            }
-        }
-    }
+/// The shortest distance at which all items repeat, if they do that at least once.
+fn period<T: PartialEq>(items: &[T]) -> Option<usize> {
+    (1..=items.len() / 2).find(|&len| items[len..] == items[..items.len() - len])
+}
+
+/// The instruction, and the registers that are the same one round later.
+fn unchanged(mut one: Registers, mut next: Registers) -> (u64, [u64; 16]) {
+    let value =
+        |number| Some(*one.general(number)).filter(|value| value == next.general(number)).unwrap_or(0);
+    let values = std::array::from_fn(value);
+    (one.instruction_pointer(), values)
 }

@@ -1,6 +1,6 @@
 //! One real thread: it runs to its next stop, and makes real calls for the tracer.
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, RefCell, RefMut};
 use std::fs::File;
 use std::ops::Range;
 use std::os::fd::AsRawFd;
@@ -13,9 +13,11 @@ use nix::unistd::Pid;
 
 use crate::arch::{self, Registers, Trapped};
 use crate::error::Error;
+use crate::generated::Generated;
 use crate::image::Image;
 use crate::memory::Memory;
 use crate::page::Tracer;
+use crate::pauses::Pauses;
 
 /// A process stops with [`Stop::Tick`] whenever it has used this much real processor time.
 pub const TICK_NANOS: u64 = 20_000_000;
@@ -47,10 +49,14 @@ pub struct Fault {
 }
 
 /// A real process. It is killed when the last of its threads is dropped.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Process {
     /// The threads that have not been reaped. The first one has the id of the process, and is reaped last.
     threads: RefCell<Vec<Pid>>,
+    generated: RefCell<Generated>,
+    pauses: RefCell<Pauses>,
+    /// The most instructions of a round in which one of its threads has spun.
+    longest_round: Cell<usize>,
 }
 
 impl Process {
@@ -98,7 +104,8 @@ pub(crate) enum Status {
 impl Thread {
     /// Takes over a new process that has just executed its program.
     pub(crate) fn executed(id: Pid) -> Result<Thread, Error> {
-        let process = Rc::new(Process { threads: RefCell::new(vec![id]) });
+        let process = Rc::new(Process::default());
+        process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let registers = Registers::load(id).map_err(Error::Ptrace)?;
         let thread = Thread { id, process, registers, present: Cell::new(registers) };
@@ -139,7 +146,15 @@ impl Thread {
             // Signals from outside the simulation are dropped.
             let Some(fault) = self.fault(signal)? else { continue };
             match arch::execute_trapped(&mut self.registers, Memory(self.id), fault, tracer.clock()) {
+                Trapped::No if self.follow_generated(fault)? => {}
                 Trapped::No => return Ok(Stop::Fault(fault)),
+                Trapped::Paused(address) => {
+                    let (is_timed, must_stop) = tracer.clock().pause();
+                    self.process.pauses.borrow_mut().count(self.memory(), address, is_timed || must_stop);
+                    if must_stop {
+                        return Ok(Stop::Yield);
+                    }
+                }
                 Trapped::Yields => return Ok(Stop::Yield),
                 Trapped::Continues => {}
             }
@@ -161,8 +176,10 @@ impl Thread {
         let flags = flags & libc::CLONE_VM | family | libc::CLONE_PTRACE;
         let id = self.call(libc::SYS_clone, [flags as u64, 0, 0, 0, 0, 0])?;
         let id = Pid::from_raw(id.map_err(|errno| Error::Other("start a thread or process", errno))? as i32);
-        let process =
-            if is_thread { self.process.clone() } else { Rc::new(Process { threads: RefCell::default() }) };
+        let process = if is_thread { self.process.clone() } else { Rc::default() };
+        if !is_thread {
+            process.generated.replace(self.generated().clone());
+        }
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let new = Thread {
@@ -200,6 +217,10 @@ impl Thread {
         tracer: &Tracer,
     ) -> Result<Result<u64, Errno>, Error> {
         let Some(file) = file else { return self.call(libc::SYS_mmap, arguments) };
+        let is_code =
+            arguments[2] as i32 & libc::PROT_EXEC != 0 && arguments[3] as i32 & libc::MAP_SHARED == 0;
+        let image = is_code.then(|| Image::of(file)).flatten();
+        let file = image.as_ref().map_or(Ok(file), |image| image.with_traps(file))?;
         let path = format!("/proc/{}/fd/{}\0", std::process::id(), file.as_raw_fd());
         let access = if is_writable { libc::O_RDWR } else { libc::O_RDONLY };
         let open = [libc::AT_FDCWD as u64, tracer.argument(path.as_bytes())?, access as u64, 0, 0, 0];
@@ -211,13 +232,6 @@ impl Thread {
             Err(errno) => Err(errno),
         };
         _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
-        let [_, len, access, flags, _, offset] = arguments;
-        let is_private_code = access as i32 & libc::PROT_EXEC != 0 && flags as i32 & libc::MAP_SHARED == 0;
-        if let (Ok(address), true) = (mapped, is_private_code)
-            && let Some(image) = Image::of(file)
-        {
-            image.patch_mapped(self.memory(), address, &(offset..offset + len))?;
-        }
         Ok(mapped)
     }
 
@@ -240,8 +254,30 @@ impl Thread {
         self.call(libc::SYS_munmap, [addresses.start, addresses.end - addresses.start, 0, 0, 0, 0]).map(drop)
     }
 
+    /// Sets the real limit of a resource of its process, as far as this computer allows.
+    #[doc(hidden)]
+    pub fn set_limit(&self, resource: u32, soft: u64, tracer: &Tracer) -> Result<(), Error> {
+        let limits = tracer.argument(&[0; 16])?;
+        _ = self.call(libc::SYS_getrlimit, [resource.into(), limits, 0, 0, 0, 0])?;
+        let [_, hard] = self.memory().words(limits).map_err(|_| Error::Lost)?;
+        tracer.argument([soft.min(hard), hard].map(u64::to_ne_bytes).as_flattened())?;
+        self.call(libc::SYS_setrlimit, [resource.into(), limits, 0, 0, 0, 0]).map(drop)
+    }
+
+    pub(crate) fn generated(&self) -> RefMut<'_, Generated> {
+        self.process.generated.borrow_mut()
+    }
+
+    pub(crate) fn longest_round(&self) -> usize {
+        self.process.longest_round.get()
+    }
+
+    pub(crate) fn note_round(&self, len: usize) {
+        self.process.longest_round.update(|longest| longest.max(len));
+    }
+
     /// Lets the thread make a real call. Its registers stay as they are.
-    fn call(&self, number: i64, arguments: [u64; 6]) -> Result<Result<u64, Errno>, Error> {
+    pub(crate) fn call(&self, number: i64, arguments: [u64; 6]) -> Result<Result<u64, Errno>, Error> {
         let mut registers = self.registers.calling(arch::REAL_CALL, number, arguments);
         loop {
             let status;

@@ -1,6 +1,6 @@
 //! The addresses of sockets, as programs write and read them.
 
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use nix::errno::Errno;
 
@@ -33,9 +33,13 @@ impl Address {
         call.write_int(len_at, self.0.len() as i32)
     }
 
-    pub(super) fn of_inet(address: SocketAddrV4) -> Address {
-        let family = (libc::AF_INET as u16).to_ne_bytes();
-        Address([&family[..], &address.port().to_be_bytes(), &address.ip().octets(), &[0; 8]].concat())
+    /// An IPv6 socket sees an IPv4 address as a mapped one.
+    pub(super) fn of_inet(address: SocketAddr, is_ipv6: bool) -> Address {
+        let (family, rest) = match address.ip() {
+            IpAddr::V4(ip) if !is_ipv6 => (libc::AF_INET, [&ip.octets()[..], &[0; 8]].concat()),
+            ip => (libc::AF_INET6, [&[0; 4][..], &as_ipv6(ip).octets(), &[0; 4]].concat()),
+        };
+        Address([&(family as u16).to_ne_bytes()[..], &address.port().to_be_bytes(), &rest].concat())
     }
 
     /// A path ends with a zero byte, and an abstract name begins with one.
@@ -48,14 +52,17 @@ impl Address {
         self.0.first_chunk().map(|family| u16::from_ne_bytes(*family).into()).ok_or(Errno::EINVAL)
     }
 
-    pub(super) fn inet(&self) -> Result<SocketAddrV4, Errno> {
+    /// The address for a socket of either version. One of IPv6 can also send to one of IPv4.
+    pub(super) fn inet(&self, is_ipv6: bool) -> Result<SocketAddr, Errno> {
         let [_, _, high, low, a, b, c, d, ..]: [u8; 16] = *self.0.first_chunk().ok_or(Errno::EINVAL)?;
-        match self.family()? {
-            libc::AF_INET => {
-                Ok(SocketAddrV4::new(Ipv4Addr::new(a, b, c, d), u16::from_be_bytes([high, low])))
+        let ip = match self.family()? {
+            libc::AF_INET => Ipv4Addr::new(a, b, c, d).into(),
+            libc::AF_INET6 if is_ipv6 => {
+                Ipv6Addr::from(*self.0[8..].first_chunk::<16>().ok_or(Errno::EINVAL)?).to_canonical()
             }
-            _ => Err(Errno::EAFNOSUPPORT),
-        }
+            _ => return Err(Errno::EAFNOSUPPORT),
+        };
+        Ok(SocketAddr::new(ip, u16::from_be_bytes([high, low])))
     }
 
     /// The path or abstract name of a Unix socket. It can be empty.
@@ -73,14 +80,37 @@ impl Address {
             [] => return Err(Errno::EINVAL),
             name @ [0, ..] => Binding::Abstract(name.to_vec()),
             path => {
+                call.last_path = path.to_vec();
                 let ino = call.walk(HERE, path, Follow::Yes)?.existing()?;
-                let inode = call.os.fs.inode(ino);
-                if matches!(inode.kind, Kind::Socket) {
-                    inode.allows(libc::W_OK)?;
+                if matches!(call.os.fs.inode(ino).kind, Kind::Socket) {
+                    call.os.fs.allows(ino, libc::W_OK)?;
                 }
                 Binding::File(ino)
             }
         };
         call.os.files.unix.bound.get(&binding).copied().ok_or(Errno::ECONNREFUSED)
     }
+}
+
+pub(super) const fn as_ipv6(ip: IpAddr) -> Ipv6Addr {
+    match ip {
+        IpAddr::V4(ip) => ip.to_ipv6_mapped(),
+        IpAddr::V6(ip) => ip,
+    }
+}
+
+/// The four or sixteen bytes of an address.
+pub(super) fn bytes_of(ip: IpAddr) -> Vec<u8> {
+    match ip {
+        IpAddr::V4(ip) => ip.octets().into(),
+        IpAddr::V6(ip) => ip.octets().into(),
+    }
+}
+
+/// The opposite.
+pub(super) fn ip_of(bytes: &[u8]) -> Option<IpAddr> {
+    <[u8; 4]>::try_from(bytes)
+        .map(IpAddr::from)
+        .or_else(|_| <[u8; 16]>::try_from(bytes).map(IpAddr::from))
+        .ok()
 }

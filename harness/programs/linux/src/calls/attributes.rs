@@ -1,8 +1,9 @@
 //! Reads and changes what is known about files: their status, permissions and times.
 
+use std::rc::Rc;
+
 use libc::{AT_EMPTY_PATH, AT_SYMLINK_NOFOLLOW};
 use nix::errno::Errno;
-use stormglass_tracer::USER;
 use stormglass_tracer::arch::Stat;
 use syscalls::Sysno;
 
@@ -10,7 +11,7 @@ use super::call::{Call, HERE, only, span_of};
 use super::{Abort, Outcome};
 use crate::clock::{MICROSECOND, Nanos, SECOND};
 use crate::descriptors::{FileId, Object};
-use crate::fs::{Ino, Kind, Place};
+use crate::fs::{Change, Device, Ino, Kind, PAGE, Place};
 use crate::proc::Destination;
 
 /// The flags of calls that can also mean their descriptor.
@@ -19,37 +20,34 @@ const AT_FLAGS: i32 = AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW | libc::AT_NO_AUTOMOUN
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, fifth, _] = call.arguments;
     let done = match number {
-        Sysno::fstat => call.memory.write(second, &open_status(call, call.any_file(first)?).encode()),
+        Sysno::fstat => call.memory.write(second, &encode(open_status(call, call.any_file(first)?))),
         Sysno::stat => write_status(call, HERE, first, 0, second),
         Sysno::lstat => write_status(call, HERE, first, AT_SYMLINK_NOFOLLOW, second),
         Sysno::newfstatat => write_status(call, first, second, only(fourth, AT_FLAGS)?, third),
         Sysno::statx => {
             let status = status(call, first, second, only(third, AT_FLAGS | libc::AT_STATX_SYNC_TYPE)?)?;
-            call.memory.write_words(fifth, extended_status(&status))
+            call.memory.write_words(fifth, extended_status(status))
         }
         Sysno::statfs | Sysno::fstatfs => {
             let inode =
                 if number == Sysno::statfs { call.find_at(HERE, first, 0)? } else { call.inode_of(first)? };
-            call.memory.write_words(second, file_system(inode.map(|inode| call.os.fs.inode(inode).place)))
+            let words = file_system(call, inode);
+            call.memory.write_words(second, words)
         }
         Sysno::access => access(call, HERE, first, second, 0),
         Sysno::faccessat => access(call, first, second, third, 0),
         Sysno::faccessat2 => access(call, first, second, third, only(fourth, AT_FLAGS | libc::AT_EACCESS)?),
-        Sysno::chmod => {
-            call.find_at(HERE, first, 0).and_then(|inode| change(call, inode, Some(second as u32), None))
-        }
-        Sysno::fchmodat => {
-            call.find_at(first, second, 0).and_then(|inode| change(call, inode, Some(third as u32), None))
-        }
-        Sysno::fchmod => change(call, call.open(call.file(first)?).inode, Some(second as u32), None),
-        Sysno::chown => call.find_at(HERE, first, 0).and_then(|_| keep_owner(second, third)),
-        Sysno::lchown => {
-            call.find_at(HERE, first, AT_SYMLINK_NOFOLLOW).and_then(|_| keep_owner(second, third))
-        }
-        Sysno::fchown => call.file(first).and_then(|_| keep_owner(second, third)),
-        Sysno::fchownat => {
-            call.find_at(first, second, only(fifth, AT_FLAGS)?).and_then(|_| keep_owner(third, fourth))
-        }
+        Sysno::chmod => change_at(call, (HERE, first, 0), Change::Permissions(second as u32)),
+        Sysno::fchmodat => change_at(call, (first, second, 0), Change::Permissions(third as u32)),
+        Sysno::fchmodat2 => match call.find_at(first, second, only(fourth, AT_FLAGS)?)? {
+            Some(link) if call.os.fs.inode(link).file_type() == libc::S_IFLNK => Err(Errno::EOPNOTSUPP),
+            inode => change(call, inode, Change::Permissions(third as u32)),
+        },
+        Sysno::fchmod => change(call, call.open(call.file(first)?).inode, Change::Permissions(second as u32)),
+        Sysno::chown => change_at(call, (HERE, first, 0), owners(second, third)),
+        Sysno::lchown => change_at(call, (HERE, first, AT_SYMLINK_NOFOLLOW), owners(second, third)),
+        Sysno::fchown => change(call, call.open(call.file(first)?).inode, owners(second, third)),
+        Sysno::fchownat => change_at(call, (first, second, only(fifth, AT_FLAGS)?), owners(third, fourth)),
         Sysno::utimensat => {
             let flags = only(fourth, AT_FLAGS)? | if second == 0 { AT_EMPTY_PATH } else { 0 };
             call.find_at(first, second, flags).and_then(|inode| set_times(call, inode, third, 1))
@@ -57,14 +55,18 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::utimes => {
             call.find_at(HERE, first, 0).and_then(|inode| set_times(call, inode, second, MICROSECOND))
         }
-        // The file systems have no extended attributes.
-        Sysno::getxattr
-        | Sysno::lgetxattr
-        | Sysno::fgetxattr
-        | Sysno::setxattr
-        | Sysno::lsetxattr
-        | Sysno::fsetxattr => Err(Errno::EOPNOTSUPP),
-        Sysno::listxattr | Sysno::llistxattr | Sysno::flistxattr => Ok(()),
+        Sysno::futimesat => {
+            call.find_at(first, second, 0).and_then(|inode| set_times(call, inode, third, MICROSECOND))
+        }
+        Sysno::utime => {
+            let now = call.os.fs.now;
+            let times = if second == 0 {
+                [now; 2]
+            } else {
+                call.memory.words(second)?.map(|it| (it as Nanos).saturating_mul(SECOND))
+            };
+            change_at(call, (HERE, first, 0), Change::Times(times.map(Some)))
+        }
         _ => return Err(Abort::Unknown),
     };
     Ok(done.map(|()| 0)?)
@@ -72,10 +74,21 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
 
 fn write_status(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, address: u64) -> Result<(), Errno> {
     let status = status(call, folder, path, flags)?;
-    call.memory.write(address, &status.encode())
+    call.memory.write(address, &encode(status))
 }
 
-fn status(call: &mut Call<'_>, folder: u64, path: u64, flags: i32) -> Result<Stat, Errno> {
+/// What `stat` tells, with the group of the file.
+type Status = (Stat, u32);
+
+fn encode((status, group): Status) -> Vec<u8> {
+    status.encode_with_group(group)
+}
+
+fn status_of(call: &Call<'_>, inode: Ino) -> Status {
+    (call.os.fs.stat(inode), call.os.fs.inode(inode).attributes.owners.group)
+}
+
+fn status(call: &mut Call<'_>, folder: u64, path: u64, flags: i32) -> Result<Status, Errno> {
     let Some(inode) = call.find_at(folder, path, flags)? else {
         return Ok(open_status(call, call.any_file(folder)?));
     };
@@ -84,34 +97,33 @@ fn status(call: &mut Call<'_>, folder: u64, path: u64, flags: i32) -> Result<Sta
     {
         return Ok(open_status(call, file));
     }
-    Ok(call.os.fs.stat(inode))
+    Ok(status_of(call, inode))
 }
 
-fn open_status(call: &Call<'_>, id: FileId) -> Stat {
+fn open_status(call: &Call<'_>, id: FileId) -> Status {
     let (mode, inode) = match (call.open(id).inode, &call.open(id).object) {
-        (Some(inode), _) => return call.os.fs.stat(inode),
+        (Some(inode), _) => return status_of(call, inode),
         (None, Object::Pipe(pipe)) => (libc::S_IFIFO | 0o600, 1 << 20 | *pipe),
         (None, Object::Output(..)) => (libc::S_IFIFO | 0o600, id.0),
         (None, Object::Inet(_) | Object::Unix(_)) => (libc::S_IFSOCK | 0o777, id.0),
-        (None, Object::Device(_)) => (libc::S_IFCHR | 0o666, id.0),
+        (None, Object::Device(_) | Object::Terminal(..)) => (libc::S_IFCHR | 0o666, id.0),
         (None, _) => (0o600, id.0),
     };
-    Stat {
-        device: 9,
-        inode: inode as u64 + 1,
-        links: 1,
-        mode,
-        owner: USER,
-        times: [call.os.fs.now; 3],
-        ..Stat::default()
-    }
+    let (owners, times) = (call.credentials().owners(), [call.os.fs.now; 3]);
+    let special_device =
+        if let Object::Device(device) = call.open(id).object { Device::number(device) } else { 0 };
+    let inode = inode as u64 + 1;
+    (
+        Stat { device: 9, inode, links: 1, mode, owner: owners.user, special_device, len: 0, times },
+        owners.group,
+    )
 }
 
 /// The words of `struct statx`.
-fn extended_status(status: &Stat) -> [u64; 32] {
+fn extended_status((status, group): Status) -> [u64; 32] {
     let (mut words, owner) = ([0; 32], u64::from(status.owner));
     words[0] = u64::from(libc::STATX_BASIC_STATS) | 4096 << 32;
-    [words[2], words[3]] = [status.links | owner << 32, owner | u64::from(status.mode) << 32];
+    [words[2], words[3]] = [status.links | owner << 32, u64::from(group) | u64::from(status.mode) << 32];
     [words[4], words[5], words[6]] = [status.inode, status.len, status.blocks()];
     for (index, time) in [8, 14, 12].into_iter().zip(status.times) {
         [words[index], words[index + 1]] = [time.div_euclid(SECOND) as u64, time.rem_euclid(SECOND) as u64];
@@ -121,47 +133,65 @@ fn extended_status(status: &Stat) -> [u64; 32] {
     words
 }
 
-/// The words of `struct statfs`: 64 GiB, of which half is free.
-fn file_system(place: Option<Place>) -> [u64; 15] {
-    let kind = if place == Some(Place::Memory) { libc::TMPFS_MAGIC } else { libc::EXT4_SUPER_MAGIC } as u64;
-    let flags = 0x20 | u64::from(place == Some(Place::ReadOnly));
-    [kind, 4096, 1 << 24, 1 << 23, 1 << 23, 1 << 22, 1 << 21, 0, 255, 4096, flags, 0, 0, 0, 0]
+/// The words of `struct statfs`: 64 GiB, of which half is free at first.
+fn file_system(call: &mut Call<'_>, inode: Option<Ino>) -> [u64; 15] {
+    let fs = &mut call.os.fs;
+    let (place, path) =
+        inode.map_or((Place::Memory, String::new()), |it| (fs.inode(it).place, fs.path_text(it)));
+    let kinds = [
+        ("/proc", libc::PROC_SUPER_MAGIC),
+        ("/sys/fs/cgroup", libc::CGROUP2_SUPER_MAGIC),
+        ("/sys", libc::SYSFS_MAGIC),
+        ("/dev/pts", libc::DEVPTS_SUPER_MAGIC),
+    ];
+    let usual = if place == Place::Memory { libc::TMPFS_MAGIC } else { libc::EXT4_SUPER_MAGIC };
+    let kind = kinds
+        .into_iter()
+        .find(|(folder, _)| std::path::Path::new(&path).starts_with(folder))
+        .map_or(usual, |it| it.1);
+    let is_full = place == Place::Disk && !fs.disk.has_space();
+    let free = if is_full { 0 } else { (1_u64 << 23).saturating_sub(fs.used / PAGE) };
+    let flags = 0x20 | u64::from(place == Place::ReadOnly);
+    [kind as u64, PAGE, 1 << 24, free, free, 1 << 22, 1 << 21, 0, 255, PAGE, flags, 0, 0, 0, 0]
 }
 
 fn access(call: &mut Call<'_>, folder: u64, path: u64, mode: u64, flags: i32) -> Result<(), Errno> {
     let mode = only(mode, libc::R_OK | libc::W_OK | libc::X_OK)?;
-    call.find_at(folder, path, flags)?.map_or(Ok(()), |inode| call.os.fs.inode(inode).allows(mode))
-}
-
-fn change(
-    call: &mut Call<'_>,
-    inode: Option<Ino>,
-    permissions: Option<u32>,
-    modified: Option<Nanos>,
-) -> Result<(), Errno> {
-    inode.map_or(Ok(()), |inode| call.os.fs.set_attributes(inode, permissions, modified))
-}
-
-/// There is only one user and one group.
-fn keep_owner(user: u64, group: u64) -> Result<(), Errno> {
-    if [user, group].iter().all(|&id| [USER, u32::MAX].contains(&(id as u32))) {
-        Ok(())
-    } else {
-        Err(Errno::EPERM)
+    if flags & libc::AT_EACCESS == 0 {
+        call.os.fs.actor = Rc::new(call.credentials().real());
     }
+    call.find_at(folder, path, flags)?.map_or(Ok(()), |inode| call.os.fs.allows(inode, mode))
 }
 
-/// Files have only the time of their last modification.
+fn change_at(
+    call: &mut Call<'_>,
+    (folder, path, flags): (u64, u64, i32),
+    wanted: Change,
+) -> Result<(), Errno> {
+    let inode = call.find_at(folder, path, flags)?;
+    change(call, inode, wanted)
+}
+
+fn change(call: &mut Call<'_>, inode: Option<Ino>, change: Change) -> Result<(), Errno> {
+    inode.map_or(Ok(()), |inode| call.os.fs.change(inode, change))
+}
+
+fn owners(user: u64, group: u64) -> Change {
+    let [user, group] = [user, group].map(|id| Some(id as u32).filter(|&id| id != u32::MAX));
+    Change::Owners(user, group)
+}
+
 fn set_times(call: &mut Call<'_>, inode: Option<Ino>, address: u64, unit: Nanos) -> Result<(), Errno> {
     let now = Some(call.os.fs.now);
-    let time = |words: [u64; 2]| match words[1] as i64 {
+    let time = |seconds: u64, fraction: u64| match fraction as i64 {
         libc::UTIME_NOW if unit == 1 => Ok(now),
         libc::UTIME_OMIT if unit == 1 => Ok(None),
-        _ => span_of(words, unit).map(Some),
+        _ => span_of([0, fraction], unit)
+            .map(|it| Some((seconds as Nanos).saturating_mul(SECOND).saturating_add(it))),
     };
-    let modified = match address {
-        0 => now,
-        _ => call.memory.words(address).and_then(|[a, b, c, d]| time([a, b]).and(time([c, d])))?,
+    let times = match address {
+        0 => [now; 2],
+        _ => call.memory.words(address).and_then(|[a, b, c, d]| Ok([time(a, b)?, time(c, d)?]))?,
     };
-    change(call, inode, None, modified)
+    change(call, inode, Change::Times(times))
 }

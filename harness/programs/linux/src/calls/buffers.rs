@@ -33,6 +33,10 @@ impl Buffers {
         self.0.iter().map(|[_, len]| len).sum::<u64>().min(LONGEST_TRANSFER) as usize
     }
 
+    pub(super) fn are_aligned(&self, unit: u64) -> bool {
+        self.0.as_flattened().iter().all(|number| number.is_multiple_of(unit))
+    }
+
     /// Copies `len` bytes out of the program, after the first `skip`.
     pub(super) fn read(&self, memory: Memory, skip: usize, len: usize) -> Result<Vec<u8>, Errno> {
         let mut bytes = vec![0; len];

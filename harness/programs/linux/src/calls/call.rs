@@ -7,8 +7,10 @@ use stormglass_tracer::Memory;
 
 use super::{Abort, Outcome, Progress, Wait};
 use crate::clock::{Deadline, LONGEST, MILLISECOND, Nanos, SECOND};
+use crate::credentials::{Capability, Credentials};
 use crate::descriptors::{self, FileId, Object, OpenFile};
 use crate::fs::Ino;
+use crate::interface::Notice;
 use crate::os::Os;
 use crate::paths::{self, Follow, Found};
 use crate::tasks::{Id, Process, Thread, signals};
@@ -28,6 +30,9 @@ pub(super) struct Call<'a> {
     pub(super) progress: Progress,
     /// The paths and bytes for the trace of calls.
     pub(super) shown: String,
+    /// The last path that it has read, and whether it has read or written any bytes of a file.
+    pub(super) last_path: Vec<u8>,
+    pub(super) has_transferred: bool,
 }
 
 /// What a signal with a handler does to a blocked call.
@@ -42,7 +47,34 @@ pub(super) enum OnSignal {
 impl Call<'_> {
     pub(super) fn new(os: &mut Os, thread: Id, arguments: [u64; 6], progress: Progress) -> Call<'_> {
         let (process, memory) = (os.tasks.thread(thread).process, os.tasks.thread(thread).real.memory());
-        Call { os, thread, process, memory, arguments, progress, shown: String::new() }
+        (os.fs.actor, os.tasks.caller) = (os.tasks.process(process).credentials.clone(), thread);
+        let (shown, last_path) = (String::new(), Vec::new());
+        Call { os, thread, process, memory, arguments, progress, shown, last_path, has_transferred: false }
+    }
+
+    pub(super) fn credentials(&self) -> &Credentials {
+        &self.os.fs.actor
+    }
+
+    pub(super) fn need(&self, capability: Capability) -> Result<(), Errno> {
+        self.credentials().need(capability)
+    }
+
+    /// The process with its user and its group.
+    pub(super) fn identity(&self) -> descriptors::unix::Identity {
+        [self.process, self.credentials().users[1] as i32, self.credentials().groups[1] as i32]
+    }
+
+    /// The process waits for bytes of this file. If it is the empty input of its job, the owner of the machine learns of that.
+    pub(super) fn want_bytes(&mut self, file: FileId) {
+        let Object::Pipe(pipe) = self.open(file).object else { return };
+        let job = self.own_process().family.job;
+        let input = self.os.tasks.inputs.get(&job).map(|&input| &self.open(input).object);
+        if matches!(input, Some(&Object::Pipe(it)) if it == pipe)
+            && self.os.files.pipes[pipe].bytes.is_empty()
+        {
+            self.os.report.notices.push(Notice::WantsInput(job));
+        }
     }
 
     pub(super) fn own_process(&mut self) -> &mut Process {
@@ -67,6 +99,7 @@ impl Call<'_> {
     }
 
     pub(super) fn show_data(&mut self, bytes: &[u8]) {
+        self.has_transferred |= !bytes.is_empty();
         self.show(bytes, SHOWN);
     }
 
@@ -136,6 +169,7 @@ impl Call<'_> {
     pub(super) fn path(&mut self, address: u64) -> Result<Vec<u8>, Errno> {
         let path = self.memory.string(address, LONGEST_PATH)?;
         self.show(&path, LONGEST_PATH);
+        self.last_path.clone_from(&path);
         Ok(path)
     }
 
@@ -216,11 +250,19 @@ impl Call<'_> {
             let restarts = signals::restarts(&self.os.tasks, self.thread, on_signal == OnSignal::Restarts);
             return Err(if restarts { Abort::Restart } else { Errno::EINTR.into() });
         }
-        if self.is_interrupted_by_chance(&wait, on_signal) {
+        // A stop ends the waits that a handler would end although it has `SA_RESTART`, except those of `poll` and `select`.
+        let was_stopped = std::mem::take(&mut self.progress.was_stopped) && on_signal == OnSignal::Fails;
+        if was_stopped || self.is_interrupted_by_chance(&wait, on_signal) {
             return Err(Errno::EINTR.into());
         }
         if let Wait::File(file, _) = wait {
             self.hold(file);
+        }
+        if let Wait::Descriptors(watched) = &wait {
+            let held = watched.iter().map(|&(file, _)| self.os.files.hold(file)).collect();
+            for file in std::mem::replace(&mut self.progress.watched, held) {
+                descriptors::release(self.os, file);
+            }
         }
         Err(Abort::Blocked(wait))
     }

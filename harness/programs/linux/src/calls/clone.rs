@@ -8,8 +8,9 @@ use stormglass_tracer::arch::CloneArguments;
 use syscalls::Sysno;
 
 use super::call::{Call, HERE, only};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Wait, constants, limits};
 use crate::clock::Base;
+use crate::descriptors::Object;
 use crate::tasks::{self, Family, Id, Process, Thread};
 
 /// What threads share, and processes do not.
@@ -18,12 +19,16 @@ const SHARED: i32 = CLONE_THREAD | CLONE_SIGHAND | CLONE_FILES | CLONE_FS;
 const OTHERS: i32 = 0xff
     | CLONE_VM
     | CLONE_VFORK
+    | libc::CLONE_PIDFD
     | libc::CLONE_SETTLS
     | libc::CLONE_SYSVSEM
     | libc::CLONE_DETACHED
     | libc::CLONE_PARENT_SETTID
     | libc::CLONE_CHILD_SETTID
     | libc::CLONE_CHILD_CLEARTID;
+
+/// The flag of `clone3` with which the child has no handlers of signals.
+const CLEAR_HANDLERS: u64 = 1 << 32;
 
 /// The limits of one argument, and of all together.
 const LONGEST_STRING: usize = 128 << 10;
@@ -33,9 +38,23 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, fifth, _] = call.arguments;
     let with = |flags: i32| CloneArguments { flags: flags as u64, ..CloneArguments::default() };
     match number {
-        Sysno::clone => clone(call, &call.arguments.into()),
-        Sysno::fork => clone(call, &with(SIGCHLD)),
-        Sysno::vfork => clone(call, &with(SIGCHLD | CLONE_VM | CLONE_VFORK)),
+        Sysno::clone => clone(
+            call,
+            &CloneArguments { flags: first & u64::from(u32::MAX), ..call.arguments.into() },
+            third,
+        ),
+        Sysno::clone3 if second < 64 => Err(Errno::EINVAL.into()),
+        Sysno::clone3 => {
+            let [flags, descriptor_at, child_id, parent_id, signal, stack, len, thread_pointer] =
+                call.memory.words(first)?;
+            if flags >> 32 & !(CLEAR_HANDLERS >> 32) != 0 {
+                return call.refuse("clone3 with CLONE_INTO_CGROUP", Errno::EINVAL);
+            }
+            let (flags, stack) = (flags | signal & 0xff, stack.wrapping_add(len));
+            clone(call, &CloneArguments { flags, stack, parent_id, child_id, thread_pointer }, descriptor_at)
+        }
+        Sysno::fork => clone(call, &with(SIGCHLD), 0),
+        Sysno::vfork => clone(call, &with(SIGCHLD | CLONE_VM | CLONE_VFORK), 0),
         Sysno::execve => exec(call, HERE, first, [second, third], 0),
         Sysno::execveat => exec(
             call,
@@ -48,14 +67,19 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     }
 }
 
-fn clone(call: &mut Call<'_>, arguments: &CloneArguments) -> Outcome {
+/// With `CLONE_PIDFD`, the descriptor is written to `descriptor_at`.
+fn clone(call: &mut Call<'_>, arguments: &CloneArguments, descriptor_at: u64) -> Outcome {
     if call.progress.is_repeated {
         return Ok(call.progress.done);
     }
     let flags = arguments.flags as i32;
     let (has, is_thread) = (|flag: i32| flags & flag != 0, flags & (SHARED | CLONE_VM) == SHARED | CLONE_VM);
     if flags & !(SHARED | OTHERS) != 0 || has(SHARED) && !is_thread {
-        return call.refuse(format!("clone with the flags {flags:#x}"), Errno::EINVAL);
+        return call.refuse(format!("clone with {}", constants::clone_flags(flags & !OTHERS)), Errno::EINVAL);
+    }
+    limits::allow_thread(call)?;
+    if has(libc::CLONE_PIDFD) {
+        call.free_descriptor(0)?;
     }
     let os = &mut *call.os;
     let (id, caller) = (os.tasks.new_id(), os.tasks.thread_mut(call.thread));
@@ -71,9 +95,18 @@ fn clone(call: &mut Call<'_>, arguments: &CloneArguments) -> Outcome {
     let mut thread =
         Thread::new(real, if is_thread { call.process } else { id }, signals, caller.name.clone());
     thread.id_address = if has(libc::CLONE_CHILD_CLEARTID) { arguments.child_id } else { 0 };
+    (thread.scheduling, thread.sequences) =
+        (caller.scheduling, if has(CLONE_VM) { 0 } else { caller.sequences });
     os.tasks.threads.insert(id, thread);
     if !is_thread {
         copy_process(call, id, flags & 0xff);
+        if arguments.flags & CLEAR_HANDLERS != 0 {
+            call.os.tasks.process_mut(id).signals.exec();
+        }
+    }
+    if has(libc::CLONE_PIDFD) {
+        let descriptor = call.install_object(Object::Process(id), libc::O_CLOEXEC)?;
+        _ = call.write_int(descriptor_at, descriptor as i32);
     }
     call.progress.done = id as u64;
     if has(CLONE_VFORK) { Err(Abort::Blocked(Wait::Vfork(id))) } else { Ok(id as u64) }
@@ -97,11 +130,15 @@ fn copy_process(call: &mut Call<'_>, id: Id, exit_signal: i32) {
         unreported: None,
         started: os.clock.read(Base::Monotonic),
         time: 0,
+        children_time: 0,
+        credentials: parent.credentials.clone(),
+        settings: parent.settings.clone(),
         ..*parent
     };
     for (_, file) in child.descriptors.iter() {
         os.files.hold(file);
     }
+    os.fs.hold(child.root);
     os.fs.hold(child.folder);
     os.fs.hold(child.program.file);
     os.tasks.processes.insert(id, child);
@@ -123,6 +160,7 @@ fn exec(
     let place = (call.process, call.own_process().folder);
     let loaded = tasks::load(call.os, place, (&name, inode), arguments, &environment)?;
     tasks::replace_program(call.os, call.thread, loaded);
+    limits::pass_on(call)?;
     Err(Abort::NoResult)
 }
 

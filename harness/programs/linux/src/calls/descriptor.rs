@@ -4,8 +4,9 @@ use libc::{O_CLOEXEC, O_NONBLOCK};
 use nix::errno::Errno;
 use syscalls::Sysno;
 
-use super::call::{Call, only};
-use super::{Abort, Outcome, lock};
+use super::call::{Call, OnSignal, only};
+use super::{Abort, Outcome, Wait, constants, interfaces, lock, terminal};
+use crate::clock::SECOND;
 use crate::descriptors::{self, FileId, Object};
 use crate::readiness::Edges;
 
@@ -16,11 +17,7 @@ const LARGEST_PIPE: u64 = 1 << 20;
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, ..] = call.arguments;
     match number {
-        Sysno::close => {
-            let file = call.own_process().descriptors.take(first as i32)?;
-            descriptors::close(call.os, call.process, file);
-            Ok(0)
-        }
+        Sysno::close => close(call, first as i32),
         Sysno::close_range => close_range(call, first as u32, second as u32, third),
         Sysno::dup => duplicate(call, first, 0, false),
         Sysno::dup2 if first as i32 == second as i32 => Ok(call.any_file(first).map(|_| second)?),
@@ -44,6 +41,30 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             call.install_object(Object::Counter { value, is_semaphore, edges: Edges::default() }, flags)
         }
         _ => Err(Abort::Unknown),
+    }
+}
+
+/// The last descriptor of a socket with `SO_LINGER` waits until the peer has all its bytes.
+fn close(call: &mut Call<'_>, number: i32) -> Outcome {
+    let file = call.progress.file.map_or_else(|| call.own_process().descriptors.take(number), Ok)?;
+    let lingering = match call.open(file).object {
+        Object::Inet(socket) if call.open(file).holders == 1 => {
+            call.os.network.lingers(socket).map(|it| (socket, it))
+        }
+        _ => None,
+    };
+    let Some((socket, seconds)) = lingering else {
+        if call.progress.file.is_none() {
+            descriptors::close(call.os, call.process, file);
+        }
+        return Ok(0);
+    };
+    call.progress.file = Some(file);
+    call.set_timeout(Some(seconds * SECOND));
+    _ = call.os.network.shut_down(socket, true, true);
+    match call.has_timed_out() || call.is_interrupted() || call.os.network.lingers(socket).is_none() {
+        true => Ok(0),
+        false => call.block(Wait::Sent(socket), OnSignal::Fails),
     }
 }
 
@@ -112,8 +133,8 @@ fn control(call: &mut Call<'_>, descriptor: u64, command: i32, argument: u64) ->
             Ok(capacity as u64)
         }
         // Only `SIGIO` would go to the owner.
-        libc::F_SETOWN => Ok(0),
-        _ => call.refuse(format!("fcntl {command}"), Errno::EINVAL),
+        libc::F_SETOWN | libc::F_GETOWN => Ok(0),
+        _ => call.refuse(format!("fcntl {}", constants::file_control(command)), Errno::EINVAL),
     }
 }
 
@@ -158,9 +179,17 @@ fn control_device(call: &mut Call<'_>, descriptor: u64, request: u32, address: u
         (libc::FIONREAD, Object::File { offset }) => {
             call.open(id).inode.map_or(0, |it| os.fs.len(it)).wrapping_sub(*offset) as i32
         }
-        // No file is a terminal.
-        (0x5400..0x5500, _) => return Err(Errno::ENOTTY.into()),
-        _ => return call.refuse(format!("ioctl {request:#x}"), Errno::ENOTTY),
+        (libc::FIONREAD, Object::Watcher(instance)) => os.fs.watches.queued(*instance) as i32,
+        (libc::TIOCOUTQ, Object::Unix(_)) => 0,
+        (_, &Object::Terminal(index, side)) => {
+            return terminal::control(call, (index, side), request, address);
+        }
+        // Other files are no terminals.
+        _ if request >> 8 & 0xff == 0x54 => return Err(Errno::ENOTTY.into()),
+        (0x8900..0x8a00, Object::Inet(_) | Object::Unix(_)) => {
+            return interfaces::control(call, request, address);
+        }
+        _ => return call.refuse(format!("ioctl {}", constants::device_control(request)), Errno::ENOTTY),
     };
     Ok(call.write_int(address, count).map(|()| 0)?)
 }

@@ -1,15 +1,18 @@
 //! The content of regular files: reads, writes, offsets, lengths and syncs.
 
+use std::ops::Range;
+
 use nix::errno::Errno;
-use stormglass_core::disk::SyncId;
+use stormglass_core::disk::{SECTOR, SyncId};
 use syscalls::Sysno;
 
 use super::buffers::Buffers;
 use super::call::{Call, HERE};
 use super::io::CHUNK;
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Wait, limits};
 use crate::descriptors::{FileId, Object};
-use crate::fs::{FileSystem, Ino};
+use crate::fs::{FileSystem, Ino, Place, Scope};
+use crate::interface::Notice;
 use crate::paths::Follow;
 
 const PUNCH_HOLE: i32 = libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_KEEP_SIZE;
@@ -21,9 +24,8 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::fsync | Sysno::fdatasync => {
             let id = call.file(first)?;
             let is_stored = matches!(call.open(id).object, Object::File { .. } | Object::Folder { .. });
-            let inode = call.open(id).inode.filter(|_| is_stored).ok_or(Errno::EINVAL)?;
-            call.hold(id);
-            sync(call, &|fs| fs.begin_sync(inode))
+            call.open(id).inode.filter(|_| is_stored).ok_or(Errno::EINVAL)?;
+            sync_file(call, id, &if number == Sysno::fsync { Scope::ALL } else { Scope::DATA })
         }
         Sysno::sync => sync(call, &FileSystem::begin_all_syncs).or_else(|abort| match abort {
             Abort::Error(_) => Ok(0),
@@ -39,21 +41,42 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::truncate | Sysno::ftruncate if (second as i64) < 0 => Err(Errno::EINVAL.into()),
         Sysno::truncate => {
             let inode = call.find(HERE, first, Follow::Yes)?.existing()?;
-            call.os.fs.inode(inode).allows(libc::W_OK)?;
-            Ok(call.os.fs.set_len(inode, second).map(|()| 0)?)
+            call.os.fs.allows(inode, libc::W_OK)?;
+            set_len(call, inode, second)
         }
         Sysno::ftruncate => {
             let file = call.open(call.file(first)?);
             let inode = file.inode.filter(|_| file.can_write()).ok_or(Errno::EINVAL)?;
-            Ok(call.os.fs.set_len(inode, second).map(|()| 0)?)
+            set_len(call, inode, second)
         }
         Sysno::fallocate => allocate(call, call.file(first)?, second as i32, third as i64, fourth as i64),
         _ => Err(Abort::Unknown),
     }
 }
 
+fn set_len(call: &mut Call<'_>, inode: Ino, len: u64) -> Outcome {
+    if len > call.os.fs.len(inode) {
+        limits::fitting(call, len - 1, 1)?;
+    }
+    Ok(call.os.fs.set_len(inode, len).map(|()| 0)?)
+}
+
+/// Whether a transfer bypasses the cache. Its offset, its addresses and its lengths must then be multiples of a sector.
+pub(super) fn is_direct(
+    call: &Call<'_>,
+    id: FileId,
+    buffers: &Buffers,
+    offset: Option<u64>,
+) -> Result<bool, Errno> {
+    let (inode, current) = position(call, id);
+    let is_direct = call.open(id).flags & libc::O_DIRECT != 0 && !call.os.fs.is_volatile(inode);
+    let is_aligned =
+        || offset.unwrap_or(current).is_multiple_of(SECTOR as u64) && buffers.are_aligned(SECTOR as u64);
+    if is_direct && !is_aligned() { Err(Errno::EINVAL) } else { Ok(is_direct) }
+}
+
 /// The inode and the offset of a regular file.
-fn position(call: &Call<'_>, id: FileId) -> (Ino, u64) {
+pub(super) fn position(call: &Call<'_>, id: FileId) -> (Ino, u64) {
     match (call.open(id).inode, &call.open(id).object) {
         (Some(inode), Object::File { offset }) => (inode, *offset),
         (_, other) => unreachable!("{other:?} is no regular file"),
@@ -63,8 +86,11 @@ fn position(call: &Call<'_>, id: FileId) -> (Ino, u64) {
 pub(super) fn read(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: Option<u64>) -> Outcome {
     let (inode, current) = position(call, id);
     let (start, mut done) = (offset.unwrap_or(current), 0);
+    // At the end of a file, a direct read need not be aligned.
+    let is_direct = start < call.os.fs.len(inode) && is_direct(call, id, buffers, offset)?;
+    let read = if is_direct { FileSystem::read_direct } else { FileSystem::read };
     while done < buffers.len() {
-        let read = call.os.fs.read(inode, start + done as u64, CHUNK.min(buffers.len() - done));
+        let read = read(&mut call.os.fs, inode, start + done as u64, CHUNK.min(buffers.len() - done));
         match read.and_then(|bytes| buffers.write(call.memory, done, &bytes).map(|()| bytes.len())) {
             Err(errno) if done == 0 => return Err(errno.into()),
             Ok(0) | Err(_) => break,
@@ -73,6 +99,10 @@ pub(super) fn read(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: O
     }
     if offset.is_none() {
         call.os.files.get_mut(id).object = Object::File { offset: start + done as u64 };
+    }
+    if done > 0 {
+        call.has_transferred = true;
+        call.os.fs.note_access(inode);
     }
     Ok(done as u64)
 }
@@ -85,44 +115,102 @@ pub(super) fn write(
     offset: Option<u64>,
     flags: i32,
 ) -> Outcome {
-    while !call.progress.is_repeated && (call.progress.done as usize) < buffers.len() {
-        let done = call.progress.done;
-        let bytes = buffers.read(call.memory, done as usize, CHUNK.min(buffers.len() - done as usize));
-        match bytes.and_then(|bytes| {
-            write_bytes(call, id, &bytes, offset.map(|it| it + done), flags).map(|()| bytes.len())
-        }) {
-            Ok(len) => call.progress.done += len as u64,
+    let mut end = 0;
+    if !call.progress.is_repeated {
+        is_direct(call, id, buffers, offset)?;
+        (call.progress.done, end) = write_buffers(call, id, buffers, offset, flags)?;
+    }
+    finish_write(call, id, end, flags)
+}
+
+/// Returns how many bytes it has written, and their end in the file.
+pub(super) fn write_buffers(
+    call: &mut Call<'_>,
+    id: FileId,
+    buffers: &Buffers,
+    offset: Option<u64>,
+    flags: i32,
+) -> Result<(u64, u64), Abort> {
+    let (mut done, mut end) = (0, 0);
+    while done < buffers.len() {
+        let len = CHUNK.min(buffers.len() - done);
+        let bytes = buffers.read(call.memory, done, len);
+        let written = match bytes
+            .and_then(|bytes| write_bytes(call, id, &bytes, offset.map(|it| it + done as u64), flags))
+        {
+            Ok(written) => written,
             Err(errno) if done == 0 => return Err(errno.into()),
             Err(_) => break,
-        }
+        };
+        (done, end) = (done + (written.end - written.start) as usize, written.end);
         call.os.check_limits().map_err(Abort::Failed)?;
+        if written.end - written.start < len as u64 {
+            break;
+        }
     }
-    if call.open(id).flags & libc::O_DSYNC != 0 || flags & (libc::RWF_DSYNC | libc::RWF_SYNC) != 0 {
-        let (inode, _) = position(call, id);
-        call.hold(id);
-        sync(call, &|fs| fs.begin_sync(inode))?;
+    Ok((done as u64, end))
+}
+
+/// What must be durable before a write of `len` bytes up to `end` returns. `None` for an ordinary one.
+pub(super) fn scope_of_write(
+    call: &Call<'_>,
+    id: FileId,
+    (len, end): (u64, u64),
+    flags: i32,
+) -> Option<Scope> {
+    let open = call.open(id).flags;
+    let has_attributes = open & libc::O_SYNC == libc::O_SYNC || flags & libc::RWF_SYNC != 0;
+    let is_synced = has_attributes || open & libc::O_DSYNC != 0 || flags & libc::RWF_DSYNC != 0;
+    (is_synced && len > 0).then(|| Scope { bytes: Some(end.saturating_sub(len)..end), has_attributes })
+}
+
+/// Returns the number of bytes that the call has written up to `end`, after their sync if the file demands one.
+pub(super) fn finish_write(call: &mut Call<'_>, id: FileId, end: u64, flags: i32) -> Outcome {
+    if let Some(scope) = scope_of_write(call, id, (call.progress.done, end), flags) {
+        sync_file(call, id, &scope)?;
     }
     Ok(call.progress.done)
 }
 
-/// Writes at an offset, or at that of the open file. As in Linux, `O_APPEND` and `RWF_APPEND` override both.
+/// Writes at an offset, or at that of the open file. As in Linux, `O_APPEND` and `RWF_APPEND` override both. Returns what has fitted.
 pub(super) fn write_bytes(
     call: &mut Call<'_>,
     id: FileId,
     bytes: &[u8],
     offset: Option<u64>,
     flags: i32,
-) -> Result<(), Errno> {
+) -> Result<Range<u64>, Errno> {
     let (inode, current) = position(call, id);
     let appends = call.open(id).flags & libc::O_APPEND != 0 || flags & libc::RWF_APPEND != 0;
     let start = if appends { call.os.fs.len(inode) } else { offset.unwrap_or(current) };
-    call.os.fs.write(inode, start, bytes)?;
+    let allowed = limits::fitting(call, start, bytes.len() as u64)? as usize;
+    let bytes = &bytes[..call.os.fs.write_some(inode, start, &bytes[..allowed])?];
     call.os.report.digest_bytes(bytes);
     call.show_data(bytes);
+    if call.open(id).is_log && !bytes.contains(&0) {
+        call.os.report.output += bytes.len() as u64;
+        call.os.report.notices.push(Notice::Logged(inode, bytes.to_vec()));
+    }
     if offset.is_none() {
         call.os.files.get_mut(id).object = Object::File { offset: start + bytes.len() as u64 };
     }
-    Ok(())
+    Ok(start..start + bytes.len() as u64)
+}
+
+/// Syncs an open file or folder. That also fails if an earlier sync of it has, of which this descriptor has not heard.
+fn sync_file(call: &mut Call<'_>, id: FileId, scope: &Scope) -> Outcome {
+    let inode = call.open(id).inode.ok_or(Errno::EINVAL)?;
+    let fs = &call.os.fs;
+    if call.os.config.has_disk && fs.inode(inode).place == Place::Memory && fs.inode(inode).links > 0 {
+        let folder = fs.path_text(fs.top_folder(inode));
+        call.os.report.tell_once(folder, Notice::SyncedMemory);
+    }
+    call.hold(id);
+    let outcome = sync(call, &|fs| fs.begin_sync(inode, scope));
+    if let Ok(_) | Err(Abort::Error(_)) = outcome {
+        call.os.fs.report_failures(inode, &mut call.os.files.get_mut(id).seen_failures)?;
+    }
+    outcome
 }
 
 /// Begins syncs, and waits for their end.
@@ -143,7 +231,7 @@ fn seek(call: &mut Call<'_>, id: FileId, distance: i64, whence: i32) -> Outcome 
     let len = call.open(id).inode.map_or(0, |inode| call.os.fs.len(inode)) as i64;
     let offset = match &mut call.os.files.get_mut(id).object {
         Object::File { offset } | Object::Folder { offset, .. } => offset,
-        Object::Pipe(_) | Object::Output(..) | Object::Inet(_) | Object::Unix(_) => {
+        Object::Pipe(_) | Object::Output(..) | Object::Inet(_) | Object::Unix(_) | Object::Terminal(..) => {
             return Err(Errno::ESPIPE.into());
         }
         _ => return Ok(0),
@@ -172,9 +260,13 @@ fn allocate(call: &mut Call<'_>, id: FileId, mode: i32, start: i64, len: i64) ->
     };
     let end = start.checked_add(len).ok_or(Errno::EFBIG)? as u64;
     match mode {
-        0 if end > call.os.fs.len(inode) => call.os.fs.set_len(inode, end)?,
+        0 if end > call.os.fs.len(inode) => drop(set_len(call, inode, end)?),
         0 | libc::FALLOC_FL_KEEP_SIZE => {}
         PUNCH_HOLE => return Ok(call.os.fs.clear(inode, start as u64..end).map(|()| 0)?),
+        _ if mode & !libc::FALLOC_FL_KEEP_SIZE == libc::FALLOC_FL_ZERO_RANGE => {
+            call.os.fs.clear(inode, start as u64..end)?;
+            return allocate(call, id, mode & libc::FALLOC_FL_KEEP_SIZE, start, len);
+        }
         _ => return call.refuse(format!("fallocate with the mode {mode:#x}"), Errno::EOPNOTSUPP),
     }
     Ok(call.os.fs.reserve(inode, start as u64..end).map(|()| 0)?)

@@ -4,17 +4,30 @@ use nix::errno::Errno;
 use syscalls::Sysno;
 
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Wait, constants};
 use crate::clock::{Base, Deadline};
-use crate::tasks::futex::{self, ANY_BITS, Key};
+use crate::tasks::futex::{self, ANY_BITS, HAS_WAITERS, Key, OWNER_DIED};
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, ..] = call.arguments;
+    let [first, second, third, ..] = call.arguments;
     match number {
         Sysno::futex => operate(call),
         Sysno::set_robust_list if second != 24 => Err(Errno::EINVAL.into()),
         Sysno::set_robust_list => {
             call.own_thread().robust_list = first;
+            Ok(0)
+        }
+        Sysno::get_robust_list => {
+            let id = if first as i32 == 0 { call.thread } else { first as i32 };
+            call.memory
+                .write_words(second, [call.os.tasks.threads.get(&id).ok_or(Errno::ESRCH)?.robust_list])?;
+            call.write_optional(third, [24])
+        }
+        // Every thread is on the first core. The flag ends the registration.
+        Sysno::rseq if third == 0 && call.own_thread().sequences != 0 => Err(Errno::EBUSY.into()),
+        Sysno::rseq => {
+            call.memory.write_words(first, [if third == 0 { 0 } else { u64::MAX << 32 }])?;
+            call.own_thread().sequences = if third == 0 { first } else { 0 };
             Ok(0)
         }
         Sysno::set_tid_address => {
@@ -60,8 +73,43 @@ fn operate(call: &mut Call<'_>) -> Outcome {
             Ok(wake(call, key, ANY_BITS, value)
                 + if wakes_other { wake(call, other, ANY_BITS, fourth) } else { 0 })
         }
-        command => call.refuse(format!("futex operation {command}"), Errno::ENOSYS),
+        libc::FUTEX_LOCK_PI => lock(call, key, Some(Base::Wall)),
+        libc::FUTEX_LOCK_PI2 if flags & libc::FUTEX_CLOCK_REALTIME != 0 => lock(call, key, Some(Base::Wall)),
+        libc::FUTEX_LOCK_PI2 => lock(call, key, Some(Base::Monotonic)),
+        libc::FUTEX_TRYLOCK_PI => lock(call, key, None),
+        libc::FUTEX_UNLOCK_PI
+            if call.read_int(address)? as u32 & !(HAS_WAITERS | OWNER_DIED) != call.thread as u32 =>
+        {
+            Err(Errno::EPERM.into())
+        }
+        libc::FUTEX_UNLOCK_PI => {
+            call.write_int(address, 0)?;
+            futex::wake(&mut call.os.tasks, key, ANY_BITS, usize::MAX, None);
+            Ok(0)
+        }
+        command => call.refuse(format!("futex {}", constants::futex_operation(command)), Errno::ENOSYS),
     }
+}
+
+/// Takes a lock whose word has the id of its owner. Its timeout is a moment on the clock `base`; without one, it only tries.
+fn lock(call: &mut Call<'_>, key: Key, base: Option<Base>) -> Outcome {
+    let [address, _, _, timeout, ..] = call.arguments;
+    let word = call.read_int(address)? as u32;
+    let base = match (word & !(HAS_WAITERS | OWNER_DIED)) as i32 {
+        0 => return Ok(call.write_int(address, word as i32 | call.thread).map(|()| 0)?),
+        owner if owner == call.thread => return Err(Errno::EDEADLK.into()),
+        _ => base.ok_or(Errno::EAGAIN)?,
+    };
+    if let Some(at) = call.span(timeout, 1)? {
+        call.set_deadline(Deadline(base, at));
+    }
+    match call.has_timed_out() {
+        true => return Err(Errno::ETIMEDOUT.into()),
+        false if call.is_interrupted() => return Err(Abort::Restart),
+        false => call.write_int(address, (word | HAS_WAITERS) as i32)?,
+    }
+    call.os.tasks.tickets += 1;
+    Err(Abort::Blocked(Wait::Futex { key, bits: ANY_BITS, ticket: call.os.tasks.tickets }))
 }
 
 /// The timeout is a moment on the clock `base`, or else a span.

@@ -15,7 +15,8 @@ use crate::tasks::signals::{self, Info, Target};
 /// The supervisor copies at most this many bytes at once.
 pub(super) const CHUNK: usize = 256 << 10;
 /// The supported flags of `preadv2` and `pwritev2`.
-const TRANSFER_FLAGS: i32 = libc::RWF_HIPRI | libc::RWF_DSYNC | libc::RWF_SYNC | libc::RWF_APPEND;
+const TRANSFER_FLAGS: i32 =
+    libc::RWF_HIPRI | libc::RWF_NOWAIT | libc::RWF_DSYNC | libc::RWF_SYNC | libc::RWF_APPEND;
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [descriptor, address, count, offset, _, flags] = call.arguments;
@@ -36,9 +37,6 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         }
         Sysno::preadv2 => read(call, descriptor, &vector(call)?, optional),
         Sysno::pwritev2 => write(call, descriptor, &vector(call)?, optional, flags as i32),
-        Sysno::sendfile => send_file(call),
-        // Go copies the bytes by itself only after this error.
-        Sysno::splice => call.refuse("splice", Errno::EINVAL),
         _ => Err(Abort::Unknown),
     }
 }
@@ -68,7 +66,10 @@ fn read(call: &mut Call<'_>, descriptor: u64, buffers: &Buffers, offset: Option<
                 call.show_data(&bytes);
                 Ok(buffers.write(call.memory, 0, &bytes).map(|()| bytes.len() as u64)?)
             }
-            Err(Errno::EAGAIN) => wait(call, id, POLLIN, 0),
+            Err(Errno::EAGAIN) => {
+                call.want_bytes(id);
+                wait(call, id, POLLIN, 0)
+            }
             Err(errno) => Err(errno.into()),
         },
     }
@@ -84,7 +85,13 @@ fn take(call: &mut Call<'_>, id: FileId, most: usize) -> Result<Vec<u8>, Errno> 
         Object::Device(Device::Zero | Device::Full) => Ok(vec![0; most.min(1 << 25)]),
         Object::Device(Device::Random) => Ok(os.random_bytes(most.min(1 << 25))),
         Object::Folder { .. } => Err(Errno::EISDIR),
+        &mut Object::Terminal(index, side) => os.files.terminals[index].read(side, most),
+        &mut Object::Watcher(instance) => os.fs.watches.read(instance, most),
         _ if most < 8 => Err(Errno::EINVAL),
+        Object::Timer { watches_clock: Some(has_jumped @ true), expirations, .. } => {
+            (*has_jumped, *expirations) = (false, 0);
+            Err(Errno::ECANCELED)
+        }
         Object::Counter { value: 0, .. } | Object::Timer { expirations: 0, .. } => Err(Errno::EAGAIN),
         Object::Counter { value, is_semaphore, edges } => {
             let taken = if *is_semaphore { 1 } else { *value };
@@ -180,7 +187,7 @@ pub(super) fn end_early(call: &mut Call<'_>, id: FileId, errno: Errno) -> u64 {
 }
 
 /// Sends `SIGPIPE` if the error calls for it.
-fn failed_write(call: &mut Call<'_>, errno: Errno, flags: i32) -> Abort {
+pub(super) fn failed_write(call: &mut Call<'_>, errno: Errno, flags: i32) -> Abort {
     if errno == Errno::EPIPE && flags & libc::MSG_NOSIGNAL == 0 {
         signals::send(
             call.os,
@@ -193,11 +200,12 @@ fn failed_write(call: &mut Call<'_>, errno: Errno, flags: i32) -> Abort {
 
 /// Gives bytes to a file that is not regular, and returns how many it has taken.
 pub(super) fn give(call: &mut Call<'_>, id: FileId, bytes: &[u8]) -> Result<usize, Errno> {
-    let os = &mut *call.os;
+    let (author, os) = (call.identity(), &mut *call.os);
     match &mut os.files.get_mut(id).object {
         &mut Object::Pipe(pipe) => os.files.pipes[pipe].write(bytes),
+        &mut Object::Terminal(index, side) => descriptors::terminal::write(os, index, side, bytes),
         &mut Object::Inet(socket) => os.network.write(socket, bytes),
-        &mut Object::Unix(socket) => os.files.unix.send(socket, None, bytes, &[]),
+        &mut Object::Unix(socket) => os.files.unix.send(socket, None, bytes, (&[], author)),
         &mut Object::Output(job, stream) => {
             os.report.output += bytes.len() as u64;
             os.report.notices.push(Notice::Output(job, stream, bytes.to_vec()));
@@ -244,38 +252,4 @@ pub(super) fn wait(call: &mut Call<'_>, id: FileId, events: i16, flags: i32) -> 
             call.block(wait, if timeout.is_some() { OnSignal::Fails } else { OnSignal::Restarts })
         }
     }
-}
-
-/// Copies one chunk. As in Linux, the caller must expect fewer bytes than it has asked for.
-fn send_file(call: &mut Call<'_>) -> Outcome {
-    let [output, input, offset_at, count, ..] = call.arguments;
-    let (input, output) = (call.any_file(input)?, call.file(output)?);
-    if !call.open(input).can_read() || !call.open(output).can_write() {
-        return Err(Errno::EBADF.into());
-    }
-    let (&Object::File { offset }, Some(inode)) = (&call.open(input).object, call.open(input).inode) else {
-        return Err(Errno::EINVAL.into());
-    };
-    let offset = if offset_at == 0 { offset } else { call.memory.words::<1>(offset_at)?[0] };
-    if (offset as i64) < 0 || call.open(output).flags & libc::O_APPEND != 0 {
-        return Err(Errno::EINVAL.into());
-    }
-    let bytes = call.os.fs.read(inode, offset, (count as usize).min(4 * CHUNK))?;
-    let given = match call.open(output).object {
-        Object::File { .. } => file::write_bytes(call, output, &bytes, None, 0).map(|()| bytes.len()),
-        _ => {
-            let len = call.shortened_write(output, bytes.len());
-            give(call, output, &bytes[..len])
-        }
-    };
-    let len = match given {
-        Ok(len) => len as u64,
-        Err(Errno::EAGAIN) => return wait(call, output, POLLOUT, 0),
-        Err(errno) => return Err(failed_write(call, errno, 0)),
-    };
-    match offset_at {
-        0 => call.os.files.get_mut(input).object = Object::File { offset: offset + len },
-        _ => call.memory.write_words(offset_at, [offset + len])?,
-    }
-    Ok(len)
 }

@@ -4,9 +4,10 @@ use nix::errno::Errno;
 use syscalls::Sysno;
 
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Pending, Wait};
 use crate::descriptors::{FileId, Object};
 use crate::fs::{Lock, Owner};
+use crate::tasks::{State, Thread};
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [descriptor, operation, ..] = call.arguments;
@@ -89,10 +90,21 @@ fn acquire(call: &mut Call<'_>, id: FileId, lock: Lock, waits: bool) -> Outcome 
     match call.os.fs.locks.conflict(&lock) {
         None => call.os.fs.locks.grant(lock),
         Some(_) if !waits => return Err(Errno::EAGAIN.into()),
+        Some(_) if call.os.fs.locks.would_deadlock(&lock, &awaited_locks(call)) => {
+            return Err(Errno::EDEADLK.into());
+        }
         Some(_) => {
             call.hold(id);
             return call.block(Wait::Lock(lock), OnSignal::Restarts);
         }
     }
     Ok(0)
+}
+
+fn awaited_locks<'c>(call: &'c Call<'_>) -> Vec<&'c Lock> {
+    let awaited = |thread: &'c Thread| match &thread.state {
+        State::Calling(Pending { wait: Some(Wait::Lock(lock)), .. }) => Some(lock),
+        _ => None,
+    };
+    call.os.tasks.threads.values().filter_map(awaited).collect()
 }

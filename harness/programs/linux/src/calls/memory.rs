@@ -8,20 +8,45 @@ use syscalls::Sysno;
 use super::call::{Call, only};
 use super::{Abort, Outcome, file};
 use crate::descriptors::Object;
-use crate::fs::Device;
+use crate::fs::{Device, PAGE, Scope};
 use crate::tasks::futex::SharedMapping;
 
 const ANONYMOUS: u64 = 1 << 63;
+/// `MPOL_F_MEMS_ALLOWED`.
+const ALLOWED_NODES: u64 = 4;
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [address, len, flags, ..] = call.arguments;
     match number {
-        Sysno::mmap => map(call),
+        Sysno::mmap if !is_private_memory(call) => map(call),
+        // Only those stop that are for code.
+        Sysno::mmap | Sysno::mprotect => {
+            let arguments = call.arguments;
+            Ok(call.own_thread().real.allow_code(number.id().into(), arguments)??)
+        }
+        Sysno::mincore if !address.is_multiple_of(PAGE) => Err(Errno::EINVAL.into()),
+        Sysno::mincore => match shared_files(&call.memory.maps(), address..address.saturating_add(len)) {
+            (_, true) => Err(Errno::ENOMEM.into()),
+            _ => Ok(call
+                .memory
+                .write(flags, &vec![1; len.div_ceil(PAGE).min(1 << 26) as usize])
+                .map(|()| 0)?),
+        },
+        // The machine has one node of memory.
+        Sysno::mbind | Sysno::set_mempolicy => Ok(0),
+        Sysno::get_mempolicy => {
+            (address != 0).then(|| call.write_int(address, 0)).transpose()?;
+            call.write_optional(len, [(call.arguments[4] & ALLOWED_NODES != 0).into()])
+        }
         Sysno::msync => sync(call, address, len, flags),
         // Nothing is ever swapped out.
         Sysno::mlock | Sysno::mlock2 | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
         _ => Err(Abort::Unknown),
     }
+}
+
+fn is_private_memory(call: &Call<'_>) -> bool {
+    call.arguments[3] as i32 & (libc::MAP_ANONYMOUS | libc::MAP_SHARED) == libc::MAP_ANONYMOUS
 }
 
 fn map(call: &mut Call<'_>) -> Outcome {
@@ -70,28 +95,40 @@ fn sync(call: &mut Call<'_>, address: u64, len: u64, flags: u64) -> Outcome {
     }
     let (real_files, has_gap) =
         shared_files(&call.own_thread().real.memory().maps(), address..address.saturating_add(len));
-    let mut files = call.os.fs.mapped_files(&real_files);
-    files.retain(|_| flags & libc::MS_SYNC != 0);
-    file::sync(call, &|fs| {
-        Ok(files.iter().map(|&file| fs.begin_sync(file)).collect::<Result<Vec<_>, _>>()?.concat())
-    })?;
+    let on_disk =
+        real_files.into_iter().filter_map(|(real, bytes)| Some((call.os.fs.mapped_file(real)?, bytes)));
+    let files: Vec<_> = on_disk.filter(|_| flags & libc::MS_SYNC != 0).collect();
+    let outcome = file::sync(call, &|fs| {
+        let begin = |(file, bytes): &(_, Range<u64>)| {
+            fs.begin_sync(*file, &Scope { bytes: Some(bytes.clone()), ..Scope::DATA })
+        };
+        Ok(files.iter().map(begin).collect::<Result<Vec<_>, _>>()?.concat())
+    });
+    for &(file, _) in files.iter().filter(|_| !matches!(outcome, Err(Abort::Blocked(_)))) {
+        let mut known = call.os.fs.known_failures(file);
+        call.os.fs.report_failures(file, &mut known)?;
+    }
+    outcome?;
     if has_gap { Err(Errno::ENOMEM.into()) } else { Ok(0) }
 }
 
-/// The numbers of the real files that are shared at these addresses, and whether some of the addresses are not mapped.
+/// The real files that are shared at these addresses, each with its number and its bytes there, and whether some of the addresses are not mapped.
 ///
 /// Only Linux knows this, because `munmap` and `mremap` do not stop the thread.
-fn shared_files(maps: &str, addresses: Range<u64>) -> (Vec<u64>, bool) {
+fn shared_files(maps: &str, addresses: Range<u64>) -> (Vec<(u64, Range<u64>)>, bool) {
     let parse = |line: &str| {
         let fields: Vec<&str> = line.split_ascii_whitespace().collect();
         let (start, end) = fields.first()?.split_once('-')?;
         let shared_file = fields.get(4).filter(|_| fields[1].ends_with('s')).and_then(|it| it.parse().ok());
-        Some((u64::from_str_radix(start, 16).ok()?, u64::from_str_radix(end, 16).ok()?, shared_file))
+        let [start, end, offset] =
+            [start, end, fields.get(2)?].map(|digits| u64::from_str_radix(digits, 16).ok());
+        Some((start?, end?, offset?, shared_file))
     };
     let (mut files, mut mapped) = (Vec::new(), 0);
-    for (start, end, file) in maps.lines().filter_map(parse) {
+    for (start, end, offset, file) in maps.lines().filter_map(parse) {
         let len = end.min(addresses.end).saturating_sub(start.max(addresses.start));
-        files.extend::<Option<u64>>(file.filter(|_| len > 0));
+        let first = offset + addresses.start.saturating_sub(start);
+        files.extend(file.filter(|_| len > 0).map(|file: u64| (file, first..first + len)));
         mapped += len;
     }
     (files, mapped < addresses.end - addresses.start)

@@ -7,13 +7,16 @@ use syscalls::Sysno;
 use super::addresses::Address;
 use super::buffers::Buffers;
 use super::call::Call;
+use super::control_messages::{self, Control};
 use super::socket::{Socket, socket_of};
 use super::{Abort, Outcome, io, netlink};
+use crate::descriptors::unix::{Binding, Identity, Purpose, SocketId};
 use crate::descriptors::{self, FileId};
+use crate::interface::Notice;
+use crate::net::{self, Sending};
+use crate::os::Os;
+use crate::paths::{self, Follow};
 
-/// The size of `struct cmsghdr`, and its level and type for descriptors.
-const CONTROL_HEADER: usize = 16;
-const RIGHTS: u64 = libc::SOL_SOCKET as u64 | (libc::SCM_RIGHTS as u64) << 32;
 /// The size of `struct mmsghdr`, and the offset of its length.
 const BATCH_ENTRY: (u64, u64) = (64, 56);
 
@@ -21,7 +24,9 @@ const BATCH_ENTRY: (u64, u64) = (64, 56);
 #[derive(Default)]
 pub(super) struct Envelope {
     address: Option<Address>,
-    files: Vec<FileId>,
+    pub(super) files: Vec<FileId>,
+    pub(super) author: Option<Identity>,
+    pub(super) sending: Sending,
 }
 
 #[derive(Default)]
@@ -30,6 +35,7 @@ pub(super) struct Received {
     pub(super) len: u64,
     is_truncated: bool,
     sender: Address,
+    controls: Vec<Control>,
     /// The caller holds them.
     files: Vec<FileId>,
 }
@@ -44,7 +50,7 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
                 call.file(descriptor)?,
                 &Buffers::one(address, third),
                 fourth as i32,
-                &Envelope { address: to, files: Vec::new() },
+                &Envelope { address: to, ..Envelope::default() },
             )
         }
         Sysno::recvfrom => {
@@ -81,21 +87,73 @@ fn send_message(call: &mut Call<'_>, id: FileId, header: u64, flags: i32) -> Out
     let [name, name_len, vector, count, control, control_len] = call.memory.words(header)?;
     let address =
         (name != 0 && name_len as u32 != 0).then(|| Address::read(call, name, name_len)).transpose()?;
-    let (mut files, mut at) = (Vec::new(), 0);
-    while at + CONTROL_HEADER as u64 <= control_len {
-        let [len, kind] = call.memory.words(control + at)?;
-        if len < CONTROL_HEADER as u64 || len > control_len - at {
-            return Err(Errno::EINVAL.into());
-        }
-        if kind != RIGHTS {
-            return call.refuse(format!("control messages of the kind {kind:#x}"), Errno::EINVAL);
-        }
-        for offset in (CONTROL_HEADER as u64..len - 3).step_by(4) {
-            files.push(call.any_file(call.read_int(control + at + offset)? as u64)?);
-        }
-        at += len.next_multiple_of(8);
+    let mut envelope = Envelope { address, ..Envelope::default() };
+    control_messages::read(call, control, control_len, &mut envelope)?;
+    send(call, id, &Buffers::vector(call.memory, vector, count)?, flags, &envelope)
+}
+
+/// Binds a socket to `/dev/log`, if the machine has that.
+pub(crate) fn open_log(os: &mut Os) {
+    if let Ok(Some(file)) =
+        paths::walk(os, crate::tasks::INIT, crate::fs::ROOT, b"/dev/log", Follow::Yes).map(|it| it.file)
+    {
+        let socket = os.files.unix.open(libc::SOCK_DGRAM, [1, 0, 0]);
+        os.files.unix.get(socket).purpose = Purpose::Log;
+        os.files.unix.bound.insert(Binding::File(file), socket);
+        os.files.unix.log = Some(socket);
     }
-    send(call, id, &Buffers::vector(call.memory, vector, count)?, flags, &Envelope { address, files })
+}
+
+/// Reports what programs have sent to `/dev/log`, without the priority before it.
+fn read_log(os: &mut Os) {
+    while let Some(Ok(message)) = os.files.unix.log.map(|log| os.files.unix.receive(log, usize::MAX, false)) {
+        let start = message.bytes.iter().take(5).position(|&byte| byte == b'>').map_or(0, |end| end + 1);
+        let text =
+            message.bytes[start..].split(|&byte| byte == 0).next().unwrap_or_default().trim_ascii_end();
+        os.report.output += text.len() as u64;
+        os.report.notices.push(Notice::Logged(0, [text, b"\n"].concat()));
+        message.files.into_iter().for_each(|file| descriptors::release(os, file));
+    }
+}
+
+/// Sends a frame of Ethernet. The model knows only the ARP with which a host announces an address.
+fn send_frame(call: &mut Call<'_>, frame: &[u8]) -> Result<usize, Errno> {
+    /// ARP for IPv4 over Ethernet begins with these bytes. The address of the sender follows its operation and its hardware address.
+    const ARP: [u8; 6] = [0, 1, 8, 0, 6, 4];
+    let arp = [14, 0].into_iter().find_map(|start| frame.get(start..)?.strip_prefix(&ARP));
+    let Some(ip) = arp.and_then(|rest| super::addresses::ip_of(rest.get(8..12)?)) else {
+        call.os.report.refuse("frames of AF_PACKET other than ARP".to_owned());
+        return Err(Errno::EINVAL);
+    };
+    call.os.network.announce(ip);
+    Ok(frame.len())
+}
+
+fn send_unix(
+    call: &mut Call<'_>,
+    socket: SocketId,
+    envelope: &Envelope,
+    bytes: &[u8],
+) -> Result<usize, Errno> {
+    let own = call.os.files.unix.get(socket);
+    let is_stream = own.kind == libc::SOCK_STREAM;
+    match own.purpose {
+        Purpose::Netlink(_) => return netlink::answer(call, socket, bytes),
+        Purpose::Frames => return send_frame(call, bytes),
+        _ if is_stream && envelope.address.is_some() => return Err(Errno::EISCONN),
+        Purpose::Unix | Purpose::Log => {}
+    }
+    let to = envelope.address.as_ref().map(|address| address.find_unix(call)).transpose()?;
+    let files = if call.progress.done == 0 { &envelope.files[..] } else { &[] };
+    let author = envelope.author.unwrap_or_else(|| call.identity());
+    let len = call.os.files.unix.send(socket, to, bytes, (files, author))?;
+    for &file in files.iter().filter(|_| len > 0 || !is_stream) {
+        call.os.files.hold(file);
+    }
+    if !is_stream {
+        read_log(call.os);
+    }
+    Ok(len)
 }
 
 pub(super) fn send(
@@ -105,8 +163,9 @@ pub(super) fn send(
     flags: i32,
     envelope: &Envelope,
 ) -> Outcome {
-    if flags & libc::MSG_OOB != 0 {
-        return call.refuse("urgent data", Errno::EOPNOTSUPP);
+    if flags & (libc::MSG_OOB | libc::MSG_FASTOPEN) != 0 {
+        return call
+            .refuse(if flags & libc::MSG_OOB == 0 { "MSG_FASTOPEN" } else { "MSG_OOB" }, Errno::EOPNOTSUPP);
     }
     let socket = socket_of(call, id)?;
     let is_stream = is_stream(call, socket);
@@ -116,27 +175,20 @@ pub(super) fn send(
         Socket::Inet(_) if is_short => Err(Errno::EINTR),
         Socket::Inet(socket) if is_stream => {
             let len = call.shortened_write(id, bytes.len());
+            call.os.network.expect_more(socket, flags & libc::MSG_MORE != 0);
             let written = call.os.network.write(socket, &bytes[..len])?;
             is_short = written == len && len < bytes.len();
             Ok(written)
         }
         Socket::Inet(socket) => {
-            let to = envelope.address.as_ref().map(Address::inet).transpose()?;
-            call.os.network.send_datagram(socket, to, bytes).map(|()| bytes.len())
+            let to =
+                envelope.address.as_ref().map(|it| it.inet(call.os.network.is_ipv6(socket))).transpose()?;
+            call.os
+                .network
+                .send_datagram(socket, Sending { to, ..envelope.sending }, bytes)
+                .map(|()| bytes.len())
         }
-        Socket::Unix(socket) if call.os.files.unix.get(socket).is_netlink => {
-            netlink::answer(call, socket, bytes)
-        }
-        Socket::Unix(_) if is_stream && envelope.address.is_some() => Err(Errno::EISCONN),
-        Socket::Unix(socket) => {
-            let to = envelope.address.as_ref().map(|address| address.find_unix(call)).transpose()?;
-            let files = if call.progress.done == 0 { &envelope.files[..] } else { &[] };
-            let len = call.os.files.unix.send(socket, to, bytes, files)?;
-            for &file in files.iter().filter(|_| len > 0 || !is_stream) {
-                call.os.files.hold(file);
-            }
-            Ok(len)
-        }
+        Socket::Unix(socket) => send_unix(call, socket, envelope, bytes),
     };
     let flags = if is_stream { flags } else { flags | libc::MSG_NOSIGNAL };
     // A datagram is smaller than one chunk, so it is given whole.
@@ -150,7 +202,7 @@ pub(super) fn send(
 
 fn is_stream(call: &mut Call<'_>, socket: Socket) -> bool {
     match socket {
-        Socket::Inet(socket) => !call.os.network.is_udp(socket),
+        Socket::Inet(socket) => !call.os.network.has_datagrams(socket),
         Socket::Unix(socket) => call.os.files.unix.get(socket).kind == libc::SOCK_STREAM,
     }
 }
@@ -158,8 +210,14 @@ fn is_stream(call: &mut Call<'_>, socket: Socket) -> bool {
 fn receive_message(call: &mut Call<'_>, id: FileId, header: u64, flags: i32) -> Outcome {
     let [name, _, vector, count, control, room] = call.memory.words(header)?;
     let mut received = receive_with_files(call, id, &Buffers::vector(call.memory, vector, count)?, flags)?;
-    let mut returned = flags & libc::MSG_CMSG_CLOEXEC | if received.is_truncated { MSG_TRUNC } else { 0 };
-    let (fitting, mut numbers) = ((room as usize).saturating_sub(CONTROL_HEADER) / 4, Vec::new());
+    let mut returned = flags & (libc::MSG_CMSG_CLOEXEC | libc::MSG_ERRQUEUE)
+        | if received.is_truncated { MSG_TRUNC } else { 0 };
+    let (room, mut controls, mut numbers) =
+        (if control == 0 { 0 } else { room as usize }, Vec::new(), Vec::new());
+    for one in &received.controls {
+        returned |= if control_messages::append(&mut controls, room, one) { 0 } else { libc::MSG_CTRUNC };
+    }
+    let fitting = room.saturating_sub(controls.len() + control_messages::HEADER) / 4;
     for file in received.files.drain(..) {
         if numbers.len() / 4 == fitting {
             descriptors::release(call.os, file);
@@ -171,13 +229,12 @@ fn receive_message(call: &mut Call<'_>, id: FileId, header: u64, flags: i32) -> 
             Err(_) => returned |= libc::MSG_CTRUNC,
         }
     }
-    let len = if numbers.is_empty() { 0 } else { (CONTROL_HEADER + numbers.len()) as u64 };
-    if len > 0 {
-        call.memory
-            .write(control, &[[len, RIGHTS].map(u64::to_ne_bytes).as_flattened(), &numbers].concat())?;
+    if !numbers.is_empty() {
+        control_messages::append(&mut controls, room, &((libc::SOL_SOCKET, libc::SCM_RIGHTS), numbers));
     }
+    call.memory.write(control, &controls)?;
     received.sender.write(call, name, header + 8)?;
-    call.memory.write_words(header + 40, [len.next_multiple_of(8).min(room)])?;
+    call.memory.write_words(header + 40, [controls.len() as u64])?;
     Ok(call.write_int(header + 48, returned).map(|()| received.len)?)
 }
 
@@ -203,7 +260,7 @@ fn receive_with_files(
     match flags & (libc::MSG_OOB | libc::MSG_ERRQUEUE) {
         0 => {}
         libc::MSG_OOB => return Err(Errno::EINVAL.into()),
-        _ => return Err(Errno::EAGAIN.into()),
+        _ => return Ok(take_refusal(call, socket).ok_or(Errno::EAGAIN)?),
     }
     let is_stream = is_stream(call, socket);
     let wants_all = is_stream && flags & libc::MSG_WAITALL != 0;
@@ -233,14 +290,23 @@ fn receive_with_files(
     }
 }
 
+fn take_refusal(call: &mut Call<'_>, socket: Socket) -> Option<Received> {
+    let Socket::Inet(socket) = socket else { return None };
+    let (refusal, is_ipv6) = (call.os.network.next_refusal(socket)?, call.os.network.is_ipv6(socket));
+    let (sender, controls) =
+        (Address::of_inet(refusal.route.from, is_ipv6), vec![control_messages::refusal(&refusal, is_ipv6)]);
+    Some(Received { sender, controls, ..Received::default() })
+}
+
 /// Takes a whole datagram, or at most `most` bytes of a stream.
 fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result<(Vec<u8>, Received), Errno> {
     let (network, mut received) = (&mut call.os.network, Received::default());
     let bytes = match socket {
-        Socket::Inet(socket) if network.is_udp(socket) => {
-            let (sender, bytes) = network.next_datagram(socket, keeps)?;
-            received.sender = Address::of_inet(sender);
-            bytes
+        Socket::Inet(socket) if network.has_datagrams(socket) => {
+            let datagram = network.next_datagram(socket, keeps)?;
+            received.sender = Address::of_inet(datagram.route.from, network.is_ipv6(socket));
+            received.controls = control_messages::describe(call, socket, &datagram);
+            datagram.bytes
         }
         Socket::Inet(socket) if keeps => {
             network.replace_has_looked(socket, true);
@@ -258,8 +324,13 @@ fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result
         Socket::Unix(socket) => {
             let message = call.os.files.unix.receive(socket, most, keeps)?;
             call.os.files.changes += 1;
-            if call.os.files.unix.get(socket).is_netlink {
-                received.sender = netlink::address(netlink::KERNEL);
+            let own = call.os.files.unix.get(socket);
+            if own.options.is_on(net::PASS_CREDENTIALS) {
+                let author = message.author.map(i32::to_ne_bytes).concat();
+                received.controls.push(((libc::SOL_SOCKET, libc::SCM_CREDENTIALS), author));
+            }
+            if matches!(own.purpose, Purpose::Netlink(_)) {
+                received.sender = netlink::address(netlink::KERNEL, 0);
             } else if !message.sender.is_empty() {
                 received.sender = Address::of_unix(&message.sender);
             }

@@ -4,8 +4,8 @@ use nix::errno::Errno;
 use syscalls::Sysno;
 
 use super::call::{Call, HERE, only};
-use super::{Abort, Outcome};
-use crate::fs::{Content, Folder, Kind, Renaming};
+use super::{Abort, Outcome, file};
+use crate::fs::{Content, Folder, Kind, Renaming, Scope};
 use crate::paths::Follow;
 
 /// The descriptor of a folder, and the address of a path.
@@ -21,9 +21,9 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         Sysno::unlink => remove(call, (HERE, first), false),
         Sysno::rmdir => remove(call, (HERE, first), true),
         Sysno::unlinkat => remove(call, (first, second), only(third, libc::AT_REMOVEDIR)? != 0),
-        Sysno::rename => rename(call, (HERE, first), (HERE, second), 0),
-        Sysno::renameat => rename(call, (first, second), (third, fourth), 0),
-        Sysno::renameat2 => rename(call, (first, second), (third, fourth), fifth as u32),
+        Sysno::rename => return rename(call, (HERE, first), (HERE, second), 0),
+        Sysno::renameat => return rename(call, (first, second), (third, fourth), 0),
+        Sysno::renameat2 => return rename(call, (first, second), (third, fourth), fifth as u32),
         Sysno::link => link(call, (HERE, first), (HERE, second), 0),
         Sysno::linkat => link(call, (first, second), (third, fourth), fifth),
         Sysno::symlink => symlink(call, first, (HERE, second)),
@@ -66,12 +66,12 @@ fn remove(call: &mut Call<'_>, (folder, path): At, is_folder: bool) -> Result<()
     }
 }
 
-fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Result<(), Errno> {
+fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Outcome {
     let renaming = match flags {
         0 => Renaming::Replaces,
         libc::RENAME_NOREPLACE => Renaming::Fails,
         libc::RENAME_EXCHANGE => Renaming::Exchanges,
-        _ => return Err(Errno::EINVAL),
+        _ => return Err(Errno::EINVAL.into()),
     };
     let (from, to) = (call.find(from.0, from.1, Follow::Never)?, call.find(to.0, to.1, Follow::Never)?);
     if from.is_special() || to.is_special() {
@@ -79,18 +79,28 @@ fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Result<(), Errno
             Errno::EEXIST
         } else {
             Errno::EBUSY
-        });
+        }
+        .into());
     }
     // A slash after the new name describes the moved file, except in an exchange.
     let (moved, is_folder) = (from.existing()?, |ino| call.os.fs.inode(ino).is_folder());
     let arriving = if renaming == Renaming::Exchanges { to.existing()? } else { moved };
     if renaming == Renaming::Fails && to.file.is_some() {
-        return Err(Errno::EEXIST);
+        return Err(Errno::EEXIST.into());
     }
     if from.wants_folder && !is_folder(moved) || to.wants_folder && !is_folder(arriving) {
-        return Err(Errno::ENOTDIR);
+        return Err(Errno::ENOTDIR.into());
     }
-    call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming)
+    // ext4 writes the data of a file before it commits that the file replaces another one. A failure there does not stop it.
+    let is_at_risk = call.progress.is_repeated || to.file.is_some() && call.os.fs.is_unsynced(moved);
+    if call.os.config.host.orders_replacements
+        && is_at_risk
+        && let Err(Abort::Blocked(wait)) =
+            file::sync(call, &|fs| Ok(Vec::from_iter(fs.begin_own_sync(moved, &Scope::DATA)?)))
+    {
+        return Err(Abort::Blocked(wait));
+    }
+    Ok(call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming).map(|()| 0)?)
 }
 
 fn link(call: &mut Call<'_>, from: At, to: At, flags: u64) -> Result<(), Errno> {

@@ -4,12 +4,14 @@ use libc::{
     O_ACCMODE, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_PATH, O_RDONLY, O_TRUNC, O_WRONLY,
 };
 use nix::errno::Errno;
+use stormglass_core::random::mix;
 use syscalls::Sysno;
 
 use super::call::{Call, HERE, OnSignal, only};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Wait, terminal};
+use crate::credentials::Capability;
 use crate::descriptors::{FileId, Object, Pipe};
-use crate::fs::{Content, Ino, Inode, Kind, Place};
+use crate::fs::{Content, Ino, Inode, Kind, PROC, Place, TERMINALS};
 use crate::paths::Follow;
 use crate::proc::{self, Destination};
 
@@ -22,26 +24,37 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, ..] = call.arguments;
     match number {
         Sysno::openat => open(call, first, second, third as i32, fourth as u32),
+        Sysno::openat2 => match call.memory.words(third)? {
+            _ if fourth < 24 => Err(Errno::EINVAL.into()),
+            [flags, mode, 0] => open(call, first, second, flags as i32, mode as u32),
+            _ => call.refuse("openat2 with RESOLVE flags", Errno::ENOSYS),
+        },
         Sysno::open => open(call, HERE, first, second as i32, third as u32),
         Sysno::creat => open(call, HERE, first, O_CREAT | O_WRONLY | O_TRUNC, second as u32),
         Sysno::memfd_create => {
             let flags = only(second, 0x1b)?;
-            let mut inode =
-                Inode::new(Kind::File(Content::Bytes(Vec::new())), Place::Memory, 0o777, call.os.fs.now);
-            inode.name = [b"memfd:", &call.path(first)?[..]].concat();
-            let inode = call.os.fs.add_anonymous(inode);
+            let (name, inode) =
+                ([b"memfd:", &call.path(first)?[..]].concat(), call.os.fs.add_memory_file(0o777));
+            call.os.fs.inode_mut(inode).name = name;
             let file = open_inode(call, Object::File { offset: 0 }, inode, libc::O_RDWR);
             call.install(file, if flags & libc::MFD_CLOEXEC as i32 == 0 { 0 } else { libc::O_CLOEXEC })
         }
         Sysno::getdents64 => list(call, call.file(first)?, second, third as u32 as usize),
-        Sysno::chdir => {
+        Sysno::chdir | Sysno::chroot => {
             let inode = call.find(HERE, first, Follow::Yes)?.existing()?;
-            change_folder(call, inode)
+            change_folder(call, inode, number == Sysno::chroot)
         }
-        Sysno::fchdir => change_folder(call, call.open(call.any_file(first)?).inode.ok_or(Errno::ENOTDIR)?),
+        Sysno::fchdir => {
+            change_folder(call, call.open(call.any_file(first)?).inode.ok_or(Errno::ENOTDIR)?, false)
+        }
         Sysno::getcwd => {
             let folder = call.own_process().folder;
-            let path = [call.os.fs.path_of(folder), vec![0]].concat();
+            let root = call.own_process().root;
+            let [whole, root] = [folder, root].map(|it| call.os.fs.path_of(it));
+            let inside =
+                whole.strip_prefix(&root[..]).filter(|rest| rest.first().is_none_or(|&it| it == b'/'));
+            let path =
+                [inside.map_or(&whole[..], |rest| if rest.is_empty() { b"/" } else { rest }), &[0]].concat();
             match call.os.fs.inode(folder).links {
                 0 => Err(Errno::ENOENT.into()),
                 _ if path.len() as u64 > second => Err(Errno::ERANGE.into()),
@@ -58,7 +71,7 @@ fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> O
         return await_other_end(call, fifo, flags);
     }
     if flags & libc::O_TMPFILE == libc::O_TMPFILE {
-        return call.refuse("open with O_TMPFILE", Errno::EOPNOTSUPP);
+        return open_unnamed(call, (folder, path), flags, mode);
     }
     let flags = if flags & O_PATH == 0 {
         flags
@@ -95,33 +108,74 @@ fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> O
     call.install(file, flags)
 }
 
+/// Creates a file in a folder that gets a name only by `linkat`.
+fn open_unnamed(call: &mut Call<'_>, (folder, path): (u64, u64), flags: i32, mode: u32) -> Outcome {
+    let folder = call.find(folder, path, Follow::Yes)?.existing()?;
+    match call.os.fs.inode(folder).is_folder() {
+        _ if flags & O_ACCMODE == O_RDONLY || flags & O_CREAT != 0 => return Err(Errno::EINVAL.into()),
+        false => return Err(Errno::ENOTDIR.into()),
+        true => call.free_descriptor(0)?,
+    };
+    let (name, permissions) = (if flags & O_EXCL == 0 { "" } else { "#" }, mode & !call.own_process().umask);
+    let inode = call.os.fs.create_unnamed(
+        (folder, name.as_bytes()),
+        Kind::File(Content::Bytes(Vec::new())),
+        permissions,
+    )?;
+    let file = open_inode(call, Object::File { offset: 0 }, inode, flags);
+    call.install(file, flags)
+}
+
+/// Opens the inner side of a pseudo-terminal.
+pub(super) fn open_terminal(call: &mut Call<'_>, index: usize, flags: i32) -> Outcome {
+    let inode = call.os.fs.child(TERMINALS, index.to_string().as_bytes()).ok_or(Errno::EIO)?;
+    let file = open_existing(call, inode, flags)?;
+    call.install(file, flags)
+}
+
 fn open_inode(call: &mut Call<'_>, object: Object, inode: Ino, flags: i32) -> FileId {
     call.os.fs.hold(inode);
     let large = if flags & O_PATH == 0 { LARGE_FILE } else { 0 };
-    call.os.files.open(object, flags & !OPENING | large, Some(inode))
+    let (os, is_file) = (&mut *call.os, matches!(object, Object::File { .. }));
+    let id = os.files.open(object, flags & !OPENING | large, Some(inode));
+    let file = os.files.get_mut(id);
+    file.seen_failures = os.fs.known_failures(inode);
+    if is_file && file.can_write() && !os.config.host.logs.is_empty() {
+        let path = os.fs.path_text(inode);
+        file.is_log = os.config.host.logs.iter().any(|pattern| matches(pattern, &path));
+    }
+    if flags & O_PATH == 0 {
+        os.fs.announce(inode, libc::IN_OPEN);
+    }
+    id
+}
+
+/// Whether a path matches a pattern in which `*` stands for any text.
+fn matches(pattern: &str, path: &str) -> bool {
+    let Some((first, rest)) = pattern.split_once('*') else { return pattern == path };
+    let (middle, last) = rest.rsplit_once('*').unwrap_or(("", rest));
+    let inside = path.strip_prefix(first).and_then(|path| path.strip_suffix(last));
+    inside
+        .and_then(|text| middle.split('*').try_fold(text, |text, part| Some(text.split_once(part)?.1)))
+        .is_some()
 }
 
 fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId, Errno> {
     let (reads, writes) =
         (flags & O_ACCMODE != O_WRONLY, flags & O_ACCMODE != O_RDONLY || flags & O_TRUNC != 0);
     let inode = call.os.fs.inode(ino);
-    let allowed = inode.allows(if reads { libc::R_OK } else { 0 } | if writes { libc::W_OK } else { 0 });
+    let allowed =
+        call.os.fs.allows(ino, if reads { libc::R_OK } else { 0 } | if writes { libc::W_OK } else { 0 });
     let object = match &inode.kind {
         _ if flags & O_DIRECTORY != 0 && !inode.is_folder() => return Err(Errno::ENOTDIR),
         _ if flags & O_PATH != 0 => Object::Path,
         _ if flags & O_NOFOLLOW != 0 && inode.file_type() == libc::S_IFLNK => return Err(Errno::ELOOP),
         Kind::Folder(_) if writes || flags & O_CREAT != 0 => return Err(Errno::EISDIR),
         Kind::Folder(_) => allowed.map(|()| Object::Folder { offset: 0, entries: Vec::new() })?,
-        Kind::Device(device) => Object::Device(*device),
+        &Kind::Device(device) => allowed.and_then(|()| terminal::open(call, device, flags))?,
         Kind::Link(_) | Kind::Socket => return Err(Errno::ENXIO),
         Kind::Fifo => allowed.and_then(|()| fifo(call, ino, flags))?,
-        Kind::File(_) => {
-            allowed.and_then(|()| call.os.fs.open(ino))?;
-            if flags & O_TRUNC != 0 {
-                call.os.fs.set_len(ino, 0)?;
-            }
-            Object::File { offset: 0 }
-        }
+        Kind::File(_) => return allowed.and_then(|()| open_regular(call, ino, flags, writes)),
         &Kind::Proc(entry) => {
             allowed?;
             if let Some(Destination::Open(file)) = entry.destination(call.os, call.process) {
@@ -133,6 +187,23 @@ fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId
         }
     };
     Ok(open_inode(call, object, ino, flags))
+}
+
+fn open_regular(call: &mut Call<'_>, ino: Ino, flags: i32, writes: bool) -> Result<FileId, Errno> {
+    let fs = &mut call.os.fs;
+    if writes && fs.top_folder(ino) == PROC {
+        let path = fs.path_text(ino);
+        if path.starts_with("/proc/sys/") && !path.ends_with("/ip_nonlocal_bind") {
+            call.os.report.refuse(format!("an effect of writing {path}"));
+        }
+    }
+    if writes { fs.copy_up(ino) } else { fs.open(ino) }?;
+    let (had_data, file) = (fs.len(ino) > 0, open_inode(call, Object::File { offset: 0 }, ino, flags));
+    if flags & O_TRUNC != 0 {
+        call.os.fs.set_len(ino, 0).inspect_err(|_| crate::descriptors::release(call.os, file))?;
+        call.os.files.get_mut(file).has_truncated = had_data;
+    }
+    Ok(file)
 }
 
 /// Opens `/proc/self/fd/N` for a file that is not in the tree.
@@ -184,9 +255,16 @@ fn list(call: &mut Call<'_>, id: FileId, address: u64, size: usize) -> Outcome {
     }
     if offset == 0 {
         proc::refresh(call.os, ino);
-        let fs = &mut call.os.fs;
-        let entries =
-            [(b".".to_vec(), ino), (b"..".to_vec(), fs.inode(ino).parent)].into_iter().chain(fs.list(ino));
+        let (mut named, fs) = (call.os.fs.list(ino), &call.os.fs);
+        // ext4 orders names by a hash. A folder that no program has changed is the same on every disk, and stays sorted.
+        if matches!(&fs.inode(ino).kind, Kind::Folder(it) if it.is_changed)
+            && !call.os.config.host.behaviours.folders_are_sorted
+        {
+            named.sort_by_cached_key(|(name, _)| {
+                name.iter().fold(call.os.boot_id, |hash, &byte| mix(hash, byte.into()))
+            });
+        }
+        let entries = [(b".".to_vec(), ino), (b"..".to_vec(), fs.inode(ino).parent)].into_iter().chain(named);
         let entries = entries.map(|(name, child)| (name, child, fs.inode(child).file_type())).collect();
         call.os.files.get_mut(id).object = Object::Folder { offset, entries };
     }
@@ -212,13 +290,18 @@ fn list(call: &mut Call<'_>, id: FileId, address: u64, size: usize) -> Outcome {
     Ok(call.memory.write(address, &bytes).map(|()| bytes.len() as u64)?)
 }
 
-fn change_folder(call: &mut Call<'_>, inode: Ino) -> Outcome {
+/// Changes the working directory, or the root.
+fn change_folder(call: &mut Call<'_>, inode: Ino, is_root: bool) -> Outcome {
     if !call.os.fs.inode(inode).is_folder() {
         return Err(Errno::ENOTDIR.into());
     }
-    call.os.fs.inode(inode).allows(libc::X_OK)?;
+    call.os.fs.allows(inode, libc::X_OK)?;
+    if is_root {
+        call.need(Capability::ChangeRoot)?;
+    }
     call.os.fs.hold(inode);
-    let old = std::mem::replace(&mut call.own_process().folder, inode);
+    let process = call.own_process();
+    let old = std::mem::replace(if is_root { &mut process.root } else { &mut process.folder }, inode);
     call.os.fs.release(old);
     Ok(0)
 }

@@ -60,10 +60,15 @@ fn poll(call: &mut Call<'_>, address: u64, count: u64) -> Outcome {
         let (number, wanted) = (i32::from_ne_bytes([*a, *b, *c, *d]), i16::from_ne_bytes([*e, *f]));
         let events = match call.file(number as u64) {
             _ if number < 0 => 0,
-            Ok(file) => descriptors::readiness(call.os, call.thread, file).of(wanted),
+            Ok(file) => {
+                watched.push((file, wanted));
+                if wanted & POLLIN != 0 {
+                    call.want_bytes(file);
+                }
+                descriptors::readiness(call.os, call.thread, file).of(wanted)
+            }
             Err(_) => libc::POLLNVAL,
         };
-        watched.extend((number >= 0).then_some((number, wanted)));
         (*returned, ready) = (events.to_ne_bytes(), ready + u64::from(events != 0));
     }
     if ready == 0 && (call.is_interrupted() || !call.has_timed_out()) {
@@ -81,13 +86,17 @@ fn select(call: &mut Call<'_>, count: i32, addresses: [u64; 3]) -> Outcome {
         let (mut asked, mut answer) = (vec![0; count.div_ceil(64) * 8], vec![0; count.div_ceil(64) * 8]);
         call.memory.read(address, &mut asked)?;
         for number in (0..count).filter(|number| asked[number / 8] >> (number % 8) & 1 != 0) {
-            let events = descriptors::readiness(call.os, call.thread, call.file(number as u64)?).of(wanted);
+            let file = call.file(number as u64)?;
+            let events = descriptors::readiness(call.os, call.thread, file).of(wanted);
+            if wanted & POLLIN != 0 {
+                call.want_bytes(file);
+            }
             if events & wanted != 0 {
                 answer[number / 8] |= 1 << (number % 8);
                 ready += 1;
             }
             // A hang-up that this set does not report would end the wait again and again.
-            watched.extend((events == 0).then_some((number as i32, wanted)));
+            watched.extend((events == 0).then_some((file, wanted)));
         }
         sets.push((address, answer));
     }
@@ -108,6 +117,7 @@ fn control(call: &mut Call<'_>, instance: u64, operation: i32, descriptor: u64, 
     if matches!(call.open(file).object, Object::File { .. } | Object::Folder { .. } | Object::Device(_)) {
         return Err(Errno::EPERM.into());
     }
+    call.want_bytes(file);
     let is_cycle = operation == libc::EPOLL_CTL_ADD && epoll::reaches(call.os, file, instance);
     match &mut call.os.files.get_mut(instance).object {
         Object::Epoll(_) if is_cycle && file != instance => Err(Errno::ELOOP.into()),

@@ -4,13 +4,22 @@ use nix::errno::Errno;
 use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, only};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Outcome, Wait, constants, users};
+use crate::descriptors::Object;
 use crate::interface::Exit;
 use crate::tasks::signals::Info;
 use crate::tasks::{self, Family, Id};
 
 /// The options that say which kinds of children a wait means. There is only one kind.
 const KINDS: i32 = libc::__WALL | libc::__WCLONE | libc::__WNOTHREAD;
+
+/// The settings of `prctl` that are only remembered: the options that set and read each, and its first value.
+const SETTINGS: [(i32, i32, u64); 4] = [
+    (libc::PR_SET_DUMPABLE, libc::PR_GET_DUMPABLE, 1),
+    (libc::PR_SET_TIMERSLACK, libc::PR_GET_TIMERSLACK, 50_000),
+    (libc::PR_SET_THP_DISABLE, libc::PR_GET_THP_DISABLE, 0),
+    (libc::PR_SET_NO_NEW_PRIVS, libc::PR_GET_NO_NEW_PRIVS, 1),
+];
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, fifth, _] = call.arguments;
@@ -40,10 +49,16 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         }
         Sysno::wait4 => wait_for_status(call, first as Id, second, third, fourth),
         Sysno::waitid => wait_for_info(call, (first as u32, second as Id), third, fourth, fifth),
-        Sysno::prlimit64 => limit(call, first as Id, second, third, fourth),
-        Sysno::getrlimit => limit(call, 0, first, 0, second),
-        Sysno::setrlimit => limit(call, 0, first, second, 0),
-        Sysno::prctl => control(call, first as i32, second),
+        Sysno::pidfd_open if first as Id <= 0 => Err(Errno::EINVAL.into()),
+        Sysno::pidfd_open => {
+            let flags = only(second, libc::O_NONBLOCK)?;
+            family(call, first as Id)?;
+            call.install_object(Object::Process(first as Id), flags | libc::O_CLOEXEC)
+        }
+        Sysno::prctl => match users::control(call, first as i32, [second, third]) {
+            Err(Abort::Unknown) => control(call, first as i32, second),
+            outcome => outcome,
+        },
         Sysno::arch_prctl => {
             let memory = call.memory;
             Ok(call.own_thread().real.registers_mut().arch_prctl(first, second, memory).map(|()| 0)?)
@@ -104,10 +119,20 @@ fn wait_for_info(
 ) -> Outcome {
     const EVENTS: i32 = libc::WEXITED | libc::WSTOPPED | libc::WCONTINUED;
     let options = only(options, EVENTS | libc::WNOHANG | libc::WNOWAIT | KINDS)?;
-    if options & EVENTS == 0 || wanted.0 > libc::P_PGID {
-        return Err(Errno::EINVAL.into());
-    }
-    let info = wait(call, wanted, options)?.unwrap_or_default();
+    let (wanted, blocks) = match wanted {
+        (libc::P_PIDFD, descriptor @ 0..) => {
+            let blocks = call.open(call.file(descriptor as u64)?).blocks();
+            ((libc::P_PID, process_of(call, descriptor as u64)?), blocks)
+        }
+        (libc::P_ALL, _) | (libc::P_PID, 1..) | (libc::P_PGID, 0..) if options & EVENTS != 0 => {
+            (wanted, true)
+        }
+        _ => return Err(Errno::EINVAL.into()),
+    };
+    let info = match wait(call, wanted, if blocks { options } else { options | libc::WNOHANG })? {
+        None if options & libc::WNOHANG == 0 => return Err(Errno::EAGAIN.into()),
+        info => info.unwrap_or_default(),
+    };
     call.write_optional(usage_at, [0; 18])?;
     call.write_optional(info_at, info.words())
 }
@@ -148,19 +173,13 @@ fn wait(call: &mut Call<'_>, (kind, wanted): (u32, Id), options: i32) -> Result<
     }
 }
 
-/// Only the limit of descriptors has an effect.
-fn limit(call: &mut Call<'_>, id: Id, resource: u64, new: u64, old: u64) -> Outcome {
-    let new = (new != 0).then(|| call.memory.words(new)).transpose()?;
-    let process =
-        call.os.tasks.processes.get_mut(if id == 0 { &call.process } else { &id }).ok_or(Errno::ESRCH)?;
-    let limit = process.limits.get_mut(resource as u32 as usize).ok_or(Errno::EINVAL)?;
-    let before = *limit;
-    match new {
-        Some([soft, hard]) if soft > hard => return Err(Errno::EINVAL.into()),
-        Some([_, hard]) if hard > before[1] => return Err(Errno::EPERM.into()),
-        _ => *limit = new.unwrap_or(before),
+/// The process of a pidfd.
+pub(super) fn process_of(call: &Call<'_>, descriptor: u64) -> Result<Id, Errno> {
+    if let Object::Process(id) = call.open(call.file(descriptor)?).object {
+        Ok(id)
+    } else {
+        Err(Errno::EBADF)
     }
-    call.write_optional(old, before)
 }
 
 fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
@@ -184,17 +203,19 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
             call.write_int(argument, signal)?;
         }
         libc::PR_SET_CHILD_SUBREAPER => call.own_process().family.adopts_orphans = argument != 0,
-        libc::PR_GET_DUMPABLE | libc::PR_GET_NO_NEW_PRIVS => return Ok(1),
-        // No program has a capability.
-        libc::PR_GET_SECUREBITS => {}
-        libc::PR_CAP_AMBIENT if argument == libc::PR_CAP_AMBIENT_IS_SET as u64 => {}
+        libc::PR_GET_CHILD_SUBREAPER => {
+            let adopts = call.own_process().family.adopts_orphans;
+            call.write_int(argument, adopts.into())?;
+        }
         // These only concern what the simulation does not have.
-        libc::PR_SET_DUMPABLE
-        | libc::PR_SET_TIMERSLACK
-        | libc::PR_SET_THP_DISABLE
-        | libc::PR_SET_NO_NEW_PRIVS => {}
-        libc::PR_SET_VMA | libc::PR_CAPBSET_READ => return Err(Errno::EINVAL.into()),
-        _ => return call.refuse(format!("prctl {option}"), Errno::EINVAL),
+        libc::PR_SET_VMA | libc::PR_SET_PTRACER => {}
+        _ if SETTINGS.iter().any(|it| it.0 == option) => {
+            drop(call.own_process().settings.insert(option, argument))
+        }
+        _ if let Some((setter, _, first)) = SETTINGS.into_iter().find(|it| it.1 == option) => {
+            return Ok(*call.own_process().settings.get(&setter).unwrap_or(&first));
+        }
+        _ => return call.refuse(format!("prctl {}", constants::process_control(option)), Errno::EINVAL),
     }
     Ok(0)
 }

@@ -1,12 +1,11 @@
 //! The shared memory of System V. A segment is a file in memory without a name, and outlives the processes that use it.
 
 use nix::errno::Errno;
-use stormglass_tracer::USER;
 use syscalls::Sysno;
 
 use super::call::Call;
-use super::{Abort, Outcome};
-use crate::fs::{Content, Ino, Inode, Kind, Place};
+use super::{Abort, Outcome, constants};
+use crate::fs::Ino;
 use crate::tasks::Id;
 use crate::tasks::futex::SharedMapping;
 
@@ -60,12 +59,7 @@ fn get(call: &mut Call<'_>, key: i32, size: u64, flags: i32) -> Outcome {
         None => {}
     }
     let (fs, permissions) = (&mut call.os.fs, flags as u32 & 0o777);
-    let file = fs.add_anonymous(Inode::new(
-        Kind::File(Content::Bytes(Vec::new())),
-        Place::Memory,
-        permissions,
-        fs.now,
-    ));
+    let file = fs.add_memory_file(permissions);
     fs.hold(file);
     fs.set_len(file, size)?;
     let id = call.os.tasks.new_id();
@@ -112,19 +106,27 @@ fn control(call: &mut Call<'_>, id: i32, command: i32, address: u64) -> Outcome 
             call.os.files.segments[index] = Segment { key: libc::IPC_PRIVATE, is_removed: true, ..segment }
         }
         libc::IPC_STAT => {
-            let (user, mut words) = (u64::from(USER), [0; 14]);
-            let mode =
-                u64::from(call.os.fs.inode(segment.file).permissions) | u64::from(segment.is_removed) << 9;
+            let (attributes, mut words) = (&call.os.fs.inode(segment.file).attributes, [0; 14]);
+            let [user, group] = [attributes.owners.user, attributes.owners.group].map(u64::from);
+            let mode = u64::from(attributes.permissions) | u64::from(segment.is_removed) << 9;
             words[..3].copy_from_slice(&[
                 u64::from(segment.key as u32) | user << 32,
-                user | user << 32,
-                user | mode << 32,
+                group | user << 32,
+                group | mode << 32,
             ]);
             [words[6], words[10]] = [call.os.fs.len(segment.file), segment.creator as u64];
             words[11] = mappings(call, &segment) as u64;
             call.memory.write_words(address, words)?;
         }
-        _ => return call.refuse(format!("shmctl {command}"), Errno::EINVAL),
+        libc::IPC_SET => {
+            let [user, group, mode] =
+                [4, 8, 20].map(|offset| call.read_int(address + offset).map(|it| it as u32));
+            let attributes = &mut call.os.fs.inode_mut(segment.file).attributes;
+            (attributes.owners.user, attributes.owners.group, attributes.permissions) =
+                (user?, group?, mode? & 0o777);
+        }
+        libc::SHM_LOCK | libc::SHM_UNLOCK => {}
+        _ => return call.refuse(format!("shmctl {}", constants::ipc_command(command)), Errno::EINVAL),
     }
     Ok(0)
 }

@@ -36,7 +36,8 @@ impl Call<'_> {
     /// How many of `len` bytes a write gives to this file.
     pub(super) fn shortened_write(&mut self, id: FileId, len: usize) -> usize {
         let &Object::Inet(socket) = &self.open(id).object else { return len };
-        let Some(short) = (!self.os.network.is_udp(socket)).then(|| self.shortened(len)).flatten() else {
+        let Some(short) = (!self.os.network.has_datagrams(socket)).then(|| self.shortened(len)).flatten()
+        else {
             return len;
         };
         self.os.network.edges_mut(socket).writable();

@@ -14,8 +14,8 @@ const SMALLEST_STACK: u64 = 2048;
 
 pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
     let [first, second, third, fourth, ..] = call.arguments;
-    let sender = call.process;
-    let info = |signal: u64, code: i32| Info::from_process(signal as i32, code, sender);
+    let origin = call.process as u64 | u64::from(call.credentials().users[0]) << 32;
+    let info = |signal: u64, code: i32| Info { signal: signal as i32, code, origin, value: 0 };
     match number {
         Sysno::rt_sigaction | Sysno::rt_sigprocmask | Sysno::rt_sigtimedwait if fourth != 8 => {
             Err(Errno::EINVAL.into())
@@ -39,6 +39,14 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             watch_signals(call, first, second, third, only(fourth, libc::O_CLOEXEC | libc::O_NONBLOCK)?)
         }
         Sysno::kill => kill(call, first as Id, info(second, libc::SI_USER)),
+        Sysno::pidfd_send_signal => {
+            let id = super::process::process_of(call, first)?;
+            kill(
+                call,
+                id,
+                if third == 0 { info(second, libc::SI_USER) } else { read_info(call, second, third)? },
+            )
+        }
         Sysno::tkill => kill_thread(call, None, first as Id, info(second, libc::SI_TKILL)),
         Sysno::tgkill => kill_thread(call, Some(first as Id), second as Id, info(third, libc::SI_TKILL)),
         Sysno::rt_sigqueueinfo => kill(call, first as Id, read_info(call, second, third)?),
@@ -155,9 +163,16 @@ fn kill_thread(call: &mut Call<'_>, process: Option<Id>, id: Id, info: Info) -> 
 }
 
 fn send(call: &mut Call<'_>, targets: &[Target], info: Info) -> Outcome {
+    let may_signal = |target: &&Target| {
+        let (tasks, Target::Process(id) | Target::Thread(id)) = (&call.os.tasks, **target);
+        let id = tasks.threads.get(&id).map_or(id, |thread| thread.process);
+        tasks.processes.get(&id).is_none_or(|other| call.credentials().may_signal(&other.credentials))
+    };
+    let allowed: Vec<Target> = targets.iter().filter(may_signal).copied().collect();
     match info.signal {
         _ if targets.is_empty() => return Err(Errno::ESRCH.into()),
-        0..=64 => targets.iter().for_each(|&target| signals::send(call.os, target, info)),
+        0..=64 if allowed.is_empty() => return Err(Errno::EPERM.into()),
+        0..=64 => allowed.into_iter().for_each(|target| signals::send(call.os, target, info)),
         _ => return Err(Errno::EINVAL.into()),
     }
     Ok(0)

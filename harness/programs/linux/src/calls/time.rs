@@ -41,17 +41,29 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             let seconds = (call.os.clock.read(Base::Wall) / SECOND) as u64;
             call.write_optional(first, [seconds]).map(|_| seconds)
         }
-        Sysno::clock_settime | Sysno::settimeofday => Err(Errno::EPERM.into()),
+        Sysno::clock_settime | Sysno::settimeofday => call.refuse(number.to_string(), Errno::EPERM),
+        // The clock is synchronized, and cannot be tuned.
+        Sysno::adjtimex | Sysno::clock_adjtime => {
+            let address = if number == Sysno::adjtimex { first } else { second };
+            if call.read_int(address)? != 0 {
+                return call.refuse(format!("{number} with changes"), Errno::EPERM);
+            }
+            let mut words = [0; 26];
+            words[9..11].copy_from_slice(&words_of(call.os.clock.read(Base::Wall), MICROSECOND));
+            words[11] = (TICK / MICROSECOND) as u64;
+            call.write_optional(address, words)
+        }
         Sysno::times => {
             let ticks = (call.own_process().time / TICK) as u64;
-            call.write_optional(first, [ticks, 0, 0, 0])
+            let of_children = (call.own_process().children_time / TICK) as u64;
+            call.write_optional(first, [ticks, 0, of_children, 0])
                 .map(|_| (call.os.clock.read(Base::Monotonic) / TICK) as u64)
         }
         Sysno::getrusage => {
             let time = match first as i32 {
                 libc::RUSAGE_SELF => call.own_process().time,
                 libc::RUSAGE_THREAD => call.own_thread().time,
-                libc::RUSAGE_CHILDREN => 0,
+                libc::RUSAGE_CHILDREN => call.own_process().children_time,
                 _ => return Err(Errno::EINVAL.into()),
             };
             let mut usage = [0; 18];

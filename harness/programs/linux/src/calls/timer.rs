@@ -22,11 +22,8 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             return Ok(((left + SECOND / 2) / SECOND).max(left.min(1)) as u64);
         }
         Sysno::setitimer | Sysno::getitimer if first as i32 != libc::ITIMER_REAL => {
-            return if first < 3 {
-                call.refuse("timers of processor time", Errno::EINVAL)
-            } else {
-                Err(Errno::EINVAL.into())
-            };
+            let (new, old) = if number == Sysno::setitimer { (Some(second), third) } else { (None, second) };
+            return processor_timer(call, first as i32, new, old);
         }
         Sysno::setitimer => {
             let new =
@@ -34,6 +31,14 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             (std::mem::replace(&mut alarm_timer(call).alarm, new), third, MICROSECOND)
         }
         Sysno::getitimer => (alarm_timer(call).alarm, second, MICROSECOND),
+        Sysno::timer_create
+            if matches!(
+                first as i32,
+                ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID
+            ) =>
+        {
+            return call.refuse("timer_create for processor time", Errno::EINVAL);
+        }
         Sysno::timer_create => return create(call, base_of(first)?, second, third),
         Sysno::timer_settime => {
             let base = timer(call, first)?.base;
@@ -52,6 +57,7 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
                 base: base_of(first)?,
                 alarm: Alarm::default(),
                 expirations: 0,
+                watches_clock: None,
                 edges: Edges::default(),
             };
             return call.install_object(timer, only(second, libc::O_CLOEXEC | libc::O_NONBLOCK)?);
@@ -60,6 +66,12 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             only(second, libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET)?;
             let base = timer_file(call, first)?.0;
             let new = read_alarm(call, third, 1, is_absolute.then_some(base))?;
+            let file = call.file(first)?;
+            if let Object::Timer { watches_clock, .. } = &mut call.os.files.get_mut(file).object {
+                let watches =
+                    is_absolute && base == Base::Wall && second as i32 & libc::TFD_TIMER_CANCEL_ON_SET != 0;
+                *watches_clock = watches.then_some(false);
+            }
             let (_, alarm, expirations) = timer_file(call, first)?;
             *expirations = 0;
             (std::mem::replace(alarm, new), fourth, 1)
@@ -68,6 +80,28 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         _ => return Err(Abort::Unknown),
     };
     call.write_optional(old_at, describe(&old, &clock, unit))
+}
+
+/// Reads and sets a timer that counts the time of the process. `new` is the address of its new values.
+fn processor_timer(call: &mut Call<'_>, which: i32, new: Option<u64>, old_at: u64) -> Outcome {
+    let signal = match which {
+        libc::ITIMER_VIRTUAL => libc::SIGVTALRM,
+        libc::ITIMER_PROF => libc::SIGPROF,
+        _ => return Err(Errno::EINVAL.into()),
+    };
+    let new = new.map(|at| if at == 0 { Ok([0; 4]) } else { call.memory.words(at) }).transpose()?;
+    let process = call.own_process();
+    let timers = &mut process.signals.processor_timers;
+    let (left, interval) =
+        timers.get(&signal).map_or((0, 0), |&(due, interval)| (due - process.time, interval));
+    if let Some([a, b, c, d]) = new {
+        match (span_of([c, d], MICROSECOND)?, span_of([a, b], MICROSECOND)?) {
+            (0, _) => timers.remove(&signal),
+            (first, interval) => timers.insert(signal, (process.time + first, interval)),
+        };
+    }
+    let ([a, b], [c, d]) = (words_of(interval, MICROSECOND), words_of(left, MICROSECOND));
+    call.write_optional(old_at, [a, b, c, d])
 }
 
 /// Reads an interval and a first expiration: a moment on the clock `base`, or else a span.

@@ -70,6 +70,14 @@ impl Pipe {
         Ok(self.bytes.drain(..most.min(self.bytes.len())).collect())
     }
 
+    /// What a read would return.
+    pub(crate) fn peek(&self, most: usize) -> Result<Vec<u8>, Errno> {
+        match self.bytes.is_empty() && self.writers > 0 && most > 0 {
+            true => Err(Errno::EAGAIN),
+            false => Ok(self.bytes.iter().take(most).copied().collect()),
+        }
+    }
+
     pub(crate) fn write(&mut self, bytes: &[u8]) -> Result<usize, Errno> {
         let len = bytes.len().min(self.space());
         match self.readers {

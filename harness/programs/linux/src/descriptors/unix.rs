@@ -9,7 +9,6 @@ use crate::fs::Ino;
 use crate::net::Options;
 use crate::os::Os;
 use crate::readiness::{Edges, Readiness};
-use crate::tasks::Id;
 
 /// The bytes that can wait in a socket.
 const CAPACITY: usize = 212_992;
@@ -31,17 +30,34 @@ pub(crate) enum Binding {
 pub(crate) struct Sockets {
     all: BTreeMap<SocketId, Socket>,
     pub(crate) bound: BTreeMap<Binding, SocketId>,
+    /// The socket of `/dev/log`.
+    pub(crate) log: Option<SocketId>,
     count: u64,
     /// The files of messages that were dropped. The next socket that closes releases them.
     discarded: Vec<FileId>,
 }
 
+/// Other sockets whose datagrams stay on the machine are Unix sockets here.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    #[default]
+    Unix,
+    /// It has these groups of multicast.
+    Netlink(u32),
+    /// A socket of `AF_PACKET`, which can only send ARP.
+    Frames,
+    /// It is bound to `/dev/log`, and no program has it.
+    Log,
+}
+
+/// A process, with its user and its group.
+pub(crate) type Identity = [i32; 3];
+
 #[derive(Debug, Default)]
 pub(crate) struct Socket {
     /// `SOCK_STREAM`, `SOCK_DGRAM` or `SOCK_SEQPACKET`.
     pub(crate) kind: i32,
-    /// Whether programs see a netlink socket.
-    pub(crate) is_netlink: bool,
+    pub(crate) purpose: Purpose,
     /// The bytes of `sun_path`.
     pub(crate) name: Vec<u8>,
     pub(crate) peer: Option<Peer>,
@@ -49,7 +65,7 @@ pub(crate) struct Socket {
     pub(crate) listening: Option<(VecDeque<SocketId>, usize)>,
     pub(crate) options: Options,
     pub(crate) error: Option<Errno>,
-    owner: Id,
+    pub(crate) owner: Identity,
     queue: VecDeque<Message>,
     used: usize,
     /// Whether it reads no more, and whether it writes no more.
@@ -61,7 +77,7 @@ pub(crate) struct Socket {
 pub(crate) struct Peer {
     id: SocketId,
     pub(crate) name: Vec<u8>,
-    pub(crate) owner: Id,
+    pub(crate) owner: Identity,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -70,10 +86,11 @@ pub(crate) struct Message {
     /// The files that it carries. The message holds them.
     pub(crate) files: Vec<FileId>,
     pub(crate) sender: Vec<u8>,
+    pub(crate) author: Identity,
 }
 
 impl Sockets {
-    pub(crate) fn open(&mut self, kind: i32, owner: Id) -> SocketId {
+    pub(crate) fn open(&mut self, kind: i32, owner: Identity) -> SocketId {
         self.count += 1;
         self.all.insert(SocketId(self.count), Socket { kind, owner, ..Socket::default() });
         SocketId(self.count)
@@ -81,6 +98,15 @@ impl Sockets {
 
     pub(crate) fn get(&mut self, id: SocketId) -> &mut Socket {
         self.all.get_mut(&id).expect("an open file holds the socket")
+    }
+
+    /// The sockets of netlink that have one of these groups.
+    pub(crate) fn members(&self, groups: u32) -> Vec<SocketId> {
+        let members = self
+            .all
+            .iter()
+            .filter(|(_, it)| matches!(it.purpose, Purpose::Netlink(own) if own & groups != 0));
+        members.map(|(&id, _)| id).collect()
     }
 
     /// Makes `to` the peer of `from`.
@@ -131,7 +157,7 @@ impl Sockets {
         id: SocketId,
         to: Option<SocketId>,
         bytes: &[u8],
-        files: &[FileId],
+        (files, author): (&[FileId], Identity),
     ) -> Result<usize, Errno> {
         let socket = self.get(id);
         let (kind, sender) = (socket.kind, socket.name.clone());
@@ -159,7 +185,12 @@ impl Sockets {
             _ => bytes.len(),
         };
         receiver.used += len + OVERHEAD;
-        receiver.queue.push_back(Message { bytes: bytes[..len].to_vec(), files: files.to_vec(), sender });
+        receiver.queue.push_back(Message {
+            bytes: bytes[..len].to_vec(),
+            files: files.to_vec(),
+            sender,
+            author,
+        });
         receiver.edges.readable();
         Ok(len)
     }
@@ -178,7 +209,8 @@ impl Sockets {
                 None => Err(Errno::EAGAIN),
             };
         };
-        let mut received = Message { sender: first.sender.clone(), ..Message::default() };
+        let mut received =
+            Message { sender: first.sender.clone(), author: first.author, ..Message::default() };
         let most = if socket.kind == libc::SOCK_STREAM { most } else { usize::MAX };
         let mut index = 0;
         while let Some(message) = socket.queue.get_mut(index) {

@@ -16,7 +16,7 @@ use super::{FileSystem, Ino, Kind, errno};
 const LARGEST_VECTOR: u64 = 1 << 20;
 /// The largest file of ext4.
 const LARGEST_FILE: u64 = 1 << 44;
-pub(super) const PAGE: u64 = 4096;
+pub(crate) const PAGE: u64 = 4096;
 
 #[derive(Debug)]
 pub(crate) enum Content {
@@ -35,8 +35,9 @@ pub(crate) struct DiskFile {
     pub(super) name: String,
     /// The copy that programs map. It has all writes, but changes through a mapping reach the disk only later.
     pub(super) mirror: Option<Rc<File>>,
-    /// Whether a sync in the background has failed, which the next sync of a program must report.
-    pub(super) has_failed: bool,
+    /// How many of its syncs have failed, and how many of those a program has been told of.
+    pub(super) failures: u64,
+    pub(super) reported: u64,
 }
 
 #[derive(Debug)]
@@ -53,7 +54,7 @@ impl Content {
     }
 
     pub(super) const fn on_disk(id: FileId, name: String) -> Content {
-        Content::Disk(DiskFile { id, name, mirror: None, has_failed: false })
+        Content::Disk(DiskFile { id, name, mirror: None, failures: 0, reported: 0 })
     }
 
     /// No program has the file open any more.
@@ -120,6 +121,28 @@ impl FileSystem {
         Ok(buffer)
     }
 
+    /// The same past the cache, for `O_DIRECT`.
+    pub(crate) fn read_direct(&mut self, ino: Ino, offset: u64, most: usize) -> Result<Vec<u8>, Errno> {
+        let (Some(id), None) = self.copies(ino)? else { return self.read(ino, offset, most) };
+        let mut buffer = vec![0; self.len(ino).saturating_sub(offset).min(most as u64) as usize];
+        self.disk.read_device(id, offset, &mut buffer).map_err(|error| self.failed(&error))?;
+        Ok(buffer)
+    }
+
+    /// Writes as much as fits, and returns its length. On a full disk, that is the rest of the last block.
+    pub(crate) fn write_some(&mut self, ino: Ino, offset: u64, new: &[u8]) -> Result<usize, Errno> {
+        let room = (offset.next_multiple_of(PAGE) - offset) as usize;
+        let cuts = !self.config.behaviours.full_disk_cuts_no_write && (1..new.len()).contains(&room);
+        match (self.write(ino, offset, new), self.copies(ino)) {
+            (Err(Errno::ENOSPC), Ok((Some(id), None))) if cuts && offset == self.len(ino) => {
+                self.disk.fill_last_block(id, &new[..room]);
+                self.changed(ino, room as u64);
+                Ok(room)
+            }
+            (result, _) => result.map(|()| new.len()),
+        }
+    }
+
     pub(crate) fn write(&mut self, ino: Ino, offset: u64, new: &[u8]) -> Result<(), Errno> {
         if new.is_empty() {
             return Ok(());
@@ -179,6 +202,9 @@ impl FileSystem {
     }
 
     fn prepare_change(&mut self, ino: Ino, end: u64) -> Result<(Option<FileId>, Option<Rc<File>>), Errno> {
+        if self.inode(ino).place != super::Place::ReadOnly {
+            self.copy_up(ino)?;
+        }
         match self.content(ino)? {
             _ if end > LARGEST_FILE => return Err(Errno::EFBIG),
             Content::Real(_) => return Err(Errno::EROFS),
@@ -192,9 +218,11 @@ impl FileSystem {
         let (len, now) = (self.len(ino), self.now);
         let inode = self.inode_mut(ino);
         let (before, after) = (inode.used, len.min(inode.used + written));
-        (inode.used, inode.modified) = (after, now);
+        inode.used = after;
+        inode.attributes.modify(now);
         self.used = self.used - before + after;
         self.mark_unsynced(ino);
+        self.announce(ino, libc::IN_MODIFY);
     }
 
     /// The real file that programs can map or execute.
@@ -223,7 +251,7 @@ impl FileSystem {
                 let file = real.handle.insert(Rc::new(File::open(&real.path).map_err(io)?)).clone();
                 if !std::mem::replace(&mut real.is_reported, true) {
                     let real = real.path.clone();
-                    self.events.opened.push((String::from_utf8_lossy(&self.path_of(ino)).into_owned(), real));
+                    self.events.opened.push((self.path_text(ino), real));
                 }
                 Ok(file)
             }

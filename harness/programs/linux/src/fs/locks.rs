@@ -40,6 +40,15 @@ impl Locks {
         self.0.iter().filter(conflicts).min_by_key(|held| held.bytes.start)
     }
 
+    /// Whether a process would wait for itself, through the locks for which `waiting` processes wait.
+    pub(crate) fn would_deadlock(&self, wanted: &Lock, waiting: &[&Lock]) -> bool {
+        let holder = |lock: &Lock| self.conflict(lock).map(|held| held.owner);
+        let next =
+            |owner: &Owner| waiting.iter().find(|lock| lock.owner == *owner).and_then(|lock| holder(lock));
+        let mut holders = std::iter::successors(holder(wanted), next).take(waiting.len() + 1);
+        matches!(wanted.owner, Owner::Process(_)) && holders.any(|owner| owner == wanted.owner)
+    }
+
     /// Grants a lock without a conflict. It replaces the owner's locks of these bytes, and joins equal ones beside them.
     pub(crate) fn grant(&mut self, mut lock: Lock) {
         self.release(lock.file, lock.owner, &lock.bytes);

@@ -3,8 +3,7 @@
 use nix::errno::Errno;
 use stormglass_core::disk::DiskError;
 
-use super::{Content, FIRST_IN_MEMORY, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT};
-use crate::clock::Nanos;
+use super::{Content, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT};
 
 /// A name in a folder.
 pub(super) type Name<'a> = (Ino, &'a [u8]);
@@ -22,11 +21,30 @@ impl FileSystem {
     pub(crate) fn create(
         &mut self,
         (folder, name): Name<'_>,
-        mut kind: Kind,
+        kind: Kind,
         permissions: u32,
     ) -> Result<Ino, Errno> {
+        let ino = self.create_unnamed((folder, name), kind, permissions)?;
+        self.attach(folder, name, ino);
+        self.record(&[(folder, name)], &[ino]);
+        self.watches.fire(folder, self.of_kind(ino, libc::IN_CREATE), 0, name);
+        Ok(ino)
+    }
+
+    /// The same, but the folder does not get the name.
+    pub(crate) fn create_unnamed(
+        &mut self,
+        (folder, name): Name<'_>,
+        mut kind: Kind,
+        mut permissions: u32,
+    ) -> Result<Ino, Errno> {
         self.check_new_name(folder)?;
-        let place = self.inode(folder).place;
+        let (above, mut owners) = (self.inode(folder), self.actor.owners());
+        if above.attributes.permissions & libc::S_ISGID != 0 {
+            owners.group = above.attributes.owners.group;
+            permissions |= if matches!(kind, Kind::Folder(_)) { libc::S_ISGID } else { 0 };
+        }
+        let place = above.place;
         let next = if place == Place::Disk { &mut self.next_on_disk } else { &mut self.next_in_memory };
         *next += 1;
         let ino = *next;
@@ -35,9 +53,8 @@ impl FileSystem {
             let id = self.disk.open_sparse(&name).map_err(|error| self.failed(&error))?;
             *content = Content::on_disk(id, name);
         }
-        self.inodes.insert(ino, Inode::new(kind, place, permissions & 0o7777, self.now));
-        self.attach(folder, name, ino);
-        self.record(&[(folder, name)], &[ino]);
+        let inode = Inode::new(kind, place, permissions & 0o7777, self.now).owned_by(owners);
+        self.inodes.insert(ino, Inode { parent: folder, name: name.to_vec(), ..inode });
         Ok(ino)
     }
 
@@ -47,11 +64,15 @@ impl FileSystem {
         match self.inode(ino) {
             inode if inode.place != self.inode(folder).place => return Err(Errno::EXDEV),
             inode if inode.is_folder() => return Err(Errno::EPERM),
-            inode if inode.links == 0 => return Err(Errno::ENOENT),
+            // Only a file of `O_TMPFILE` has never had a name.
+            inode if inode.links == 0 && !inode.name.is_empty() => return Err(Errno::ENOENT),
             _ => {}
         }
+        self.copy_up(ino)?;
         self.attach(folder, name, ino);
-        self.record(&[(folder, name)], &[]);
+        self.relink(ino, libc::IN_ATTRIB);
+        self.record(&[(folder, name)], &[ino]);
+        self.watches.fire(folder, libc::IN_CREATE, 0, name);
         Ok(())
     }
 
@@ -59,9 +80,12 @@ impl FileSystem {
     pub(crate) fn remove(&mut self, (folder, name): Name<'_>, is_folder: bool) -> Result<(), Errno> {
         let ino = self.child(folder, name).ok_or(Errno::ENOENT)?;
         self.check_removal(folder, ino, is_folder)?;
-        self.detach(folder, name);
+        self.take_name((folder, name), ino);
+        self.relink(ino, if is_folder { 0 } else { libc::IN_ATTRIB });
         self.record(&[(folder, name)], &[ino]);
+        let event = self.of_kind(ino, libc::IN_DELETE);
         self.drop_if_unused(ino);
+        self.watches.fire(folder, event, 0, name);
         Ok(())
     }
 
@@ -85,47 +109,44 @@ impl FileSystem {
             (_, Some(other)) => self.check_removal(to.0, other, self.inode(moved).is_folder())?,
             (_, None) => self.check_writable(to.0)?,
         }
-        self.detach(from.0, from.1);
-        self.attach(to.0, to.1, moved);
-        if let (Renaming::Exchanges, Some(other)) = (renaming, replaced) {
-            self.attach(from.0, from.1, other);
+        let exchanged = replaced.filter(|_| renaming == Renaming::Exchanges);
+        for ino in [moved].into_iter().chain(exchanged) {
+            // As in the overlay file system, which programs such as `mv` expect.
+            if self.inode(ino).is_installed && self.inode(ino).is_folder() {
+                return Err(Errno::EXDEV);
+            }
+            self.copy_up(ino)?;
+        }
+        self.take_name(from, moved);
+        replaced.into_iter().for_each(|other| self.take_name(to, other));
+        for (ino, from, to) in [(moved, from, to)].into_iter().chain(exchanged.map(|other| (other, to, from)))
+        {
+            self.attach(to.0, to.1, ino);
+            let cookie = self.watches.next_cookie();
+            self.watches.fire(from.0, self.of_kind(ino, libc::IN_MOVED_FROM), cookie, from.1);
+            self.watches.fire(to.0, self.of_kind(ino, libc::IN_MOVED_TO), cookie, to.1);
+            replaced
+                .filter(|_| exchanged.is_none())
+                .into_iter()
+                .for_each(|it| self.relink(it, libc::IN_ATTRIB));
+            self.relink(ino, libc::IN_MOVE_SELF);
         }
         self.record(&[from, to], replaced.as_slice());
         replaced.into_iter().for_each(|other| self.drop_if_unused(other));
         Ok(())
     }
 
-    /// Changes the permissions and the time of a file.
-    pub(crate) fn set_attributes(
-        &mut self,
-        ino: Ino,
-        permissions: Option<u32>,
-        modified: Option<Nanos>,
-    ) -> Result<(), Errno> {
-        let inode = self.inode_mut(ino);
-        if inode.place == Place::ReadOnly {
-            return Err(Errno::EROFS);
+    fn take_name(&mut self, (folder, name): Name<'_>, ino: Ino) {
+        if self.inode(ino).is_installed {
+            self.cover(folder, name);
         }
-        inode.permissions = permissions.unwrap_or(inode.permissions) & 0o7777;
-        inode.modified = modified.unwrap_or(inode.modified);
-        self.record(&[], &[ino]);
-        Ok(())
+        self.detach(folder, name);
     }
 
-    /// Removes everything that programs have created on the disk, inside a folder.
-    pub(crate) fn erase_disk(&mut self, folder: Ino) {
-        let Kind::Folder(inside) = &self.inode(folder).kind else { return };
-        for (name, ino) in inside.entries.clone() {
-            if self.inode(ino).place != Place::Disk {
-                continue;
-            }
-            self.erase_disk(ino);
-            if !is_built_in(ino) {
-                self.detach(folder, &name);
-                self.record(&[(folder, &name)], &[ino]);
-                self.drop_if_unused(ino);
-            }
-        }
+    /// The names of a file have changed.
+    fn relink(&mut self, ino: Ino, event: u32) {
+        self.inode_mut(ino).attributes.times[2] = self.now;
+        self.watches.fire(ino, event, 0, &[]);
     }
 
     /// Enters a name into a folder without any check or record. It replaces an existing one.
@@ -138,7 +159,7 @@ impl FileSystem {
         (inode.links, inode.parent, inode.name) = (inode.links + 1, folder, name.to_vec());
     }
 
-    fn detach(&mut self, folder: Ino, name: &[u8]) {
+    pub(super) fn detach(&mut self, folder: Ino, name: &[u8]) {
         if let Kind::Folder(folder) = &mut self.inode_mut(folder).kind
             && let Some(ino) = folder.entries.remove(name)
         {
@@ -170,7 +191,7 @@ impl FileSystem {
     fn check_writable(&self, folder: Ino) -> Result<(), Errno> {
         match self.inode(folder) {
             Inode { links: 0, .. } => Err(Errno::ENOENT),
-            inode => inode.allows(libc::W_OK | libc::X_OK),
+            _ => self.allows(folder, libc::W_OK | libc::X_OK),
         }
     }
 
@@ -182,17 +203,27 @@ impl FileSystem {
         }
     }
 
-    /// Built-in and mounted files stay where they are, like mount points.
+    /// Built-in folders stay where they are, like mount points.
     fn check_movable(&self, folder: Ino, ino: Ino) -> Result<(), Errno> {
         self.check_writable(folder)?;
+        let [above, own] = [folder, ino].map(|it| &self.inode(it).attributes);
+        if above.permissions & libc::S_ISVTX != 0
+            && !self.actor.owns(above.owners)
+            && !self.actor.owns(own.owners)
+        {
+            return Err(Errno::EPERM);
+        }
         match ino < FIRST_ON_DISK || self.inode(ino).place != self.inode(folder).place {
             true => Err(Errno::EBUSY),
             false => Ok(()),
         }
     }
 
-    fn check_removal(&self, folder: Ino, ino: Ino, is_folder: bool) -> Result<(), Errno> {
+    fn check_removal(&mut self, folder: Ino, ino: Ino, is_folder: bool) -> Result<(), Errno> {
         self.check_movable(folder, ino)?;
+        if is_folder && self.inode(ino).is_installed {
+            self.list(ino);
+        }
         match (&self.inode(ino).kind, is_folder) {
             (Kind::Folder(_), false) => Err(Errno::EISDIR),
             (Kind::Folder(inside), true) if !inside.entries.is_empty() => Err(Errno::ENOTEMPTY),
@@ -200,8 +231,4 @@ impl FileSystem {
             (_, true) => Err(Errno::ENOTDIR),
         }
     }
-}
-
-const fn is_built_in(ino: Ino) -> bool {
-    ino < FIRST_ON_DISK || ino > FIRST_IN_MEMORY
 }

@@ -13,24 +13,29 @@ use stormglass_core::disk::{Disk, FileId};
 use super::{Content, FileSystem, Ino, Kind, Place, ROOT};
 use crate::interface::Config;
 
-/// Copies the files of a disk into an empty real folder, as `data/…` and `var/…`. They have the content that programs would read.
+/// Copies the files of a disk into an empty real folder, as `data/…`, `var/…` and so on. They have the content that programs would read.
 ///
 /// # Errors
 /// If a real file cannot be created.
 pub fn save_files(disk: &Disk, folder: &Path) -> io::Result<()> {
-    let fs = FileSystem::boot(&Config::new("", Ipv4Addr::UNSPECIFIED), disk.clone(), 0);
+    let mut disk = disk.clone();
+    let fs =
+        FileSystem::boot(&Config::new("", Ipv4Addr::UNSPECIFIED), &mut disk, 0).map_err(io::Error::other)?;
+    let fs = FileSystem { disk, ..fs };
     save_folder(&fs, ROOT, folder)
 }
 
 fn save_folder(fs: &FileSystem, ino: Ino, real: &Path) -> io::Result<()> {
     let Kind::Folder(folder) = &fs.inode(ino).kind else { return Ok(()) };
     fs::create_dir_all(real)?;
-    for (name, &ino) in folder.entries.iter().filter(|&(_, &ino)| fs.inode(ino).place == Place::Disk) {
+    for (name, &ino) in
+        folder.entries.iter().filter(|&(_, &ino)| fs.inode(ino).place == Place::Disk && fs.has_changes(ino))
+    {
         let (inode, path) = (fs.inode(ino), real.join(OsStr::from_bytes(name)));
         match &inode.kind {
             Kind::Link(target) => symlink(OsStr::from_bytes(target), path)?,
             Kind::File(Content::Disk(file)) => {
-                let mode = inode.permissions & 0o777 | 0o600;
+                let mode = inode.attributes.permissions & 0o777 | 0o600;
                 copy(
                     &fs.disk,
                     file.id,

@@ -1,12 +1,14 @@
 //! Syncs: those that programs wait for, and those that Linux does by itself after a while.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{DiskError, SyncId, SyncTarget};
 
-use super::{Content, FileSystem, Ino, Inode, Kind, Place};
+use super::content::{DiskFile, PAGE};
+use super::{Attributes, Content, FileSystem, Ino, Inode, Kind, Place};
 use crate::clock::{Nanos, SECOND};
 
 /// How often ext4 commits its journal, which has the names.
@@ -21,6 +23,8 @@ pub(super) struct Syncs {
     /// Syncs that have failed, until their callers have looked.
     failed: BTreeSet<SyncId>,
     unsynced: BTreeSet<Ino>,
+    /// The attributes that syncs have made durable, until they are stored.
+    synced: Vec<(Ino, Attributes)>,
     /// The files that programs can change through mappings.
     mapped: BTreeSet<Ino>,
     has_unsynced_names: bool,
@@ -39,6 +43,21 @@ impl Syncs {
 struct Running {
     file: Option<Ino>,
     is_awaited: bool,
+    /// The attributes that it makes durable.
+    attributes: Option<Attributes>,
+}
+
+/// What the sync of a file covers.
+#[derive(Clone, Debug)]
+pub(crate) struct Scope {
+    /// `None` for all of them.
+    pub(crate) bytes: Option<Range<u64>>,
+    pub(crate) has_attributes: bool,
+}
+
+impl Scope {
+    pub(crate) const ALL: Scope = Scope { bytes: None, has_attributes: true };
+    pub(crate) const DATA: Scope = Scope { bytes: None, has_attributes: false };
 }
 
 impl FileSystem {
@@ -61,81 +80,122 @@ impl FileSystem {
         }
     }
 
-    /// The files on the disk that programs can change by mapping the real files with these numbers.
-    pub(crate) fn mapped_files(&self, real: &[u64]) -> Vec<Ino> {
-        let is_meant = |ino: &Ino| match self.inodes.get(ino) {
-            Some(Inode { kind: Kind::File(Content::Disk(file)), .. }) => file
-                .mirror
-                .as_ref()
-                .is_some_and(|it| it.metadata().is_ok_and(|about| real.contains(&about.ino()))),
-            _ => false,
-        };
-        self.syncs.mapped.iter().copied().filter(is_meant).collect()
+    /// The file on the disk that programs can change by mapping the real file with this number.
+    pub(crate) fn mapped_file(&mut self, real: u64) -> Option<Ino> {
+        self.syncs.mapped.clone().into_iter().find(|&ino| {
+            let mirror = self.disk_file(ino).and_then(|file| file.mirror.as_ref());
+            mirror.is_some_and(|it| it.metadata().is_ok_and(|about| about.ino() == real))
+        })
+    }
+
+    fn disk_file(&mut self, ino: Ino) -> Option<&mut DiskFile> {
+        match self.inodes.get_mut(&ino)? {
+            Inode { kind: Kind::File(Content::Disk(file)), .. } => Some(file),
+            _ => None,
+        }
+    }
+
+    /// The failed syncs that a new descriptor of a file will not report, because a program knows of them.
+    pub(crate) fn known_failures(&mut self, ino: Ino) -> u64 {
+        self.disk_file(ino).map_or(0, |file| file.reported)
+    }
+
+    /// Fails if a sync of the file has failed since a descriptor has `seen` its failures. Each descriptor hears of that once.
+    pub(crate) fn report_failures(&mut self, ino: Ino, seen: &mut u64) -> Result<(), Errno> {
+        let Some(file) = self.disk_file(ino).filter(|file| file.failures != *seen) else { return Ok(()) };
+        (file.reported, *seen) = (file.failures, file.failures);
+        Err(self.failed(&DiskError::Io))
+    }
+
+    /// Whether a power loss would take changes of a file's data.
+    pub(crate) fn is_unsynced(&mut self, ino: Ino) -> bool {
+        self.disk_file(ino).map(|file| file.id).is_some_and(|id| self.disk.has_unsynced(id))
+    }
+
+    /// Begins to write the data of a file, for which no program waits.
+    pub(crate) fn write_back_now(&mut self, ino: Ino) {
+        if self.is_unsynced(ino) {
+            self.begin_file_sync(ino, &Scope::DATA, false);
+        }
     }
 
     /// Begins the syncs that a program waits for when it syncs a file or folder.
-    pub(crate) fn begin_sync(&mut self, ino: Ino) -> Result<Vec<SyncId>, Errno> {
-        let Some(own) = self.begin_own_sync(ino)? else { return Ok(Vec::new()) };
+    pub(crate) fn begin_sync(&mut self, ino: Ino, scope: &Scope) -> Result<Vec<SyncId>, Errno> {
+        let Some(own) = self.begin_own_sync(ino, scope)? else { return Ok(Vec::new()) };
         let Syncs { running, has_unsynced_names, files_cover_names, .. } = &self.syncs;
         let are_names_at_risk = *has_unsynced_names || running.values().any(|it| it.file.is_none());
         let with_names = *files_cover_names && are_names_at_risk && !self.inode(ino).is_folder();
-        let names =
-            with_names.then(|| self.begin(SyncTarget::Directory, Running { file: None, is_awaited: true }));
+        let names = with_names.then(|| self.begin_names_sync(true));
         Ok([own].into_iter().chain(names).collect())
     }
 
     /// `None` if the file or folder is not on the disk, or gone.
-    fn begin_own_sync(&mut self, ino: Ino) -> Result<Option<SyncId>, Errno> {
+    pub(crate) fn begin_own_sync(&mut self, ino: Ino, scope: &Scope) -> Result<Option<SyncId>, Errno> {
         if self.syncs.mapped.contains(&ino) && self.inodes.contains_key(&ino) {
             self.write_mapped_pages(ino)?;
         }
-        let (target, file, has_failed) = match self.inodes.get_mut(&ino) {
-            Some(Inode { kind: Kind::File(Content::Disk(file)), .. }) => {
-                (SyncTarget::File(file.id), Some(ino), std::mem::take(&mut file.has_failed))
-            }
-            Some(Inode { place: Place::Disk, .. }) => (SyncTarget::Directory, None, false),
-            _ => return Ok(None),
-        };
-        let sync = self.begin(target, Running { file, is_awaited: true });
-        if has_failed {
-            self.syncs.failed.insert(sync);
-        }
-        Ok(Some(sync))
+        let has_names = self.inodes.get(&ino).is_some_and(|it| it.place == Place::Disk && it.is_folder());
+        Ok(if has_names { Some(self.begin_names_sync(true)) } else { self.begin_file_sync(ino, scope, true) })
     }
 
     /// Begins the syncs of all files that have changed, and of the names.
     pub(crate) fn begin_all_syncs(&mut self) -> Result<Vec<SyncId>, Errno> {
         let mut syncs = Vec::new();
         for ino in &self.syncs.unsynced | &self.syncs.mapped {
-            syncs.extend(self.begin_own_sync(ino)?);
+            syncs.extend(self.begin_own_sync(ino, &Scope::ALL)?);
         }
         if self.syncs.has_unsynced_names || !self.disk.is_idle() {
-            syncs.push(self.begin(SyncTarget::Directory, Running { file: None, is_awaited: true }));
+            syncs.push(self.begin_names_sync(true));
         }
         Ok(syncs)
     }
 
-    fn begin(&mut self, target: SyncTarget, running: Running) -> SyncId {
-        let sync = self.disk.begin_sync(target);
-        match running.file {
-            Some(ino) => drop(self.syncs.unsynced.remove(&ino)),
-            None => self.syncs.has_unsynced_names = false,
-        }
-        self.syncs.running.insert(sync, running);
+    fn begin_names_sync(&mut self, is_awaited: bool) -> SyncId {
+        let sync = self.disk.begin_sync(SyncTarget::Directory);
+        self.syncs.has_unsynced_names = false;
+        self.syncs.running.insert(sync, Running { file: None, is_awaited, attributes: None });
         self.events.disk_changed = true;
         sync
     }
 
+    fn begin_file_sync(&mut self, ino: Ino, scope: &Scope, is_awaited: bool) -> Option<SyncId> {
+        let id = self.disk_file(ino)?.id;
+        let sync = match &scope.bytes {
+            Some(bytes) => {
+                self.disk.begin_partial_sync(id, bytes.start / PAGE * PAGE..bytes.end.next_multiple_of(PAGE))
+            }
+            None => {
+                self.syncs.unsynced.remove(&ino);
+                self.disk.begin_sync(SyncTarget::File(id))
+            }
+        };
+        let attributes = scope.has_attributes.then(|| self.inode(ino).attributes.clone());
+        self.syncs.running.insert(sync, Running { file: Some(ino), is_awaited, attributes });
+        self.events.disk_changed = true;
+        Some(sync)
+    }
+
+    /// Notes the end of a sync. [`FileSystem::store_synced`] follows when the machine has its disk.
     pub(crate) fn end_sync(&mut self, sync: SyncId, result: &Result<(), DiskError>) {
-        let (Some(running), Err(_)) = (self.syncs.running.remove(&sync), result) else { return };
+        let Some(running) = self.syncs.running.remove(&sync) else { return };
+        if result.is_ok() {
+            return self.syncs.synced.extend(running.file.zip(running.attributes));
+        }
         self.events.disk_failed = true;
         self.syncs.has_unsynced_names |= running.file.is_none();
         if running.is_awaited {
             self.syncs.failed.insert(sync);
-        } else if let Some(Inode { kind: Kind::File(Content::Disk(file)), .. }) =
-            running.file.and_then(|ino| self.inodes.get_mut(&ino))
-        {
-            file.has_failed = true;
+        }
+        if let Some(file) = running.file.and_then(|ino| self.disk_file(ino)) {
+            file.failures += 1;
+        }
+    }
+
+    pub(crate) fn store_synced(&mut self) {
+        for (ino, attributes) in std::mem::take(&mut self.syncs.synced) {
+            if self.inodes.get(&ino).is_some_and(|inode| inode.links > 0) {
+                self.record_synced(ino, &attributes);
+            }
         }
     }
 
@@ -179,14 +239,11 @@ impl FileSystem {
         }
         if self.syncs.commits.is_multiple_of(COMMITS_PER_WRITE_BACK) {
             for ino in std::mem::take(&mut self.syncs.unsynced) {
-                if let Some(Inode { kind: Kind::File(Content::Disk(file)), .. }) = self.inodes.get(&ino) {
-                    self.begin(SyncTarget::File(file.id), Running { file: Some(ino), is_awaited: false });
-                    self.record(&[], &[ino]);
-                }
+                self.begin_file_sync(ino, &Scope::ALL, false);
             }
         }
         if self.syncs.has_unsynced_names {
-            self.begin(SyncTarget::Directory, Running { file: None, is_awaited: false });
+            self.begin_names_sync(false);
         }
     }
 }

@@ -2,18 +2,20 @@
 //!
 //! Timeouts follow Linux. There is no congestion control: a fixed number of bytes can be in flight.
 
+mod pacing;
+
 use std::collections::{BTreeMap, VecDeque};
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 use super::options::{self, Options};
 use super::packet::{Body, Kind, Segment};
 use super::tcp::TcpState;
-use super::{Errno, Socket, Wire};
+use super::wire::Wire;
+use super::{Errno, Socket};
 use crate::clock::{MILLISECOND, Nanos, SECOND};
 use crate::readiness::Readiness;
+use pacing::Pacing;
 
-/// The bytes of one segment in a jumbo frame.
-pub(super) const LARGEST_SEGMENT: usize = 8960;
 const MOST_IN_FLIGHT: u64 = 256 << 10;
 
 const FIRST_TIMEOUT: Nanos = SECOND;
@@ -39,8 +41,8 @@ pub(super) struct Connection {
     pub(super) phase: Phase,
     pub(super) id: u64,
     pub(super) peer_id: u64,
-    pub(super) local: SocketAddrV4,
-    pub(super) remote: SocketAddrV4,
+    pub(super) local: SocketAddr,
+    pub(super) remote: SocketAddr,
     /// Whether a call of `connect` has reported the result of the handshake.
     pub(super) is_reported: bool,
     /// When the program closed the socket.
@@ -51,6 +53,7 @@ pub(super) struct Connection {
     pub(super) incoming: VecDeque<u8>,
     pub(super) sender: Sender,
     pub(super) receiver: Receiver,
+    pub(super) pacing: Pacing,
     timer: Timer,
 }
 
@@ -125,7 +128,7 @@ impl Connection {
     pub(super) fn open(
         phase: Phase,
         (id, peer_id): (u64, u64),
-        (local, remote): (SocketAddrV4, SocketAddrV4),
+        (local, remote): (SocketAddr, SocketAddr),
         options: &Options,
         wire: &mut Wire,
     ) -> Connection {
@@ -144,6 +147,7 @@ impl Connection {
                 capacity: options.value(options::RECEIVE_BUFFER) as u64,
                 ..Receiver::default()
             },
+            pacing: Pacing::new(wire.behaviours.tcp_is_prompt, wire.is_local(remote.ip()), options),
             timer: Timer { timed: Some((0, wire.now)), ..Timer::default() },
         };
         connection.timer.restart(wire.now);
@@ -167,7 +171,11 @@ impl Connection {
         let reads_no_more = is_closed || self.receiver.has_ended || self.receiver.is_shut;
         let writes_no_more = is_closed || self.sender.end.is_some();
         readiness
-            .with(libc::POLLIN, !self.incoming.is_empty())
+            .with(
+                libc::POLLIN,
+                !self.incoming.is_empty()
+                    && self.incoming.len() as i64 >= options.value(options::LEAST_READABLE),
+            )
             .with(libc::POLLIN | libc::POLLRDHUP, reads_no_more)
             .with(libc::POLLOUT, writes_no_more || self.is_open() && self.is_writable(options))
             .with(libc::POLLHUP, reads_no_more && writes_no_more)
@@ -222,6 +230,7 @@ impl Connection {
         let (sender, receiver, received) = (self.id, self.peer_id, self.receiver.received);
         let window_end = self.window_end();
         (self.receiver.announced, self.receiver.owes_acknowledgement) = (window_end, false);
+        self.pacing.delayed = None;
         let segment = Segment { kind, sender, receiver, position, received, window_end, bytes };
         wire.send(self.local, self.remote, Body::Segment(segment));
     }
@@ -246,7 +255,7 @@ impl Connection {
             return Some(position + 1);
         }
         let start = (position - self.sender.acknowledged) as usize;
-        let len = self.outgoing.len().saturating_sub(start).min(LARGEST_SEGMENT);
+        let len = self.outgoing.len().saturating_sub(start).min(self.pacing.largest(self.outgoing.len()));
         let len = len.min(limit.saturating_sub(position) as usize);
         (len > 0).then(|| {
             self.send(Kind::Data, position, self.outgoing.range(start..start + len).copied().collect(), wire);
@@ -254,10 +263,37 @@ impl Connection {
         })
     }
 
+    /// The program has changed an option.
+    pub(super) fn configure(&mut self, key: options::Key, options: &Options, wire: &mut Wire) {
+        self.pacing.configure(options);
+        match (key, options.is_on(key)) {
+            _ if !self.is_open() => {}
+            (options::NO_DELAY, true) | (options::CORK, false) => self.send_written(true, wire),
+            (options::QUICK_ACKNOWLEDGEMENTS, true) if self.pacing.stop_delaying() => {
+                self.send(Kind::Ack, 0, Vec::new(), wire);
+            }
+            _ => {}
+        }
+    }
+
     /// Sends what the window allows.
     pub(super) fn send_new(&mut self, wire: &mut Wire) {
+        self.send_written(self.sender.end.is_some(), wire);
+    }
+
+    /// The same. With `pushes`, a small segment does not wait.
+    fn send_written(&mut self, pushes: bool, wire: &mut Wire) {
         let limit = self.sender.window_end.min(self.sender.acknowledged + MOST_IN_FLIGHT);
-        while let Some(next) = self.send_from(self.sender.sent, limit, wire) {
+        let unsent = |it: &Connection| {
+            it.outgoing.len().saturating_sub((it.sender.sent - it.sender.acknowledged) as usize)
+        };
+        while (pushes || !self.pacing.holds(unsent(self), self.sender.acknowledged))
+            && let Some(next) = self.send_from(self.sender.sent, limit, wire)
+        {
+            if self.sender.sent == self.sender.acknowledged && self.timer.retries == 0 {
+                self.timer.restart(wire.now);
+            }
+            self.pacing.note_sent((next - self.sender.sent) as usize, next, wire.now);
             self.sender.sent = next;
             self.timer.timed.get_or_insert((next, wire.now));
         }
@@ -311,9 +347,10 @@ impl Connection {
     }
 
     /// Takes bytes, or the end of the stream if there are none. Returns whether the program can read something new.
-    pub(super) fn take_data(&mut self, position: u64, bytes: Vec<u8>) -> bool {
+    pub(super) fn take_data(&mut self, position: u64, bytes: Vec<u8>, now: Nanos) -> bool {
         let (before, receiver) = (self.receiver.received, &mut self.receiver);
-        receiver.owes_acknowledgement = true;
+        let is_expected = position == before && !bytes.is_empty() && receiver.early.is_empty();
+        receiver.owes_acknowledgement |= !(is_expected && self.pacing.delays(bytes.len(), now));
         if receiver.early.get(&position).is_none_or(|known| known.len() < bytes.len()) {
             receiver.early.insert(position, bytes);
         }
@@ -330,6 +367,13 @@ impl Connection {
     }
 
     pub(super) fn next_timer(&self, options: &Options) -> Option<Nanos> {
+        match (self.timeout(options), self.pacing.delayed.filter(|_| self.is_open())) {
+            (timeout, None) => timeout,
+            (timeout, Some((due, _))) => Some(timeout.map_or(due, |timeout| timeout.min(due))),
+        }
+    }
+
+    fn timeout(&self, options: &Options) -> Option<Nanos> {
         match (self.phase, self.timer.due, self.closed_at) {
             (Phase::Closed, ..) => None,
             (_, Some(due), _) => Some(self.user_deadline(options).map_or(due, |deadline| deadline.min(due))),
@@ -348,8 +392,24 @@ impl Connection {
 
     /// The [next timer](Connection::next_timer) is due. After an error, the connection has failed.
     pub(super) fn time_out(&mut self, options: &Options, wire: &mut Wire) -> Result<(), Errno> {
+        if self.pacing.delayed.is_some_and(|(due, _)| due <= wire.now) && self.pacing.stop_delaying() {
+            self.send(Kind::Ack, 0, Vec::new(), wire);
+            return Ok(());
+        }
         if self.timer.due.is_none() {
             return self.keep_alive(options, wire);
+        }
+        // A cork holds bytes for as long as a timeout takes.
+        if self.is_open()
+            && self.sender.sent == self.sender.acknowledged
+            && self.sender.sent < self.sender.window_end
+        {
+            self.timer.due = None;
+            self.send_written(true, wire);
+            return Ok(());
+        }
+        if self.phase == Phase::Connecting && self.timer.retries > 0 && self.is_unreachable(wire) {
+            return Err(Errno::EHOSTUNREACH);
         }
         let most = if self.is_open() { RETRIES } else { options.value(options::SYN_COUNT) };
         if self.timer.retries >= most
@@ -362,6 +422,13 @@ impl Connection {
         self.sender.recovers_to = self.sender.sent;
         self.send_oldest(wire);
         Ok(())
+    }
+
+    /// A router or a cloud answers ARP for a host that is down, and a switch does not. The id decides which of them is on the way.
+    fn is_unreachable(&self, wire: &Wire) -> bool {
+        let host = wire.host_with(self.remote.ip()).filter(|_| !wire.is_local(self.remote.ip()));
+        let asks = !wire.behaviours.neighbours_always_answer && self.id & 2 == 0;
+        asks && host.is_some_and(|host| wire.neighbours.is_silent(host, wire.now))
     }
 
     fn keep_alive(&mut self, options: &Options, wire: &mut Wire) -> Result<(), Errno> {

@@ -1,6 +1,7 @@
 //! What travels between hosts.
 
 use std::fmt;
+use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +14,17 @@ pub struct Packet {
     pub(super) from: u16,
     pub(super) to: u16,
     pub(super) body: Body,
+    /// `None` for the usual packet between the first addresses of two hosts.
+    #[serde(default)]
+    pub(super) header: Option<Box<Header>>,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(super) struct Header {
+    pub(super) from: IpAddr,
+    pub(super) to: IpAddr,
+    /// The time to live, and the type of service.
+    pub(super) marks: [u8; 2],
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -21,6 +33,12 @@ pub(super) enum Body {
     Datagram(Vec<u8>),
     /// No socket has the port of a datagram.
     Unreachable,
+    /// The bytes of another protocol, with its number.
+    Raw(u8, Vec<u8>),
+    /// Asks for the host with an address.
+    WhoHas(IpAddr),
+    /// The sender has this address.
+    IsAt(IpAddr),
 }
 
 /// Each end of a connection draws an id, so that late copies of segments cannot reach another connection, or repeat one.
@@ -56,7 +74,10 @@ impl Packet {
     /// Whether it carries bytes of a program.
     #[must_use]
     pub const fn has_data(&self) -> bool {
-        matches!(&self.body, Body::Segment(Segment { kind: Kind::Data, .. }) | Body::Datagram(_))
+        matches!(
+            &self.body,
+            Body::Segment(Segment { kind: Kind::Data, .. }) | Body::Datagram(_) | Body::Raw(..)
+        )
     }
 
     /// The ports of its sender and its receiver.
@@ -65,11 +86,13 @@ impl Packet {
         [self.from, self.to]
     }
 
-    /// What a firewall answers if it refuses the packet: a reset, or "port unreachable". These two get no answer themselves.
+    /// What a firewall answers if it refuses the packet: a reset, or "port unreachable". Only TCP and UDP get an answer, and multicast does not.
     #[must_use]
     pub fn refusal(&self) -> Option<Packet> {
         let body = match self.body {
-            Body::Segment(Segment { kind: Kind::Reset, .. }) | Body::Unreachable => return None,
+            _ if self.header.as_ref().is_some_and(|header| header.to.is_multicast()) => return None,
+            Body::Segment(Segment { kind: Kind::Reset, .. }) => return None,
+            Body::Unreachable | Body::Raw(..) | Body::WhoHas(_) | Body::IsAt(_) => return None,
             Body::Segment(Segment { sender, receiver, .. }) => Body::Segment(Segment {
                 kind: Kind::Reset,
                 sender: receiver,
@@ -78,7 +101,8 @@ impl Packet {
             }),
             Body::Datagram(_) => Body::Unreachable,
         };
-        Some(Packet { from: self.to, to: self.from, body })
+        let header = self.header.as_ref().map(|it| Box::new(Header { from: it.to, to: it.from, ..**it }));
+        Some(Packet { from: self.to, to: self.from, body, header })
     }
 
     /// Whether it only acknowledges or probes.
@@ -95,8 +119,16 @@ impl fmt::Debug for Packet {
             Body::Segment(segment) => write!(f, "{:?}", segment.kind).map(|()| &segment.bytes[..])?,
             Body::Datagram(bytes) => f.write_str("Datagram").map(|()| &bytes[..])?,
             Body::Unreachable => f.write_str("Unreachable").map(|()| &[][..])?,
+            Body::Raw(protocol, bytes) => write!(f, "Protocol {protocol}").map(|()| &bytes[..])?,
+            Body::WhoHas(ip) => return write!(f, "who has {ip}?"),
+            Body::IsAt(ip) => return write!(f, "{ip} is here"),
         };
-        write!(f, " {}→{}", self.from, self.to)?;
+        if !matches!(self.body, Body::Raw(..)) {
+            write!(f, " {}→{}", self.from, self.to)?;
+        }
+        if let Some(header) = &self.header {
+            write!(f, " ({}→{})", header.from, header.to)?;
+        }
         if bytes.is_empty() {
             return Ok(());
         }

@@ -1,6 +1,6 @@
 //! What arriving segments and timers do to TCP sockets.
 
-use std::net::SocketAddrV4;
+use std::net::{IpAddr, SocketAddr};
 
 use super::connection::Phase;
 use super::packet::{Body, Kind, Segment};
@@ -13,7 +13,7 @@ const TIME_WAIT: Nanos = 60 * SECOND;
 const MOST_TIME_WAITS: usize = 4096;
 
 impl Network {
-    pub(super) fn receive_segment(&mut self, from: SocketAddrV4, to: SocketAddrV4, segment: Segment) {
+    pub(super) fn receive_segment(&mut self, from: SocketAddr, to: SocketAddr, segment: Segment) {
         if segment.kind == Kind::Syn {
             return self.receive_syn(from, to, &segment);
         }
@@ -45,7 +45,7 @@ impl Network {
         }
     }
 
-    fn receive_syn(&mut self, from: SocketAddrV4, to: SocketAddrV4, syn: &Segment) {
+    fn receive_syn(&mut self, from: SocketAddr, to: SocketAddr, syn: &Segment) {
         if let Some(known) = self.connections_where(&|connection, _| connection.peer_id == syn.sender).pop() {
             if let State::Connected(connection) = &mut self.sockets[known.0].state
                 && !connection.is_open()
@@ -61,7 +61,7 @@ impl Network {
         // If the queue is full, the peer tries again later.
         if matches!(&self.sockets[listener.0].state, State::Listening { queue, backlog } if queue.len() <= *backlog)
         {
-            let socket = self.open_tcp();
+            let socket = self.open_tcp(self.is_ipv6(listener));
             self.sockets[socket.0].options = self.sockets[listener.0].options.clone();
             self.begin_connection(socket, Phase::Accepting(listener), syn.sender, (to, from));
         }
@@ -75,9 +75,16 @@ impl Network {
         if !was_writable && connection.is_writable(&endpoint.options) {
             endpoint.edges.writable();
         }
-        let mut is_urgent = wire.is_local(*connection.remote.ip());
+        // A socket that reads and writes no more takes no new bytes.
+        let is_new = segment.kind == Kind::Data
+            && segment.position + segment.bytes.len() as u64 > connection.receiver.received;
+        if is_new && connection.receiver.is_shut && connection.sender.end.is_some() {
+            connection.send(Kind::Reset, 0, Vec::new(), wire);
+            return self.fail(socket, Some(Errno::ECONNRESET));
+        }
+        let mut is_urgent = wire.is_local(connection.remote.ip());
         match segment.kind {
-            Kind::Data | Kind::Fin => match connection.take_data(segment.position, segment.bytes) {
+            Kind::Data | Kind::Fin => match connection.take_data(segment.position, segment.bytes, wire.now) {
                 true if connection.receiver.has_ended => endpoint.edges.both(),
                 true => endpoint.edges.readable(),
                 // The sender counts these acknowledgements to notice a loss.
@@ -111,6 +118,13 @@ impl Network {
         }
     }
 
+    /// No host has answered for an address.
+    pub(super) fn fail_to_reach(&mut self, ip: IpAddr) {
+        for socket in self.connections_where(&|it, _| it.phase == Phase::Connecting && it.remote.ip() == ip) {
+            self.fail(socket, Some(Errno::EHOSTUNREACH));
+        }
+    }
+
     pub(super) fn receive_reset(&mut self, socket: Socket) {
         let State::Connected(connection) = &self.sockets[socket.0].state else { return };
         let error = match connection.phase {
@@ -122,7 +136,7 @@ impl Network {
     }
 
     /// Answers a segment that belongs to no connection.
-    fn reject(&mut self, from: SocketAddrV4, to: SocketAddrV4, segment: &Segment) {
+    fn reject(&mut self, from: SocketAddr, to: SocketAddr, segment: &Segment) {
         let ended = self.time_wait.iter().rfind(|ended| ended.id == segment.receiver);
         let (kind, received) = match (segment.kind, ended) {
             (Kind::Reset, _) | (Kind::Ack, Some(_)) => return,

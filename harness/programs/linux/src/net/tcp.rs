@@ -1,12 +1,12 @@
 //! The calls of TCP sockets.
 
 use std::collections::VecDeque;
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
-use super::connection::{Connection, LARGEST_SEGMENT, Phase};
+use super::connection::{Connection, Phase};
 use super::options::{self, Options};
 use super::packet::Kind;
-use super::{Errno, Network, Socket, State};
+use super::{Endpoint, Errno, Network, Socket, State};
 use crate::clock::{MICROSECOND, Nanos};
 
 /// The longest queue of a listener (`somaxconn`).
@@ -18,7 +18,7 @@ pub(super) struct TimeWait {
     pub(super) until: Nanos,
     pub(super) id: u64,
     pub(super) received: u64,
-    pub(super) local: SocketAddrV4,
+    pub(super) local: SocketAddr,
     pub(super) options: Box<Options>,
 }
 
@@ -43,8 +43,9 @@ impl Network {
     /// # Errors
     /// If there is no route, or no free port.
     pub fn dial(&mut self, to: SocketAddrV4) -> Result<Socket, Errno> {
-        let socket = self.open_tcp();
-        match self.connect(socket, to) {
+        let socket = self.open_tcp(false);
+        self.set_option(socket, options::NO_DELAY, 1);
+        match self.connect(socket, to.into()) {
             Ok(()) | Err(Errno::EINPROGRESS) => Ok(socket),
             Err(error) => {
                 self.close(socket);
@@ -104,9 +105,57 @@ impl Network {
 
     /// Breaks all connections with these hosts, as a reset from outside does.
     pub fn reset(&mut self, peers: &[Ipv4Addr]) {
-        for socket in self.connections_where(&|connection, _| peers.contains(connection.remote.ip())) {
+        let is_meant = |ip| {
+            self.wire
+                .host_with(ip)
+                .or_else(|| self.wire.neighbours.host_of(ip))
+                .is_some_and(|it| peers.contains(&it))
+        };
+        for socket in self.connections_where(&|connection, _| is_meant(connection.remote.ip())) {
             self.receive_reset(socket);
         }
+    }
+
+    pub(crate) fn set_option(&mut self, socket: Socket, key: options::Key, value: i64) {
+        let endpoint = &mut self.sockets[socket.0];
+        endpoint.options.set(key, value);
+        if let State::Connected(connection) = &mut endpoint.state {
+            connection.configure(key, &endpoint.options, &mut self.wire);
+            self.deliver_local();
+        }
+    }
+
+    /// Sets whether more bytes follow those of the next write.
+    pub(crate) fn expect_more(&mut self, socket: Socket, expects_more: bool) {
+        if let State::Connected(connection) = &mut self.sockets[socket.0].state {
+            connection.pacing.expects_more = expects_more;
+        }
+    }
+
+    /// The seconds for which closing a socket waits until the peer has all its bytes; `None` if it does not wait.
+    pub(crate) fn lingers(&self, socket: Socket) -> Option<i64> {
+        let Endpoint { state: State::Connected(connection), options, .. } = &self.sockets[socket.0] else {
+            return None;
+        };
+        let has_more = connection.is_open() && connection.incoming.is_empty() && !connection.has_finished();
+        Some(options.value(options::LINGER)).filter(|&seconds| seconds > 0 && has_more)
+    }
+
+    /// Ends a connection at once, or stops listening. The socket can then connect again.
+    pub(crate) fn dissolve(&mut self, socket: Socket) {
+        match &mut self.sockets[socket.0].state {
+            State::Listening { .. } => self.stop_listening(socket),
+            State::Connected(connection) => {
+                let error = (connection.phase != Phase::Closed).then_some(Errno::ECONNRESET);
+                if connection.is_open() {
+                    connection.send(Kind::Reset, 0, Vec::new(), &mut self.wire);
+                }
+                self.fail(socket, error);
+                self.sockets[socket.0].state = State::Fresh;
+            }
+            State::Fresh | State::Datagrams(_) => {}
+        }
+        self.deliver_local();
     }
 
     pub(crate) fn peek(&mut self, socket: Socket, most: usize) -> Result<Vec<u8>, Errno> {
@@ -126,12 +175,12 @@ impl Network {
 
     /// The start of `struct tcp_info`, with the state, the size of segments and the round trip. The other figures are 0.
     pub(crate) fn tcp_info(&self, socket: Socket) -> [i32; 26] {
-        let (state, round_trip) = match &self.sockets[socket.0].state {
-            State::Connected(connection) => connection.describe(),
-            State::Listening { .. } => (TcpState::Listening, 0),
-            State::Fresh | State::Udp(_) => (TcpState::Closed, 0),
+        let ((state, round_trip), segment) = match &self.sockets[socket.0].state {
+            State::Connected(connection) => (connection.describe(), connection.pacing.segment as i32),
+            State::Listening { .. } => ((TcpState::Listening, 0), 536),
+            State::Fresh | State::Datagrams(_) => ((TcpState::Closed, 0), 536),
         };
-        let (mut fields, segment) = ([0; 26], LARGEST_SEGMENT as i32);
+        let mut fields = [0; 26];
         [fields[0], fields[4], fields[5], fields[17]] =
             [state as i32, segment, segment, (round_trip / MICROSECOND) as i32];
         fields
@@ -147,18 +196,21 @@ impl Network {
     }
 
     /// The call `connect` of a socket that does not block.
-    pub(crate) fn connect(&mut self, socket: Socket, to: SocketAddrV4) -> Result<(), Errno> {
+    pub(crate) fn connect(&mut self, socket: Socket, to: SocketAddr) -> Result<(), Errno> {
         match &self.sockets[socket.0].state {
-            State::Udp(_) => return self.connect_udp(socket, Some(to)),
+            State::Datagrams(_) => return self.connect_datagrams(socket, Some(to)),
             State::Listening { .. } => return Err(Errno::EISCONN),
             State::Connected(connection) if connection.is_reported => return Err(Errno::EISCONN),
             State::Connected(_) => return self.report_handshake(socket),
             State::Fresh => {}
         }
-        self.wire.route(self.local_address(socket), to)?;
+        if self.wire.is_for_many(self.wire.route(self.local_for(socket, to)?, to)?.to.ip()) {
+            return Err(Errno::ENETUNREACH);
+        }
         self.bind_if_needed(socket)?;
-        let ends = self.wire.route(self.local_address(socket), to)?;
-        self.begin_connection(socket, Phase::Connecting, 0, ends);
+        let route = self.wire.route(self.local_for(socket, to)?, to)?;
+        self.sockets[socket.0].error = None;
+        self.begin_connection(socket, Phase::Connecting, 0, (route.from, route.to));
         self.deliver_local();
         Err(Errno::EINPROGRESS)
     }
@@ -181,7 +233,7 @@ impl Network {
         socket: Socket,
         phase: Phase,
         peer_id: u64,
-        ends: (SocketAddrV4, SocketAddrV4),
+        ends: (SocketAddr, SocketAddr),
     ) {
         let mut id = self.draws.next() | 1;
         while self.connections.contains_key(&id) {
@@ -196,7 +248,7 @@ impl Network {
     pub(crate) fn listen(&mut self, socket: Socket, wanted: usize) -> Result<(), Errno> {
         let wanted = wanted.min(LONGEST_QUEUE);
         match &mut self.sockets[socket.0].state {
-            State::Udp(_) => return Err(Errno::EOPNOTSUPP),
+            State::Datagrams(_) => return Err(Errno::EOPNOTSUPP),
             State::Connected(_) => return Err(Errno::EINVAL),
             State::Listening { backlog, .. } => *backlog = wanted,
             State::Fresh => {
@@ -211,10 +263,10 @@ impl Network {
     }
 
     /// Returns a new connection, and the address of its peer.
-    pub(crate) fn accept(&mut self, socket: Socket) -> Result<(Socket, SocketAddrV4), Errno> {
+    pub(crate) fn accept(&mut self, socket: Socket) -> Result<(Socket, SocketAddr), Errno> {
         let accepted = match &mut self.sockets[socket.0].state {
             State::Listening { queue, .. } => queue.pop_front().ok_or(Errno::EAGAIN)?,
-            State::Udp(_) => return Err(Errno::EOPNOTSUPP),
+            State::Datagrams(_) => return Err(Errno::EOPNOTSUPP),
             _ => return Err(Errno::EINVAL),
         };
         match &self.sockets[accepted.0].state {
@@ -239,7 +291,7 @@ impl Network {
                 }
             }
             // Without a peer the call fails, but still has its effect. Programs use that to wake a reader.
-            State::Udp(datagrams) => {
+            State::Datagrams(datagrams) => {
                 datagrams.shut = [datagrams.shut[0] | reading, datagrams.shut[1] | writing];
                 datagrams.peer.ok_or(Errno::ENOTCONN)?;
             }

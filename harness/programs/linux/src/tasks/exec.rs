@@ -1,6 +1,7 @@
 //! Starts programs. Each one gets a new real process, because everything that `exec` keeps is in this model.
 
 use std::ffi::CString;
+use std::rc::Rc;
 
 use nix::errno::Errno;
 use stormglass_tracer::{Error, Image};
@@ -10,9 +11,10 @@ use super::signals::{ProcessSignals, ThreadSignals};
 use super::{Family, INIT, Id, Process, Program, Thread};
 use crate::calls::Abort;
 use crate::clock::Base;
+use crate::credentials::Credentials;
 use crate::descriptors::{self, Object, Table};
 use crate::fs::{Device, Ino, Kind, ROOT};
-use crate::interface::{Command, Failure, Job, Stream};
+use crate::interface::{Command, Failure, Job, Obstacle, Stream};
 use crate::os::Os;
 use crate::paths::{self, Follow};
 
@@ -41,16 +43,27 @@ pub(crate) fn load(
         if !matches!(os.fs.inode(ino).kind, Kind::File(_)) {
             return Err(Errno::EACCES.into());
         }
-        os.fs.inode(ino).allows(libc::X_OK)?;
+        os.fs.allows(ino, libc::X_OK)?;
         let Some(words) = interpreter(&os.fs.read(ino, 0, 256)?) else {
-            let real = load_binary(os, ino, &arguments, environment)?;
+            let real = load_binary(os, (process, ino), &arguments, environment)?;
             let [_count, arguments_address] = real.memory().words(real.registers().stack_pointer())?;
             os.fs.hold(ino);
-            let program = Program { file: ino, arguments, arguments_address, shared: Vec::new() };
+            let program = Program {
+                file: ino,
+                arguments,
+                arguments_address,
+                environment: environment.into(),
+                shared: Vec::new(),
+            };
             return Ok(Loaded { real, program, name });
         };
         let script = std::mem::replace(&mut path, words.first().ok_or(Errno::ENOEXEC)?.clone());
-        ino = paths::walk(os, process, folder, &path, Follow::Yes)?.existing()?;
+        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        if words.last().is_some_and(|last| last.ends_with(b"\r")) {
+            os.report.hinder(Obstacle::LineEnds(text(&script)));
+        }
+        let found = paths::walk(os, process, folder, &path, Follow::Yes).and_then(|it| it.existing());
+        ino = found.inspect_err(|_| os.report.hinder(Obstacle::MissingFile(text(&path))))?;
         let words = words.into_iter().chain([script]).filter_map(|word| CString::new(word).ok());
         arguments.splice(..arguments.len().min(1), words);
     }
@@ -71,27 +84,23 @@ fn interpreter(start: &[u8]) -> Option<Vec<Vec<u8>>> {
 
 fn load_binary(
     os: &mut Os,
-    ino: Ino,
+    (process, ino): (Id, Ino),
     arguments: &[CString],
     environment: &[CString],
 ) -> Result<stormglass_tracer::Thread, Abort> {
     let file = os.fs.mappable(ino)?;
     let image = Image::of(&file).ok_or(Errno::ENOEXEC)?;
-    // Linux opens the loader by itself, but it is an input like every other file.
-    if let Some(loader) = image.interpreter()
-        && let Ok(Some(loader)) =
-            paths::walk(os, INIT, ROOT, loader.as_os_str().as_encoded_bytes(), Follow::Yes).map(|it| it.file)
-    {
-        _ = os.fs.open(loader);
+    let mut loader = None;
+    if let Some(path) = image.interpreter() {
+        let found = paths::walk(os, process, ROOT, path.as_os_str().as_encoded_bytes(), Follow::Yes);
+        let found = found.and_then(|it| os.fs.mappable(it.existing()?));
+        loader =
+            Some(found.inspect_err(|_| os.report.hinder(Obstacle::MissingFile(path.display().to_string())))?);
     }
     let random = os.random_bytes(16).try_into().expect("sixteen bytes were drawn");
-    match os.tracer.spawn(&stormglass_tracer::Program {
-        file: &file,
-        image: &image,
-        arguments,
-        environment,
-        random,
-    }) {
+    let program = stormglass_tracer::Program { file: &file, image: &image, arguments, environment, random };
+    let Credentials { users, groups, .. } = *os.fs.actor;
+    match os.tracer.spawn_as(&program, loader.as_deref(), [users[0], users[1], groups[0], groups[1]]) {
         Ok(real) => Ok(real),
         Err(Error::Exec(errno)) => Err(errno.into()),
         Err(error) => Err(error.into()),
@@ -101,12 +110,14 @@ fn load_binary(
 /// Replaces the program of the process that a thread belongs to.
 pub(crate) fn replace_program(os: &mut Os, caller: Id, loaded: Loaded) {
     let id = os.tasks.thread(caller).process;
-    let signals = os.tasks.thread(caller).signals.after_exec();
+    let (signals, scheduling) =
+        (os.tasks.thread(caller).signals.after_exec(), os.tasks.thread(caller).scheduling);
     for thread in os.tasks.threads_of(id) {
         remove_thread(os, thread);
     }
-    os.tasks.threads.insert(id, Thread::new(loaded.real, id, signals, loaded.name));
+    os.tasks.threads.insert(id, Thread { scheduling, ..Thread::new(loaded.real, id, signals, loaded.name) });
     let process = os.tasks.process_mut(id);
+    Rc::make_mut(&mut process.credentials).exec();
     let old = std::mem::replace(&mut process.program, loaded.program);
     process.signals.exec();
     for file in process.descriptors.take_where(|_, descriptor| descriptor.closes_on_exec) {
@@ -122,8 +133,16 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
         paths::walk(os, INIT, ROOT, command.folder.as_bytes(), Follow::Yes).and_then(|it| it.existing());
     let folder = folder.ok().filter(|&ino| os.fs.inode(ino).is_folder());
     let folder = folder.ok_or_else(|| Failure::new(format!("there is no folder {}", command.folder)))?;
+    os.report.obstacles.retain(|old| !matches!(old, Obstacle::MissingFile(_)));
     let loaded = load_command(os, folder, command).map_err(|abort| match abort {
         Abort::Failed(failure) => failure,
+        Abort::Error(Errno::ENOENT) if let Some(Obstacle::MissingFile(path)) = os.report.obstacles.back() => {
+            let why = match path.ends_with('\r') {
+                true => "its lines end with CRLF; save it with LF".to_owned(),
+                false => format!("it needs {path}, which does not exist; add its package"),
+            };
+            Failure::new(format!("cannot start {}: {why}", command.path))
+        }
         Abort::Error(errno) => Failure::new(format!("cannot start {}: {}", command.path, errno.desc())),
         other => unreachable!("loading a program has ended with {other:?}"),
     })?;
@@ -145,8 +164,9 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
     let mut limits = [[UNLIMITED; 2]; 16];
     limits[libc::RLIMIT_STACK as usize] = [8 << 20, UNLIMITED];
     limits[libc::RLIMIT_CORE as usize] = [0, UNLIMITED];
-    limits[libc::RLIMIT_NOFILE as usize] = [1024, 16_384];
+    limits[libc::RLIMIT_NOFILE as usize] = [1024, crate::calls::MOST_DESCRIPTORS];
     os.fs.hold(folder);
+    os.fs.hold(ROOT);
     let process = Process {
         family: Family {
             job,
@@ -159,6 +179,8 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
         },
         program: loaded.program,
         descriptors,
+        credentials: Rc::new(Credentials::of(&os.config.host.user)),
+        root: ROOT,
         folder,
         umask: 0o022,
         limits,
@@ -167,6 +189,8 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
         unreported: None,
         started: os.clock.read(Base::Monotonic),
         time: 0,
+        children_time: 0,
+        settings: Default::default(),
     };
     os.tasks.processes.insert(id, process);
     os.tasks.threads.insert(id, Thread::new(loaded.real, id, ThreadSignals::default(), loaded.name));

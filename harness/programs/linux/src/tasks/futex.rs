@@ -6,8 +6,8 @@ use super::{Id, State, Tasks};
 use crate::calls::{Pending, Wait};
 
 /// The bits of the word of a robust futex.
-const HAS_WAITERS: u32 = 1 << 31;
-const OWNER_DIED: u32 = 1 << 30;
+pub(crate) const HAS_WAITERS: u32 = 1 << 31;
+pub(crate) const OWNER_DIED: u32 = 1 << 30;
 /// A damaged list of robust futexes may have no end.
 const LONGEST_LIST: usize = 2048;
 

@@ -108,6 +108,11 @@ fn remove_process(os: &mut Os, id: Id) -> Option<Family> {
     for file in process.descriptors.take_where(|_, _| true) {
         descriptors::close(os, id, file);
     }
+    if let Some(parent) = os.tasks.processes.get_mut(&process.family.parent) {
+        parent.children_time += process.time + process.children_time;
+    }
+    crate::calls::forget_process(os, id);
+    os.fs.release(process.root);
     os.fs.release(process.folder);
     os.fs.release(process.program.file);
     proc::forget(os, id);
@@ -115,7 +120,7 @@ fn remove_process(os: &mut Os, id: Id) -> Option<Family> {
     Some(process.family)
 }
 
-fn close_input(os: &mut Os, job: Job) {
+pub(crate) fn close_input(os: &mut Os, job: Job) {
     if let Some(input) = os.tasks.inputs.remove(&job) {
         descriptors::release(os, input);
     }

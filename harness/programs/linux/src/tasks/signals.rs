@@ -113,6 +113,8 @@ pub(crate) struct ProcessSignals {
     queue: Queue,
     /// The timers of `timer_create`, and that of `alarm`.
     pub(crate) timers: BTreeMap<i32, Timer>,
+    /// The timers of `setitimer` that count the time of the process, by their signal: when each is due, and its interval.
+    pub(crate) processor_timers: BTreeMap<i32, (Nanos, Nanos)>,
 }
 
 /// The key of the timer of `alarm` and `setitimer`.
@@ -151,7 +153,7 @@ impl ProcessSignals {
         ProcessSignals { actions: self.actions.clone(), ..ProcessSignals::default() }
     }
 
-    pub(super) fn exec(&mut self) {
+    pub(crate) fn exec(&mut self) {
         self.actions.retain(|_, action| action.handler == IGNORE);
         self.timers.retain(|&key, _| key == ALARM);
     }
@@ -304,6 +306,9 @@ fn set_stopped(os: &mut Os, id: Id, signal: i32) {
     }
     process.unreported = Some(signal);
     let (parent, code) = (process.family.parent, if stops { libc::CLD_STOPPED } else { libc::CLD_CONTINUED });
+    if !stops {
+        super::interrupt_waits(&mut os.tasks, id);
+    }
     let is_wanted =
         os.tasks.processes.get(&parent).is_some_and(|it| !it.signals.action(SIGCHLD).has(libc::SA_NOCLDSTOP));
     tell_parent(os, parent, Info::of_child(if is_wanted { SIGCHLD } else { 0 }, code, id, signal));

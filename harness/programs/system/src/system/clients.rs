@@ -52,6 +52,7 @@ impl ClientSettings {
                 let programs::Client { packages, env, files, may_exit, cores, limits, .. } = settings;
                 let written = Written {
                     command,
+                    user: None,
                     packages,
                     prepare: &[],
                     setup: &[],
@@ -141,7 +142,9 @@ impl AnyClient {
         let driver = self.driver.get_or_insert_with(|| match &settings.kind {
             Kind::Program(_) => Driver::Program(Box::default()),
             Kind::Maelstrom => Driver::Maelstrom(Box::default()),
-            Kind::BuiltIn(settings) => Driver::BuiltIn(Box::new(BuiltIn::new(settings, member))),
+            Kind::BuiltIn(settings) => {
+                Driver::BuiltIn(Box::new(BuiltIn::new(settings, member, cx.behaviours())))
+            }
         });
         match (driver, &settings.kind) {
             (Driver::Program(program), Kind::Program(launch)) => program.step(stimulus, launch, member, cx),

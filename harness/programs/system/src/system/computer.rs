@@ -1,16 +1,22 @@
 //! Runs the machine of a node or client in the steps of the kernel, and cuts its output into lines.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::io;
 use std::net::Ipv4Addr;
+use std::path::PathBuf;
 use std::sync::PoisonError;
 
+use stormglass_core::behaviours::Behaviours;
+use stormglass_core::clock::EPOCH;
+use stormglass_core::time::Time;
 use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Failure, Host, Job, Machine, Notice, Stream};
 
 use super::event::{Event, Message, Timer};
+use super::evidence::{Evidence, Log};
 use super::launch::{CommandLine, Launch};
 use super::layout::Member;
+use super::lookup::PROJECT;
 use super::maelstrom::Maelstrom;
 use super::prepared;
 use super::programs::Cx;
@@ -21,12 +27,12 @@ const LINE_MAX: usize = 16 << 10;
 const ANSWER_MAX: usize = 16 << 20;
 /// Each line is an event. So that short lines cannot exhaust the memory, each counts as this many bytes of the limit on output.
 const LINE_COST: u64 = 64;
-/// This many log lines are the evidence of an exit.
-const LAST_LINES: usize = 10;
 
 /// What the owner of a computer must know.
 pub(super) enum Happening {
     Line(Job, Stream, String),
+    /// A line of a log file, or of `/dev/log`.
+    Logged(String),
     Exited(Job, Exit),
     OrphanExited(Job, Exit),
     Ended(Job),
@@ -43,9 +49,15 @@ pub(super) struct Computer {
     machine: Option<Machine>,
     has_failed: bool,
     /// The output after the last complete line.
-    unfinished: BTreeMap<(Job, Stream), Vec<u8>>,
-    last_lines: VecDeque<String>,
+    unfinished: BTreeMap<Writer, Vec<u8>>,
+    log: Log,
     lines: u64,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Writer {
+    Job(Job, Stream),
+    File(u64),
 }
 
 /// The machine while it takes the inputs of a step.
@@ -54,6 +66,7 @@ pub(super) struct Input<'i, 'h> {
     pub(super) host: &'i mut Host<'h>,
     member: &'i Member,
     launch: &'i Launch,
+    behaviours: Behaviours,
 }
 
 impl Input<'_, '_> {
@@ -65,17 +78,17 @@ impl Input<'_, '_> {
 
     /// Writes the files that `prepare` has left. The inner error is one of the disk.
     pub(super) fn restore_prepared(&mut self) -> Result<Result<(), (String, io::Error)>, String> {
-        let restored = prepared::restore(self.member, self.launch, self.machine, self.host)?;
+        let restored = prepared::restore(self.member, self.launch, self.behaviours, self.machine, self.host)?;
         Ok(restored.map_err(|error| ("the files of prepare".to_owned(), error)))
     }
 
     /// Writes those files of the scenario that lie there. An error comes with the path of its file.
     pub(super) fn write_files(&mut self, storage: Storage) -> Result<(), (String, io::Error)> {
-        for file in &self.launch.files {
+        for file in self.launch.files_for(self.member, self.behaviours) {
             if self.machine.is_on_disk(&file.path) == (storage == Storage::Disk) {
-                let bytes = file.bytes(self.member);
-                let written = self.machine.write_file(&file.path, &bytes, file.is_executable, self.host);
-                written.map_err(|error| (file.path.clone(), error))?;
+                let written =
+                    self.machine.write_file_with(&file.path, &file.bytes, file.permissions, self.host);
+                written.map_err(|error| (file.path, error))?;
             }
         }
         Ok(())
@@ -86,7 +99,7 @@ impl Input<'_, '_> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Storage {
     Disk,
-    Memory,
+    Installed,
 }
 
 /// The error for a file of the scenario.
@@ -106,20 +119,23 @@ impl Computer {
         if self.has_failed {
             return Vec::new();
         }
-        let (elapsed, wall, draws) = (cx.elapsed(), cx.wall_clock(), cx.rng().clone());
+        let (elapsed, draws, behaviours) = (cx.elapsed(), cx.rng().clone(), cx.behaviours());
+        let wall = Time::from_nanos(
+            (cx.wall_clock().as_nanos() + member.programs.date().as_nanos()).saturating_sub(EPOCH.as_nanos()),
+        );
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
             let boots = self.machine.is_none();
             let machine = match &mut self.machine {
                 Some(machine) => machine,
                 empty => {
-                    let booted = Machine::boot(launch.config(member), host);
+                    let booted = Machine::boot(launch.config(member, behaviours), host);
                     empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
                 }
             };
-            let input = &mut Input { machine, host, member, launch };
+            let input = &mut Input { machine, host, member, launch, behaviours };
             if boots {
-                input.write_files(Storage::Memory).map_err(not_written)?;
+                input.write_files(Storage::Installed).map_err(not_written)?;
             }
             inputs(input)?;
             Ok(machine.run(host))
@@ -148,15 +164,12 @@ impl Computer {
 
     /// Reports a line of the log.
     pub(super) fn log(&mut self, line: String, cx: &mut Cx<'_>) {
-        if self.last_lines.len() == LAST_LINES {
-            self.last_lines.pop_front();
-        }
-        self.last_lines.push_back(line.clone());
+        self.log.push(line.clone());
         cx.emit(Event::Output(line));
     }
 
-    pub(super) fn last_lines(&self) -> Vec<String> {
-        self.last_lines.iter().cloned().collect()
+    pub(super) fn evidence(&self) -> Evidence {
+        self.log.evidence(self.machine.iter().flat_map(Machine::obstacles).collect())
     }
 
     /// The output that no newline has followed yet.
@@ -164,10 +177,17 @@ impl Computer {
         self.unfinished.values().filter(|line| !line.is_empty()).map(|line| printable(line))
     }
 
-    /// The last lines of the log since the previous call.
-    pub(super) fn take_last_lines(&mut self) -> Vec<String> {
-        self.unfinished.clear();
-        self.last_lines.drain(..).collect()
+    /// The evidence since the previous call.
+    pub(super) fn take_evidence(&mut self) -> Evidence {
+        let evidence = self.evidence();
+        (self.unfinished, self.log) = Default::default();
+        self.forget_obstacles();
+        evidence
+    }
+
+    /// What a program has lacked so far has not kept it from starting.
+    pub(super) fn forget_obstacles(&mut self) {
+        self.machine.iter_mut().for_each(Machine::forget_obstacles);
     }
 
     pub(super) fn listening_ports(&self) -> Vec<u16> {
@@ -198,14 +218,10 @@ impl Computer {
             Notice::Send(to, packet) => send(to, packet, member, cx),
             _ if self.has_failed => {}
             Notice::Output(job, stream, bytes) => {
-                self.lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
-                match launch.limits.output / LINE_COST {
-                    most if self.lines <= most => self.add_output(job, stream, &bytes, member, out),
-                    most => self.fail(
-                        beyond("output", &format!("programs have printed more than {most} lines"), launch),
-                        cx,
-                    ),
-                }
+                self.add_output(Writer::Job(job, stream), &bytes, (member, launch), cx, out)
+            }
+            Notice::Logged(file, bytes) => {
+                self.add_output(Writer::File(file), &bytes, (member, launch), cx, out)
             }
             Notice::Exited(job, exit) => {
                 self.finish_lines(job, out);
@@ -223,10 +239,11 @@ impl Computer {
             Notice::DiskFailed => out.push(Happening::DiskFailed),
             Notice::Synced(is_durable) => out.push(Happening::Synced(is_durable)),
             Notice::Refused(call) => cx.emit(Event::Refused(call)),
-            Notice::Opened(path, real) => {
-                if let Some(opened) = &member.programs.opened {
-                    opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
-                }
+            Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
+            Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
+            Notice::Opened(path, real) => self.note_input(path, real, member, cx),
+            Notice::Listed(path, real) if path.starts_with(PROJECT) => {
+                self.note_input(path + "/", real, member, cx)
             }
             Notice::Call(call) => tracing::trace!(target: "calls", "{call}"),
             Notice::Failed(failure) => self.fail(with_cure(&failure, launch), cx),
@@ -234,24 +251,57 @@ impl Computer {
         }
     }
 
+    /// A program has read a real file, or has listed a folder.
+    fn note_input(&mut self, path: String, real: PathBuf, member: &Member, cx: &mut Cx<'_>) {
+        if !member.programs.listings.is_unchanged(&real) {
+            let what = if path.ends_with('/') {
+                "a file has vanished from the folder"
+            } else {
+                "something has changed the file"
+            };
+            self.fail(
+                format!(
+                    "{what} {} since an earlier run read it, so runs would not repeat; begin again",
+                    real.display()
+                ),
+                cx,
+            );
+        }
+        if let Some(opened) = &member.programs.opened {
+            opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
+        }
+    }
+
     fn add_output(
         &mut self,
-        job: Job,
-        stream: Stream,
+        writer: Writer,
         bytes: &[u8],
-        member: &Member,
+        (member, launch): (&Member, &Launch),
+        cx: &mut Cx<'_>,
         out: &mut Vec<Happening>,
     ) {
-        let is_message = stream == Stream::Out && Maelstrom::is_spoken_by(member);
-        let is_answer = stream == Stream::Out && member.address.client().is_some();
+        self.lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
+        let most = launch.limits.output / LINE_COST;
+        if self.lines > most {
+            return self.fail(
+                beyond("output", &format!("programs have printed more than {most} lines"), launch),
+                cx,
+            );
+        }
+        let is_out = matches!(writer, Writer::Job(_, Stream::Out));
+        let (is_message, is_answer) =
+            (is_out && Maelstrom::is_spoken_by(member), is_out && member.address.client().is_some());
         let longest = if is_message || is_answer { ANSWER_MAX } else { LINE_MAX };
-        let line = self.unfinished.entry((job, stream)).or_default();
+        let line = self.unfinished.entry(writer).or_default();
         for piece in bytes.split_inclusive(|&byte| byte == b'\n').flat_map(|piece| piece.chunks(LINE_MAX)) {
             line.extend_from_slice(piece);
             if line.ends_with(b"\n") || line.len() >= longest {
                 let text =
                     if is_message { String::from_utf8_lossy(line).into_owned() } else { printable(line) };
-                out.push(Happening::Line(job, stream, text));
+                out.push(match writer {
+                    Writer::Job(job, stream) => Happening::Line(job, stream, text),
+                    Writer::File(_) => Happening::Logged(text),
+                });
                 line.clear();
             }
         }
@@ -259,15 +309,22 @@ impl Computer {
 
     fn finish_lines(&mut self, job: Job, out: &mut Vec<Happening>) {
         for stream in [Stream::Out, Stream::Error] {
-            let line = self.unfinished.remove(&(job, stream)).filter(|line| !line.is_empty());
+            let line = self.unfinished.remove(&Writer::Job(job, stream)).filter(|line| !line.is_empty());
             out.extend(line.map(|line| Happening::Line(job, stream, printable(&line))));
         }
     }
 }
 
-/// Sends a packet. It vanishes if no host has this address.
+/// Sends a packet to one host, or to all others. It vanishes if no host has this address.
 pub(super) fn send(to: Ipv4Addr, packet: Packet, member: &Member, cx: &mut Cx<'_>) {
-    if let Some(host) = member.layout.host_at(to) {
+    if to.is_broadcast() {
+        let cluster = &member.layout.cluster;
+        for host in
+            (0..cluster.len()).map(|index| cluster.address_at(index)).filter(|&host| host != member.address)
+        {
+            cx.send(host, Message::Packet(packet.clone()));
+        }
+    } else if let Some(host) = member.layout.host_at(to) {
         cx.send(host, Message::Packet(packet));
     }
 }
@@ -281,12 +338,6 @@ pub(super) fn with_cure(failure: &Failure, launch: &Launch) -> String {
 
 fn beyond(limit: &str, message: &str, launch: &Launch) -> String {
     format!("{message}; to allow more, raise `limits.{limit}` in [{}]", launch.table)
-}
-
-/// The lines at the end of a command's output that are the evidence of its exit.
-pub(super) fn last_lines_of(output: &[u8]) -> Vec<String> {
-    let lines: Vec<&[u8]> = output.split_inclusive(|&byte| byte == b'\n').collect();
-    lines[lines.len().saturating_sub(LAST_LINES)..].iter().map(|line| printable(line)).collect()
 }
 
 /// The text of a line without colours and other control characters, which would act on the user's terminal.

@@ -7,6 +7,7 @@ use stormglass_core::trace::{Kind, Record};
 use stormglass_linux::net::Packet;
 use stormglass_subject::Detail;
 
+use super::evidence::Evidence;
 use super::maelstrom::Envelope;
 
 /// The text of an event begins with this if it is a line of output.
@@ -54,11 +55,15 @@ pub(super) enum Event {
     Role(&'static str),
     /// A system call that the model does not support.
     Refused(String),
+    /// A program has looked up a name that no host has.
+    UnknownName(String),
+    /// A program has synced a file in this folder, which is in memory.
+    SyncedMemory(String),
     /// A command has ended. `what` says which one and how.
     Exited {
         what: String,
         explanation: Explanation,
-        last_lines: Vec<String>,
+        evidence: Evidence,
     },
     /// The program keeps exiting, so it is not started again.
     Stopped,
@@ -86,7 +91,7 @@ pub(super) enum Progress {
     Done,
     Failed {
         what: String,
-        last_lines: Vec<String>,
+        evidence: Evidence,
     },
 }
 
@@ -131,6 +136,8 @@ impl fmt::Debug for Event {
             Event::DiskFailed => f.write_str("got an error of its disk"),
             Event::Role(role) => write!(f, "became {role}"),
             Event::Refused(call) => write!(f, "made the unsupported call {call}"),
+            Event::UnknownName(name) => write!(f, "looked up {name}, which no host has"),
+            Event::SyncedMemory(folder) => write!(f, "synced a file in {folder}, which is in memory"),
             Event::Exited { what, .. } => f.write_str(what),
             Event::Stopped => f.write_str("stopped, because its program keeps exiting"),
             Event::Forbidden { pattern, .. } => write!(f, "logged a line that matches `{pattern}`"),

@@ -1,15 +1,17 @@
 //! The settings of a group of nodes, checked and ready for use.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
 use std::sync::{Mutex, PoisonError};
 
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
-use stormglass_files::programs::{self, Nodes, Program};
+use stormglass_files::programs::{self, FileSystem, Nodes, Program};
 use stormglass_plan::problem::Problem;
 
 use super::changes::{Change, Step};
-use super::launch::{CommandLine, Launch, Written, absolute, is_on_disk};
+use super::given_files::{absolute, is_on_disk};
+use super::launch::{CommandLine, Launch, Written};
 use super::pattern::Pattern;
 use super::template::{List, Scope};
 
@@ -21,6 +23,9 @@ pub(super) struct Group {
     /// Its name, which is also the first role of its nodes.
     pub(super) name: &'static str,
     pub(super) nodes: Option<Nodes>,
+    pub(super) hostnames: Vec<String>,
+    pub(super) aliases: Vec<String>,
+    pub(super) addresses: Vec<Ipv4Addr>,
     /// The first is the group's own.
     pub(super) versions: Vec<Version>,
     pub(super) ready: Option<Pattern>,
@@ -84,6 +89,9 @@ impl Group {
         Ok(Group {
             name: interned(name),
             nodes: settings.nodes.clone(),
+            hostnames: settings.hostnames.clone(),
+            aliases: settings.aliases.clone(),
+            addresses: settings.addresses.clone(),
             versions,
             ready: settings
                 .ready
@@ -108,6 +116,11 @@ impl Group {
         &self.versions[0].launch
     }
 
+    /// Whether anything depends on the lines of its log.
+    pub(super) fn has_patterns(&self) -> bool {
+        self.roles.len() + self.never.len() + self.sometimes.len() > 0
+    }
+
     /// The roles that its nodes can have while they run.
     pub(super) fn all_roles(&self) -> impl Iterator<Item = Role> {
         self.roles.iter().map(|&(role, _)| role).chain([Role(self.name)])
@@ -123,10 +136,22 @@ impl Version {
         path: &str,
     ) -> Result<Version, Problem> {
         let Program { command, packages, prepare, setup, env, files, may_exit, cores, limits, .. } = settings;
-        let written =
-            Written { command, packages, prepare, setup, env, files, may_exit, cores: *cores, limits };
+        let written = Written {
+            command,
+            packages,
+            user: settings.user.as_deref(),
+            prepare,
+            setup,
+            env,
+            files,
+            may_exit,
+            cores: *cores,
+            limits,
+        };
         let (mut launch, mut commands) = (Launch::new(&written, scope, path)?, BTreeMap::new());
-        launch.syncs_names = settings.syncs_names;
+        (launch.syncs_names, launch.is_ext4) =
+            (settings.syncs_names, settings.file_system == FileSystem::Ext4);
+        launch.logs.clone_from(&settings.logs);
         for &(index, change) in changes {
             if let Step::Run(words) = &change.step {
                 commands

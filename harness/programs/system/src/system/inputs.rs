@@ -16,6 +16,8 @@ use super::programs::{Programs, RealFiles};
 const INPUTS: &str = "inputs";
 /// A warning names at most this many files.
 const NAMED_MAX: usize = 8;
+/// The key of the real processor. It can show in code that a program generates late, and in the size of the vector registers.
+const PROCESSOR: &str = "(the processor)";
 
 /// Runs the plan, and adds the files that it has read to its `params`.
 pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
@@ -24,8 +26,10 @@ pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
     programs.opened = Some(opened.clone());
     drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
-    let inputs =
-        opened.iter().filter_map(|(path, real)| Some((path.clone(), fingerprint(real).ok()?.into())));
+    let inputs = opened
+        .iter()
+        .filter_map(|(path, real)| Some((path.clone(), fingerprint(real, &programs).ok()?.into())));
+    let inputs = inputs.chain([(PROCESSOR.to_owned(), stormglass_linux::real_processor().into())]);
     plan.params.insert(INPUTS.to_owned(), toml::Value::Table(inputs.collect()));
 }
 
@@ -33,6 +37,11 @@ pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
 pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
     let mut differences = Vec::new();
     for (path, recorded) in plan.params.get(INPUTS)?.as_table()? {
+        if path == PROCESSOR {
+            let (then, now) = (recorded.as_str().unwrap_or_default(), stormglass_linux::real_processor());
+            differences.extend((then != now).then(|| format!("the processor was {then}, and now is {now}")));
+            continue;
+        }
         // Groups can see different files at one path.
         let real =
             |launch: &Launch| launch.copied.get(path).cloned().unwrap_or_else(|| launch.mounts.real(path));
@@ -40,7 +49,7 @@ pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
         candidates.sort();
         candidates.dedup();
         let found: Vec<_> =
-            candidates.iter().filter_map(|real| Some((real, fingerprint(real).ok()?))).collect();
+            candidates.iter().filter_map(|real| Some((real, fingerprint(real, programs).ok()?))).collect();
         let recorded = recorded.as_str().unwrap_or_default();
         match found.first() {
             None => differences.push(format!("{path} is missing")),
@@ -54,7 +63,7 @@ pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
         let more = differences.split_off(NAMED_MAX).len();
         differences.push(format!("and {more} more"));
     }
-    let heading = "the plan was saved with other files, so this run can differ from the saved one:";
+    let heading = "the plan was saved with other inputs, so this run can differ from the saved one:";
     (!differences.is_empty()).then(|| format!("{heading}\n  {}", differences.join("\n  ")))
 }
 
@@ -63,8 +72,13 @@ fn launches(programs: &Programs) -> impl Iterator<Item = &Launch> {
     programs.groups.iter().flat_map(|group| &group.versions).map(|version| &version.launch).chain(of_client)
 }
 
-/// The size and checksum of an ordinary file: `1024 bytes, CRC-32 0a1b2c3d`.
-fn fingerprint(path: &Path) -> io::Result<String> {
+/// The size and checksum of an ordinary file: `1024 bytes, CRC-32 0a1b2c3d`. For a folder, those of its names.
+fn fingerprint(path: &Path, programs: &Programs) -> io::Result<String> {
+    if path.is_dir() {
+        let names = programs.listings.of(path);
+        let checksum = crc32fast::hash(names.join("/".as_ref()).as_encoded_bytes());
+        return Ok(format!("{} names, CRC-32 {checksum:08x}", names.len()));
+    }
     if !path.is_file() {
         return Err(io::ErrorKind::NotFound.into());
     }

@@ -1,31 +1,33 @@
 //! What a node or a client program needs to start: commands, environment, files and limits.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::path::{Component, Path, PathBuf};
+use std::path::Path;
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_files::programs::{File, Limits, MayExit, TextOr};
-use stormglass_linux::{Command, Config, Exit};
+use stormglass_linux::{Command, Config, Exit, User};
 use stormglass_plan::problem::{Part, Problem};
 
+use super::accounts::Accounts;
+use super::given_files::{Content, GivenFile, HostFile, absolute, is_on_disk, wrong_path};
 use super::layout::{Member, ip_of};
 use super::lookup::{Mounts, is_executable};
 use super::maelstrom::Maelstrom;
-use super::packages;
+use super::packages::{self, CONFIGURED, facts};
 use super::pattern::Pattern;
 use super::programs::RealFiles;
 use super::template::{Scope, Template};
 
 /// The folder in which programs start.
-const HOME: &str = "/data";
-/// The folders on the disk of a node.
-const ON_DISK: [&str; 2] = [HOME, "/var"];
+pub(super) const HOME: &str = "/data";
+const USUAL_LOGS: &str = "/var/log/*";
 const CORES_MAX: u32 = 64;
 
 /// The settings that groups and client programs have in common, as the scenario has them.
 pub(super) struct Written<'w> {
     pub(super) command: &'w [String],
     pub(super) packages: &'w [String],
+    pub(super) user: Option<&'w str>,
     pub(super) prepare: &'w [Vec<String>],
     pub(super) setup: &'w [Vec<String>],
     pub(super) env: &'w BTreeMap<String, String>,
@@ -50,7 +52,11 @@ pub(super) struct Launch {
     exit_lines: Vec<Pattern>,
     exit_statuses: Vec<u8>,
     cores: u32,
+    accounts: Accounts,
+    user: User,
     pub(super) syncs_names: bool,
+    pub(super) is_ext4: bool,
+    pub(super) logs: Option<Vec<String>>,
     pub(super) limits: stormglass_linux::Limits,
 }
 
@@ -63,31 +69,6 @@ pub(super) struct CommandLine {
     arguments: Vec<Template>,
 }
 
-/// A file of the scenario.
-pub(super) struct GivenFile {
-    pub(super) path: String,
-    pub(super) is_executable: bool,
-    content: Content,
-}
-
-enum Content {
-    Bytes(Vec<u8>),
-    Text(Template),
-}
-
-impl GivenFile {
-    pub(super) fn bytes(&self, member: &Member) -> Vec<u8> {
-        match &self.content {
-            Content::Bytes(bytes) => bytes.clone(),
-            Content::Text(template) => template.text(member).into_bytes(),
-        }
-    }
-}
-
-pub(super) fn is_on_disk(path: &str) -> bool {
-    ON_DISK.iter().any(|folder| Path::new(path).starts_with(folder))
-}
-
 impl Launch {
     /// Checks the settings in the table at `path`.
     pub(super) fn new(written: &Written<'_>, scope: &Scope<'_>, path: &str) -> Result<Launch, Problem> {
@@ -97,7 +78,15 @@ impl Launch {
             return Err(problem.expected(format!("from 1 to {CORES_MAX}")));
         }
         let unreadable = |error| Problem::new(path, format!("the working directory cannot be read: {error}"));
-        let layers = packages::layers(written.packages, &format!("{path}.packages"))?;
+        let (layers, mut lines) = packages::layers(written.packages, &format!("{path}.packages"))?;
+        if let Some(name) = written.user.filter(|name| !Accounts::new(&lines).has_user(name)) {
+            lines += &facts::of_computer(&|known| known == name).join("\n");
+        }
+        let accounts = Accounts::new(&lines);
+        let user = accounts.user(written.user).map_err(|why| {
+            Problem::new(format!("{path}.user"), why)
+                .help("add the package that has it to `packages`, or write a number")
+        })?;
         let mut launch = Launch {
             table: path.trim_start_matches("params.").to_owned(),
             command: CommandLine::default(),
@@ -110,11 +99,16 @@ impl Launch {
             exit_lines: Pattern::all(&written.may_exit.lines, &format!("{path}.may-exit.lines"))?,
             exit_statuses: written.may_exit.statuses.clone(),
             cores: written.cores,
+            accounts,
+            user,
             syncs_names: false,
+            is_ext4: false,
+            logs: None,
             limits: limits(written.limits),
         };
         for (name, file) in written.files {
-            launch.add_file(name, file, scope, &format!("{path}.files.\"{name}\""))?;
+            let at = format!("{path}.files.\"{name}\"");
+            launch.add_file(GivenFile::new(name, file, scope, &at)?, &at)?;
         }
         for (index, words) in written.prepare.iter().enumerate() {
             let command = launch.command_line(words, scope, &format!("{path}.prepare[{index}]"))?;
@@ -131,17 +125,43 @@ impl Launch {
     }
 
     /// The settings of the machine of a node or client.
-    pub(super) fn config(&self, member: &Member) -> Config {
-        let mut config = Config::new(&member.address.to_string(), ip_of(member.address));
+    pub(super) fn config(&self, member: &Member, behaviours: Behaviours) -> Config {
+        let mut config = Config::new(&member.hostname(member.address), ip_of(member.address));
         config.hosts = member.layout.hosts();
         config.cores = self.cores;
-        config.syncs_names = self.syncs_names;
+        config.syncs_names = self.syncs_names || self.is_ext4;
         config.has_disk = member.address.node().is_some();
         config.mounts.clone_from(&self.mounts.shown);
         config.layers = self.mounts.layers.folders().to_vec();
         config.limits = self.limits;
         config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
+        let host = &mut config.host;
+        (host.behaviours, host.user, host.orders_replacements) =
+            (behaviours, self.user.clone(), self.is_ext4);
+        (host.neighbourhood, host.date) = (member.neighbourhood(), member.programs.date());
+        host.listings = member.programs.listings.clone();
+        let usual_logs = || Vec::from_iter((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
+        host.logs = self.logs.clone().unwrap_or_else(usual_logs);
+        if behaviours.only_data_is_on_disk {
+            host.user.is_privileged = false;
+            config.layers.retain(|layer| !layer.ends_with(CONFIGURED));
+        } else {
+            self.accounts.apply(host);
+        }
         config
+    }
+
+    /// The files that a node or client gets, with its accounts.
+    pub(super) fn files_for(&self, member: &Member, behaviours: Behaviours) -> Vec<HostFile> {
+        let is_needed =
+            |path: &str| !behaviours.only_data_is_on_disk && self.files.iter().all(|file| file.path != path);
+        let accounts = self.accounts.files().into_iter().filter(|(path, _)| is_needed(path));
+        let accounts = accounts.map(|(path, text)| HostFile {
+            path: path.to_owned(),
+            bytes: text.into(),
+            permissions: 0o644,
+        });
+        accounts.chain(self.files.iter().filter_map(|file| file.for_host(member))).collect()
     }
 
     /// One of its commands, for a node or client. Only clients and the programs of Maelstrom have an input.
@@ -217,7 +237,7 @@ impl Launch {
         };
         let given = self.files.iter().find(|file| absolute(&name).is_some_and(|path| path == file.path));
         let found = match given {
-            Some(file) if file.is_executable => Ok(file.path.clone()),
+            Some(file) if file.permissions & 0o100 != 0 => Ok(file.path.clone()),
             Some(file) => Err(format!(
                 "the file `{}` is not executable, because it does not begin with `#!`",
                 file.path
@@ -240,79 +260,17 @@ impl Launch {
         Ok(CommandLine { name, path, arguments: templates.split_off(1) })
     }
 
-    fn add_file(
-        &mut self,
-        name: &str,
-        file: &TextOr<File>,
-        scope: &Scope<'_>,
-        at: &str,
-    ) -> Result<(), Problem> {
-        let wrong_path = |message: String| Problem { part: Part::Key, ..Problem::new(at, message) };
-        let path = absolute(name).ok_or_else(|| wrong_path(format!("`{name}` is not the path of a file")))?;
-        if Template::new(name, scope, at)?.as_literal() != Some(name) {
-            return Err(wrong_path("the path of a file cannot have placeholders".to_owned()));
+    fn add_file(&mut self, file: GivenFile, at: &str) -> Result<(), Problem> {
+        if self.files.iter().any(|other| other.path == file.path) {
+            return Err(wrong_path(at, format!("the file `{}` is given twice", file.path)));
         }
-        if self.files.iter().any(|other| other.path == path) {
-            return Err(wrong_path(format!("the file `{path}` is given twice")));
+        match (&file.content, file.from.clone()) {
+            (Content::Shown, Some((_, real))) => self.mounts.shown.push((file.path.clone(), real)),
+            (_, from) => self.copied.extend(from),
         }
-        let (from, text, placeholders) = match file {
-            TextOr::Text(text) => (None, Some(text), None),
-            TextOr::Table(file) => (file.from.as_ref(), file.text.as_ref(), file.placeholders),
-        };
-        let (bytes, is_executable) = match (from, text) {
-            (None, Some(text)) => (text.clone().into_bytes(), false),
-            (Some(from), None) => {
-                let unreadable =
-                    |error| Problem::new(format!("{at}.from"), format!("`{from}` cannot be read: {error}"));
-                let real = fs::canonicalize(from).map_err(unreadable)?;
-                if real.is_dir() {
-                    return self.add_folder(path, real, placeholders.is_some(), at);
-                }
-                let read = (fs::read(&real).map_err(unreadable)?, is_executable(&real));
-                self.copied.insert(from.clone(), real);
-                read
-            }
-            _ => return Err(Problem::new(at, "a file needs either `from` or `text`")),
-        };
-        let is_executable = is_executable || bytes.starts_with(b"#!");
-        let content = match placeholders.unwrap_or(from.is_none()) {
-            false => Content::Bytes(bytes),
-            true => {
-                let not_text = |_| Problem::new(at, "the file is not UTF-8, so it cannot have placeholders");
-                Content::Text(Template::new(str::from_utf8(&bytes).map_err(not_text)?, scope, at)?)
-            }
-        };
-        self.files.push(GivenFile { path, is_executable, content });
+        self.files.push(file);
         Ok(())
     }
-
-    fn add_folder(
-        &mut self,
-        path: String,
-        real: PathBuf,
-        has_placeholders: bool,
-        at: &str,
-    ) -> Result<(), Problem> {
-        if has_placeholders {
-            return Err(
-                Problem::new(format!("{at}.placeholders"), "a folder is shown as it is").help("remove it")
-            );
-        }
-        if is_on_disk(&path) {
-            return Err(Problem::new(at, "a real folder is read-only, so it cannot be on the disk")
-                .help("choose a path outside of /data and /var, and copy it with a command in `setup`"));
-        }
-        self.mounts.shown.push((path, real));
-        Ok(())
-    }
-}
-
-/// The absolute path of a file; `None` if it has `..` or no name.
-pub(super) fn absolute(name: &str) -> Option<String> {
-    let path: PathBuf = Path::new(HOME).join(name).components().collect();
-    let is_plain = path.components().all(|part| part != Component::ParentDir) && !name.contains('\0');
-    let has_name = !name.ends_with('/') && Path::new(name).file_name().is_some();
-    (is_plain && has_name).then(|| path.display().to_string())
 }
 
 fn without_nul(text: &str, scope: &Scope<'_>, path: &str) -> Result<Template, Problem> {
@@ -327,7 +285,8 @@ fn environment(
     scope: &Scope<'_>,
     table: &str,
 ) -> Result<BTreeMap<String, Template>, Problem> {
-    let defaults = [("HOME", HOME), ("TZ", "UTC")];
+    // A compiled module that a power loss has torn would keep Python from starting.
+    let defaults = [("HOME", HOME), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")];
     let mut all = BTreeMap::from(defaults.map(|(name, value)| (name.to_owned(), Template::literal(value))));
     for (name, value) in written {
         let path = format!("{table}.env.\"{name}\"");

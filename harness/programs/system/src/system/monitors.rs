@@ -11,9 +11,7 @@
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
-//! | `limits` | Programs can start, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
-
-use std::collections::BTreeMap;
+//! | `limits` | Programs can start: one that exits before it was ever ready ends the run at once. Also, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
@@ -28,6 +26,7 @@ use super::excuses::Excuses;
 use super::maelstrom;
 use super::programs::Programs;
 use super::progress::{BecomesReady, FaultsMeetClients};
+use super::remarks::Remarks;
 
 /// An undecided verdict of this check stops the run.
 pub(super) const LIMITS: &str = "limits";
@@ -37,7 +36,7 @@ pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
     let mut monitors: Vec<Box<dyn Monitor<Programs>>> = vec![
         Box::new(KeepsRunning(Excuses::new())),
         Box::new(BecomesReady::default()),
-        Box::new(Limits::default()),
+        Box::new(Limits { remarks: Remarks::new(programs), messages: None }),
     ];
     let is_listed = programs.groups.is_empty();
     if is_listed || programs.groups.iter().any(|group| !group.never.is_empty()) {
@@ -57,12 +56,6 @@ fn violation(check: &str, at: Time, summary: String, evidence: Vec<String>) -> V
     Violation { at: Some(at), evidence, ..Violation::new(check, summary) }.into()
 }
 
-/// The last lines of a log as evidence.
-pub(super) fn quoted(lines: &[String]) -> Vec<String> {
-    let heading = if lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
-    [heading.to_owned()].into_iter().chain(lines.iter().map(|line| format!("  {line}"))).collect()
-}
-
 #[derive(Clone)]
 struct KeepsRunning(Excuses);
 
@@ -78,11 +71,11 @@ impl Monitor<Programs> for KeepsRunning {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
         let offence = if let Event::Exited { explanation, .. } = event { Some(*explanation) } else { None };
         match (self.0.judge((at, node, event), offence, world), event) {
-            (true, Event::Exited { what, last_lines, .. }) => violation(
+            (true, Event::Exited { what, evidence, .. }) => violation(
                 self.name(),
                 at,
                 format!("on {node}, {what}, and no fault explains it"),
-                quoted(last_lines),
+                evidence.quoted(),
             ),
             _ => Verdict::Ok,
         }
@@ -159,22 +152,21 @@ impl Monitor<Programs> for ReadableAnswers {
     }
 }
 
-/// Ends a run that cannot continue, and counts the calls that were refused and the messages of Maelstrom.
-#[derive(Clone, Default)]
+/// Ends a run that cannot continue, and collects the remarks and the messages of Maelstrom.
+#[derive(Clone)]
 struct Limits {
-    /// How many boots of hosts have made each call.
-    refused: BTreeMap<String, u32>,
+    remarks: Remarks,
     messages: Option<Figure>,
 }
 
 impl Limits {
     fn observe(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
-        match event {
-            Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
-            Event::Error(error) => return Verdict::unknown(self.name(), format!("{host} at {at}: {error}")),
-            _ => {}
+        self.remarks.observe(host, event);
+        if let Event::Error(error) = event {
+            Verdict::unknown(self.name(), format!("{host} at {at}: {error}"))
+        } else {
+            Verdict::Ok
         }
-        Verdict::Ok
     }
 }
 
@@ -199,15 +191,12 @@ impl Monitor<Programs> for Limits {
 
     fn on_end(&mut self, _: Time, world: &dyn View<Programs>) -> Verdict {
         let ports = world.cluster().nodes().iter().filter_map(|&node| world.node(node)?.port());
+        self.remarks.finish(world);
         self.messages = maelstrom::figures(ports);
         Verdict::Ok
     }
 
     fn figures(&self) -> Vec<Figure> {
-        let figure = |(call, &boots): (&String, &u32)| {
-            Figure::count(&format!("unsupported call {call}"), boots.into())
-                .about("refused; counted once per boot of a host")
-        };
-        self.refused.iter().map(figure).chain(self.messages.clone()).collect()
+        self.remarks.figures().into_iter().chain(self.messages.clone()).collect()
     }
 }

@@ -19,6 +19,7 @@ use stormglass_linux::{Exit, Stream};
 
 use super::computer::{Computer, Happening, Input, printable};
 use super::event::{Event, Explanation, Message, Timer};
+use super::evidence::Evidence;
 use super::group::Group;
 use super::launch::Launch;
 use super::layout::{Member, ip_of};
@@ -48,6 +49,8 @@ pub(super) struct ProgramNode {
     service: Service,
     /// The clients that wait until the program is ready.
     waiting: Vec<Address>,
+    /// Whether the run has begun with this boot, and the program has neither been ready nor met a fault of its host since.
+    is_first_start: bool,
 }
 
 impl ProgramNode {
@@ -64,6 +67,7 @@ impl ProgramNode {
             computer: Computer::default(),
             service,
             waiting: Vec::new(),
+            is_first_start: false,
         }
     }
 
@@ -71,13 +75,17 @@ impl ProgramNode {
         self.group().ready.is_some() || self.port.is_some()
     }
 
-    pub(super) fn last_lines(&self) -> Vec<String> {
-        self.computer.last_lines()
+    pub(super) fn evidence(&self) -> Evidence {
+        self.computer.evidence()
     }
 
     /// The event for output that matches `never`, and that no newline has followed yet.
     pub(super) fn unfinished_forbidden_line(&self) -> Option<Event> {
         self.computer.unfinished_lines().find_map(|line| self.service.life.forbidden(&line, self.group()))
+    }
+
+    pub(super) fn group_name(&self) -> &'static str {
+        self.group().name
     }
 
     fn group(&self) -> &Group {
@@ -104,7 +112,7 @@ impl ProgramNode {
         let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
         if action == Action::Boot {
             service.life = Life::new(cx.elapsed(), group);
-            self.computer.take_last_lines();
+            self.computer.take_evidence();
         }
         let launch = &group.versions[self.version].launch;
         let happenings = self.computer.step(&self.member, launch, cx, |input| {
@@ -140,11 +148,11 @@ impl ProgramNode {
                 (Happening::Line(_, Stream::Out, line), _) if self.port.is_some() => {
                     self.read(printable(line.as_bytes()), cx);
                 }
-                (Happening::Line(_, _, line), _) => self.read(line, cx),
+                (Happening::Line(_, _, line) | Happening::Logged(line), _) => self.read(line, cx),
                 (Happening::DiskFailed, _) => self.service.life.note_disk_error(cx),
                 (Happening::Crashed(what, exit), _) => {
                     let explanation = self.service.life.explanation(Some(exit), self.group());
-                    cx.emit(Event::Exited { what, explanation, last_lines: self.computer.last_lines() });
+                    cx.emit(Event::Exited { what, explanation, evidence: self.computer.evidence() });
                 }
                 (Happening::Listening, Stage::Running(_)) if !self.has_ready_pattern() => {
                     self.become_ready(cx);
@@ -230,6 +238,8 @@ impl ProgramNode {
     fn become_ready(&mut self, cx: &mut Cx<'_>) {
         if !std::mem::replace(&mut self.service.life.is_ready, true) {
             self.service.life.ports = self.computer.listening_ports();
+            self.is_first_start = false;
+            self.computer.forget_obstacles();
             cx.emit(Event::Ready);
             self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
         }
@@ -240,9 +250,22 @@ impl ProgramNode {
         let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
         let life = std::mem::replace(&mut service.life, Life::new(cx.elapsed(), group));
         let explanation = life.explanation(exit, group);
+        // A program that never says that it is ready has started when it has run for a while.
+        let is_starting = group.ready.is_some() || cx.elapsed().since(life.began) < STABLE;
+        if self.is_first_start
+            && is_starting
+            && explanation == Explanation::None
+            && life.disk_failed.is_none()
+        {
+            service.stage = Stage::Stopped;
+            let evidence = self.computer.take_evidence().text();
+            return self
+                .computer
+                .fail(format!("the program of `{}` cannot start: {what}\n{evidence}", group.name), cx);
+        }
         let (all, unexplained) = if cx.elapsed().since(life.began) < STABLE { service.exits } else { (0, 0) };
         service.exits = (all + 1, unexplained + u32::from(explanation == Explanation::None));
-        cx.emit(Event::Exited { what, explanation, last_lines: self.computer.take_last_lines() });
+        cx.emit(Event::Exited { what, explanation, evidence: self.computer.take_evidence() });
         if service.exits.1 >= EXITS_MAX {
             service.stage = Stage::Stopped;
             cx.emit(Event::Stopped);
@@ -257,6 +280,7 @@ impl ProgramNode {
 impl Node<Programs> for ProgramNode {
     fn on_start(&mut self, cx: &mut Cx<'_>) {
         self.service.exits = (0, 0);
+        self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
     }
@@ -300,6 +324,7 @@ impl Node<Programs> for ProgramNode {
     }
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
+        self.is_first_start = false;
         if event == HostEvent::Killed {
             (self.service.stage, self.service.life) = (Stage::Killed, Life::new(cx.elapsed(), self.group()));
         }

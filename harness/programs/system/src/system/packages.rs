@@ -3,16 +3,19 @@
 //! | in the cache | has |
 //! |---|---|
 //! | `debian/NAME/files`, `conda/NAME/files` | the files of the package and its dependencies, at their paths for programs |
+//! | `debian/NAME/configured`, `debian/NAME/accounts` | what their scripts have written, and their accounts with the owners of files |
 //! | `…/versions` | a line with the name and version of each of these packages |
 //! | `debian/NAME/installed` | the packages that the computer had, which were therefore not unpacked |
 
 mod conda;
 mod debian;
+pub(super) mod facts;
+mod scripts;
 mod tools;
 mod unpacking;
 
 use std::path::PathBuf;
-use std::{env, fmt};
+use std::{env, fmt, fs};
 
 use stormglass_plan::problem::Problem;
 
@@ -21,23 +24,35 @@ pub use unpacking::unpack;
 use super::layers::Layers;
 
 const FILES: &str = "files";
+pub(super) const CONFIGURED: &str = "configured";
+const ACCOUNTS: &str = "accounts";
 const FORMS: &str = "`debian:NAME` or `conda:NAME`, with `=VERSION` after it for a certain version, or `debian:NAME/RELEASE` for that of a release";
 
-/// The layers for the list of packages at `path` in a scenario.
-pub(super) fn layers(written: &[String], path: &str) -> Result<Layers, Problem> {
-    let (mut folders, mut missing) = (Vec::new(), Vec::new());
+/// The layers for the list of packages at `path` in a scenario, and the lines of their accounts.
+pub(super) fn layers(written: &[String], path: &str) -> Result<(Layers, String), Problem> {
+    let (mut folders, mut missing, mut accounts) = (Vec::new(), Vec::new(), String::new());
     for (index, text) in written.iter().enumerate() {
         let at = format!("{path}[{index}]");
         let package = Package::parse(text).map_err(|error| Problem::new(&at, error).expected(FORMS))?;
         let unpacked = cache().ok().map(|cache| cache.join(package.folder()).join(FILES));
         match unpacked.and_then(|folder| folder.canonicalize().ok()) {
-            Some(folder) => folders.push(folder),
-            None if package.installed_version().is_some() => {}
+            Some(folder) => {
+                accounts += &fs::read_to_string(folder.with_file_name(ACCOUNTS)).unwrap_or_default();
+                folders.extend(
+                    Some(folder.with_file_name(CONFIGURED))
+                        .filter(|it| it.is_dir())
+                        .into_iter()
+                        .chain([folder]),
+                );
+            }
+            None if package.installed_version().is_some() => {
+                accounts += &(facts::of_installed(package.name).join("\n") + "\n")
+            }
             None => missing.push((at, package.to_string())),
         }
     }
     let Some((at, first)) = missing.first() else {
-        return Ok(Layers((!written.is_empty()).then_some(folders)));
+        return Ok((Layers((!written.is_empty()).then_some(folders)), accounts));
     };
     let all: Vec<&str> = missing.iter().map(|(_, name)| name.as_str()).collect();
     Err(Problem::new(at, format!("the package `{first}` is not unpacked")).help(format!(

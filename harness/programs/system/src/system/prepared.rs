@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use stormglass_core::clock::EPOCH;
-use stormglass_core::disk::Disk;
-use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::{Command, Config, Exit, Host, Machine, Notice, Snapshot};
 
-use super::computer::{last_lines_of, not_written, with_cure};
+use super::alone::{Alone, Stuck};
+use super::computer::{not_written, printable, with_cure};
+use super::evidence::Log;
+use super::given_files::HostFile;
 use super::launch::Launch;
 use super::layout::Member;
-use super::monitors::quoted;
 use super::programs::RealFiles;
 
 /// The commands begin this long before every run, and must have ended by then.
@@ -32,8 +32,7 @@ struct Prepared {
 #[derive(Debug)]
 struct Recipe {
     config: Config,
-    /// The path and content of each file, and whether it is executable.
-    files: Vec<(String, Vec<u8>, bool)>,
+    files: Vec<HostFile>,
     commands: Vec<Command>,
 }
 
@@ -41,13 +40,14 @@ struct Recipe {
 pub(super) fn restore(
     member: &Member,
     launch: &Launch,
+    behaviours: Behaviours,
     machine: &mut Machine,
     host: &mut Host<'_>,
 ) -> Result<std::io::Result<()>, String> {
     if launch.prepare.is_empty() {
         return Ok(Ok(()));
     }
-    let recipe = Recipe::new(member, launch, machine);
+    let recipe = Recipe::new(member, launch, behaviours, machine);
     let key = format!("{} {recipe:?}", launch.table);
     let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default().clone();
     let prepared = known.get_or_init(|| recipe.follow(launch).map(Arc::new)).clone()?;
@@ -59,45 +59,41 @@ pub(super) fn restore(
 
 impl Recipe {
     /// Placeholders have the values of the first node of the group.
-    fn new(member: &Member, launch: &Launch, machine: &Machine) -> Recipe {
+    fn new(member: &Member, launch: &Launch, behaviours: Behaviours, machine: &Machine) -> Recipe {
         let (group, _) = member.layout.position(member.address.node().expect("only nodes have a disk"));
         let first = Member { address: member.layout.nodes_of(group)[0].into(), ..member.clone() };
-        let mut config = launch.config(&first);
+        let mut config = launch.config(&first, behaviours);
         config.hosts.retain(|&(address, _)| address == config.address);
-        (config.has_disk, config.traces_calls) = (false, false);
-        let in_memory = launch.files.iter().filter(|file| !machine.is_on_disk(&file.path));
+        (config.traces_calls, config.host.neighbourhood) = (false, Default::default());
+        let mut files = launch.files_for(&first, behaviours);
+        files.retain(|file| !machine.is_on_disk(&file.path));
         Recipe {
             config,
-            files: in_memory
-                .map(|file| (file.path.clone(), file.bytes(&first), file.is_executable))
-                .collect(),
+            files,
             commands: launch.prepare.iter().map(|line| launch.command_for(line, &first)).collect(),
         }
     }
 
     fn follow(&self, launch: &Launch) -> Result<Prepared, String> {
-        let wall = Time::from_nanos(EPOCH.as_nanos() - HEAD_START.as_nanos());
-        let draws = Draws::new(CausalId::from_u64(0), Purpose::Node);
-        let host = &mut Host { elapsed: Time::ZERO, wall, draws, disk: &mut Disk::new() };
-        let mut machine =
-            Machine::boot(self.config.clone(), host).map_err(|failure| with_cure(&failure, launch))?;
-        for (path, bytes, is_executable) in &self.files {
-            machine
-                .write_file(path, bytes, *is_executable, host)
-                .map_err(|error| not_written((path.clone(), error)))?;
+        let date = Time::from_nanos(self.config.host.date.as_nanos() - HEAD_START.as_nanos());
+        let mut alone =
+            Alone::boot(self.config.clone(), date, 0).map_err(|failure| with_cure(&failure, launch))?;
+        for HostFile { path, bytes, permissions } in &self.files {
+            let written =
+                alone.with(|machine, host| machine.write_file_with(path, bytes, *permissions, host));
+            written.map_err(|error| not_written((path.clone(), error)))?;
         }
         let mut opened = RealFiles::new();
         for (command, line) in self.commands.iter().zip(&launch.prepare) {
-            let mut output = Vec::new();
-            execute(command, launch, (&mut machine, host), &mut output, &mut opened).map_err(|why| {
-                let lines = quoted(&last_lines_of(&output)).join("\n");
-                format!("the command `{}` in `prepare` {why}\n{lines}", line.name)
-            })?;
+            execute(command, launch, &mut alone, &mut opened)
+                .map_err(|why| format!("the command `{}` in `prepare` {why}", line.name))?;
         }
-        machine.kill(None, host);
-        let snapshot = machine
-            .snapshot(host)
-            .map_err(|error| format!("the files of `prepare` cannot be copied: {error}"))?;
+        let snapshot = alone.with(|machine, host| {
+            machine.kill(None, host);
+            machine.snapshot(host)
+        });
+        let snapshot =
+            snapshot.map_err(|error| format!("the files of `prepare` cannot be copied: {error}"))?;
         Ok(Prepared { snapshot, opened })
     }
 }
@@ -106,30 +102,27 @@ impl Recipe {
 fn execute(
     command: &Command,
     launch: &Launch,
-    (machine, host): (&mut Machine, &mut Host<'_>),
-    output: &mut Vec<u8>,
+    alone: &mut Alone,
     opened: &mut RealFiles,
 ) -> Result<(), String> {
-    let job = machine
-        .spawn(command, host)
-        .map_err(|failure| format!("cannot start: {}", with_cure(&failure, launch)))?;
-    loop {
-        let (step, mut exit) = (machine.run(host), None);
-        for notice in step.notices {
+    let mut output = Vec::new();
+    let result = alone.run(command, HEAD_START, &mut |_, _, notices| {
+        for notice in notices {
             match notice {
-                Notice::Output(_, _, bytes) => output.extend(bytes),
+                Notice::Output(_, _, bytes) | Notice::Logged(_, bytes) => output.extend(bytes),
                 Notice::Opened(path, real) => drop(opened.insert(path, real)),
-                Notice::Exited(ended, how) if ended == job => exit = Some(how),
-                Notice::Failed(failure) => return Err(format!("fails: {}", with_cure(&failure, launch))),
                 _ => {}
             }
         }
-        let passed = match (exit, step.wake_after) {
-            (Some(Exit::Status(0)), _) => return Ok(()),
-            (Some(exit), _) => return Err(exit.to_string()),
-            (None, Some(after)) if host.wall + after < EPOCH => after.max(step.work),
-            (None, _) => return Err(format!("does not end within {HEAD_START}; it reaches no other host")),
-        };
-        (host.elapsed, host.wall) = (host.elapsed + passed, host.wall + passed);
-    }
+        true
+    });
+    let why = match result {
+        Ok(Exit::Status(0)) => return Ok(()),
+        Ok(exit) => exit.to_string(),
+        Err(Stuck::Failed(failure)) => format!("fails: {}", with_cure(&failure, launch)),
+        Err(_) => format!("does not end within {HEAD_START}; it reaches no other host"),
+    };
+    let mut log = Log::default();
+    output.split_inclusive(|&byte| byte == b'\n').for_each(|line| log.push(printable(line)));
+    Err(format!("{why}\n{}", alone.with(|machine, _| log.evidence(machine.obstacles().collect())).text()))
 }

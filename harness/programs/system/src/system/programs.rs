@@ -5,13 +5,15 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::clock::EPOCH;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
-use stormglass_core::time::Duration;
-use stormglass_files::programs::{SYSTEM, Settings};
+use stormglass_core::time::{Duration, Time};
+use stormglass_files::programs::{Date, Lookups, SYSTEM, Settings};
+use stormglass_linux::Listings;
 use stormglass_plan::problem::Problem;
 
 use super::changes::{Change, Target};
@@ -21,6 +23,7 @@ use super::group::Group;
 use super::layout::{Layout, Member};
 use super::maelstrom::Maelstrom;
 use super::monitors;
+use super::names::Names;
 use super::node::ProgramNode;
 use super::template::Scope;
 use super::workloads::{Answer, Operation, Promises};
@@ -51,6 +54,14 @@ pub(super) struct Programs {
     /// Collects the files that programs open, while the inputs of a plan are recorded.
     #[serde(skip)]
     pub(super) opened: Option<Arc<Mutex<RealFiles>>>,
+    #[serde(skip)]
+    pub(super) listings: Listings,
+    #[serde(skip)]
+    pub(super) names: Names,
+    #[serde(skip)]
+    pub(super) asks_hosts: bool,
+    #[serde(skip)]
+    date: Option<Date>,
     survives: u32,
     recovers_within: Option<Duration>,
 }
@@ -82,15 +93,31 @@ impl Programs {
             maelstrom: Maelstrom::new(&settings, &scope),
             least_remaining: scope.least_remaining(),
             opened: None,
+            listings: listings(params),
+            names: Names::default(),
+            asks_hosts: settings.lookups == Lookups::Remote,
+            date: settings.date,
             survives: settings.survives,
             recovers_within: settings.recovers_within,
         })
     }
 
-    fn member(&self, address: Address, cluster: &Cluster) -> Member {
+    /// What the wall clocks show when a run begins.
+    pub(super) fn date(&self) -> Time {
+        self.date.map_or(EPOCH, Date::time)
+    }
+
+    pub(super) fn member(&self, address: Address, cluster: &Cluster) -> Member {
         let layout = Layout::new(&self.groups, cluster).expect("the cluster has been checked");
         Member { programs: self.clone(), layout, address }
     }
+}
+
+/// All runs of the same programs share their listings. They leave out `target`, which appears when the first plan is saved.
+fn listings(params: &toml::Table) -> Listings {
+    let folder = std::env::current_dir().unwrap_or_default();
+    let key = format!("{folder:?} {:?}", ["program", "client"].map(|table| params.get(table)));
+    Listings::shared(crc32fast::hash(key.as_bytes()).into(), folder.join("target"))
 }
 
 impl TryFrom<toml::Table> for Programs {

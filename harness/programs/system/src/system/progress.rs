@@ -15,7 +15,6 @@ use stormglass_plan::workload::Operations;
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::event::{Event, Progress};
-use super::monitors::quoted;
 use super::programs::Programs;
 use super::workloads::{Answer, Operation, Returned};
 
@@ -78,10 +77,7 @@ impl Monitor<Programs> for BecomesReady {
                 }
                 _ => continue,
             };
-            return Verdict::unknown(
-                self.name(),
-                format!("{why}\n{}", quoted(&node.last_lines()).join("\n")),
-            );
+            return Verdict::unknown(self.name(), format!("{why}\n{}", node.evidence().text()));
         }
         Verdict::Ok
     }

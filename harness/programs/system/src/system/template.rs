@@ -20,6 +20,8 @@ const FIELDS: [(&str, Field); 5] = [
     ("index", Field::Index),
     ("region", Field::Region),
 ];
+/// A list with one of these names hides the placeholder.
+const LATER_FIELDS: [(&str, Field); 2] = [("hostname", Field::Hostname), ("ip6", Field::Ip6)];
 /// The placeholders that every group has.
 const OF_GROUPS: [&str; 3] = ["names", "ips", "count"];
 
@@ -43,6 +45,8 @@ enum Field {
     Number,
     Index,
     Region,
+    Hostname,
+    Ip6,
 }
 
 enum OfGroup {
@@ -121,10 +125,13 @@ impl<'s> Scope<'s> {
             return Some(Piece::Operand(operand, is_base64));
         }
         let named = word.split_once('.').and_then(|(group, rest)| Some((self.group(group)?, rest)));
-        field(word).map(Piece::Own).or_else(|| {
-            let (group, rest) = named.or(self.own.zip(Some(word)))?;
-            Some(Piece::Group(group, self.about(self.groups.values().nth(group)?, rest)?))
-        })
+        field(word)
+            .map(Piece::Own)
+            .or_else(|| {
+                let (group, rest) = named.or(self.own.zip(Some(word)))?;
+                Some(Piece::Group(group, self.about(self.groups.values().nth(group)?, rest)?))
+            })
+            .or_else(|| later_field(word).map(Piece::Own))
     }
 
     fn about(&self, group: &Program, word: &str) -> Option<OfGroup> {
@@ -135,7 +142,8 @@ impl<'s> Scope<'s> {
             _ if self.has_lists && group.lists.contains_key(word) => Some(OfGroup::List(word.to_owned())),
             _ => {
                 let (index, name) = word.split_once('.')?;
-                let (index, field) = (usize::from(index.parse::<u16>().ok()?), field(name)?);
+                let (index, field) =
+                    (usize::from(index.parse::<u16>().ok()?), field(name).or(later_field(name))?);
                 if group.nodes.is_none() {
                     self.least_remaining.set(self.least_remaining.get().max(index + 1));
                 }
@@ -146,7 +154,8 @@ impl<'s> Scope<'s> {
     }
 
     fn unknown(&self, word: &str, path: &str) -> Problem {
-        let mut known: Vec<String> = FIELDS.iter().map(|(name, _)| (*name).to_owned()).collect();
+        let mut known: Vec<String> =
+            FIELDS.iter().chain(&LATER_FIELDS).map(|(name, _)| (*name).to_owned()).collect();
         known.extend(
             self.operands.iter().flat_map(|it| [it.name().to_owned(), format!("{}.base64", it.name())]),
         );
@@ -166,6 +175,10 @@ impl<'s> Scope<'s> {
 
 fn field(word: &str) -> Option<Field> {
     FIELDS.iter().find(|(name, _)| *name == word).map(|&(_, field)| field)
+}
+
+fn later_field(word: &str) -> Option<Field> {
+    LATER_FIELDS.iter().find(|(name, _)| *name == word).map(|&(_, field)| field)
 }
 
 /// The word in the braces at the start of a text, and the text after them. Quantifiers such as `{3}` and `{1..5}` are no words.
@@ -244,6 +257,8 @@ impl Field {
         match (self, host) {
             (Field::Name, _) => host.to_string(),
             (Field::Ip, _) => ip_of(host).to_string(),
+            (Field::Hostname, _) => member.hostname(host),
+            (Field::Ip6, _) => stormglass_linux::net::ipv6_of(ip_of(host)).to_string(),
             (Field::Region, _) => cluster.region_name(cluster.place_of(host).region).to_owned(),
             (Field::Number, Address::Node(node)) => node.0.to_string(),
             (Field::Index, Address::Node(node)) => member.layout.position(node).1.to_string(),

@@ -1,4 +1,4 @@
-//! The instructions `cpuid`, `rdtsc` and `rdtscp`: how they are recognized in code, made to trap, and executed by the tracer.
+//! The instructions `cpuid`, `rdtsc`, `rdtscp` and `pause`: how they are recognized in code, made to trap, and executed by the tracer.
 
 use iced_x86::{Code, Decoder, DecoderOptions};
 
@@ -8,8 +8,9 @@ use crate::memory::Memory;
 use crate::page::Clock;
 use crate::thread::Fault;
 
-/// The bytes of the three instructions.
-pub(crate) const PATTERNS: [&[u8]; 3] = [&[0x0f, 0xa2], &[0x0f, 0x31], &[0x0f, 0x01, 0xf9]];
+/// The bytes of the four instructions.
+pub(crate) const PATTERNS: [&[u8]; 4] = [&[0x0f, 0xa2], &[0x0f, 0x31], &[0x0f, 0x01, 0xf9], PAUSE];
+pub(crate) const PAUSE: &[u8] = &[0xf3, 0x90];
 /// `hlt` replaces their first byte. The others still tell them apart.
 pub(crate) const TRAP: &[u8] = &[0xf4];
 
@@ -52,6 +53,8 @@ pub(crate) enum Trapped {
     Continues,
     /// It has read the clock many times in a row.
     Yields,
+    /// It has executed the `pause` at this address.
+    Paused(u64),
 }
 
 /// Executes the instruction that the trap has replaced. The counter of cycles counts nanoseconds of virtual time.
@@ -73,6 +76,10 @@ pub(crate) fn execute_trapped(
         }
         Ok([0xf4, 0x31, _]) => real.rip += 2,
         Ok([0xf4, 0x01, 0xf9]) => (real.rip, real.rcx) = (real.rip + 3, 0),
+        Ok([0xf4, 0x90, _]) => {
+            real.rip += 2;
+            return Trapped::Paused(real.rip - 2);
+        }
         _ => return Trapped::No,
     }
     let (now, must_stop) = clock.read();

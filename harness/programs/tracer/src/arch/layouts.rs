@@ -25,9 +25,16 @@ impl Stat {
     /// The bytes of `struct stat`.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
+        self.encode_with_group(self.owner)
+    }
+
+    /// The same for a file whose group is not its user.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn encode_with_group(&self, group: u32) -> Vec<u8> {
         let (mode, owner) = (u64::from(self.mode), u64::from(self.owner));
         let mut words =
-            vec![self.device, self.inode, self.links, mode | owner << 32, owner, self.special_device];
+            vec![self.device, self.inode, self.links, mode | owner << 32, group.into(), self.special_device];
         words.extend([self.len, 4096, self.blocks()]);
         for time in self.times {
             words.extend([time.div_euclid(1_000_000_000) as u64, time.rem_euclid(1_000_000_000) as u64]);

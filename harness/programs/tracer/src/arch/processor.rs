@@ -8,6 +8,12 @@ pub const NAME: &str = "x86_64";
 /// The name of the processor.
 pub const MODEL_NAME: &str = "Stormglass virtual processor";
 
+/// Its features as `/proc/cpuinfo` names them.
+#[doc(hidden)]
+pub const FLAGS: &str = "fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 syscall nx \
+    rdtscp lm constant_tsc nonstop_tsc cpuid pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c lahf_lm abm \
+    3dnowprefetch bmi1 avx2 bmi2 adx";
+
 const fn bits(numbers: &[u32]) -> u32 {
     match numbers {
         [] => 0,
@@ -36,6 +42,17 @@ static REAL: LazyLock<[u32; 3]> = LazyLock::new(|| {
 #[must_use]
 pub fn has_all_features() -> bool {
     *REAL == [FEATURES, NEW_FEATURES, EXTENDED_FEATURES]
+}
+
+/// The name and the model of the real processor: `AMD EPYC 7B13, model 0xa00f11`.
+#[doc(hidden)]
+#[must_use]
+pub fn real_processor() -> String {
+    let words = (0x8000_0002..=0x8000_0004).map(|leaf| __cpuid_count(leaf, 0));
+    let name: Vec<u8> =
+        words.flat_map(|it| [it.eax, it.ebx, it.ecx, it.edx]).flat_map(u32::to_le_bytes).collect();
+    let name = String::from_utf8_lossy(&name);
+    format!("{}, model {:#x}", name.trim_matches([' ', '\0']), __cpuid_count(1, 0).eax)
 }
 
 /// The result of the instruction `cpuid`: eax, ebx, ecx and edx.

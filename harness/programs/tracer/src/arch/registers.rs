@@ -80,8 +80,24 @@ impl Registers {
         self.0.rsp
     }
 
-    pub(crate) const fn instruction_pointer(&self) -> u64 {
+    /// The address of the next instruction.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn instruction_pointer(&self) -> u64 {
         self.0.rip
+    }
+
+    /// Lets the thread continue at another instruction.
+    #[doc(hidden)]
+    pub const fn jump(&mut self, address: u64) {
+        self.0.rip = address;
+    }
+
+    /// The general register with this number in machine code.
+    #[rustfmt::skip]
+    pub(crate) fn general(&mut self, number: usize) -> &mut u64 {
+        let libc::user_regs_struct { rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15, .. } = &mut self.0;
+        [rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15].into_iter().nth(number).expect("there are sixteen")
     }
 
     /// Sets the result of the call at which the thread has stopped.

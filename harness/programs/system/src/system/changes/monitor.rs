@@ -10,7 +10,6 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 
 use crate::system::event::{Event, Progress};
-use crate::system::monitors::quoted;
 use crate::system::programs::Programs;
 use crate::system::progress::TIME_TO_START;
 
@@ -51,10 +50,10 @@ impl Monitor<Programs> for ChangesHappen {
                 self.unfinished.remove(&(index, node));
                 self.done += 1;
             }
-            Progress::Failed { what, last_lines } => {
+            Progress::Failed { what, evidence } => {
                 let began = self.unfinished.get(&(index, node)).copied().unwrap_or(at);
                 if !is_explained(node, began, world) {
-                    let log = quoted(last_lines).join("\n");
+                    let log = evidence.text();
                     return Verdict::unknown(
                         self.name(),
                         format!("on {node} at {at}, the command of change[{index}] {what}\n{log}"),

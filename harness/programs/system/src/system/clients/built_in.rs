@@ -3,8 +3,9 @@
 //! An operation fails only if none of its bytes were sent, if the server has refused it, or if it is a read. Otherwise an error
 //! makes its outcome unknown.
 
-use std::net::SocketAddrV4;
+use std::net::{Ipv4Addr, SocketAddrV4};
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -38,6 +39,7 @@ pub(super) struct BuiltInSettings {
     protocol: Protocol,
     /// The index of the group with the servers.
     to: Option<usize>,
+    host: Option<Ipv4Addr>,
     port: u16,
     choose: Choice,
     retry: bool,
@@ -58,8 +60,13 @@ impl BuiltInSettings {
             (_, Some(sentinel)) => (Protocol::Redis(Redis { master: Some(sentinel.master.clone()) }), 26_379),
             (_, None) => (Protocol::Redis(Redis { master: None }), 6_379),
         };
+        if settings.host.is_some() && settings.to.is_some() {
+            return Err(Problem::new("params.client.host", "the client has both `host` and `to`")
+                .help("keep one of them"));
+        }
         Ok(BuiltInSettings {
             protocol,
+            host: settings.host,
             to: settings.to.as_ref().and_then(|name| scope.group(name)),
             port: settings.port.unwrap_or(usual_port),
             choose: settings.choose,
@@ -123,7 +130,7 @@ struct Surroundings<'s> {
 }
 
 impl BuiltIn {
-    pub(super) fn new(settings: &BuiltInSettings, member: &Member) -> BuiltIn {
+    pub(super) fn new(settings: &BuiltInSettings, member: &Member, behaviours: Behaviours) -> BuiltIn {
         let cluster = &member.layout.cluster;
         let nodes = settings.to.map_or(cluster.nodes(), |group| member.layout.nodes_of(group));
         let is_near = |node: &NodeId| {
@@ -133,9 +140,12 @@ impl BuiltIn {
         let number = member.address.client().map_or(0, |client| client.0 as usize);
         let current = number % if near.is_empty() { far.len() } else { near.len() };
         let server = |node: NodeId| SocketAddrV4::new(ip_of(node.into()), settings.port);
-        let servers = near.into_iter().chain(far).map(server).collect();
+        let (servers, current) = match settings.host {
+            Some(host) => (vec![SocketAddrV4::new(host, settings.port)], 0),
+            None => (near.into_iter().chain(far).map(server).collect(), current),
+        };
         BuiltIn {
-            network: Network::new(ip_of(member.address)),
+            network: Network::among(ip_of(member.address), &member.neighbourhood(), behaviours),
             servers,
             current,
             connection: None,

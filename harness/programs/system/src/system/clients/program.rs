@@ -12,7 +12,6 @@ use crate::system::computer::{Computer, Happening};
 use crate::system::event::{Event, Explanation, Timer};
 use crate::system::launch::Launch;
 use crate::system::layout::Member;
-use crate::system::monitors::quoted;
 use crate::system::programs::Cx;
 use crate::system::workloads::{Answer, Operation};
 
@@ -59,7 +58,7 @@ impl ClientProgram {
                 Happening::Line(job, Stream::Out, line) if Some(job) == self.job => {
                     self.answer(&line, member, cx);
                 }
-                Happening::Line(_, Stream::Error, line) => {
+                Happening::Line(_, Stream::Error, line) | Happening::Logged(line) => {
                     self.has_announced_exit |= launch.announces_exit(&line);
                     self.computer.log(line, cx);
                 }
@@ -94,17 +93,16 @@ impl ClientProgram {
 
     fn exited(&mut self, exit: Exit, launch: &Launch, cx: &mut Cx<'_>) {
         self.job = None;
-        let (what, last_lines) =
-            (format!("`{}` {exit}", launch.command.name), self.computer.take_last_lines());
+        let (what, evidence) = (format!("`{}` {exit}", launch.command.name), self.computer.take_evidence());
         if !std::mem::take(&mut self.has_announced_exit) && !launch.allows(exit) {
             let cure =
                 "a client must answer `fail` or `info` after an error, unless `may-exit` allows the exit";
-            return self.computer.fail(format!("{what}; {cure}\n{}", quoted(&last_lines).join("\n")), cx);
+            return self.computer.fail(format!("{what}; {cure}\n{}", evidence.text()), cx);
         }
         if self.open.take().is_some() {
             complete(Outcome::Info(what.clone().into()), cx);
         }
-        cx.emit(Event::Exited { what, explanation: Explanation::Setting, last_lines });
+        cx.emit(Event::Exited { what, explanation: Explanation::Setting, evidence });
         cx.set_timer(Timer::Clean, Duration::ZERO);
     }
 }

@@ -58,8 +58,7 @@ pub(in crate::system) fn complete(outcome: Outcome<Answer>, cx: &mut Cx<'_>) {
 
 /// The address of a host that a server names by its IP address or its name.
 pub(super) fn resolve(host: &str, port: u16, member: &Member) -> Option<SocketAddrV4> {
-    let named = || member.layout.hosts().into_iter().find(|(_, name)| name == host).map(|(ip, _)| ip);
-    Some(SocketAddrV4::new(host.parse().ok().or_else(named)?, port))
+    Some(SocketAddrV4::new(host.parse().ok().or_else(|| member.find_name(host))?, port))
 }
 
 /// The reply to a read that has returned these bytes.

@@ -85,7 +85,7 @@ impl ProgramNode {
         self.operator.running.retain(|&(own, _)| own != job);
         let progress = match exit {
             Exit::Status(0) => Progress::Done,
-            _ => Progress::Failed { what: exit.to_string(), last_lines: self.computer.last_lines() },
+            _ => Progress::Failed { what: exit.to_string(), evidence: self.computer.evidence() },
         };
         cx.emit(Event::Change(index, progress));
     }

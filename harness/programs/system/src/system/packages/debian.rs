@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
-use super::{FILES, tools};
+use super::{ACCOUNTS, FILES, scripts, tools};
 
 const CURE: &str = "packages of Debian need Debian or Ubuntu; elsewhere, install the programs yourself and write `packages = []`";
 /// The file with the names of the packages that the computer had.
@@ -35,21 +35,22 @@ pub(super) fn installed() -> BTreeMap<String, String> {
     status.split("\n\n").filter_map(entry).collect()
 }
 
-/// Whether the computer has lost a package since this folder was unpacked. That may be a dependency which the folder lacks.
+/// Whether the computer has lost a package since this folder was unpacked. That may be a dependency which the folder lacks. A folder
+/// without accounts is outdated too.
 pub(super) fn is_outdated(folder: &Path) -> bool {
     fs::read_to_string(folder.join(INSTALLED)).is_ok_and(|before| {
         let now = installed();
-        before.lines().any(|name| !now.contains_key(name))
+        !folder.join(ACCOUNTS).exists() || before.lines().any(|name| !now.contains_key(name))
     })
 }
 
-/// Unpacks a package into `folder`, and returns the lines with the versions. Calls with the same `work` share the lists of packages.
+/// Unpacks a package into `folder`, and returns the lines with the versions, and warnings. Calls with the same `work` share the lists of packages.
 pub(super) fn unpack(
     request: &str,
     release: Option<&str>,
     folder: &Path,
     work: &Path,
-) -> io::Result<Vec<String>> {
+) -> io::Result<(Vec<String>, Vec<String>)> {
     let work = &work.join(format!("apt-{}", release.unwrap_or_default()));
     let (archives, files) = (work.join("archives"), folder.join(FILES));
     fs::create_dir_all(archives.join("partial"))?;
@@ -62,12 +63,26 @@ pub(super) fn unpack(
     let install =
         ["install", "--download-only", "--reinstall", "--allow-downgrades", "--no-install-recommends"];
     tools::run(apt_get(work).args(install).arg(request), CURE)?;
-    let mut versions = Vec::new();
+    let planned = tools::run(
+        apt_get(work)
+            .arg("--simulate")
+            .args(install.iter().filter(|&&it| it != "--download-only"))
+            .arg(request),
+        CURE,
+    )?;
+    let order: Vec<String> = planned
+        .lines()
+        .filter_map(|line| Some(line.strip_prefix("Conf ")?.split([' ', ':']).next()?.to_owned()))
+        .collect();
+    let (mut versions, control) = (Vec::new(), tempfile::tempdir_in(work)?);
     for entry in archives.read_dir()? {
         let archive = entry?.path();
         if archive.extension().is_some_and(|extension| extension == "deb") {
             let show = ["--showformat=${Package} ${Version}", "--show"];
-            versions.push(tools::run(Command::new("dpkg-deb").args(show).arg(&archive), CURE)?);
+            let version = tools::run(Command::new("dpkg-deb").args(show).arg(&archive), CURE)?;
+            let scripts = control.path().join(version.split(' ').next().unwrap_or_default());
+            tools::run(Command::new("dpkg-deb").arg("--control").arg(&archive).arg(scripts), CURE)?;
+            versions.push(version);
             tools::run(Command::new("dpkg-deb").arg("--extract").arg(&archive).arg(&files), CURE)?;
         }
     }
@@ -83,7 +98,12 @@ pub(super) fn unpack(
         }
     }
     fs::write(folder.join(INSTALLED), installed().into_keys().map(|name| name + "\n").collect::<String>())?;
-    Ok(versions)
+    // A computer that cannot run programs can still fill the cache. Its packages stay outdated.
+    let warnings = match stormglass_linux::requirements().into_iter().find_map(|it| it.missing) {
+        Some((error, _)) => vec![format!("its scripts have not run, so it brings no accounts: {error}")],
+        None => scripts::run(&order, control.path(), folder)?,
+    };
+    Ok((versions, warnings))
 }
 
 /// Adds a release to the sources, from the computer's mirror of Debian. Dependencies come from it only if the computer's own do not suffice.

@@ -15,7 +15,7 @@ const VERSIONS: &str = "versions";
 /// Unpacks packages such as `debian:etcd-server` and `conda:consul=1.7.3` into the cache of the user, unless they are there or are
 /// installed. It writes a line about each one to `out`.
 ///
-/// The cache is `$STORMGLASS_PACKAGES`, or `stormglass/packages` in `$XDG_CACHE_HOME` or `~/.cache`. No script of a package runs.
+/// The cache is `$STORMGLASS_PACKAGES`, or `stormglass/packages` in `$XDG_CACHE_HOME` or `~/.cache`. The scripts of packages run only in the simulation.
 ///
 /// # Errors
 /// If a name is invalid, `apt-get` or `micromamba` is missing or fails, or the cache or `out` cannot be written.
@@ -33,18 +33,19 @@ pub fn unpack(packages: &[String], out: &mut dyn Write) -> io::Result<()> {
         } else if is_unpacked && !debian::is_outdated(&folder) {
             writeln!(out, "cached    {package}: {}", summary(&package, &folder))?;
         } else {
-            add(&package, &cache, &mut work).map_err(|error| {
+            let warnings = add(&package, &cache, &mut work).map_err(|error| {
                 io::Error::other(format!("`{package}` cannot be unpacked into {}: {error}", cache.display()))
             })?;
             writeln!(out, "unpacked  {package}: {}, in {}", summary(&package, &folder), folder.display())?;
+            warnings.iter().try_for_each(|warning| writeln!(out, "  warning: {warning}"))?;
         }
         out.flush()?;
     }
     Ok(())
 }
 
-/// The first call creates `work`, the folder for everything temporary.
-fn add(package: &Package<'_>, cache: &Path, work: &mut Option<TempDir>) -> io::Result<()> {
+/// The first call creates `work`, the folder for everything temporary. Returns warnings.
+fn add(package: &Package<'_>, cache: &Path, work: &mut Option<TempDir>) -> io::Result<Vec<String>> {
     fs::create_dir_all(cache.join(package.origin.name()))?;
     let work = match work {
         Some(work) => work.path(),
@@ -53,9 +54,9 @@ fn add(package: &Package<'_>, cache: &Path, work: &mut Option<TempDir>) -> io::R
     let (own, folder) = (TempDir::new_in(work)?, cache.join(package.folder()));
     let new = own.path().join("new");
     fs::create_dir(&new)?;
-    let mut versions = match package.origin {
+    let (mut versions, warnings) = match package.origin {
         Origin::Debian => debian::unpack(&package.request(), package.release, &new, work)?,
-        Origin::Conda => conda::unpack(&package.request(), &new, work)?,
+        Origin::Conda => (conda::unpack(&package.request(), &new, work)?, Vec::new()),
     };
     versions.sort();
     fs::write(new.join(VERSIONS), versions.join("\n") + "\n")?;
@@ -64,7 +65,9 @@ fn add(package: &Package<'_>, cache: &Path, work: &mut Option<TempDir>) -> io::R
         fs::rename(&folder, own.path().join("old"))?;
     }
     // Another process may have unpacked the same package meanwhile.
-    fs::rename(new, &folder).or_else(|error| if folder.join(FILES).is_dir() { Ok(()) } else { Err(error) })
+    fs::rename(new, &folder)
+        .or_else(|error| if folder.join(FILES).is_dir() { Ok(()) } else { Err(error) })?;
+    Ok(warnings)
 }
 
 /// Python cannot save compiled modules in a read-only layer, and would compile them at each start. A failure costs only that time.

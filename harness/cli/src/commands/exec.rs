@@ -1,0 +1,272 @@
+//! `exec`: one command in the simulation, without a scenario.
+
+use std::collections::BTreeMap;
+use std::io::{self, IsTerminal, Read, Write};
+use std::ops::Range;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Mutex, OnceLock};
+use std::thread;
+
+use clap::Args;
+use stormglass_core::time::Duration;
+use stormglass_programs::{Ending, Execution, Surroundings};
+use toml::{Table, Value};
+
+use crate::app::App;
+use crate::args::{Jobs, number, seeds};
+use crate::exit::{ExitStatus, PASSED_ON, UsageError};
+use crate::output::{not_printed, notice};
+use crate::stop::{self, Stoppable};
+
+/// Test suites need more than the nodes of a scenario.
+const LIMITS: &str = "threads = 4096\nmemory = 8192\noutput = 1024\nfiles = 4096\ncomputing = '60s'";
+
+/// Run one command in the simulation, or look for a seed with which it fails
+///
+/// The command sees the working directory as /project and starts there. It has virtual time, no network, and no variable of yours. What it
+/// writes to files is dropped. Its output and its exit status are passed on; the status is 3 if it hangs or exceeds a limit.
+#[derive(Debug, Args)]
+pub(crate) struct Exec {
+    /// The seed, which decides the order of threads and all random numbers [default: 0]
+    #[arg(long, value_name = "N", value_parser = number::<u64>())]
+    seed: Option<u64>,
+    /// Try this number of seeds, or a range such as 100..200, and show the first one that fails
+    #[arg(long, value_name = "N|A..B", value_parser = seeds, allow_negative_numbers = true, conflicts_with_all = ["seed", "calls"])]
+    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    jobs: Jobs,
+    /// Show the files of a package that `unpack` has got: debian:python3
+    #[arg(long = "package", short, value_name = "PACKAGE")]
+    packages: Vec<String>,
+    /// Set a variable, or pass on yours with this name
+    #[arg(long, short, value_name = "NAME[=VALUE]")]
+    env: Vec<String>,
+    /// The user: root, an account of a package, or a number
+    #[arg(long, default_value = "user")]
+    user: String,
+    /// What the wall clock shows at first: 2026-03-01 [default: 2020-09-13]
+    #[arg(long)]
+    date: Option<String>,
+    /// The number of processor cores that the command sees
+    #[arg(long, value_name = "N", default_value = "2")]
+    cores: u32,
+    /// The virtual time after which the command counts as hanging
+    #[arg(long = "for", value_name = "DURATION", default_value = "1h")]
+    most: Duration,
+    /// Change a limit: threads=4096, memory=8192, output=1024 or files=4096 (in MiB), computing=60s
+    #[arg(long = "limit", value_name = "NAME=VALUE")]
+    limits: Vec<String>,
+    /// Print every system call to standard error
+    #[arg(long)]
+    calls: bool,
+    /// The program and its arguments
+    #[arg(required = true, last = true, value_name = "COMMAND")]
+    command: Vec<String>,
+}
+
+/// What one run prints: whether it is for standard error, and the bytes.
+type Printed = Vec<(bool, Vec<u8>)>;
+
+/// The world of one run.
+struct Terminal<'t> {
+    print: &'t mut dyn FnMut(bool, &[u8]) -> bool,
+    is_needed: &'t dyn Fn() -> bool,
+    input: &'t OnceLock<Vec<u8>>,
+    is_closed: bool,
+}
+
+impl Surroundings for Terminal<'_> {
+    fn print(&mut self, is_error: bool, bytes: &[u8]) {
+        self.is_closed |= !(self.print)(is_error, bytes);
+    }
+
+    /// What a person types would make the run depend on more than its seed.
+    fn input(&mut self) -> Vec<u8> {
+        let read = || {
+            let mut bytes = Vec::new();
+            _ = (!io::stdin().is_terminal()).then(|| io::stdin().read_to_end(&mut bytes));
+            bytes
+        };
+        self.input.get_or_init(read).clone()
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.is_closed || !(self.is_needed)()
+    }
+}
+
+impl Exec {
+    pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        let env = self.variables()?;
+        let execution = Execution::new(&self.params(&env)?, &self.command[1..], env, self.most);
+        let mut execution = execution.map_err(|problem| {
+            let help = problem.help.map(|help| format!("; {}", help.replace("`packages`", "`--package`")));
+            UsageError::new(problem.message + &help.unwrap_or_default())
+        })?;
+        if self.calls {
+            execution.trace_calls();
+        }
+        let (input, mut print) =
+            (OnceLock::new(), |is_error, bytes: &[u8]| print(out, is_error, bytes).is_ok());
+        let Some(seeds) = self.seeds.clone() else {
+            let terminal =
+                &mut Terminal { print: &mut print, is_needed: &|| true, input: &input, is_closed: false };
+            return Ok(conclude(&execution.run(self.seed.unwrap_or(0), terminal)));
+        };
+        let task = stop::stoppable();
+        let (found, refused) = self.search(&execution, &seeds, &input, &task);
+        let Some((seed, ending, printed)) = found.filter(|_| !task.requested()) else {
+            let status = if task.requested() { Err("the search was stopped".to_owned()) } else { Ok(0) };
+            if status.is_ok() {
+                notice(&format!("the command succeeds with all {} seeds", seeds.end - seeds.start));
+            }
+            return Ok(conclude(&Ending { status, refused, hints: Vec::new(), digest: 0 }));
+        };
+        drop(task);
+        printed
+            .iter()
+            .try_for_each(|(is_error, bytes)| self::print(out, *is_error, bytes))
+            .map_err(|error| not_printed(&error))?;
+        let status = conclude(&ending);
+        let again = execution.run(
+            seed,
+            &mut Terminal { print: &mut |_, _| true, is_needed: &|| true, input: &input, is_closed: false },
+        );
+        if again.digest != ending.digest {
+            notice(
+                "warning: a second run of this seed differs; a file that the command reads may have changed",
+            );
+        }
+        notice(&format!("seed {seed} fails; to repeat it: {}", self.line_for(seed, app)));
+        Ok(status)
+    }
+
+    /// Returns the smallest seed that fails, and all that was refused.
+    fn search(
+        &self,
+        execution: &Execution,
+        seeds: &Range<u64>,
+        input: &OnceLock<Vec<u8>>,
+        task: &Stoppable,
+    ) -> (Option<(u64, Ending, Printed)>, Vec<String>) {
+        let (next, end, results) =
+            (AtomicU64::new(seeds.start), AtomicU64::new(seeds.end), Mutex::new((Vec::new(), Vec::new())));
+        let work = || loop {
+            let (seed, mut printed) = (next.fetch_add(1, Ordering::Relaxed), Printed::new());
+            let is_needed = || seed < end.load(Ordering::Relaxed) && !task.requested();
+            if !is_needed() {
+                return;
+            }
+            let print = &mut |is_error, bytes: &[u8]| {
+                printed.push((is_error, bytes.to_vec()));
+                true
+            };
+            let ending =
+                execution.run(seed, &mut Terminal { print, is_needed: &is_needed, input, is_closed: false });
+            let Ok(mut results) = results.lock() else { return };
+            results.1.extend(ending.refused.iter().cloned());
+            if ending.status != Ok(0) {
+                end.fetch_min(seed, Ordering::Relaxed);
+                results.0.push((seed, ending, printed));
+            }
+        };
+        thread::scope(|scope| (0..self.jobs.get()).for_each(|_| drop(scope.spawn(work))));
+        let (failures, mut refused) = results.into_inner().unwrap_or_default();
+        refused.sort();
+        refused.dedup();
+        (failures.into_iter().min_by_key(|(seed, ..)| *seed), refused)
+    }
+
+    fn variables(&self) -> Result<BTreeMap<String, String>, UsageError> {
+        let read = |variable: &String| match variable.split_once('=') {
+            Some(("", _)) => Err(UsageError::new(format!("--env: `{variable}` has no name"))),
+            Some((name, value)) => Ok((name.to_owned(), value.to_owned())),
+            None => match std::env::var(variable) {
+                Ok(value) => Ok((variable.clone(), value)),
+                Err(_) => Err(UsageError::new(format!("--env: you have no variable `{variable}`"))),
+            },
+        };
+        self.env.iter().map(read).collect()
+    }
+
+    /// The settings of a scenario with one node.
+    fn params(&self, env: &BTreeMap<String, String>) -> Result<Table, UsageError> {
+        let mut limits = LIMITS.parse::<Table>().unwrap_or_default();
+        for limit in &self.limits {
+            let known = limit.split_once('=').and_then(|(name, value)| Some((limits.get_mut(name)?, value)));
+            let unknown = || {
+                UsageError::new(format!(
+                    "--limit: `{limit}` sets none of threads, memory, output, files and computing"
+                ))
+            };
+            let (old, value) = known.ok_or_else(unknown)?;
+            *old = value.parse::<i64>().map_or_else(|_| value.into(), Value::from);
+        }
+        let table = |entries: Vec<(&str, Value)>| {
+            Table::from_iter(entries.into_iter().map(|(key, value)| (key.to_owned(), value)))
+        };
+        let group = [
+            ("nodes", Value::from(1)),
+            ("command", self.command[..1].to_vec().into()),
+            ("packages", self.packages.clone().into()),
+            // The program is looked up there.
+            (
+                "env",
+                table(env.get("PATH").map(|path| ("PATH", path.clone().into())).into_iter().collect()).into(),
+            ),
+            ("user", self.user.clone().into()),
+            ("cores", self.cores.into()),
+            ("limits", limits.into()),
+        ];
+        let program = ("program", table(vec![("command", table(group.into()).into())]).into());
+        Ok(table(self.date.iter().map(|date| ("date", date.clone().into())).chain([program]).collect()))
+    }
+
+    /// The command line that runs one seed.
+    fn line_for(&self, seed: u64, app: &App) -> String {
+        let (cores, most) = (self.cores.to_string(), self.most.to_string());
+        let changed = [
+            ("--user", &self.user, "user"),
+            ("--cores", &cores, "2"),
+            ("--for", &most, &Duration::from_secs(3_600).to_string()),
+        ];
+        let changed = changed
+            .into_iter()
+            .filter(|(_, value, usual)| value != usual)
+            .map(|(option, value, _)| (option, value));
+        let lists = [("--package", &self.packages), ("--env", &self.env), ("--limit", &self.limits)];
+        let listed =
+            lists.into_iter().flat_map(|(option, values)| values.iter().map(move |value| (option, value)));
+        let options = listed.chain(changed).chain(self.date.iter().map(|date| ("--date", date)));
+        let words = options
+            .flat_map(|(option, value)| [option, value])
+            .chain(["--"])
+            .chain(self.command.iter().map(String::as_str));
+        format!("{} exec --seed {seed} {}", app.called(), shlex::try_join(words).unwrap_or_default())
+    }
+}
+
+fn print(out: &mut dyn Write, is_error: bool, bytes: &[u8]) -> io::Result<()> {
+    if is_error { io::stderr().write_all(bytes) } else { out.write_all(bytes).and_then(|()| out.flush()) }
+}
+
+/// Says what the simulation has lacked, and what else may explain a failure.
+fn conclude(ending: &Ending) -> ExitStatus {
+    if !ending.refused.is_empty() {
+        notice(&format!("note: the simulation has refused {}", ending.refused.join("; ")));
+    }
+    if ending.status != Ok(0) {
+        ending.hints.iter().for_each(|hint| notice(&format!("note: {hint}")));
+    }
+    match &ending.status {
+        Ok(0) => ExitStatus::Ok,
+        &Ok(status) => {
+            _ = PASSED_ON.set(status);
+            ExitStatus::Violated
+        }
+        Err(why) => {
+            notice(&format!("error: {why}"));
+            ExitStatus::Undecided
+        }
+    }
+}

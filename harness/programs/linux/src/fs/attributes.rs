@@ -1,0 +1,106 @@
+//! The permissions, owners, times and extended attributes of files.
+
+use std::collections::BTreeMap;
+
+use nix::errno::Errno;
+
+use super::{FileSystem, Ino, Kind, Place};
+use crate::clock::{Nanos, SECOND};
+use crate::credentials::{Capability, Owners};
+
+const DAY: Nanos = 86_400 * SECOND;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Attributes {
+    pub(crate) permissions: u32,
+    pub(crate) owners: Owners,
+    /// The times of the last access, of the last modification, and of the last change of anything.
+    pub(crate) times: [Nanos; 3],
+    pub(crate) extended: BTreeMap<Vec<u8>, Vec<u8>>,
+    /// Counts its changes, so that the later one of two records wins.
+    pub(super) version: u64,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Change {
+    Permissions(u32),
+    Owners(Option<u32>, Option<u32>),
+    /// The times of the last access and modification. Only the owner may set other ones than the present.
+    Times([Option<Nanos>; 2]),
+    /// An extended attribute with its new value.
+    Extended(Vec<u8>, Option<Vec<u8>>),
+}
+
+impl Attributes {
+    pub(super) fn new(permissions: u32, owners: Owners, created: Nanos) -> Attributes {
+        Attributes { permissions, owners, times: [created; 3], extended: BTreeMap::new(), version: 0 }
+    }
+
+    pub(super) const fn modify(&mut self, now: Nanos) {
+        self.times[1] = now;
+        self.change(now);
+    }
+
+    pub(super) const fn change(&mut self, now: Nanos) {
+        (self.times[2], self.version) = (now, self.version + 1);
+    }
+}
+
+impl FileSystem {
+    pub(crate) fn change(&mut self, ino: Ino, change: Change) -> Result<(), Errno> {
+        self.check_change(ino, &change)?;
+        self.copy_up(ino)?;
+        let (now, inode) = (self.now, self.inode_mut(ino));
+        let is_file = matches!(inode.kind, Kind::File(_));
+        let attributes = &mut inode.attributes;
+        match change {
+            Change::Permissions(permissions) => attributes.permissions = permissions & 0o7777,
+            Change::Owners(user, group) => {
+                let old = attributes.owners;
+                attributes.owners =
+                    Owners { user: user.unwrap_or(old.user), group: group.unwrap_or(old.group) };
+                attributes.permissions &= if is_file { !(libc::S_ISUID | libc::S_ISGID) } else { !0 };
+            }
+            Change::Times(times) => {
+                attributes.times.iter_mut().zip(times).for_each(|(old, new)| *old = new.unwrap_or(*old));
+            }
+            Change::Extended(name, Some(value)) => drop(attributes.extended.insert(name, value)),
+            Change::Extended(name, None) => drop(attributes.extended.remove(&name)),
+        }
+        attributes.change(now);
+        self.record(&[], &[ino]);
+        self.announce(ino, libc::IN_ATTRIB);
+        Ok(())
+    }
+
+    fn check_change(&self, ino: Ino, change: &Change) -> Result<(), Errno> {
+        let (inode, actor) = (self.inode(ino), &self.actor);
+        let owners = inode.attributes.owners;
+        let is_allowed = match *change {
+            _ if inode.place == Place::ReadOnly => return Err(Errno::EROFS),
+            Change::Owners(None, None) | Change::Times([None, None]) => true,
+            Change::Owners(..) if actor.has(Capability::ChangeOwner) => true,
+            Change::Owners(user, group) => {
+                let keeps_user = actor.users[1] == owners.user && user.is_none_or(|user| user == owners.user);
+                keeps_user && group.is_none_or(|group| group == owners.group || actor.is_in(group))
+            }
+            Change::Times(times) if times == [Some(self.now); 2] && !actor.owns(owners) => {
+                return self.allows(ino, libc::W_OK);
+            }
+            Change::Extended(..) => return self.allows(ino, libc::W_OK),
+            Change::Permissions(_) | Change::Times(_) => actor.owns(owners),
+        };
+        if is_allowed { Ok(()) } else { Err(Errno::EPERM) }
+    }
+
+    /// A program has read the file. Its time of access follows the rule `relatime`.
+    pub(crate) fn note_access(&mut self, ino: Ino) {
+        let (now, inode) = (self.now, self.inode_mut(ino));
+        let [accessed, modified, changed] = &mut inode.attributes.times;
+        if !inode.is_installed && (*accessed <= *modified || *accessed <= *changed || *accessed + DAY <= now)
+        {
+            *accessed = now;
+        }
+        self.announce(ino, libc::IN_ACCESS);
+    }
+}

@@ -1,0 +1,149 @@
+//! What a report shows of a program that has exited or does not become ready: the end of its log, and what it has wanted in vain.
+
+use std::collections::VecDeque;
+
+use serde::Serialize;
+use stormglass_linux::Obstacle;
+
+/// The evidence has this many of the last lines, and this many errors before them.
+const LAST_LINES: usize = 10;
+const EARLIER_ERRORS: usize = 3;
+/// It has this many obstacles of each kind.
+const OF_EACH_KIND: usize = 3;
+const ERRORS: [&str; 7] = ["error", "fatal", "panic", "emerg", "alert", "exception", "denied"];
+/// Every program looks in vain for files with this in their paths.
+const PROBED: [&str; 12] = [
+    ".so",
+    "/locale/",
+    "/gconv/",
+    "/nscd/",
+    "glibc-hwcaps",
+    "/localtime",
+    ".py",
+    "pybuilddir",
+    "/lib/",
+    "/bin/",
+    "/sbin/",
+    "/sys/",
+];
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Evidence {
+    lines: Vec<String>,
+    hints: Vec<String>,
+}
+
+/// The end of a log.
+#[derive(Default)]
+pub(super) struct Log {
+    last: VecDeque<String>,
+    errors: VecDeque<String>,
+}
+
+/// Where the user changes settings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cures {
+    Scenario,
+    Options,
+}
+
+impl Evidence {
+    pub(super) fn quoted(&self) -> Vec<String> {
+        let heading = if self.lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
+        let lines = self.lines.iter().map(|line| format!("  {line}"));
+        [heading.to_owned()].into_iter().chain(lines).chain(self.hints.iter().cloned()).collect()
+    }
+
+    pub(super) fn text(&self) -> String {
+        self.quoted().join("\n")
+    }
+}
+
+impl Log {
+    pub(super) fn push(&mut self, line: String) {
+        self.last.push_back(line);
+        let Some(old) = (self.last.len() > LAST_LINES).then(|| self.last.pop_front()).flatten() else {
+            return;
+        };
+        let lower = old.to_ascii_lowercase();
+        if ERRORS.iter().any(|error| lower.contains(error)) {
+            self.errors.push_back(old);
+            self.errors.drain(..self.errors.len().saturating_sub(EARLIER_ERRORS));
+        }
+    }
+
+    pub(super) fn evidence(&self, obstacles: Vec<&Obstacle>) -> Evidence {
+        let gap = (!self.errors.is_empty()).then(|| "…".to_owned());
+        let lines = self.errors.iter().cloned().chain(gap).chain(self.last.iter().cloned()).collect();
+        Evidence { lines, hints: self.hints(obstacles, Cures::Scenario) }
+    }
+
+    /// A line for each kind of obstacle, with its cure. Those that the log mentions come first, and then the latest ones.
+    pub(super) fn hints(&self, mut obstacles: Vec<&Obstacle>, cures: Cures) -> Vec<String> {
+        let mentions = |text: &str| self.errors.iter().chain(&self.last).any(|line| line.contains(text));
+        let is_mentioned = |obstacle: &Obstacle| {
+            subject(obstacle).rsplit('/').next().is_some_and(|it| it.len() > 2 && mentions(it))
+        };
+        obstacles.retain(|it| match it {
+            Obstacle::MissingFile(path) => {
+                is_mentioned(it) && (mentions(path) || !path.contains("/lib/"))
+                    || cures == Cures::Scenario && !PROBED.iter().any(|part| path.contains(part))
+            }
+            _ => true,
+        });
+        obstacles.reverse();
+        obstacles.sort_by_key(|it| !is_mentioned(it));
+        let mut kinds: Vec<(_, Vec<String>)> = Vec::new();
+        for obstacle in obstacles {
+            let (kind, name) = (advice(obstacle, cures), format!("`{}`", subject(obstacle).escape_debug()));
+            match kinds.iter_mut().find(|(known, _)| *known == kind) {
+                Some((_, names)) => names.extend((names.len() < OF_EACH_KIND).then_some(name)),
+                None => kinds.push((kind, vec![name])),
+            }
+        }
+        let mut hints: Vec<_> = kinds
+            .into_iter()
+            .map(|((what, cure), names)| format!("{what} {}; {cure}", names.join(", ")))
+            .collect();
+        if ["not yet valid", "NotYetValid", "NOT_YET_VALID", "has expired"].into_iter().any(mentions) {
+            let key = if cures == Cures::Scenario { "params.date" } else { "--date" };
+            hints
+                .push(format!("a certificate is not valid at the date of the simulation; `{key}` sets that"));
+        }
+        hints
+    }
+}
+
+fn subject(obstacle: &Obstacle) -> &str {
+    use Obstacle::*;
+    let (Unsupported(it) | MissingFile(it) | Forbidden(it) | NotPermitted(it) | UnknownName(it)
+    | ForeignAddress(it) | LineEnds(it)) = obstacle;
+    it
+}
+
+/// What has happened, and what the user can do.
+fn advice(obstacle: &Obstacle, cures: Cures) -> (&'static str, &'static str) {
+    let either = |scenario, options| if cures == Cures::Scenario { scenario } else { options };
+    let root = either("`user = \"root\"` allows everything", "`--user root` allows everything");
+    match obstacle {
+        Obstacle::Unsupported(_) => ("the simulation has refused", "a setting of the program may avoid that"),
+        Obstacle::MissingFile(_) => (
+            "it has not found",
+            either(
+                "if it needs one, add it with `files`, `setup` or `packages`",
+                "it sees no real file in /tmp, /var and /run",
+            ),
+        ),
+        Obstacle::Forbidden(_) => ("permissions have kept it from", root),
+        Obstacle::NotPermitted(_) => ("its user may not call", root),
+        Obstacle::UnknownName(_) => (
+            "no host has the name",
+            either("give it to a group in `hostnames` or `aliases`", "the command has no network"),
+        ),
+        Obstacle::ForeignAddress(_) => (
+            "its host does not have the address",
+            either("give it to the node in `addresses`", "it has 10.0.0.1 and 127.0.0.1"),
+        ),
+        Obstacle::LineEnds(_) => ("the lines end with CRLF in", "save it with LF"),
+    }
+}

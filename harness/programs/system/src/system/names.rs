@@ -1,0 +1,75 @@
+//! The names of nodes and groups, as the resolver of each host knows them.
+
+use std::net::Ipv4Addr;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_core::cluster::Cluster;
+use stormglass_core::id::Address;
+use stormglass_linux::net::Neighbourhood;
+
+use super::group::Group;
+use super::layout::{Member, ip_of};
+
+/// What all hosts of the latest cluster share. Each one would otherwise build a list of all.
+#[derive(Clone, Default)]
+pub(super) struct Names(Arc<Mutex<Option<(Cluster, Neighbourhood)>>>);
+
+impl Member {
+    /// The group of a node, and its position in it.
+    fn place(&self, host: Address) -> Option<(&Group, usize)> {
+        let (group, index) = self.layout.position(host.node()?);
+        Some((&self.programs.groups[group], index))
+    }
+
+    pub(super) fn hostname(&self, host: Address) -> String {
+        self.place(host)
+            .and_then(|(group, index)| group.hostnames.get(index).cloned())
+            .unwrap_or_else(|| host.to_string())
+    }
+
+    /// What this host knows of the others.
+    pub(super) fn neighbourhood(&self) -> Neighbourhood {
+        let mut known = self.programs.names.0.lock().unwrap_or_else(PoisonError::into_inner);
+        known.take_if(|(cluster, _)| *cluster != self.layout.cluster);
+        let mut own = known.get_or_insert_with(|| (self.layout.cluster.clone(), self.shared())).1.clone();
+        own.addresses.extend(self.place(self.address).and_then(|(group, index)| group.addresses.get(index)));
+        own
+    }
+
+    /// The first address of the host with this name.
+    pub(super) fn find_name(&self, name: &str) -> Option<Ipv4Addr> {
+        self.neighbourhood()
+            .names
+            .iter()
+            .find(|(known, ..)| known.eq_ignore_ascii_case(name))
+            .map(|&(_, host, _)| host)
+    }
+
+    /// The first name of an address is that which a reverse lookup finds.
+    fn shared(&self) -> Neighbourhood {
+        let (mut own, mut of_groups) = (Vec::new(), Vec::new());
+        for (number, group) in self.programs.groups.iter().enumerate() {
+            for (index, &node) in self.layout.nodes_of(number).iter().enumerate() {
+                let host = ip_of(node.into());
+                let entry = |name: &str| {
+                    (name.to_ascii_lowercase(), host, *group.addresses.get(index).unwrap_or(&host))
+                };
+                own.extend(group.hostnames.get(index).map(|name| entry(name)));
+                of_groups.extend(group.aliases.iter().map(String::as_str).chain([group.name]).map(entry));
+            }
+        }
+        // A node can have the name of its group.
+        of_groups.retain(|(name, ..)| own.iter().all(|(hostname, ..)| hostname != name));
+        let hosts = self.layout.hosts();
+        let mut addresses: Vec<Ipv4Addr> = hosts.iter().map(|(address, _)| *address).collect();
+        addresses.sort_unstable();
+        let mut shared = Neighbourhood::default();
+        shared.names = own
+            .into_iter()
+            .chain(hosts.into_iter().map(|(ip, name)| (name, ip, ip)))
+            .chain(of_groups)
+            .collect();
+        (shared.hosts, shared.asks_hosts) = (addresses.into(), self.programs.asks_hosts);
+        shared
+    }
+}

@@ -1,0 +1,83 @@
+//! What a report tells of programs although no check fails: what they have lacked, and what keeps checks from seeing anything.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::Address;
+use stormglass_core::monitor::View;
+use stormglass_explore::report::WARNED;
+
+use super::event::Event;
+use super::programs::Programs;
+
+#[derive(Clone, Default)]
+pub(super) struct Remarks {
+    /// How many boots of hosts have made each call, and have looked up each name.
+    refused: BTreeMap<String, u32>,
+    unknown_names: BTreeMap<String, u32>,
+    synced_memory: BTreeSet<String>,
+    logging: BTreeSet<Address>,
+    /// The groups with patterns, and whether one of their nodes has logged a line.
+    patterned: BTreeMap<&'static str, bool>,
+}
+
+impl Remarks {
+    pub(super) fn new(programs: &Programs) -> Remarks {
+        let groups = programs.groups.iter().filter(|group| group.has_patterns());
+        Remarks { patterned: groups.map(|group| (group.name, false)).collect(), ..Remarks::default() }
+    }
+
+    pub(super) fn observe(&mut self, host: Address, event: &Event) {
+        match event {
+            Event::Output(_) => _ = self.logging.insert(host),
+            Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
+            Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
+            Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
+            _ => {}
+        }
+    }
+
+    pub(super) fn finish(&mut self, world: &dyn View<Programs>) {
+        for &id in world.cluster().nodes() {
+            match world.node(id) {
+                Some(node) if self.logging.contains(&id.into()) => {
+                    _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true)
+                }
+                Some(_) => {}
+                // Its group is unknown, and may have logged.
+                None if self.logging.contains(&id.into()) => self.patterned.clear(),
+                None => {}
+            }
+        }
+    }
+
+    pub(super) fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        for (call, &boots) in &self.refused {
+            figures.push(
+                Figure::count(&format!("unsupported call {call}"), boots.into())
+                    .about("refused; counted once per boot of a host"),
+            );
+        }
+        for (name, &boots) in &self.unknown_names {
+            figures.push(
+                Figure::count(&format!("unknown name {name}"), boots.into())
+                    .about("no group has it in `hostnames` or `aliases`"),
+            );
+        }
+        for folder in &self.synced_memory {
+            let text = format!(
+                "a program has synced a file in {folder}, which is in memory and is lost with the power; keep its data elsewhere"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        for (group, &has_logged) in &self.patterned {
+            let text = format!(
+                "`{group}` has logged no line, so its patterns have matched nothing; if it writes to a file, name that in `logs`"
+            );
+            Coverage::new(WARNED, has_logged.into(), (!has_logged).into()).add_to(&text, &mut figures);
+        }
+        figures
+    }
+}
