@@ -9,7 +9,7 @@ use crate::fs::{Content, Ino, Inode, Kind, PROC, Place};
 use crate::os::Os;
 use crate::tasks::Id;
 
-pub(crate) use system::{MEMORY, RELEASE, fixed_files, is_missing};
+pub(crate) use system::{MEMORY, RELEASE, fixed_files, missing};
 
 /// A file whose content or target is computed when it is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

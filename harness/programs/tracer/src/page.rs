@@ -27,6 +27,11 @@ const SCRATCH: u64 = DATA + 64;
 
 /// The time that one reading of a clock takes, in nanoseconds.
 pub(crate) const READING: i64 = 100;
+/// Two of 16 readings in a row take this much longer, as if an interrupt had come. Computing takes no time, so a loop that doubles its
+/// work until that takes a microsecond would otherwise never end.
+pub(crate) const DELAY: i64 = 1_100;
+/// Those are the readings after which the number of those that are left has these bits under this mask.
+pub(crate) const SLOW: (i64, i64) = (0b1110, 0b1000);
 /// A thread stops after this many readings in a row, so that a loop that waits for the clock lets others run.
 const READINGS: i64 = 200;
 
@@ -39,6 +44,8 @@ pub struct Clock {
     pub(crate) readings_left: AtomicI64,
     /// How many of the readings were `pause` instructions.
     pauses: AtomicI64,
+    /// What [`Clock::set`] has set.
+    start: AtomicI64,
 }
 
 impl Clock {
@@ -48,12 +55,14 @@ impl Clock {
         self.wall_offset.store(wall_offset, Relaxed);
         self.readings_left.store(READINGS, Relaxed);
         self.pauses.store(0, Relaxed);
+        self.start.store(monotonic, Relaxed);
     }
 
     /// The time that readings have taken since [`Clock::set`], in nanoseconds.
     #[must_use]
     pub fn spent(&self) -> i64 {
-        (READINGS - self.readings_left.load(Relaxed).clamp(0, READINGS)) * READING
+        // A program can write to the page.
+        self.monotonic.load(Relaxed).saturating_sub(self.start.load(Relaxed)).clamp(0, READINGS * (READING + DELAY))
     }
 
     /// Whether the thread has executed a `pause` since [`Clock::set`].
@@ -65,12 +74,14 @@ impl Clock {
 
     /// A `pause` takes as long as a reading. Returns whether the thread has read the clock since its last stop, and whether it must stop.
     pub(crate) fn pause(&self) -> (bool, bool) {
-        (self.spent() > self.pauses.fetch_add(1, Relaxed) * READING, self.read().1)
+        (READINGS - self.readings_left.load(Relaxed) > self.pauses.fetch_add(1, Relaxed), self.read().1)
     }
 
     /// Reads the monotonic clock for a program. Also returns whether the thread must stop.
     pub(crate) fn read(&self) -> (i64, bool) {
-        (self.monotonic.fetch_add(READING, Relaxed), self.readings_left.fetch_sub(1, Relaxed) <= 0)
+        let left = self.readings_left.fetch_sub(1, Relaxed) - 1;
+        let delay = if left & SLOW.0 == SLOW.1 { DELAY } else { 0 };
+        (self.monotonic.fetch_add(READING + delay, Relaxed), left < 0)
     }
 }
 

@@ -72,6 +72,7 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
                 return Err(Abort::Blocked(Wait::Syncs(syncs)));
             }
             call.os.files.async_io.0.remove(&(call.process, first));
+            call.os.files.changes += 1;
             Ok(call.own_thread().real.unmap(&(first..first + PAGE)).map(|()| 0)?)
         }
         _ => Err(Abort::Unknown),

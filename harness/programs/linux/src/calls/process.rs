@@ -210,7 +210,7 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
         // These only concern what the simulation does not have.
         libc::PR_SET_VMA | libc::PR_SET_PTRACER => {}
         _ if SETTINGS.iter().any(|it| it.0 == option) => {
-            drop(call.own_process().settings.insert(option, argument))
+            call.own_process().settings.insert(option, argument);
         }
         _ if let Some((setter, _, first)) = SETTINGS.into_iter().find(|it| it.1 == option) => {
             return Ok(*call.own_process().settings.get(&setter).unwrap_or(&first));

@@ -140,11 +140,12 @@ impl FileSystem {
 
     /// Begins the syncs of all files that have changed, and of the names.
     pub(crate) fn begin_all_syncs(&mut self) -> Result<Vec<SyncId>, Errno> {
-        let mut syncs = Vec::new();
-        for ino in &self.syncs.unsynced | &self.syncs.mapped {
+        let (mut syncs, was_idle) = (Vec::new(), self.disk.is_idle());
+        let in_progress = self.syncs.running.values().filter_map(|it| it.file).collect();
+        for ino in &(&self.syncs.unsynced | &self.syncs.mapped) | &in_progress {
             syncs.extend(self.begin_own_sync(ino, &Scope::ALL)?);
         }
-        if self.syncs.has_unsynced_names || !self.disk.is_idle() {
+        if self.syncs.has_unsynced_names || !was_idle {
             syncs.push(self.begin_names_sync(true));
         }
         Ok(syncs)

@@ -107,26 +107,41 @@ const MOUNTS: [(&str, &str, &str); 10] = [
 
 /// What programs look for, and many hosts with Linux do not have either.
 #[rustfmt::skip]
-const OPTIONAL: [&str; 17] = [
+const OPTIONAL: [&str; 15] = [
     "/sys/fs/", "/sys/hypervisor", "/sys/class/dmi", "/sys/devices/virtual/dmi", "/sys/devices/system/cpu/", "/sys/devices/system/node/",
     "/sys/kernel/mm/", "/sys/kernel/debug", "/sys/kernel/tracing", "/sys/firmware", "/proc/sys/crypto", "/proc/xen", "/proc/vz", "/proc/bc",
-    "/dev/shm/", "/dev/pts/", "/dev/fd/",
+    "/proc/version_signature",
 ];
 
-/// Whether Linux would usually have the file with this path, which a program has not found.
-pub(crate) fn is_missing(path: &str) -> bool {
-    let mut names = path.split('/').skip(1);
-    let is_of_process =
-        |name: &str| name.ends_with("self") || name.starts_with(|it: char| it.is_ascii_digit());
-    match (names.next(), names.next(), names.next()) {
-        _ if !path.starts_with('/') || OPTIONAL.iter().any(|optional| path.starts_with(optional)) => false,
-        // A process, a thread or a descriptor may be gone.
-        (Some("proc"), Some(first), inside) if is_of_process(first) => inside.is_some_and(|it| {
-            !["fd", "task", "exe", "cwd", "root"].contains(&it) && !super::process::FILES.contains(&it)
-        }),
-        (Some("proc" | "sys" | "dev"), Some(name), _) => !name.is_empty(),
+/// The devices that nearly every host has.
+#[rustfmt::skip]
+const DEVICES: [&str; 14] =
+    ["console", "disk", "fuse", "hugepages", "kmsg", "loop-control", "mapper", "mem", "mqueue", "net", "rtc", "vda", "vdb", "watchdog"];
+
+/// The folders of `/sys`.
+const IN_SYS: [&str; 7] = ["block", "bus", "class", "dev", "devices", "kernel", "module"];
+/// What Linux shows of a process, and the model does not.
+#[rustfmt::skip]
+const OF_PROCESS: [&str; 19] = [
+    "attr", "auxv", "clear_refs", "fdinfo", "loginuid", "map_files", "mem", "mountstats", "net", "ns", "numa_maps", "oom_score", "pagemap",
+    "personality", "sched", "schedstat", "sessionid", "syscall", "wchan",
+];
+
+/// The name for a report, if Linux would usually have the file with this path, which a program has not found.
+pub(crate) fn missing(path: &str) -> Option<String> {
+    let mut names = path.strip_prefix('/')?.split('/');
+    let is_of_process = |name: &str| name.ends_with("self") || name.starts_with(|it: char| it.is_ascii_digit());
+    let is_missing = match (names.next()?, names.next()?) {
+        _ if OPTIONAL.iter().any(|optional| path.starts_with(optional)) => false,
+        ("proc", first) if is_of_process(first) => {
+            return names.next().filter(|it| OF_PROCESS.contains(it)).map(|it| format!("/proc/PID/{it}"));
+        }
+        ("proc", name) => !name.is_empty(),
+        ("dev", name) => DEVICES.contains(&name),
+        ("sys", name) => IN_SYS.contains(&name),
         _ => false,
-    }
+    };
+    is_missing.then(|| path.to_owned())
 }
 
 pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {

@@ -131,7 +131,7 @@ fn advice(obstacle: &Obstacle, cures: Cures) -> (&'static str, &'static str) {
             "it has not found",
             either(
                 "if it needs one, add it with `files`, `setup` or `packages`",
-                "it sees no real file in /tmp, /var and /run",
+                "it sees the real files, except those in /tmp, /var and /run",
             ),
         ),
         Obstacle::Forbidden(_) => ("permissions have kept it from", root),

@@ -6,6 +6,7 @@ use std::env;
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
+use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
 use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
 use stormglass_plan::problem::Problem;
@@ -56,7 +57,9 @@ impl Execution {
     /// Runs the command until its first process ends.
     pub fn run(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
         let (mut refused, mut log) = (Vec::new(), Log::default());
-        let mut alone = match Alone::boot(self.config.clone(), self.config.host.date, seed) {
+        // Many programs take their random numbers from the clock.
+        let fraction = Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node).next() % 1_000_000_000;
+        let mut alone = match Alone::boot(self.config.clone(), self.config.host.date + Duration::from_nanos(fraction), seed) {
             Ok(alone) => alone,
             Err(failure) => {
                 return Ending { status: Err(failure.message), refused, hints: Vec::new(), digest: 0 };

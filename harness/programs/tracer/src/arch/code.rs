@@ -2,7 +2,7 @@
 
 use std::mem::offset_of;
 
-use crate::page::{CODE, Clock, DATA, READING};
+use crate::page::{CODE, Clock, DATA, DELAY, READING, SLOW};
 use crate::vdso::TEXT;
 
 /// The address of code that makes the call in the registers, and then stops with its result.
@@ -53,7 +53,12 @@ pub(crate) fn code() -> &'static [u8; LEN] {
             "    syscall",
             "4:  mov rax, [r8 + {monotonic}]",
             "    add qword ptr [r8 + {monotonic}], {reading}",
-            "    ret",
+            "    mov ecx, [r8 + {left}]",
+            "    and ecx, {slow_mask}",
+            "    cmp ecx, {slow_bits}",
+            "    jne 7f",
+            "    add qword ptr [r8 + {monotonic}], {delay}",
+            "7:  ret",
             // Returns the seconds of the wall clock in rax, and its nanoseconds in rdx. The second entry splits rax.
             "5:  call 3b",
             "    add rax, [r8 + {wall}]",
@@ -120,6 +125,9 @@ pub(crate) fn code() -> &'static [u8; LEN] {
             monotonic = const offset_of!(Clock, monotonic),
             wall = const offset_of!(Clock, wall_offset),
             reading = const READING,
+            slow_mask = const SLOW.0,
+            slow_bits = const SLOW.1,
+            delay = const DELAY,
             monotonic_clocks = const MONOTONIC_CLOCKS,
             wall_clocks = const WALL_CLOCKS,
             real_clock_gettime = const libc::SYS_clock_gettime,

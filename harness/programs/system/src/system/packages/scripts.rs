@@ -19,7 +19,9 @@ use crate::system::computer::printable;
 const HEAD_START: Duration = Duration::from_secs(12 * 3_600);
 /// These start services, or only fill caches. Here they do nothing.
 const SKIPPED: &str = "apparmor_parser chfn deb-systemd-helper deb-systemd-invoke dpkg-maintscript-helper dpkg-trigger fc-cache invoke-rc.d \
-    ldconfig py3clean py3compile pypy3compile service start-stop-daemon systemctl systemd-tmpfiles update-rc.d";
+    ldconfig py3clean py3compile pypy3compile service start-stop-daemon systemctl systemd-tmpfiles ucfr update-rc.d";
+/// `ucf` merges a new configuration, its last argument but one, with the changes of the operator. There are none.
+const UCF: &str = "#!/bin/sh\nwhile [ $# -gt 2 ]; do shift; done\n[ ! -f \"$1\" ] || [ -e \"$2\" ] || cp -p \"$1\" \"$2\"\n";
 /// What begins like this belongs to the tools of Debian, or is written for each host.
 #[rustfmt::skip]
 const NOT_KEPT: [&str; 15] = [
@@ -29,7 +31,7 @@ const NOT_KEPT: [&str; 15] = [
 /// Runs the scripts of the package `$1`.
 const INSTALL: &str = "export DPKG_MAINTSCRIPT_PACKAGE=$1 DPKG_MAINTSCRIPT_ARCH=amd64; cd /; scripts=/var/lib/dpkg/info/$1
     mkdir -p /var/lib/dpkg/info /var/lib/dpkg/alternatives /var/lib/dpkg/updates /var/cache/debconf /var/lib/ucf/cache
-    touch /var/lib/dpkg/status
+    { cat /tmp/control/$1/control; printf 'Status: install ok installed\\n\\n'; } >> /var/lib/dpkg/status; touch $scripts.list
     for file in /tmp/control/$1/*; do cp $file $scripts.${file##*/}; done
     [ ! -x $scripts.preinst ] || DPKG_MAINTSCRIPT_NAME=preinst $scripts.preinst install
     [ ! -x $scripts.postinst ] || DPKG_MAINTSCRIPT_NAME=postinst $scripts.postinst configure ''";
@@ -84,7 +86,8 @@ fn boot(accounts: &Accounts, control: &Path, folder: &Path) -> io::Result<Alone>
     let mut alone = Alone::boot(config, date, 0).map_err(io::Error::other)?;
     let skipped =
         SKIPPED.split_whitespace().map(|name| (format!("/tmp/skipped/{name}"), "#!/bin/sh\n".to_owned()));
-    for (path, text) in skipped.chain(accounts.files().map(|(path, text)| (path.to_owned(), text))) {
+    let ucf = [("/tmp/skipped/ucf".to_owned(), UCF.to_owned())];
+    for (path, text) in skipped.chain(ucf).chain(accounts.files().map(|(path, text)| (path.to_owned(), text))) {
         alone
             .with(|machine, host| machine.write_file(&path, text.as_bytes(), text.starts_with("#!"), host))?;
     }
@@ -110,12 +113,13 @@ fn install(alone: &mut Alone, package: &str) -> Result<(), String> {
             }));
             true
         });
+    let threads = alone.with(|machine, _| machine.describe_threads());
     alone.with(|machine, host| machine.kill(None, host));
     let last = printable(output.trim_ascii_end().rsplit(|&byte| byte == b'\n').next().unwrap_or_default());
     match result {
         Ok(Exit::Status(0)) => Ok(()),
-        Ok(exit) => Err(format!("{exit}: {last}")),
+        Ok(exit) => Err(format!("{exit}: {last}").trim_end_matches([':', ' ']).to_owned()),
         Err(Stuck::Failed(failure)) => Err(format!("fails: {failure}")),
-        Err(_) => Err(format!("does not end: {last}")),
+        Err(_) => Err(format!("does not end: {last}\n    {}", threads.join("\n    "))),
     }
 }
