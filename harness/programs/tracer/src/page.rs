@@ -62,7 +62,10 @@ impl Clock {
     #[must_use]
     pub fn spent(&self) -> i64 {
         // A program can write to the page.
-        self.monotonic.load(Relaxed).saturating_sub(self.start.load(Relaxed)).clamp(0, READINGS * (READING + DELAY))
+        self.monotonic
+            .load(Relaxed)
+            .saturating_sub(self.start.load(Relaxed))
+            .clamp(0, READINGS * (READING + DELAY))
     }
 
     /// Whether the thread has executed a `pause` since [`Clock::set`].

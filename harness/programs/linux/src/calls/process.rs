@@ -175,10 +175,17 @@ fn wait(call: &mut Call<'_>, (kind, wanted): (u32, Id), options: i32) -> Result<
 
 /// The process of a pidfd.
 pub(super) fn process_of(call: &Call<'_>, descriptor: u64) -> Result<Id, Errno> {
-    if let Object::Process(id) = call.open(call.file(descriptor)?).object {
-        Ok(id)
-    } else {
-        Err(Errno::EBADF)
+    let file = call.open(call.file(descriptor)?);
+    match (&file.object, file.inode) {
+        (&Object::Process(id), _) => Ok(id),
+        (Object::Folder { .. }, Some(inode)) => call
+            .os
+            .fs
+            .path_text(inode)
+            .strip_prefix("/proc/")
+            .and_then(|id| id.parse().ok())
+            .ok_or(Errno::EBADF),
+        _ => Err(Errno::EBADF),
     }
 }
 

@@ -35,6 +35,8 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
         }
         Sysno::sched_get_priority_min => return Ok(*priorities(first as i32)?.start() as u64),
         Sysno::sched_get_priority_max => return Ok(*priorities(first as i32)?.end() as u64),
+        // This is the parent of each command, and has no thread here.
+        Sysno::sched_getscheduler if first == 1 => return Ok(SCHED_OTHER as u64),
         Sysno::sched_getscheduler => return Ok(of(call, first)?.policy as u64),
         Sysno::sched_getparam | Sysno::sched_setparam if second == 0 => Err(Errno::EINVAL),
         Sysno::sched_getparam => {

@@ -61,7 +61,10 @@ impl Network {
         let first = self.draws.between((*EPHEMERAL.start()).into(), (*EPHEMERAL.end()).into()) as u16;
         let mut ports = (first..=*EPHEMERAL.end()).chain(*EPHEMERAL.start()..first);
         let is_free = |port: &u16| self.sockets.iter().all(|(_, other)| other.local.port() != *port);
-        ports.find(is_free).ok_or(Errno::EADDRNOTAVAIL)
+        // A host with very many connections that have just ended uses their ports again.
+        let is_unused =
+            |port: &u16| is_free(port) && self.time_wait.iter().all(|it| it.local.port() != *port);
+        ports.clone().take(64).find(is_unused).or_else(|| ports.find(is_free)).ok_or(Errno::EADDRNOTAVAIL)
     }
 
     /// Whether another socket, or a connection that has just ended, keeps this socket from an address.

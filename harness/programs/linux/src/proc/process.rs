@@ -91,6 +91,13 @@ fn status(os: &Os, process: &Process, threads: usize) -> String {
         _ = writeln!(text, "{name}:\t{RESIDENT:8} kB");
     }
     _ = writeln!(text, "VmSwap:\t       0 kB\nThreads:\t{threads}");
+    let with = |handlers: std::ops::RangeInclusive<u64>| -> u64 {
+        (1..=64)
+            .filter(|&it| handlers.contains(&process.signals.action(it).handler))
+            .map(|it| 1 << (it - 1))
+            .sum()
+    };
+    _ = writeln!(text, "SigIgn:\t{:016x}\nSigCgt:\t{:016x}", with(1..=1), with(2..=u64::MAX));
     let sets = [own.inheritable, own.permitted, own.effective, own.bounding, own.ambient];
     for (name, set) in ["Inh", "Prm", "Eff", "Bnd", "Amb"].into_iter().zip(sets) {
         _ = writeln!(text, "Cap{name}:\t{set:016x}");

@@ -130,7 +130,8 @@ const OF_PROCESS: [&str; 19] = [
 /// The name for a report, if Linux would usually have the file with this path, which a program has not found.
 pub(crate) fn missing(path: &str) -> Option<String> {
     let mut names = path.strip_prefix('/')?.split('/');
-    let is_of_process = |name: &str| name.ends_with("self") || name.starts_with(|it: char| it.is_ascii_digit());
+    let is_of_process =
+        |name: &str| name.ends_with("self") || name.starts_with(|it: char| it.is_ascii_digit());
     let is_missing = match (names.next()?, names.next()?) {
         _ if OPTIONAL.iter().any(|optional| path.starts_with(optional)) => false,
         ("proc", first) if is_of_process(first) => {

@@ -58,8 +58,13 @@ impl Execution {
     pub fn run(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
         let (mut refused, mut log) = (Vec::new(), Log::default());
         // Many programs take their random numbers from the clock.
-        let fraction = Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node).next() % 1_000_000_000;
-        let mut alone = match Alone::boot(self.config.clone(), self.config.host.date + Duration::from_nanos(fraction), seed) {
+        let fraction =
+            Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node).next() % 1_000_000_000;
+        let mut alone = match Alone::boot(
+            self.config.clone(),
+            self.config.host.date + Duration::from_nanos(fraction),
+            seed,
+        ) {
             Ok(alone) => alone,
             Err(failure) => {
                 return Ending { status: Err(failure.message), refused, hints: Vec::new(), digest: 0 };

@@ -87,7 +87,8 @@ fn boot(accounts: &Accounts, control: &Path, folder: &Path) -> io::Result<Alone>
     let skipped =
         SKIPPED.split_whitespace().map(|name| (format!("/tmp/skipped/{name}"), "#!/bin/sh\n".to_owned()));
     let ucf = [("/tmp/skipped/ucf".to_owned(), UCF.to_owned())];
-    for (path, text) in skipped.chain(ucf).chain(accounts.files().map(|(path, text)| (path.to_owned(), text))) {
+    for (path, text) in skipped.chain(ucf).chain(accounts.files().map(|(path, text)| (path.to_owned(), text)))
+    {
         alone
             .with(|machine, host| machine.write_file(&path, text.as_bytes(), text.starts_with("#!"), host))?;
     }
