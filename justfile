@@ -6,7 +6,7 @@ export PATH := justfile_directory() / "target/tools/bin" + (if os_family() == "w
 services := "-p stormglass-services -p stormglass-engines --features stormglass-services/etcd,stormglass-services/s3,stormglass-engines/services"
 
 # The real servers that have scenarios, and where tests keep their packages.
-servers := "etcd zookeeper consul redis-sentinel postgres haproxy nginx stack"
+servers := "etcd zookeeper consul redis-sentinel postgres haproxy nginx keepalived dns stack"
 packages := env("STORMGLASS_PACKAGES", justfile_directory() / "target/tools/packages")
 
 # Lists the recipes.
@@ -96,6 +96,13 @@ servers-test $STORMGLASS_PACKAGES=packages:
 servers-all scenarios=servers $STORMGLASS_PACKAGES=packages:
     cargo run -q -- unpack {{scenarios}}
     cargo run -q -- run {{scenarios}}
+
+# Runs further servers without faults, twice each, and tests of CPython under `exec`.
+[group('test')]
+known-programs $STORMGLASS_PACKAGES=packages:
+    cargo run -q -- unpack scenarios/tests/known/*.toml debian:libpython3.11-testsuite
+    cargo run -q -- run scenarios/tests/known/*.toml --no-shrink
+    cargo run -q -- exec --package debian:libpython3.11-testsuite -- python3.11 -m test test_os test_posix test_signal test_subprocess test_mmap test_asyncio
 
 # Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.
 [group('test')]

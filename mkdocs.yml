@@ -45,6 +45,8 @@ nav:
       - composing.md
   - Test real programs:
       - programs.md
+      - hosts.md
+      - exec.md
       - servers.md
       - servers/etcd.md
       - servers/zookeeper.md

@@ -254,6 +254,7 @@ fn the_examples_of_elections_and_regions_work() {
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 fn the_guide_to_programs_works() {
     follow("programs.md");
+    follow("exec.md");
 }
 
 #[test]

@@ -18,6 +18,7 @@ mod docs;
 mod downtime;
 mod drawn;
 mod elections;
+mod exec;
 mod false_alarms;
 mod fleet;
 mod former_names;

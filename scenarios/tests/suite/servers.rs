@@ -1,5 +1,7 @@
 //! Real servers with known results. They are listed as ignored, and `just servers-test` unpacks the programs and runs them.
 
+mod hosts;
+
 use std::env;
 use std::path::PathBuf;
 use std::process::Command;
@@ -71,7 +73,7 @@ fn only_the_old_etcd_loses_a_write_in_a_crash() {
     run(&folder, DEBIAN, &format!("run programs/etcd-crashes --seeds {seeds}"), 0);
     let report = run(&folder, DEBIAN, "replay small.toml", 0);
     assert!(
-        report.contains("the plan was saved with other files") && report.contains("bin/etcd had"),
+        report.contains("the plan was saved with other inputs") && report.contains("bin/etcd had"),
         "{report}"
     );
 }
@@ -94,6 +96,7 @@ fn the_ready_scenarios_have_their_expected_results() {
         "postgres/bug-fsync-off",
         "haproxy/failover --seeds 1..2",
         "nginx/failover --seeds 1..2",
+        "keepalived/failover --seeds 1..2",
         "stack/region-loss --seeds 1..2",
     ] {
         crate::installed::run(&folder, &format!("unpack {}", name.split(' ').next().unwrap()), 0);

@@ -1,4 +1,7 @@
-"""A client of app.py for the workload set. Its argument is the balancer. It never repeats a request."""
+"""A client of app.py for the workload set. It never repeats a request.
+
+Its first argument is the balancer. With the second argument `close`, each request has its own connection.
+"""
 
 import json
 import sys
@@ -19,6 +22,8 @@ def execute(op: Fields) -> Fields:
         balancer.request("POST" if may_have_added else "GET", "/set", str(op["value"]) if may_have_added else None)
         response = balancer.getresponse()
         body = response.read()
+        if sys.argv[2:] == ["close"]:
+            balancer.close()
         if response.status == 200:
             fields: Fields = json.loads(body)
             return {"type": "ok"} | fields

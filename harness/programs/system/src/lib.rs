@@ -14,13 +14,13 @@
 //!
 //! - **Nodes.** The cluster has the nodes of all groups. Groups get theirs in alphabetical order, spread evenly over the regions, unless they name them:
 //!   `nodes = ["n1", "n4"]`. One group may leave out `nodes`, and gets the rest of the cluster.
-//! - **Addresses.** The node `nK` has the address 10.0.0.K, clients begin at 10.128.0.1, and `/etc/hosts` has all names. Packets to other addresses vanish.
+//! - **Addresses.** The node `nK` has the address 10.0.0.K, clients begin at 10.128.0.1, and `/etc/hosts` has all names. Packets to addresses that no host has vanish.
 //!   A server must listen on `{ip}` or 0.0.0.0, because other hosts do not reach its 127.0.0.1.
 //! - **Commands.** A name without `/` is looked up next to the running executable, then in your `PATH`, or in `env.PATH` if the group sets it. No other
 //!   variable is inherited, so libraries outside the system folders need `env.LD_LIBRARY_PATH`. A script as an argument needs its full path,
 //!   such as `/project/server.py`. A program may go into the background. It then counts as running until its last process ends, or until one
 //!   that has no parent ends with an error or leaves a port without its listener.
-//! - **The log** is standard output and standard error. `ready`, `roles`, `never`, `sometimes` and `may-exit.lines` are
+//! - **The log** is standard output, standard error, `/dev/log` and the files in `logs`. `ready`, `roles`, `never`, `sometimes` and `may-exit.lines` are
 //!   [regular expressions](https://docs.rs/regex/latest/regex/#syntax) that match anywhere in a line. Their classes contain only ASCII.
 //! - **Roles** are targets of faults: `"leader"`, or `{ role = "follower" }`. Until a pattern matches, the role of a node is the name of its group.
 //!   Measures of failovers use the roles `leader` and `candidate`.
@@ -33,9 +33,10 @@
 //! In `packages`, `=` selects a version, and `/` a release of Debian. That release comes from your computer's mirror of Debian, so it needs Debian itself.
 //!
 //! `stormglass unpack SCENARIO` downloads packages into `~/.cache/stormglass/packages`, or into `$STORMGLASS_PACKAGES`. It needs `apt-get` or `micromamba`,
-//! but no root, and runs no script of a package. Programs then see the files as if they were installed: Debian's at their usual paths, and conda's below
-//! `/usr/local`. Commands are looked up there instead of in your `PATH`, so `python3` is Debian's, and finds the modules of `debian:python3-…`. Links that
-//! the scripts of a package would create, such as `/usr/bin/java`, are missing. A package that is installed on your computer is used as it is.
+//! but no root. The scripts of Debian's packages run in the simulation, without those commands that start services.
+//! Programs then see the files as if they were installed: Debian's at their usual paths, and conda's below
+//! `/usr/local`. Commands are looked up there instead of in your `PATH`, so `python3` is Debian's, and finds the modules of `debian:python3-…`.
+//! A package that is installed on your computer is used as it is.
 //!
 //! # Changes
 //!
@@ -47,10 +48,12 @@
 //!
 //! A run depends on the real files that it reads: programs, libraries, scripts. A saved plan lists them with their checksums, and `replay` names those
 //! that have changed. Programs see the same processor on every computer with AVX2. Another version of Linux can place their memory elsewhere, and code
-//! that a program generates while it runs can ask the real processor, so a seed may give another run on another computer. The simulated processor has no `rdrand`, and a
+//! that a program generates late in its run can ask the real processor, so a seed may give another run on another computer. The simulated processor has no `rdrand`, and a
 //! program that uses it anyway does not repeat. A `fleet` does not notice a changed program, so begin a new sweep for it.
 //!
-//! A runtime that polls while it is idle makes runs slow. Start Erlang with `+sbwt none +sbwtdcpu none +sbwtdio none`.
+//! # Differences from Linux that are not reported
+//!
+//! Access to a mapping beyond the end of its file raises no `SIGBUS`, and a stack has at most 120 MiB. The figures of memory and processor time in `/proc` are made up.
 //!
 //! # The fault `short-io`
 //!

@@ -114,27 +114,21 @@ HELPER(read_files) {
 HELPER(change_real_files) {
     int fd = MUST(open("/real/file", O_RDONLY)), folder = MUST(open("/real", O_RDONLY));
     MUST(symlink("/real/file", "link"));
-    create("own", "own");
-#define REFUSED(...) if ((long)(__VA_ARGS__) != -1) say("%s has succeeded", #__VA_ARGS__)
-    REFUSED(open("/real/file", O_WRONLY));
-    REFUSED(open("/real/file", O_RDONLY | O_TRUNC));
-    REFUSED(open("link", O_RDWR));
-    REFUSED(open("/proc/self/fd/3", O_RDWR));
-    REFUSED(openat(folder, "new", O_RDONLY | O_CREAT, 0644));
-    REFUSED(truncate("/real/file", 0));
-    REFUSED(ftruncate(fd, 0));
-    REFUSED(mmap(NULL, PAGE, PROT_WRITE, MAP_SHARED, fd, 0));
-    REFUSED(chmod("/real/file", 0777));
-    REFUSED(fchmod(fd, 0777));
-    REFUSED(futimens(fd, (struct timespec[]){{1, 0}, {1, 0}}));
-    REFUSED(unlink("/real/file"));
-    REFUSED(rmdir("/real/folder"));
-    REFUSED(mkdir("/real/new", 0755));
-    REFUSED(symlink("file", "/real/new"));
-    REFUSED(link("/real/file", "hard"));
-    REFUSED(rename("/real/file", "moved"));
-    REFUSED(rename("own", "/real/file"));
+    // Each call that succeeds changes a copy.
+    int writable = MUST(open("link", O_RDWR));
+    MUST(write(writable, "copy", 4));
+    *(char *)MUST(mmap(NULL, PAGE, PROT_WRITE, MAP_SHARED, writable, 0)) = 'C';
+    MUST(fsync(writable));
     say("%s", printable(buffer, content_of("/real/file")));
+    MUST(open("/proc/self/fd/3", O_RDWR | O_TRUNC));
+    MUST(openat(folder, "new", O_RDONLY | O_CREAT, 0644));
+    MUST(truncate("/real/file", 1));
+    MUST(fchmod(fd, 0777));
+    MUST(futimens(fd, (struct timespec[]){{1, 0}, {1, 0}}));
+    MUST(rmdir("/real/folder"));
+    MUST(mkdir("/real/other", 0755));
+    MUST(rename("/real/new", "/real/file"));
+    MUST(unlink("/real/file"));
 }
 
 // Prints what differs between real runs.

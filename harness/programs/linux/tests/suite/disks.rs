@@ -132,6 +132,6 @@ fn programs_cannot_change_real_files() {
     let before = state();
     let mount = ("/real".to_owned(), folder.path().to_owned());
     let mut world = World::new(&HOSTS, 1, 1, &|config| config.mounts.push(mount.clone()));
-    assert_eq!(world.run(&["change_real_files"]), "real\n");
+    assert_eq!(world.run(&["change_real_files"]), "Copy\n");
     assert_eq!(state(), before);
 }

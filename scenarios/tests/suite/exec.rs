@@ -1,0 +1,69 @@
+//! `exec`: one command in the simulation.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::fs;
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+use tempfile::tempdir;
+
+/// Runs a script with the input `in`. Returns its status, its output and its errors.
+fn exec(options: &str, script: &str) -> (i32, String, String) {
+    let folder = tempdir().unwrap();
+    fs::write(folder.path().join("file"), "real").unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
+    command
+        .arg("exec")
+        .args(options.split_whitespace())
+        .args(["--", "sh", "-c", script])
+        .current_dir(&folder);
+    let mut child =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    // A command that reads nothing may have ended.
+    _ = child.stdin.take().unwrap().write_all(b"in");
+    let output = child.wait_with_output().unwrap();
+    assert_eq!(fs::read_to_string(folder.path().join("file")).unwrap(), "real");
+    let [out, errors] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+    (output.status.code().unwrap(), out, errors)
+}
+
+#[test]
+fn streams_and_the_status_are_passed_on_and_files_are_not() {
+    let (status, out, errors) = exec("--env A={name}", "cat - file; echo $A >file; cat file >&2; exit 42");
+    assert_eq!((status, &out[..], &errors[..]), (42, "inreal", "{name}\n"));
+    assert_eq!(exec("", "kill -9 $$").0, 137);
+}
+
+#[test]
+fn the_host_has_the_chosen_date_user_and_cores() {
+    let out = exec("--date 2031-05-06 --user root --cores 3", "sleep 600; date +%F.%R; id -u; nproc").1;
+    assert_eq!(out, "2031-05-06.00:10\n0\n3\n");
+}
+
+#[test]
+fn a_search_finds_the_first_seed_that_fails_and_that_seed_repeats() {
+    let script = "n=$(shuf -i 1-1000 -n 1); echo $n; test $n -gt 200";
+    let first =
+        (0..40).map(|seed| (seed, exec(&format!("--seed {seed}"), script))).find(|it| it.1.0 != 0).unwrap();
+    for jobs in [1, 3] {
+        let (status, out, errors) = exec(&format!("--seeds 40 --jobs {jobs}"), script);
+        assert_eq!((status, &out), (1, &first.1.1));
+        assert!(errors.contains(&format!("exec --seed {} -- sh -c", first.0)), "{errors}");
+    }
+    assert!(exec("--seeds 3", "true").2.contains("succeeds with all 3 seeds"));
+}
+
+#[test]
+fn hangs_limits_and_refusals_are_named() {
+    for (options, script, status, said) in [
+        ("", "mkfifo /tmp/pipe; cat /tmp/pipe", 3, "of cat waits in openat"),
+        ("--for 5s", "sleep 6", 3, "`--for` allows more"),
+        ("--limit files=1", "head -c 3M /dev/zero >big", 3, "--limit files="),
+        ("", "cat /proc/modules", 1, "refused the file /proc/modules"),
+        ("--limit speed=1", "true", 2, "`speed=1` sets none"),
+    ] {
+        let (actual, _, errors) = exec(options, script);
+        assert!(actual == status && errors.contains(said), "{script}: {actual}, {errors}");
+    }
+}
