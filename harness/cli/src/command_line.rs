@@ -8,7 +8,7 @@ use clap::{CommandFactory, FromArgMatches};
 use stormglass_explore::sweep::WORKER;
 
 use crate::app::App;
-use crate::commands::CommandLine;
+use crate::commands::{Command, CommandLine};
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
 use crate::reserved_stdout::ReservedStdout;
@@ -78,8 +78,13 @@ impl App {
             Some(folder) => self.in_folder(&folder),
             None => self,
         };
+        let command = parsed.command.unwrap_or_default();
+        // It passes on the bytes of another program.
+        if let Command::Exec(_) = command {
+            return command.execute(&app, out);
+        }
         let mut out = Output::new(out);
-        let result = parsed.command.unwrap_or_default().execute(&app, &mut out);
+        let result = command.execute(&app, &mut out);
         let flushed = out.flush();
         if out.is_closed() {
             return Ok(ExitStatus::OutputClosed);

@@ -33,6 +33,8 @@ pub struct Behaviours {
     pub retries_failed_start: bool,
     /// Hosts have no IPv6.
     pub lacks_ipv6: bool,
+    /// The sync of a folder that has not changed makes the names in other folders durable.
+    pub any_folder_syncs_names: bool,
 }
 
 impl Behaviours {
@@ -54,6 +56,7 @@ impl Behaviours {
             neighbours_always_answer: format < 3,
             retries_failed_start: format < 3,
             lacks_ipv6: format < 3,
+            any_folder_syncs_names: format < 3,
         }
     }
 }

@@ -137,9 +137,10 @@ pub struct Program {
     #[serde(default)]
     #[schemars(with = "Vec<String>")]
     pub addresses: Vec<Ipv4Addr>,
-    /// The files whose lines belong to the log, in addition to standard output, standard error and `/dev/log`. `*` stands for any text.
-    /// Default: `["/var/log/*"]`.
-    pub logs: Option<Vec<String>>,
+    /// The files or folders whose lines belong to the log, in addition to standard output, standard error, `/dev/log` and `/var/log`. `*`
+    /// stands for any text, and an item that begins with `!` excludes files.
+    #[serde(default)]
+    pub logs: Vec<String>,
     /// Environment variables. `PATH`, `HOME`, `TZ` and `PYTHONDONTWRITEBYTECODE` have defaults, and nothing is inherited.
     #[serde(default)]
     pub env: BTreeMap<String, String>,

@@ -79,7 +79,7 @@ fn a_scenario_has_the_keys_and_files_of_its_bases() {
             nodes = 5
             command = ["sleep", "99"]
             never = ["error"]
-            files."/etc/db.conf" = { text = "bind {ip}\r\n", placeholders = false }
+            files."/etc/db.conf" = { text = "bind {ip}\n", placeholders = false }
         };
         assert_eq!(scenario.params["program"]["db"], expected.into());
         assert_eq!(library.skipped(), ["db/calm", "db/storm", "stack/big"]);

@@ -84,11 +84,8 @@ fn the_readme_shows_the_first_test_of_the_guide() {
 fn execute(line: &str, folder: &Path) -> String {
     let (command, comment) = line.split_once('#').unwrap_or((line, ""));
     let expected = comment.split_once("exits with ").map_or(0, |(_, code)| code.trim().parse().unwrap());
-    // As in a shell, what stands between quotes is one word.
-    let parts = command.split(['\'', '"']).enumerate();
-    let words: Vec<&str> = parts
-        .flat_map(|(i, part)| if i % 2 == 1 { vec![part] } else { part.split_whitespace().collect() })
-        .collect();
+    let words = shlex::split(command).unwrap();
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match words[..] {
         ["stormglass", ..] => {
             let run = Command::new(env!("CARGO_BIN_EXE_stormglass"))

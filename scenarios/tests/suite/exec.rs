@@ -32,6 +32,7 @@ fn exec(options: &str, script: &str) -> (i32, String, String) {
 fn streams_and_the_status_are_passed_on_and_files_are_not() {
     let (status, out, errors) = exec("--env A={name}", "cat - file; echo $A >file; cat file >&2; exit 42");
     assert_eq!((status, &out[..], &errors[..]), (42, "inreal", "{name}\n"));
+    assert_eq!(exec("", r"printf '\r\0\033'").1, "\r\0\x1b");
     assert_eq!(exec("", "kill -9 $$").0, 137);
 }
 

@@ -100,7 +100,7 @@ fn folders_are_merged_and_the_first_package_wins() {
     {
         computer.write(&format!("cache/debian/{package}/files/{file}"), &format!("{package} {file}\n"));
     }
-    assert_eq!(computer.log(""), ["a etc/x/1", "b etc/x/2", "0"]);
+    assert_eq!(computer.log(""), ["a etc/x/1", "b etc/x/2", "0", "a"]);
 }
 
 #[test]

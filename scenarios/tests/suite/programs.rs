@@ -78,7 +78,7 @@ fn a_kept_plan_lists_its_inputs() {
     assert!(!run(&folder, &format!("replay {file}"), 1).contains("warning"));
     fs::write(folder.path().join(file), read(&folder, file).replacen(" bytes, CRC", "0 bytes, CRC", 1))
         .unwrap();
-    assert!(run(&folder, &format!("replay {file}"), 1).contains("the plan was saved with other files"));
+    assert!(run(&folder, &format!("replay {file}"), 1).contains("the plan was saved with other inputs"));
 }
 
 #[test]

@@ -79,6 +79,8 @@ pub struct Client {
     pub redirects: bool,
     /// With Redis: the nodes of `to` are Sentinels, which name the primary.
     pub sentinel: Option<Sentinel>,
+    /// With Redis: the password of the servers. A Sentinel may have the same one, or none.
+    pub password: Option<String>,
     /// With Maelstrom: the number in the id that the first node sees. The others follow in order.
     #[serde(default)]
     pub first_id: u32,
@@ -206,7 +208,9 @@ impl Client {
         let (kind, keys) = match (&self.command, self.protocol) {
             (Some(_), _) => ("a `command`", OF_COMMAND.to_vec()),
             (None, Some(Protocol::Http)) => ("HTTP", [&OF_BUILT_IN[..], &OF_HTTP].concat()),
-            (None, Some(Protocol::Redis)) => ("Redis", [&OF_BUILT_IN[..], &["sentinel"]].concat()),
+            (None, Some(Protocol::Redis)) => {
+                ("Redis", [&OF_BUILT_IN[..], &["sentinel", "password"]].concat())
+            }
             (None, Some(Protocol::Maelstrom)) => ("Maelstrom", OF_MAELSTROM.to_vec()),
             (None, None) => {
                 return Err(Problem::new("params.client", "the client has neither a command nor a protocol")

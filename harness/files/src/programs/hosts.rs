@@ -67,7 +67,9 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
                 ));
             }
         }
-        if let Some(index) = group.logs.iter().flatten().position(|path| !path.starts_with(['/', '*'])) {
+        if let Some(index) =
+            group.logs.iter().position(|path| !path.trim_start_matches('!').starts_with(['/', '*']))
+        {
             return Err(Problem::new(at("logs", index), "the path of a log must be absolute")
                 .help("programs start in /data"));
         }
@@ -82,6 +84,9 @@ fn check_name(name: &str) -> Result<(), String> {
     };
     match name.parse::<Address>() {
         Ok(_) => Err(format!("`{name}` is the name that Stormglass gives to a host")),
+        Err(_) if name.eq_ignore_ascii_case("localhost") || name.parse::<std::net::IpAddr>().is_ok() => {
+            Err(format!("`{name}` already has a meaning on every host"))
+        }
         Err(_) if name.len() <= 253 && name.split('.').all(is_label) => Ok(()),
         Err(_) => Err(format!("`{name}` is not a host name: it may have letters, digits, `-`, `_` and dots")),
     }

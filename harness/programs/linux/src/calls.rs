@@ -20,6 +20,7 @@ mod interfaces;
 mod io;
 mod limits;
 mod lock;
+mod logs;
 mod machine;
 mod memory;
 mod message;

@@ -230,6 +230,15 @@ pub enum Notice {
     /// A program has synced a file in this folder, which is in memory, for the first time on this machine.
     #[doc(hidden)]
     SyncedMemory(String),
+    /// A program has opened a file that matches this pattern of logs, for the first time on this machine.
+    #[doc(hidden)]
+    LogOpened(String),
+    /// The next bytes of the log with this number are at its start.
+    #[doc(hidden)]
+    LogBegins(u64),
+    /// A program has mapped this log, or has renamed a file into it.
+    #[doc(hidden)]
+    UnreadLog(String),
     /// A program has looked up a name that no host has, for the first time on this machine.
     #[doc(hidden)]
     UnknownName(String),

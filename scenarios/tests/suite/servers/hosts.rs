@@ -91,7 +91,7 @@ fn servers_find_the_folders_and_names_of_their_configurations() {
         run(&folder, &format!("run {name}.toml --no-shrink"), 0);
     }
     assert!(run(&folder, "run log-file.toml --no-shrink", 1).contains("no-forbidden-lines"));
-    let silent = run(&folder, "run log-file.toml --no-shrink --set program.store.logs=[]", 3);
+    let silent = run(&folder, "run log-file.toml --no-shrink --set program.store.logs=[\"!*\"]", 3);
     assert!(silent.contains("`store` has logged no line"), "{silent}");
 
     fs::write(folder.path().join("moved.toml"), read(&folder, "data-in-memory.toml").replace("/srv", "/tmp"))

@@ -187,9 +187,8 @@ pub(super) fn write_bytes(
     let bytes = &bytes[..call.os.fs.write_some(inode, start, &bytes[..allowed])?];
     call.os.report.digest_bytes(bytes);
     call.show_data(bytes);
-    if call.open(id).is_log && !bytes.contains(&0) {
-        call.os.report.output += bytes.len() as u64;
-        call.os.report.notices.push(Notice::Logged(inode, bytes.to_vec()));
+    if call.open(id).is_log {
+        super::logs::note_write(call, inode, start, bytes);
     }
     if offset.is_none() {
         call.os.files.get_mut(id).object = Object::File { offset: start + bytes.len() as u64 };

@@ -75,7 +75,11 @@ fn map(call: &mut Call<'_>) -> Outcome {
         os.tasks.thread_mut(call.thread).real.map(arguments, real.as_deref(), is_writable, &os.tracer)??;
     if let Some(inode) = inode.filter(|_| is_writable) {
         os.fs.mark_mapped(inode);
+        if call.open(call.file(descriptor)?).is_log {
+            super::logs::note_unread(call, inode);
+        }
     }
+    let os = &mut *call.os;
     if is_shared {
         os.tasks.tickets += 1;
         let (addresses, object) = (address..address + len, inode.unwrap_or(ANONYMOUS | os.tasks.tickets));

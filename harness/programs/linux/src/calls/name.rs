@@ -100,7 +100,12 @@ fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Outcome {
     {
         return Err(Abort::Blocked(wait));
     }
-    Ok(call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming).map(|()| 0)?)
+    let was_log = super::logs::is_log(call, moved);
+    call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming)?;
+    if !was_log && super::logs::is_log(call, moved) {
+        super::logs::note_unread(call, moved);
+    }
+    Ok(0)
 }
 
 fn link(call: &mut Call<'_>, from: At, to: At, flags: u64) -> Result<(), Errno> {

@@ -138,26 +138,14 @@ fn open_inode(call: &mut Call<'_>, object: Object, inode: Ino, flags: i32) -> Fi
     let large = if flags & O_PATH == 0 { LARGE_FILE } else { 0 };
     let (os, is_file) = (&mut *call.os, matches!(object, Object::File { .. }));
     let id = os.files.open(object, flags & !OPENING | large, Some(inode));
-    let file = os.files.get_mut(id);
-    file.seen_failures = os.fs.known_failures(inode);
-    if is_file && file.can_write() && !os.config.host.logs.is_empty() {
-        let path = os.fs.path_text(inode);
-        file.is_log = os.config.host.logs.iter().any(|pattern| matches(pattern, &path));
-    }
+    os.files.get_mut(id).seen_failures = os.fs.known_failures(inode);
     if flags & O_PATH == 0 {
         os.fs.announce(inode, libc::IN_OPEN);
     }
+    if is_file && call.open(id).can_write() {
+        call.os.files.get_mut(id).is_log = super::logs::is_opened(call, inode);
+    }
     id
-}
-
-/// Whether a path matches a pattern in which `*` stands for any text.
-fn matches(pattern: &str, path: &str) -> bool {
-    let Some((first, rest)) = pattern.split_once('*') else { return pattern == path };
-    let (middle, last) = rest.rsplit_once('*').unwrap_or(("", rest));
-    let inside = path.strip_prefix(first).and_then(|path| path.strip_suffix(last));
-    inside
-        .and_then(|text| middle.split('*').try_fold(text, |text, part| Some(text.split_once(part)?.1)))
-        .is_some()
 }
 
 fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId, Errno> {

@@ -113,7 +113,10 @@ impl FileSystem {
             has_disk: config.has_disk,
             most_used: config.limits.files,
             locks: super::Locks::default(),
-            syncs: super::syncs::Syncs::new(config.syncs_names),
+            syncs: super::syncs::Syncs::new(
+                config.syncs_names,
+                config.host.behaviours.any_folder_syncs_names,
+            ),
             events: super::Events::default(),
         };
         fs.add_folders(config);

@@ -40,7 +40,7 @@ impl FileSystem {
         }
         if !changes.is_empty() {
             self.disk.update_metadata(changes);
-            self.mark_names_unsynced();
+            self.mark_names_unsynced(names.iter().map(|name| name.0).chain(inodes.iter().copied()));
         }
     }
 

@@ -223,6 +223,15 @@ impl Computer {
             Notice::Logged(file, bytes) => {
                 self.add_output(Writer::File(file), &bytes, (member, launch), cx, out)
             }
+            Notice::LogBegins(file) => {
+                let line = self.unfinished.remove(&Writer::File(file)).filter(|line| !line.is_empty());
+                out.extend(line.map(|line| Happening::Logged(printable(&line))));
+            }
+            Notice::LogOpened(pattern) => {
+                let written = launch.logs.iter().filter(|(_, template)| template.text(member) == pattern);
+                written.for_each(|(text, _)| cx.emit(Event::LogOpened(text.clone())));
+            }
+            Notice::UnreadLog(log) => cx.emit(Event::UnreadLog(log)),
             Notice::Exited(job, exit) => {
                 self.finish_lines(job, out);
                 out.push(Happening::Exited(job, exit));

@@ -59,6 +59,10 @@ pub(super) enum Event {
     UnknownName(String),
     /// A program has synced a file in this folder, which is in memory.
     SyncedMemory(String),
+    /// A program has opened a file that this item of `logs` names.
+    LogOpened(String),
+    /// Patterns do not see all lines of this log.
+    UnreadLog(String),
     /// A command has ended. `what` says which one and how.
     Exited {
         what: String,
@@ -138,6 +142,8 @@ impl fmt::Debug for Event {
             Event::Refused(call) => write!(f, "made the unsupported call {call}"),
             Event::UnknownName(name) => write!(f, "looked up {name}, which no host has"),
             Event::SyncedMemory(folder) => write!(f, "synced a file in {folder}, which is in memory"),
+            Event::LogOpened(pattern) => write!(f, "opened the log {pattern}"),
+            Event::UnreadLog(log) => write!(f, "changed {log} without writing to it"),
             Event::Exited { what, .. } => f.write_str(what),
             Event::Stopped => f.write_str("stopped, because its program keeps exiting"),
             Event::Forbidden { pattern, .. } => write!(f, "logged a line that matches `{pattern}`"),

@@ -12,7 +12,7 @@ const EARLIER_ERRORS: usize = 3;
 const OF_EACH_KIND: usize = 3;
 const ERRORS: [&str; 7] = ["error", "fatal", "panic", "emerg", "alert", "exception", "denied"];
 /// Every program looks in vain for files with this in their paths.
-const PROBED: [&str; 12] = [
+const PROBED: [&str; 14] = [
     ".so",
     "/locale/",
     "/gconv/",
@@ -25,6 +25,8 @@ const PROBED: [&str; 12] = [
     "/bin/",
     "/sbin/",
     "/sys/",
+    "selinux",
+    "/malloc.conf",
 ];
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -130,8 +132,8 @@ fn advice(obstacle: &Obstacle, cures: Cures) -> (&'static str, &'static str) {
         Obstacle::MissingFile(_) => (
             "it has not found",
             either(
-                "if it needs one, add it with `files`, `setup` or `packages`",
-                "it sees the real files, except those in /tmp, /var and /run",
+                "if it needs one or its folder, add that with `files`, `setup` or `packages`, or in /run with `command`",
+                "the real /tmp, /var and /run are hidden, and so are some settings in /etc",
             ),
         ),
         Obstacle::Forbidden(_) => ("permissions have kept it from", root),

@@ -57,10 +57,11 @@ impl GivenFile {
             TextOr::Text(text) => (None, Some(text), None, None),
             TextOr::Table(file) => (file.from.as_ref(), file.text.as_ref(), file.placeholders, file.mode),
         };
-        if mode.is_some_and(|mode| mode > 0o777 || mode & 0o400 == 0) {
+        if mode.is_some_and(|mode| mode > 0o777 || mode & 0o400 == 0 || [400, 440, 444, 500].contains(&mode))
+        {
             let problem = Problem::new(
                 format!("{at}.mode"),
-                "these are not the permissions of a file that its owner can read",
+                "this number lacks `0o` before it, or does not let the owner read the file",
             );
             return Err(problem.expected("an octal number such as 0o600"));
         }

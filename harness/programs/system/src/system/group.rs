@@ -13,7 +13,7 @@ use super::changes::{Change, Step};
 use super::given_files::{absolute, is_on_disk};
 use super::launch::{CommandLine, Launch, Written};
 use super::pattern::Pattern;
-use super::template::{List, Scope};
+use super::template::{List, Scope, Template};
 
 /// The name of the version that has the settings of the group itself.
 pub(super) const DEFAULT_VERSION: &str = "default";
@@ -151,7 +151,9 @@ impl Version {
         let (mut launch, mut commands) = (Launch::new(&written, scope, path)?, BTreeMap::new());
         (launch.syncs_names, launch.is_ext4) =
             (settings.syncs_names, settings.file_system == FileSystem::Ext4);
-        launch.logs.clone_from(&settings.logs);
+        for (index, text) in settings.logs.iter().enumerate() {
+            launch.logs.push((text.clone(), Template::new(text, scope, &format!("{path}.logs[{index}]"))?));
+        }
         for &(index, change) in changes {
             if let Step::Run(words) = &change.step {
                 commands

@@ -20,7 +20,7 @@ use super::template::{Scope, Template};
 
 /// The folder in which programs start.
 pub(super) const HOME: &str = "/data";
-const USUAL_LOGS: &str = "/var/log/*";
+const USUAL_LOGS: &str = "/var/log";
 const CORES_MAX: u32 = 64;
 
 /// The settings that groups and client programs have in common, as the scenario has them.
@@ -56,7 +56,7 @@ pub(super) struct Launch {
     user: User,
     pub(super) syncs_names: bool,
     pub(super) is_ext4: bool,
-    pub(super) logs: Option<Vec<String>>,
+    pub(super) logs: Vec<(String, Template)>,
     pub(super) limits: stormglass_linux::Limits,
 }
 
@@ -103,7 +103,7 @@ impl Launch {
             user,
             syncs_names: false,
             is_ext4: false,
-            logs: None,
+            logs: Vec::new(),
             limits: limits(written.limits),
         };
         for (name, file) in written.files {
@@ -140,8 +140,8 @@ impl Launch {
             (behaviours, self.user.clone(), self.is_ext4);
         (host.neighbourhood, host.date) = (member.neighbourhood(), member.programs.date());
         host.listings = member.programs.listings.clone();
-        let usual_logs = || Vec::from_iter((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
-        host.logs = self.logs.clone().unwrap_or_else(usual_logs);
+        host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
+        host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
         if behaviours.only_data_is_on_disk {
             host.user.is_privileged = false;
             config.layers.retain(|layer| !layer.ends_with(CONFIGURED));

@@ -33,6 +33,8 @@ use service::{Action, Service, Stage};
 const EXITS_MAX: u32 = 3;
 /// An exit after this long begins a new row.
 const STABLE: Duration = Duration::from_secs(10);
+/// A program that only listens may still be starting, until it gets a packet or has run for this long.
+const LISTENING: Duration = Duration::from_secs(1);
 /// The delay of a restart grows to this multiple of the setting.
 const BACKOFF_MAX: u64 = 4;
 
@@ -49,7 +51,7 @@ pub(super) struct ProgramNode {
     service: Service,
     /// The clients that wait until the program is ready.
     waiting: Vec<Address>,
-    /// Whether the run has begun with this boot, and the program has neither been ready nor met a fault of its host since.
+    /// Whether the run has begun with this boot, and the program has neither started nor met a fault of its host since.
     is_first_start: bool,
 }
 
@@ -238,7 +240,7 @@ impl ProgramNode {
     fn become_ready(&mut self, cx: &mut Cx<'_>) {
         if !std::mem::replace(&mut self.service.life.is_ready, true) {
             self.service.life.ports = self.computer.listening_ports();
-            self.is_first_start = false;
+            self.is_first_start &= !self.has_ready_pattern();
             self.computer.forget_obstacles();
             cx.emit(Event::Ready);
             self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
@@ -251,7 +253,8 @@ impl ProgramNode {
         let life = std::mem::replace(&mut service.life, Life::new(cx.elapsed(), group));
         let explanation = life.explanation(exit, group);
         // A program that never says that it is ready has started when it has run for a while.
-        let is_starting = group.ready.is_some() || cx.elapsed().since(life.began) < STABLE;
+        let is_starting = group.ready.is_some()
+            || cx.elapsed().since(life.began) < if life.is_ready { LISTENING } else { STABLE };
         if self.is_first_start
             && is_starting
             && explanation == Explanation::None
@@ -288,6 +291,7 @@ impl Node<Programs> for ProgramNode {
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
         match message {
             Message::Packet(packet) => {
+                self.is_first_start &= !self.service.life.is_ready;
                 self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
             }
             Message::Maelstrom(envelope) => self.receive_message(from, envelope, cx),

@@ -186,10 +186,13 @@ pub(super) const FINAL_READS: &str = "final-reads";
 pub(super) const ABOUT_FINAL_READS: &str =
     "reads succeed at the end; otherwise lost writes would go unnoticed, and the run is undecided";
 
+const LONGER: &str = "; if the clients are only slow, lengthen `phases.finish`";
+
 /// Only a read reveals a lost write. One that fails at the very end can be chance, if another has succeeded in the last phase.
 pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
     let reads = run.history.operations().iter().filter(|operation| operation.op.kind() == "read");
-    let mut errors = Vec::new();
+    let (mut errors, read_is_open) =
+        (Vec::new(), reads.clone().next_back().is_some_and(|it| it.completed.is_none()));
     for read in reads.rev() {
         match &read.outcome {
             Outcome::Fail(why) | Outcome::Info(why) => errors.push(why.as_str()),
@@ -197,9 +200,10 @@ pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
                 let since = read.invoked.at;
                 let is_enough =
                     since >= run.plan.timeline.settle && errors.len() < FAILURES && !lacks_exact_losses(run);
-                let Some(error) = errors.first().filter(|_| !is_enough) else { break };
+                let Some(error) = errors.first().filter(|_| !is_enough) else { return unread_keys(run) };
+                let cure = if read_is_open { LONGER } else { "" };
                 let reason = format!(
-                    "no read succeeded after {since}, so later losses are unknown; the last error: {error}"
+                    "no read succeeded after {since}, so later losses are unknown; the last error: {error}{cure}"
                 );
                 return Verdict::unknown(FINAL_READS, reason);
             }
@@ -207,6 +211,26 @@ pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
     }
     // If no read has ever succeeded, `every-kind-recovers` says so.
     Verdict::Ok
+}
+
+/// The plan reads each key in the last phase. Slow clients may not get that far.
+fn unread_keys(run: &WholeRun<'_, Programs>) -> Verdict {
+    let (settle, operations) = (run.plan.timeline.settle, run.history.operations());
+    let key_of = |op: &Operation| if let &Operation::Read { key } = op { Some(key) } else { None };
+    let planned = run.plan.operations.iter().filter(|planned| planned.at >= settle);
+    let mut unread: BTreeSet<u64> =
+        planned.filter(|it| it.op.kind() == "read").filter_map(|it| it.op.key()).collect();
+    for read in operations.iter().filter(|it| it.invoked.at >= settle && it.outcome.ok().is_some()) {
+        key_of(&read.op).map(|key| unread.remove(&key));
+    }
+    let is_lost = |op: &Operation| matches!(op, Operation::Write { key, .. } | Operation::Cas { key, .. } if unread.contains(key));
+    match operations.iter().find(|it| it.outcome.ok().is_some() && is_lost(&it.op)) {
+        Some(write) => Verdict::unknown(
+            FINAL_READS,
+            format!("no read of the last phase has shown whether `{}` is kept{LONGER}", write.op),
+        ),
+        None => Verdict::Ok,
+    }
 }
 
 /// A bound on losses is about every write, so one client must end with a read that succeeds.

@@ -17,6 +17,9 @@ pub(super) struct Remarks {
     refused: BTreeMap<String, u32>,
     unknown_names: BTreeMap<String, u32>,
     synced_memory: BTreeSet<String>,
+    unread_logs: BTreeSet<String>,
+    /// The items of `logs`, and whether a program has opened such a file.
+    named_logs: BTreeMap<String, bool>,
     logging: BTreeSet<Address>,
     /// The groups with patterns, and whether one of their nodes has logged a line.
     patterned: BTreeMap<&'static str, bool>,
@@ -25,15 +28,23 @@ pub(super) struct Remarks {
 impl Remarks {
     pub(super) fn new(programs: &Programs) -> Remarks {
         let groups = programs.groups.iter().filter(|group| group.has_patterns());
-        Remarks { patterned: groups.map(|group| (group.name, false)).collect(), ..Remarks::default() }
+        let logs =
+            groups.clone().flat_map(|group| &group.launch().logs).filter(|(text, _)| !text.starts_with('!'));
+        Remarks {
+            named_logs: logs.map(|(text, _)| (text.clone(), false)).collect(),
+            patterned: groups.map(|group| (group.name, false)).collect(),
+            ..Remarks::default()
+        }
     }
 
     pub(super) fn observe(&mut self, host: Address, event: &Event) {
         match event {
-            Event::Output(_) => _ = self.logging.insert(host),
+            Event::Output(_) | Event::Forbidden { .. } => _ = self.logging.insert(host),
             Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
             Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
             Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
+            Event::LogOpened(text) => _ = self.named_logs.entry(text.clone()).and_modify(|it| *it = true),
+            Event::UnreadLog(log) => _ = self.unread_logs.insert(log.clone()),
             _ => {}
         }
     }
@@ -41,7 +52,9 @@ impl Remarks {
     pub(super) fn finish(&mut self, world: &dyn View<Programs>) {
         for &id in world.cluster().nodes() {
             match world.node(id) {
-                Some(node) if self.logging.contains(&id.into()) => {
+                Some(node)
+                    if self.logging.contains(&id.into()) || node.unfinished_forbidden_line().is_some() =>
+                {
                     _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true)
                 }
                 Some(_) => {}
@@ -71,6 +84,16 @@ impl Remarks {
                 "a program has synced a file in {folder}, which is in memory and is lost with the power; keep its data elsewhere"
             );
             Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        for log in &self.unread_logs {
+            let text = format!(
+                "a program has mapped {log} or has renamed a file into it, and patterns do not see those lines"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        for (log, &is_opened) in &self.named_logs {
+            let text = format!("no program has opened a file that matches `{log}` in `logs`");
+            Coverage::new(WARNED, is_opened.into(), (!is_opened).into()).add_to(&text, &mut figures);
         }
         for (group, &has_logged) in &self.patterned {
             let text = format!(

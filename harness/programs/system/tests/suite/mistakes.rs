@@ -38,7 +38,12 @@ fn mistakes_in_a_group() {
         ("files.'a.conf'.form = ''", "unknown"),
         ("files.'../a' = ''", "not the path of a file"),
         ("files.a = {}", "either `from` or `text`"),
-        ("files.a.from = 'tests'", "cannot be on the disk"),
+        ("files.a = { text = '', mode = 400 }", "lacks `0o`"),
+        ("logs = ['a.log']", "must be absolute"),
+        ("hostnames = ['a']", "one item for each node"),
+        ("hostnames = ['a', 'A']", "already has the name"),
+        ("aliases = ['localhost']", "already has a meaning"),
+        ("addresses = ['10.0.0.7', '10.1.0.1']", "cannot get the address"),
     ] {
         assert_rejected(&format!("{DB}{line}"), message, line);
     }

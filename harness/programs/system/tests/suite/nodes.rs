@@ -114,16 +114,64 @@ fn a_setup_waits_for_a_full_disk() {
 
 #[test]
 fn an_unexplained_exit_is_a_violation_with_the_end_of_the_log() {
-    let report =
-        run("[program.db]\nnodes = 1\ncommand = ['sh', '-c', 'sleep 1; printf \"bad option\" >&2; exit 3']");
+    let report = run(
+        "[program.db]\nnodes = 1\nready = 'up'\ncommand = ['sh', '-c', 'echo up; sleep 1; printf \"bad option\" >&2; exit 3']",
+    );
     let violation = report.verdict.violation().unwrap();
     assert_eq!(violation.summary, "on n1, `sh` exits with status 3, and no fault explains it");
-    assert_eq!(violation.evidence, ["the end of its log:", "  bad option"]);
-    assert_eq!(log(&report).len(), 3, "the node stops after three exits");
+    assert_eq!(violation.evidence, ["the end of its log:", "  up", "  bad option"]);
+    assert_eq!(log(&report).len(), 6, "the node stops after three exits");
 }
 
 #[test]
-fn a_failed_setup_is_a_violation() {
+fn a_program_that_cannot_start_ends_the_run_with_the_cure() {
+    let listens = "import os, socket; port = socket.create_server(('', 80)); open('/etc/a.conf')";
+    for (command, said) in [
+        ("['cat', '/etc/a.conf']", "it has not found `/etc/a.conf`"),
+        ("['getent', 'ahostsv4', 'etcd1']", "no host has the name `etcd1`"),
+        (&format!("['/usr/bin/python3', '-BSc', {listens:?}]"), "it has not found `/etc/a.conf`"),
+    ] {
+        let report = run(&format!("[program.db]\nnodes = 1\ncommand = {command}"));
+        let text = report.verdict.to_string();
+        assert!(
+            violated(&report).is_empty() && text.contains("cannot start") && text.contains(said),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn the_log_has_the_lines_of_files() {
+    let report = run(r#"
+        [program.db]
+        nodes = 1
+        logs = ["/data/{name}", "!*/access.log"]
+        command = ["sh", "-c", """
+            mkdir n1 other; ln -s /data/other /var/log/link; echo 1 >n1/a; echo 2 >/var/log/link/a; echo no >/var/log/access.log
+            printf 3 >/var/log/b; printf '4\\n\\0\\n' >/var/log/b; cp /var/log/b /var/log/b.1; echo no >file; sleep 99"""]
+    "#);
+    assert_eq!(log(&report), ["n1 1", "n1 2", "n1 3", "n1 4"]);
+}
+
+#[test]
+fn only_the_sync_of_a_folder_that_has_changed_keeps_a_name() {
+    for (keys, sync, is_kept) in [
+        ("", "sync .", true),
+        ("", "sync /etc", false),
+        ("", "sync f", false),
+        ("file-system = 'ext4'", "sync f", true),
+    ] {
+        let scenario = format!(
+            "[program.db]\nnodes = 1\n{keys}\n\
+                command = ['sh', '-c', 'ls; touch f; {sync}; sleep 99']\n\
+                [[fault]]\nat = '1s'\nlasts = '1s'\ninject.crash = {{ target = 'n1', loss = 'all' }}"
+        );
+        assert_eq!(log(&run(&scenario)).contains(&"n1 f".to_owned()), is_kept, "{keys} {sync}");
+    }
+}
+
+#[test]
+fn a_failed_setup_is_named() {
     let report = run("[program.db]\nnodes = 1\nsetup = [['false']]\ncommand = ['sleep', '99']");
     assert!(report.verdict.to_string().contains("the set-up command `false` exits with status 1"));
 }
@@ -213,7 +261,7 @@ fn a_program_that_refuses_a_damaged_disk_stops() {
 
 #[test]
 fn a_daemon_runs_until_its_last_process_ends() {
-    let report = run("[program.db]\nnodes = 1\ncommand = ['sh', '-c', 'sleep 2 &']");
+    let report = run("[program.db]\nnodes = 1\nready = 'up'\ncommand = ['sh', '-c', 'echo up; sleep 2 &']");
     let violation = report.verdict.violation().unwrap();
     assert!(violation.summary.contains("went into the background"), "{}", violation.summary);
     assert_eq!(violation.at.unwrap().as_nanos() / 1_000_000_000, 2);
@@ -229,7 +277,7 @@ fn a_helper_process_does_not_hide_the_end_of_a_server() {
     for (script, expected) in [
         (format!("sleep 99 & {}", server("pass")), Some("nothing listens on the port 80")),
         (format!("sleep 99 & {} &", server("pass")), Some("nothing listens on the port 80")),
-        ("sleep 99 & (sleep 2; exit 1) &".to_owned(), Some("exits with status 1")),
+        (format!("{} & (sleep 2; exit 1) &", server("time.sleep(99)")), Some("exits with status 1")),
         (format!("sleep 1 & {} &", server("time.sleep(99)")), None),
         // A program that still runs looks after its own processes.
         (format!("({} &); sleep 99", server("raise SystemExit(1)")), None),

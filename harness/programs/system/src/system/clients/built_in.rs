@@ -53,12 +53,15 @@ enum Protocol {
 
 impl BuiltInSettings {
     pub(super) fn new(settings: &programs::Client, scope: &Scope<'_>) -> Result<BuiltInSettings, Problem> {
+        let password = settings.password.clone();
         let (protocol, usual_port) = match (settings.protocol, &settings.sentinel) {
             (Some(programs::Protocol::Http), _) => {
                 (Protocol::Http(Box::new(Http::new(settings, scope)?)), 80)
             }
-            (_, Some(sentinel)) => (Protocol::Redis(Redis { master: Some(sentinel.master.clone()) }), 26_379),
-            (_, None) => (Protocol::Redis(Redis { master: None }), 6_379),
+            (_, Some(sentinel)) => {
+                (Protocol::Redis(Redis { master: Some(sentinel.master.clone()), password }), 26_379)
+            }
+            (_, None) => (Protocol::Redis(Redis { master: None, password }), 6_379),
         };
         if settings.host.is_some() && settings.to.is_some() {
             return Err(Problem::new("params.client.host", "the client has both `host` and `to`")
@@ -244,7 +247,9 @@ impl BuiltIn {
             Protocol::Http(http) => {
                 http.reply(call.op, to, &exchange.received, transferred == Ok(true), around.member)
             }
-            Protocol::Redis(_) => Redis::reply(call.op, &exchange.request, &exchange.received, around.member),
+            Protocol::Redis(redis) => {
+                redis.reply(call.op, &exchange.request, &exchange.received, around.member)
+            }
         };
         match (parsed, transferred) {
             (Some((reply, is_reusable)), _) => {

@@ -33,6 +33,7 @@ const DEPTH_MAX: u32 = 8;
 pub(super) struct Redis {
     /// The name of the primary, if the servers are Sentinels.
     pub(super) master: Option<String>,
+    pub(super) password: Option<String>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -53,18 +54,33 @@ enum NoValue {
 impl Redis {
     /// The first request of an attempt. A connection stays open only after it has served an operation, so its peer is a verified primary.
     pub(super) fn request(&self, op: KvOp, server: SocketAddrV4, connected: Option<SocketAddrV4>) -> Request {
-        match (&self.master, connected) {
+        self.with_password(match (&self.master, connected) {
             (None, _) => operation(op, server),
             (Some(_), Some(primary)) => operation(op, primary),
             (Some(master), None) => {
                 command(server, Purpose::Discovery, &["SENTINEL", "get-master-addr-by-name", master])
             }
+        })
+    }
+
+    /// Each request begins with `AUTH`. If that is refused, the answer to the command says so too.
+    fn with_password(&self, mut request: Request) -> Request {
+        if let Some(password) = &self.password {
+            request.bytes.splice(..0, command(request.to, request.purpose, &["AUTH", password]).bytes);
         }
+        request
     }
 
     /// The reply in the bytes that a server has sent; `None` while they are incomplete.
-    pub(super) fn reply(op: KvOp, request: &Request, mut bytes: &[u8], member: &Member) -> Option<Parsed> {
-        let answer = match parse(&mut bytes, 0) {
+    pub(super) fn reply(
+        &self,
+        op: KvOp,
+        request: &Request,
+        mut bytes: &[u8],
+        member: &Member,
+    ) -> Option<Parsed> {
+        let greeting = self.password.as_ref().map_or(Ok(Value::Nil), |_| parse(&mut bytes, 0));
+        let answer = match greeting.and_then(|_| parse(&mut bytes, 0)) {
             Ok(answer) => answer,
             Err(NoValue::Incomplete) => return None,
             Err(NoValue::Malformed) => {
@@ -74,7 +90,11 @@ impl Redis {
         let address = |host: &[u8], port: &[u8]| {
             resolve(str::from_utf8(host).ok()?, str::from_utf8(port).ok()?.parse().ok()?, member)
         };
-        Some((meaning(op, request, &answer, &address), bytes.is_empty()))
+        let reply = match meaning(op, request, &answer, &address) {
+            Reply::Next(next) => Reply::Next(self.with_password(next)),
+            other => other,
+        };
+        Some((reply, bytes.is_empty()))
     }
 }
 

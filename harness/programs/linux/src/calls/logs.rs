@@ -1,0 +1,97 @@
+//! The files whose lines belong to the log of a host.
+//!
+//! A file is a log if a pattern matches it or one of its folders, by its real path or by the absolute one with which it was opened. `*`
+//! stands for any text. A pattern that begins with `!` excludes files. Rotated copies, such as `a.log.1` and `a.log.gz`, match only a
+//! pattern that has no `*` at its end.
+
+use super::call::Call;
+use crate::fs::Ino;
+use crate::interface::Notice;
+
+/// Whether a file that is opened for writing is a log.
+pub(super) fn is_opened(call: &mut Call<'_>, inode: Ino) -> bool {
+    let patterns = &call.os.config.host.logs;
+    if patterns.is_empty() {
+        return false;
+    }
+    let found =
+        matching(patterns, &[&call.os.fs.path_text(inode), &String::from_utf8_lossy(&call.last_path)]);
+    for &index in &found {
+        call.os.report.tell_once(call.os.config.host.logs[index].clone(), Notice::LogOpened);
+    }
+    !found.is_empty()
+}
+
+pub(super) fn note_write(call: &mut Call<'_>, inode: Ino, start: u64, bytes: &[u8]) {
+    // Files such as `wtmp` are not text.
+    let lines = bytes.split_inclusive(|&byte| byte == b'\n').filter(|line| !line.contains(&0));
+    let (text, report) = (lines.collect::<Vec<_>>().concat(), &mut call.os.report);
+    report.output += text.len() as u64;
+    report.notices.extend((start == 0).then(|| Notice::LogBegins(inode)));
+    report.notices.push(Notice::Logged(inode, text));
+}
+
+/// A log gets lines that no write shows.
+pub(super) fn note_unread(call: &mut Call<'_>, inode: Ino) {
+    let path = call.os.fs.path_text(inode);
+    call.os.report.tell_once(format!("the log {path}"), Notice::UnreadLog);
+}
+
+pub(super) fn is_log(call: &Call<'_>, inode: Ino) -> bool {
+    let patterns = &call.os.config.host.logs;
+    !patterns.is_empty()
+        && call.os.fs.len(inode) > 0
+        && !matching(patterns, &[&call.os.fs.path_text(inode)]).is_empty()
+}
+
+/// The indexes of the patterns that make a file with these paths a log.
+fn matching(patterns: &[String], paths: &[&str]) -> Vec<usize> {
+    let covers = |pattern: &str, path: &str| {
+        let folders = path.match_indices('/').map(|(end, _)| &path[..end]);
+        path.starts_with('/')
+            && folders.chain([path]).any(|path| matches(pattern.trim_end_matches('/'), path))
+    };
+    if patterns
+        .iter()
+        .filter_map(|it| it.strip_prefix('!'))
+        .any(|it| paths.iter().any(|path| covers(it, path)))
+    {
+        return Vec::new();
+    }
+    let is_rotated = |path: &str| {
+        path.rsplit_once('.').is_some_and(|(_, it)| ["gz", "old"].contains(&it) || it.parse::<u8>().is_ok())
+    };
+    let names = |pattern: &str, path: &str| match is_rotated(path) {
+        true => !pattern.ends_with('*') && matches(pattern, path),
+        false => covers(pattern, path),
+    };
+    (0..patterns.len()).filter(|&index| paths.iter().any(|path| names(&patterns[index], path))).collect()
+}
+
+/// Whether a path matches a pattern in which `*` stands for any text.
+fn matches(pattern: &str, path: &str) -> bool {
+    let Some((first, rest)) = pattern.split_once('*') else { return pattern == path };
+    let (middle, last) = rest.rsplit_once('*').unwrap_or(("", rest));
+    let inside = path.strip_prefix(first).and_then(|path| path.strip_suffix(last));
+    inside
+        .and_then(|text| middle.split('*').try_fold(text, |text, part| Some(text.split_once(part)?.1)))
+        .is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn patterns_name_files_and_folders_but_no_rotated_copies() {
+        let patterns = ["/var/log", "/data/*.log", "/data/out.1", "!*/access.log"].map(str::to_owned);
+        for (path, expected) in [
+            ("/var/log/a/b", &[0][..]),
+            ("/var/logs", &[]),
+            ("/var/log/a.log.1", &[]),
+            ("/var/log/nginx/access.log", &[]),
+            ("/data/a/b.log", &[1]),
+            ("/data/out.1", &[2]),
+        ] {
+            assert_eq!(super::matching(&patterns, &[path]), expected, "{path}");
+        }
+    }
+}
