@@ -347,7 +347,7 @@ impl Network {
         match body {
             Body::Segment(segment) => self.receive_segment(route.from, route.to, segment),
             Body::Datagram(query) if route.to == RESOLVER => {
-                self.resolver.ask(route.from, query, &mut self.wire)
+                self.resolver.ask(route.from, query, &mut self.wire);
             }
             Body::Datagram(bytes) => self.receive_datagram(route, bytes),
             Body::Raw(protocol, bytes) => self.receive_raw(route, protocol, &bytes),

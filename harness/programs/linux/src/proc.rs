@@ -62,7 +62,7 @@ pub(crate) fn refresh(os: &mut Os, folder: Ino) {
         ["task"] => set_folders(os, folder, &os.tasks.threads_of(id)),
         ["task", thread] if is_empty => fill(os, folder, id, thread.parse().unwrap_or(id)),
         [.., "net"] if is_empty => {
-            network::FILES.into_iter().for_each(|it| add(os, folder, it, Entry::Network(it)))
+            network::FILES.into_iter().for_each(|it| add(os, folder, it, Entry::Network(it)));
         }
         [.., "fd"] => {
             for (name, _) in os.fs.list(folder) {

@@ -21,6 +21,7 @@ fn marked<'t>(text: &'t str, mark: &str) -> Vec<&'t str> {
 /// The comments of a case have what it prints on Linux after `linux: `, and further keys of its scenario after `#| `.
 #[test]
 #[ignore = "needs Python: just servers-test"]
+#[allow(clippy::disallowed_methods, reason = "it changes real files during a run")]
 fn small_programs_print_what_they_print_on_linux() {
     let cases = files_of("linux");
     assert_eq!(cases.len(), 29);

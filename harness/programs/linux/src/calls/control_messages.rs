@@ -61,17 +61,17 @@ pub(super) fn read(
                 envelope.author = Some(author);
             }
             (IPPROTO_IP, libc::IP_PKTINFO) => {
-                envelope.sending.from = ip_of(bytes.get(4..8).ok_or(Errno::EINVAL)?)
+                envelope.sending.from = ip_of(bytes.get(4..8).ok_or(Errno::EINVAL)?);
             }
             (IPPROTO_IPV6, libc::IPV6_PKTINFO) => {
                 envelope.sending.from =
                     ip_of(bytes.get(..16).ok_or(Errno::EINVAL)?).map(|ip| ip.to_canonical());
             }
             (IPPROTO_IP, libc::IP_TTL) | (IPPROTO_IPV6, libc::IPV6_HOPLIMIT) => {
-                envelope.sending.marks[0] = mark()?
+                envelope.sending.marks[0] = mark()?;
             }
             (IPPROTO_IP, libc::IP_TOS) | (IPPROTO_IPV6, libc::IPV6_TCLASS) => {
-                envelope.sending.marks[1] = mark()?
+                envelope.sending.marks[1] = mark()?;
             }
             _ => {
                 return call

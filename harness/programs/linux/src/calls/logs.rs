@@ -27,7 +27,7 @@ pub(super) fn note_write(call: &mut Call<'_>, inode: Ino, start: u64, bytes: &[u
     let lines = bytes.split_inclusive(|&byte| byte == b'\n').filter(|line| !line.contains(&0));
     let (text, report) = (lines.collect::<Vec<_>>().concat(), &mut call.os.report);
     report.output += text.len() as u64;
-    report.notices.extend((start == 0).then(|| Notice::LogBegins(inode)));
+    report.notices.extend((start == 0).then_some(Notice::LogBegins(inode)));
     report.notices.push(Notice::Logged(inode, text));
 }
 
@@ -39,9 +39,7 @@ pub(super) fn note_unread(call: &mut Call<'_>, inode: Ino) {
 
 pub(super) fn is_log(call: &Call<'_>, inode: Ino) -> bool {
     let patterns = &call.os.config.host.logs;
-    !patterns.is_empty()
-        && call.os.fs.len(inode) > 0
-        && !matching(patterns, &[&call.os.fs.path_text(inode)]).is_empty()
+    !patterns.is_empty() && !matching(patterns, &[&call.os.fs.path_text(inode)]).is_empty()
 }
 
 /// The indexes of the patterns that make a file with these paths a log.

@@ -13,7 +13,7 @@ pub(super) fn note(call: &mut Call<'_>, name: Option<Sysno>, errno: Errno) {
     let name = name.map_or("", |name| name.name());
     match (errno, call.last_path.is_empty()) {
         (Errno::ENOENT, false) if let Some(name) = proc::missing(&path()) => {
-            report.refuse(format!("the file {name}"))
+            report.refuse(format!("the file {name}"));
         }
         (Errno::ENOENT, false) => report.hinder(Obstacle::MissingFile(path())),
         (Errno::EACCES | Errno::EROFS, false) => report.hinder(Obstacle::Forbidden(path())),

@@ -43,7 +43,7 @@ fn take_control(call: &mut Call<'_>, index: usize) -> Result<(), Errno> {
     match own {
         Some(own) if own == index => {}
         None if family.session == call.process && !is_taken => {
-            *session = Some((family.session, family.group))
+            *session = Some((family.session, family.group));
         }
         _ => return Err(Errno::EPERM),
     }
@@ -67,7 +67,10 @@ pub(super) fn control(
             }
             memory.array::<SETTINGS>(address).map(|settings| it.configure(settings.into()))
         }
-        libc::TCFLSH if address as i32 != libc::TCOFLUSH && side == Side::Inner => Ok(it.discard_input()),
+        libc::TCFLSH if address as i32 != libc::TCOFLUSH && side == Side::Inner => {
+            it.discard_input();
+            Ok(())
+        }
         libc::TCFLSH | libc::TCSBRK | libc::TCXONC => Ok(()),
         libc::TIOCGWINSZ => memory.write(address, &it.size),
         libc::TIOCSWINSZ => {
@@ -92,7 +95,10 @@ pub(super) fn control(
         libc::TIOCSPGRP if is_own => memory
             .array(address)
             .map(|group| it.session = it.session.map(|it| (it.0, i32::from_ne_bytes(group)))),
-        libc::TIOCNOTTY if is_own => Ok(it.session = it.session.filter(|it| it.0 != call.process)),
+        libc::TIOCNOTTY if is_own => {
+            let _: () = it.session = it.session.filter(|it| it.0 != call.process);
+            Ok(())
+        }
         libc::TIOCGPTN
         | libc::TIOCSPTLCK
         | libc::TIOCGPGRP

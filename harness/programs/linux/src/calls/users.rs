@@ -77,7 +77,7 @@ fn get_groups(call: &Call<'_>, room: i32, address: u64) -> Outcome {
         0 => {}
         _ if room < groups.len() as i32 => return Err(Errno::EINVAL.into()),
         _ => {
-            call.memory.write(address, &groups.iter().flat_map(|id| id.to_ne_bytes()).collect::<Vec<_>>())?
+            call.memory.write(address, &groups.iter().flat_map(|id| id.to_ne_bytes()).collect::<Vec<_>>())?;
         }
     }
     Ok(groups.len() as u64)
@@ -145,7 +145,7 @@ pub(super) fn control(call: &mut Call<'_>, option: i32, [second, third]: [u64; 2
         (libc::PR_SET_KEEPCAPS, _) => own.keeps_capabilities = second != 0,
         (libc::PR_CAPBSET_READ, _) => return Ok((own.bounding & bit(second)? != 0).into()),
         (libc::PR_CAPBSET_DROP, _) => {
-            own.bounding &= !own.need(Capability::SetCapabilities).and(bit(second))?
+            own.bounding &= !own.need(Capability::SetCapabilities).and(bit(second))?;
         }
         (libc::PR_CAP_AMBIENT, libc::PR_CAP_AMBIENT_IS_SET) => {
             return Ok((own.ambient & bit(third)? != 0).into());

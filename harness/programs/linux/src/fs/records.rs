@@ -115,7 +115,7 @@ impl FileSystem {
                 }
                 (Some(b"inode"), Some(ino), None) => self.load_inode(ino, &value),
                 (Some(b"name"), Some(folder), Some(name)) => {
-                    self.load_name((folder, name), number(Some(&value)))
+                    self.load_name((folder, name), number(Some(&value)));
                 }
                 (Some(b"synced"), Some(ino), None) => match (self.inodes.get_mut(&ino), decode(&value)) {
                     (Some(inode), Some((_, synced, _))) if synced.version > inode.attributes.version => {

@@ -90,7 +90,7 @@ impl Wire {
             entry.asking = Some((asked + 1, self.now + PROBES.1));
             match entry.known {
                 _ if asked < PROBES.0 => {
-                    questions.push((entry.known.map_or(Ipv4Addr::BROADCAST, |it| it.0), ip))
+                    questions.push((entry.known.map_or(Ipv4Addr::BROADCAST, |it| it.0), ip));
                 }
                 None => failed.push(ip),
                 // The next packet asks all hosts.

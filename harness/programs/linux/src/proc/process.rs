@@ -44,7 +44,7 @@ pub(super) fn text(os: &Os, id: Id, thread: Id, file: &str) -> Option<Vec<u8>> {
     };
     let text = match file {
         "cmdline" => return command_line(&process.program, memory),
-        "environ" => return Some(process.program.environment.iter().flat_map(|it| it.as_bytes_with_nul()).copied().collect()),
+        "environ" => return Some(process.program.environment.iter().flat_map(std::ffi::CString::as_bytes_with_nul).copied().collect()),
         "cgroup" => "0::/\n".to_owned(),
         "comm" => format!("{name}\n"),
         "cpuset" => "/\n".to_owned(),

@@ -75,7 +75,7 @@ impl Accounts {
                     accounts.group(group);
                 }
                 ["group", name, ..] => {
-                    accounts.group(name).extend(line.split(' ').skip(2).map(str::to_owned))
+                    accounts.group(name).extend(line.split(' ').skip(2).map(str::to_owned));
                 }
                 [kind @ ("file" | "folder"), user, group, mode, path] => {
                     let mode = u32::from_str_radix(mode, 8).unwrap_or(0o755);

@@ -67,7 +67,7 @@ impl Alone {
                 (None, Some(after)) if self.elapsed + after > Time::ZERO + most => {
                     return Err(Stuck::TooLong);
                 }
-                (None, Some(after)) => self.elapsed = self.elapsed + after.max(step.work),
+                (None, Some(after)) => self.elapsed += after.max(step.work),
             }
         }
     }

@@ -218,10 +218,10 @@ impl Computer {
             Notice::Send(to, packet) => send(to, packet, member, cx),
             _ if self.has_failed => {}
             Notice::Output(job, stream, bytes) => {
-                self.add_output(Writer::Job(job, stream), &bytes, (member, launch), cx, out)
+                self.add_output(Writer::Job(job, stream), &bytes, (member, launch), cx, out);
             }
             Notice::Logged(file, bytes) => {
-                self.add_output(Writer::File(file), &bytes, (member, launch), cx, out)
+                self.add_output(Writer::File(file), &bytes, (member, launch), cx, out);
             }
             Notice::LogBegins(file) => {
                 let line = self.unfinished.remove(&Writer::File(file)).filter(|line| !line.is_empty());
@@ -252,7 +252,7 @@ impl Computer {
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
             Notice::Opened(path, real) => self.note_input(path, real, member, cx),
             Notice::Listed(path, real) if path.starts_with(PROJECT) => {
-                self.note_input(path + "/", real, member, cx)
+                self.note_input(path + "/", real, member, cx);
             }
             Notice::Call(call) => tracing::trace!(target: "calls", "{call}"),
             Notice::Failed(failure) => self.fail(with_cure(&failure, launch), cx),

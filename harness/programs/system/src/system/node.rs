@@ -241,7 +241,9 @@ impl ProgramNode {
         if !std::mem::replace(&mut self.service.life.is_ready, true) {
             self.service.life.ports = self.computer.listening_ports();
             self.is_first_start &= !self.has_ready_pattern();
-            self.computer.forget_obstacles();
+            if !self.is_first_start {
+                self.computer.forget_obstacles();
+            }
             cx.emit(Event::Ready);
             self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
         }
@@ -291,7 +293,9 @@ impl Node<Programs> for ProgramNode {
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
         match message {
             Message::Packet(packet) => {
-                self.is_first_start &= !self.service.life.is_ready;
+                if self.service.life.is_ready && std::mem::take(&mut self.is_first_start) {
+                    self.computer.forget_obstacles();
+                }
                 self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
             }
             Message::Maelstrom(envelope) => self.receive_message(from, envelope, cx),

@@ -46,7 +46,7 @@ pub(super) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
                 );
             }
             None if package.installed_version().is_some() => {
-                accounts += &(facts::of_installed(package.name).join("\n") + "\n")
+                accounts += &(facts::of_installed(package.name).join("\n") + "\n");
             }
             None => missing.push((at, package.to_string())),
         }

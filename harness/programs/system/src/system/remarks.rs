@@ -21,6 +21,8 @@ pub(super) struct Remarks {
     /// The items of `logs`, and whether a program has opened such a file.
     named_logs: BTreeMap<String, bool>,
     logging: BTreeSet<Address>,
+    /// A run that ends early does not show that something never happens.
+    is_finished: bool,
     /// The groups with patterns, and whether one of their nodes has logged a line.
     patterned: BTreeMap<&'static str, bool>,
 }
@@ -39,7 +41,7 @@ impl Remarks {
 
     pub(super) fn observe(&mut self, host: Address, event: &Event) {
         match event {
-            Event::Output(_) | Event::Forbidden { .. } => _ = self.logging.insert(host),
+            Event::Output(_) => _ = self.logging.insert(host),
             Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
             Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
             Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
@@ -50,12 +52,13 @@ impl Remarks {
     }
 
     pub(super) fn finish(&mut self, world: &dyn View<Programs>) {
+        self.is_finished = true;
         for &id in world.cluster().nodes() {
             match world.node(id) {
                 Some(node)
                     if self.logging.contains(&id.into()) || node.unfinished_forbidden_line().is_some() =>
                 {
-                    _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true)
+                    _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true);
                 }
                 Some(_) => {}
                 // Its group is unknown, and may have logged.
@@ -90,6 +93,9 @@ impl Remarks {
                 "a program has mapped {log} or has renamed a file into it, and patterns do not see those lines"
             );
             Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        if !self.is_finished {
+            return figures;
         }
         for (log, &is_opened) in &self.named_logs {
             let text = format!("no program has opened a file that matches `{log}` in `logs`");

@@ -129,3 +129,15 @@ fn without_sentinels_a_replica_refuses_writes_and_serves_stale_reads() {
     let report = redis("choose = 'random'");
     assert_eq!((report.succeeded, violated(&report)), (report.invoked, vec!["linearizable"]));
 }
+
+#[test]
+fn a_run_is_undecided_if_slow_clients_leave_keys_unread() {
+    let server = python_server("http_server.py", 1, "'10.0.0.1', 'rest'");
+    let slow = "cluster.clients = 1\nnetwork.link.latency = { uniform = { min = '9ms', max = '10ms' } }\n";
+    let verdict =
+        run(&format!("{server}{slow}{}", REST.replace("keys = 6", "keys = 90"))).verdict.to_string();
+    assert!(
+        verdict.contains("final-reads: no read of the last phase") && verdict.contains("phases.finish"),
+        "{verdict}"
+    );
+}

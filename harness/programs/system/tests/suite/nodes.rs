@@ -164,7 +164,7 @@ fn only_the_sync_of_a_folder_that_has_changed_keeps_a_name() {
         let scenario = format!(
             "[program.db]\nnodes = 1\n{keys}\n\
                 command = ['sh', '-c', 'ls; touch f; {sync}; sleep 99']\n\
-                [[fault]]\nat = '1s'\nlasts = '1s'\ninject.crash = {{ target = 'n1', loss = 'all' }}"
+                [[fault]]\nat = '1s'\nlasts = '1s'\ninject.crash = {{ target = 'n1', unsynced = 'everything' }}"
         );
         assert_eq!(log(&run(&scenario)).contains(&"n1 f".to_owned()), is_kept, "{keys} {sync}");
     }

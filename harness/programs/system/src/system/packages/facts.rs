@@ -69,7 +69,7 @@ pub(in crate::system) fn of_computer(is_wanted: &dyn Fn(&str) -> bool) -> Vec<St
         (Tables::in_folder(Path::new("/")), &|name: &str| name != "root" && is_wanted(name));
     let mut lines = tables.lines(is_wanted, is_wanted);
     for path in HOMES.iter().flat_map(|home| sorted(Path::new(home))) {
-        let Some(about) = path.symlink_metadata().ok().filter(|about| about.is_dir()) else { continue };
+        let Some(about) = path.symlink_metadata().ok().filter(std::fs::Metadata::is_dir) else { continue };
         let (user, group) = (tables.user(about.uid()), tables.group(about.gid()));
         if is_wanted(user) || is_wanted(group) {
             lines.push(format!("folder {user} {group} {:o} {}", about.mode() & 0o7777, path.display()));

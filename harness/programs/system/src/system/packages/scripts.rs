@@ -47,7 +47,7 @@ pub(super) fn run(packages: &[String], control: &Path, folder: &Path) -> io::Res
         failures
             .extend(install(&mut alone, package).err().map(|why| format!("the script of {package} {why}")));
     }
-    let snapshot = alone.with(|machine, host| machine.snapshot_with_run(host))?;
+    let snapshot = alone.with(stormglass_linux::Machine::snapshot_with_run)?;
     snapshot.export(control, &|path| ["/etc", "/etc/passwd", "/etc/group"].contains(&path))?;
     let files = snapshot
         .export(&folder.join(CONFIGURED), &|path| !NOT_KEPT.iter().any(|start| path.starts_with(start)))?;
