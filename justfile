@@ -100,8 +100,8 @@ servers-all scenarios=servers $STORMGLASS_PACKAGES=packages:
 # Runs further servers without faults, twice each, and tests of CPython under `exec`.
 [group('test')]
 known-programs $STORMGLASS_PACKAGES=packages:
-    cargo run -q -- unpack scenarios/tests/known/*.toml debian:libpython3.11-testsuite
-    cargo run -q -- run scenarios/tests/known/*.toml --no-shrink
+    cargo run -q -- unpack harness/programs/system/tests/known/*.toml debian:libpython3.11-testsuite
+    cargo run -q -- run harness/programs/system/tests/known/*.toml --no-shrink
     cargo run -q -- exec --package debian:libpython3.11-testsuite -- python3.11 -m test test_os test_posix test_signal test_subprocess test_mmap test_asyncio
 
 # Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.

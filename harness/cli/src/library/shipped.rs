@@ -29,7 +29,7 @@ impl Shipped {
     /// The file at this path, with its name for error messages.
     pub(super) fn source(self, path: &str) -> Option<Source> {
         let name = format!("{} (shipped)", path.strip_suffix(".toml").unwrap_or(path));
-        Some(Source::new(name, self.file(path)?.trim_start_matches('\u{feff}')))
+        Source::from_bytes(name, self.file(path)?.into()).ok()
     }
 
     fn file(self, wanted: &str) -> Option<&'static str> {

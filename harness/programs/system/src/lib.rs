@@ -14,7 +14,7 @@
 //!
 //! - **Nodes.** The cluster has the nodes of all groups. Groups get theirs in alphabetical order, spread evenly over the regions, unless they name them:
 //!   `nodes = ["n1", "n4"]`. One group may leave out `nodes`, and gets the rest of the cluster.
-//! - **Addresses.** The node `nK` has the address 10.0.0.K, clients begin at 10.128.0.1, and `/etc/hosts` has all names. Packets to addresses that no host has vanish.
+//! - **Addresses.** The node `nK` has the address 10.0.0.K, clients begin at 10.128.0.1, and `/etc/hosts` has these names. Packets to addresses that no host has vanish.
 //!   A server must listen on `{ip}` or 0.0.0.0, because other hosts do not reach its 127.0.0.1.
 //! - **Commands.** A name without `/` is looked up next to the running executable, then in your `PATH`, or in `env.PATH` if the group sets it. No other
 //!   variable is inherited, so libraries outside the system folders need `env.LD_LIBRARY_PATH`. A script as an argument needs its full path,
@@ -53,7 +53,7 @@
 //!
 //! # Differences from Linux that are not reported
 //!
-//! Access to a mapping beyond the end of its file raises no `SIGBUS`, and a stack has at most 120 MiB. The figures of memory and processor time in `/proc` are made up.
+//! A fault of the disk raises no `SIGBUS` in a mapping, and a stack has at most 120 MiB. The figures of memory and processor time in `/proc` are made up.
 //!
 //! # The fault `short-io`
 //!

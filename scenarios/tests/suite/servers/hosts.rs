@@ -9,7 +9,7 @@ use tempfile::{TempDir, tempdir};
 use crate::installed::{read, run};
 
 fn files_of(name: &str) -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../harness/programs/system/tests").join(name);
     folder.read_dir().unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
@@ -73,7 +73,7 @@ fn small_programs_print_what_they_print_on_linux() {
     }
 }
 
-/// A folder with the scenarios of `tests/configurations`.
+/// A folder with the scenarios in `configurations`.
 fn configurations() -> TempDir {
     let folder = tempdir().unwrap();
     for file in files_of("configurations") {

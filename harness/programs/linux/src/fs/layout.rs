@@ -193,11 +193,14 @@ fn settings(config: &Config) -> [(&'static str, String); 7] {
     if !config.host.behaviours.lacks_ipv6 {
         hosts += "::1 localhost ip6-localhost ip6-loopback\n";
     }
+    // A server that listens on its own name must get the address that others find.
+    if config.hosts.iter().all(|(_, name)| *name != config.name) {
+        let named =
+            config.host.neighbourhood.names.iter().find(|(name, ..)| name.eq_ignore_ascii_case(&config.name));
+        _ = writeln!(hosts, "{} {}", named.map_or(config.address, |&(.., address)| address), config.name);
+    }
     for (address, name) in &config.hosts {
-        match *address == config.address && *name != config.name {
-            true => _ = writeln!(hosts, "{address} {} {name}", config.name),
-            false => _ = writeln!(hosts, "{address} {name}"),
-        }
+        _ = writeln!(hosts, "{address} {name}");
     }
     [
         ("/etc/hosts", hosts),

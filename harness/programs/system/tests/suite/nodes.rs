@@ -141,6 +141,24 @@ fn a_program_that_cannot_start_ends_the_run_with_the_cure() {
 }
 
 #[test]
+fn all_hosts_find_the_same_addresses_for_names() {
+    let report = run(r#"
+        [program.db]
+        nodes = 2
+        hostnames = ["a", "b"]
+        aliases = ["both.example"]
+        addresses = ["172.20.0.2", "172.20.0.3"]
+        command = ["sh", "-c", """
+            for name in a both.example n2; do echo $(getent ahostsv4 $name | cut -d' ' -f1 | sort -u); done | paste -sd,; sleep 99"""]
+    "#);
+    let lines = log(&report);
+    assert_eq!(
+        Vec::from_iter(lines.iter().map(|line| &line[3..])),
+        ["172.20.0.2,172.20.0.2 172.20.0.3,10.0.0.2"; 2]
+    );
+}
+
+#[test]
 fn the_log_has_the_lines_of_files() {
     let report = run(r#"
         [program.db]
