@@ -41,18 +41,21 @@ pub fn minimize(
     file: Option<&Path>,
     is_optional: bool,
 ) -> Result<Option<(Report, MinimizedRun)>, UsageError> {
-    let original = run.report()?;
+    let original = run.report_to_minimize()?;
     let usual = run.file_in(&failures_folder(), original.seed);
     let result = match run.check_to_minimize(&original) {
         Some(check) => minimizer.run(run, original.seed, check, file.unwrap_or(&usual))?,
         None => None,
     };
     let Some(result) = result else {
-        let (name, Report { seed, verdict, .. }) = (&run.scenario.name, original);
+        if is_optional {
+            return Ok(None);
+        }
+        let (name, Report { seed, verdict, .. }) = (&run.scenario.name, run.report()?);
         let error = format!(
             "`{name}` seed {seed} has no minimized run ({verdict}); remove --shrink to see the run itself"
         );
-        return if is_optional { Ok(None) } else { Err(UsageError::new(error)) };
+        return Err(UsageError::new(error));
     };
     if file.is_some() {
         result.saved.clone()?;
@@ -83,7 +86,11 @@ impl Shown {
     /// # Errors
     /// As [`Shown::print_events`].
     pub fn print(&self, saved: Option<&Path>, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let (run, report) = (&self.run, self.run.report()?);
+        let run = &self.run;
+        let report = match self.minimized.as_ref().filter(|_| run.case.is_costly()) {
+            Some((_, result)) => result.minimized.report.clone(),
+            None => run.report()?,
+        };
         match report.availability.as_deref() {
             Some(Ok(measured)) => print(out, &format!("{}\n", availability_page(measured)))?,
             Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,

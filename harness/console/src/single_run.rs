@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::{Seed, mix};
-use stormglass_explore::{Case, Minimized, Registry, Report, audited};
+use stormglass_explore::{Case, Minimized, Registry, Report, audited, traced};
+use stormglass_plan::engine::Tracing;
 use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
@@ -91,6 +92,18 @@ impl SingleRun {
     pub fn report(&self) -> Result<Report, UsageError> {
         let what = format!("running {}", self.scenario.name);
         progress::during(&what, || audited(&*self.case, self.seed)).map_err(|problem| self.error(&problem))
+    }
+
+    /// Runs it in order to minimize it. The minimizer repeats a failure, so that of a costly system runs only once here.
+    ///
+    /// # Errors
+    /// If no plan can be drawn for the seed.
+    pub fn report_to_minimize(&self) -> Result<Report, UsageError> {
+        if !self.case.is_costly() {
+            return self.report();
+        }
+        let once = || traced(&*self.case, self.seed, Tracing::Off);
+        progress::during(&format!("running {}", self.scenario.name), once).map_err(|it| self.error(&it))
     }
 
     /// The check for which this report is minimized, if it is a failure.

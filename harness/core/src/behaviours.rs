@@ -35,6 +35,10 @@ pub struct Behaviours {
     pub lacks_ipv6: bool,
     /// The sync of a folder that has not changed makes the names in other folders durable.
     pub any_folder_syncs_names: bool,
+    /// `/proc/PID/maps` has the lines of the real Linux, also where neighbours could be one line.
+    pub maps_are_not_merged: bool,
+    /// The program of a client starts with its first operation, and not as soon as the nodes are ready.
+    pub clients_start_late: bool,
 }
 
 impl Behaviours {
@@ -57,6 +61,8 @@ impl Behaviours {
             retries_failed_start: format < 3,
             lacks_ipv6: format < 3,
             any_folder_syncs_names: format < 3,
+            maps_are_not_merged: format < 3,
+            clients_start_late: format < 3,
         }
     }
 }

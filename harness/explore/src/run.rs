@@ -1,5 +1,7 @@
 //! Runs a trial: on its engine, on a fitting thread, and under the eyes of the watchdog.
 
+pub(crate) mod boots;
+pub(crate) mod copies;
 pub(crate) mod fresh_thread;
 pub(crate) mod panics;
 pub(crate) mod repeat;
@@ -33,7 +35,7 @@ pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> FinishedRun 
         None => with_logs(trial, tracing, |logs| {
             fresh_thread::finish(&**system, || {
                 let _watched = watch();
-                let mut simulation = system.start(closed, tracing);
+                let mut simulation = boots::start(trial, tracing);
                 logs.into_iter().for_each(|logs| simulation.record_logs(logs));
                 simulation.finish()
             })

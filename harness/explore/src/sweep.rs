@@ -3,8 +3,10 @@
 //! Every failing seed runs a second time with a trace, and so does a sample of the passing seeds. If the two runs
 //! differ, that is a violation of its own: a run that cannot be repeated proves nothing.
 
+mod dealer;
+
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread;
 
@@ -19,7 +21,9 @@ use crate::case::Case;
 use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
+use crate::run::{boots, repeat};
 use crate::threads::spawn_in;
+use dealer::Dealer;
 
 pub use crate::names::{ABORT, WORKER};
 
@@ -51,22 +55,19 @@ impl Sweep {
         case: &dyn Case,
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
-        // An offset, because the seed after the largest one would overflow.
-        let count = self.seeds.end.saturating_sub(self.seeds.start);
-        let (next, stop) = (AtomicU64::new(0), AtomicBool::new(false));
+        let (dealer, stop) = (Dealer::new(self.seeds.clone(), case.is_costly()), AtomicBool::new(false));
         // The channel is bounded: workers that are far ahead of a slow seed wait, so that results do not pile up.
         let (sender, results) = mpsc::sync_channel(self.jobs * 256);
         thread::scope(|scope| {
             for _ in 0..self.jobs.max(1) {
-                let (sender, next, stop) = (sender.clone(), &next, &stop);
+                let (sender, dealer, stop) = (sender.clone(), &dealer, &stop);
                 let worker = thread::Builder::new().name(WORKER.to_owned());
                 let work = move || {
-                    while !stop.load(Ordering::Relaxed) {
-                        let index = next.fetch_add(1, Ordering::Relaxed);
-                        if index >= count {
-                            break;
-                        }
-                        let seed = self.seeds.start + index;
+                    let (_boots, mut last) = (boots::Scope::sharing(), None);
+                    while !stop.load(Ordering::Relaxed)
+                        && let Some(seed) = dealer.next(last)
+                    {
+                        last = Some(seed);
                         if sender.send((seed, audited_briefly(&SeedOf(case, Seed(seed))))).is_err() {
                             break;
                         }
@@ -113,11 +114,12 @@ pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
 /// The report with the timeline of its violation. Reports of a sweep have none.
 pub fn with_timeline(case: &dyn Case, report: Report) -> Report {
     let check = report.verdict.check();
-    if report.verdict.is_ok() || !report.timeline.is_empty() || ["determinism", ABORT].contains(&check) {
+    if report.verdict.violation().is_none() || !report.timeline.is_empty() || ["determinism", ABORT].contains(&check) {
         return report;
     }
-    match audited(case, report.seed) {
-        Ok(again) if again.digest == report.digest => again,
+    let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
+    match run_catching_panics(&SeedOf(case, report.seed), tracing) {
+        Ok(again) if again.digest == report.digest => Report { trace: None, ..again },
         _ => report,
     }
 }

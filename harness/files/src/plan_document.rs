@@ -7,6 +7,7 @@ use stormglass_availability::Bounds;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::Duration;
+use stormglass_plan::boot::Boot;
 use stormglass_plan::change::Changes;
 use stormglass_plan::outages::Outages;
 use stormglass_plan::plan::{
@@ -29,6 +30,7 @@ pub(crate) struct PlanDocument {
     bug: Option<String>,
     engine: Option<String>,
     seed: Seed,
+    boot: Option<Boot>,
     #[serde(default)]
     params: Table,
     #[serde(default)]
@@ -62,6 +64,7 @@ impl PlanDocument {
         it.changes = Changes::read(&present([("change", self.change), ("versions", self.versions)]))?;
         it.format = self.format;
         it.scenario = self.scenario;
+        it.boot = self.boot;
         it.bug = self.bug;
         it.engine = self.engine;
         it.params = self.params;

@@ -50,6 +50,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         bug,
         engine,
         seed,
+        boot,
         params,
         buggify,
         quiet_end,
@@ -81,6 +82,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "engine", engine)?;
     }
     line(&mut text, "seed", seed)?;
+    if let Some(boot) = boot {
+        line(&mut text, "boot", boot)?;
+    }
     if program_tables::is_named(system) {
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {

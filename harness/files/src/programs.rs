@@ -26,6 +26,8 @@ mod client;
 mod date;
 mod forms;
 mod hosts;
+#[doc(hidden)]
+pub mod inputs;
 mod outline;
 mod tables;
 mod workload;

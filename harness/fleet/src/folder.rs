@@ -12,11 +12,14 @@ use serde::{Deserialize, Serialize};
 use stormglass_report::Summary;
 use tempfile::Builder;
 
+use crate::inputs::Inputs;
 use crate::planning::build_identity;
 use crate::ranges::{disjoint, gaps};
 use crate::{FleetError, Manifest, Task};
 
 const MANIFEST: &str = "manifest.json";
+/// Only for sweeps of real programs: their inputs, in the order of the manifest.
+const INPUTS: &str = "inputs.json";
 const RESULTS: &str = "results";
 
 /// A folder with a sweep.
@@ -143,6 +146,24 @@ impl Folder {
              that began it, or begin a new sweep in another folder",
             self.path.display()
         )))
+    }
+
+    pub(crate) fn write_inputs(&self, inputs: &[Inputs]) -> Result<(), FleetError> {
+        let file = self.path.join(INPUTS);
+        match inputs.iter().all(Inputs::is_empty) {
+            true => Ok(()),
+            false => write_new(&file, &inputs).map_err(|error| FleetError::file(&file, "written", error)),
+        }
+    }
+
+    /// The inputs with which the sweep with this index began.
+    pub(crate) fn inputs(&self, sweep: usize) -> Result<Inputs, FleetError> {
+        let file = self.path.join(INPUTS);
+        match read::<Vec<Inputs>>(&file) {
+            Ok(all) => Ok(all.into_iter().nth(sweep).unwrap_or_default()),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Inputs::new()),
+            Err(error) => Err(FleetError::file(&file, "read", error)),
+        }
     }
 
     /// The tasks that are not finished, in order.

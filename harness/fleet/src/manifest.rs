@@ -4,6 +4,8 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use stormglass_files::programs;
+use stormglass_plan::boot;
 use stormglass_plan::scenario::Scenario;
 
 use crate::canary::Canary;
@@ -99,15 +101,28 @@ impl PlannedSweep {
         self.request.seeds.end - self.request.seeds.start
     }
 
+    /// Where the first task would begin if it were whole. Tasks that are whole groups of seeds begin where groups do.
+    fn origin(&self) -> u64 {
+        let (start, group) = (self.request.seeds.start, self.request.group());
+        if self.task_seeds.is_multiple_of(group) { start - start % group } else { start }
+    }
+
     fn task_count(&self) -> u64 {
-        self.seed_count().div_ceil(self.task_seeds.max(1))
+        (self.request.seeds.end - self.origin()).div_ceil(self.task_seeds.max(1))
     }
 
     /// The seeds of a task, counted from the first task of this sweep.
     fn seeds_of(&self, task: u64) -> Range<u64> {
         let (seeds, size) = (&self.request.seeds, self.task_seeds.max(1));
-        let start = seeds.start + task * size;
-        start..start.saturating_add(size).min(seeds.end)
+        let start = self.origin() + task * size;
+        start.max(seeds.start)..start.saturating_add(size).min(seeds.end)
+    }
+}
+
+impl SweepRequest {
+    /// The number of seeds that share a boot.
+    pub(crate) fn group(&self) -> u64 {
+        if self.scenario.system == programs::SYSTEM { boot::GROUP } else { 1 }
     }
 }
 
@@ -166,6 +181,16 @@ pub(crate) mod tests {
         assert_eq!(tasks, expected);
         assert!((0..9).filter_map(|index| manifest().task(index)).eq(manifest().tasks()));
         assert_eq!(manifest().task_count(), 5);
+    }
+
+    #[test]
+    fn tasks_of_programs_keep_the_seeds_of_a_boot_together() {
+        let mut manifest = manifest();
+        manifest.sweeps.truncate(1);
+        let planned = &mut manifest.sweeps[0];
+        (planned.request.scenario.system, planned.request.seeds) = ("programs".to_owned(), 21..100);
+        planned.task_seeds = 32;
+        assert_eq!(Vec::from_iter(manifest.tasks().map(|task| task.seeds)), [21..48, 48..80, 80..100]);
     }
 
     /// A changed scenario, other seeds and another number of scenarios are named.

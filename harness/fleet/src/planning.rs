@@ -12,7 +12,7 @@ use stormglass_explore::{Case, Registry, Subject, Sweep};
 
 use crate::canary::Canary;
 use crate::manifest::{Manifest, PlannedSweep, SweepRequest};
-use crate::{FleetError, Folder, build};
+use crate::{FleetError, Folder, build, inputs};
 
 /// How long a task takes: long enough that starting it costs nothing, short enough that losing it costs little.
 const TASK_SECONDS: f64 = 600.0;
@@ -26,7 +26,7 @@ const SAMPLE_TIME: Duration = Duration::from_secs(1);
 /// as many as a machine like this one runs in ten minutes.
 ///
 /// # Errors
-/// If the folder has another sweep, tasks of another size, or another build; if it cannot be written; or if the sweep has more
+/// If the folder has another sweep, tasks of another size, another build, or other programs or files; if it cannot be written; or if the sweep has more
 /// than ten million tasks.
 pub fn begin(
     folder: &Path,
@@ -38,7 +38,13 @@ pub fn begin(
         let folder = Folder::open(folder)?;
         folder.check_build()?;
         return match folder.manifest().difference(&requests) {
-            None => check_task_seeds(&folder, task_seeds).map(|()| folder),
+            None => {
+                check_task_seeds(&folder, task_seeds)?;
+                for (index, PlannedSweep { request, .. }) in folder.manifest().sweeps.iter().enumerate() {
+                    inputs::check(&folder.inputs(index)?, &*case(registry, request)?.1, request)?;
+                }
+                Ok(folder)
+            }
             Some(difference) => Err(FleetError::new(format!(
                 "`{}` has another sweep: {difference}; name another folder to begin a new one",
                 folder.path().display()
@@ -50,11 +56,14 @@ pub fn begin(
     let mut manifest = Manifest { build: build_identity()?, sweeps };
     check_task_count(&manifest)?;
     // The search takes longest, so it comes after everything that can refuse the sweep.
+    let mut inputs = Vec::new();
     for planned in &mut manifest.sweeps {
-        let (subject, _) = case(registry, &planned.request)?;
+        let (subject, case) = case(registry, &planned.request)?;
         planned.canary = Canary::find(subject, &planned.request.scenario, cores());
+        inputs.push(inputs::of(&*case, &planned.request));
     }
-    Folder::create(folder, &manifest)
+    let folder = Folder::create(folder, &manifest)?;
+    folder.write_inputs(&inputs).map(|()| folder)
 }
 
 /// Running workers know tasks by their numbers, so the size of tasks cannot change.
@@ -99,7 +108,8 @@ fn plan(
             case.engine()
         )));
     }
-    let task_seeds = task_seeds.unwrap_or_else(|| seeds_in(TASK_SECONDS, &*case, &request.seeds));
+    let usual = || seeds_in(TASK_SECONDS, &*case, &request.seeds).next_multiple_of(request.group());
+    let task_seeds = task_seeds.unwrap_or_else(usual);
     Ok(PlannedSweep { request, task_seeds, canary: None })
 }
 

@@ -13,9 +13,8 @@ use stormglass_explore::{Registry, Sweep};
 use stormglass_report::{Summary, Tally};
 
 use crate::folder::RangeOutcome;
-use crate::manifest::PlannedSweep;
 use crate::planning::{case, cores};
-use crate::{FleetError, Folder};
+use crate::{FleetError, Folder, inputs};
 
 /// How often the worker reports that it is running.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
@@ -45,7 +44,7 @@ pub fn work(
     seeds: Range<u64>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let message = match run(&folder.manifest().sweeps[sweep], registry, seeds, out) {
+    let message = match run(folder, sweep, registry, seeds, out) {
         Ok(outcome) => Message::Finished(Box::new(outcome)),
         Err(error) => Message::Failed(error.to_string()),
     };
@@ -57,16 +56,19 @@ pub fn work(
     reason = "measures real time to report regularly; it decides nothing else"
 )]
 fn run(
-    planned: &PlannedSweep,
+    folder: &Folder,
+    sweep: usize,
     registry: &Registry,
     seeds: Range<u64>,
     out: &mut dyn Write,
 ) -> Result<RangeOutcome, FleetError> {
+    let planned = &folder.manifest().sweeps[sweep];
     let scenario = &planned.request.scenario;
     let (subject, case) = case(registry, &planned.request)?;
     if let Some(canary) = &planned.canary {
         canary.check(subject, scenario)?;
     }
+    inputs::check(&folder.inputs(sweep)?, &*case, &planned.request)?;
     let mut connected = send(out, &Message::Ready).is_ok();
     let (mut tally, mut digests, mut reported) = (Tally::default(), DefaultHasher::new(), Instant::now());
     let swept = Sweep { seeds, jobs: cores() }.run(&*case, |report| {

@@ -101,7 +101,7 @@ impl CurrentHost {
     }
 
     fn seed(&self) -> Option<Seed> {
-        (!self.allows(Real::Randomness)).then_some(self.plan.seed)
+        (!self.allows(Real::Randomness)).then_some(self.plan.first_seed())
     }
 
     fn now(&self) -> Time {

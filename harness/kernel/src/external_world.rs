@@ -346,6 +346,7 @@ impl<S: System> ExternalWorld<S> {
                 | ControlEvent::EndDowntime { .. }
                 | ControlEvent::Removed
                 | ControlEvent::Change { .. }
+                | ControlEvent::EndBoot
                 | ControlEvent::Heal => self.nemesis(),
             },
         }

@@ -47,9 +47,10 @@ impl<S: System> MonitoredRun<S> {
         has_all_monitors: bool,
     ) -> MonitoredRun<S> {
         // A `HashMap` of a monitor decides the order of all others on this thread.
-        seeded((!system.allows(Real::Randomness)).then_some(plan.seed), || {
+        let placed = placed(plan, has_all_monitors);
+        seeded((!system.allows(Real::Randomness)).then_some(placed.first_seed()), || {
             let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-            let world = World::of(system.clone(), plan, placed(plan, has_all_monitors), tracing);
+            let world = World::of(system.clone(), plan, placed, tracing);
             MonitoredRun {
                 monitors: Monitors::new(system, world.plan()),
                 world,

@@ -171,21 +171,10 @@ struct MessageFaults {
 
 impl Network {
     pub(crate) fn new(settings: &Settings, topology: Option<&Topology>, cluster: &Cluster) -> Network {
-        let host = |address| {
-            let index =
-                cluster.index_of(address).expect("the links of a plan connect members of its cluster");
-            u32::try_from(index).expect("fewer than four billion hosts")
-        };
-        let mut links: Vec<_> = settings
-            .links
-            .iter()
-            .map(|directed| ((host(directed.from), host(directed.to)), directed.link.clone()))
-            .collect();
-        links.sort_by_key(|(ends, _)| *ends);
         let mut network = Network {
             uniform: None,
             link: settings.link.clone(),
-            links,
+            links: Vec::new(),
             regions: topology.map(RegionMap::new),
             faults: Vec::new(),
             meters: 0,
@@ -194,8 +183,21 @@ impl Network {
             traffic: Traffic::Unknown,
             choices: Vec::new(),
         };
-        network.uniform = network.uniform_delay();
+        network.set_links(settings, cluster);
         network
+    }
+
+    /// Replaces how links treat messages without faults.
+    pub(crate) fn set_links(&mut self, settings: &Settings, cluster: &Cluster) {
+        let host = |address| {
+            let index =
+                cluster.index_of(address).expect("the links of a plan connect members of its cluster");
+            u32::try_from(index).expect("fewer than four billion hosts")
+        };
+        let links = settings.links.iter().map(|it| ((host(it.from), host(it.to)), it.link.clone()));
+        (self.link, self.links) = (settings.link.clone(), links.collect());
+        self.links.sort_by_key(|(ends, _)| *ends);
+        self.uniform = self.uniform_delay();
     }
 
     /// The index of the region of a host.

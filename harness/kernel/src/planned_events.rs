@@ -13,16 +13,20 @@ pub(crate) fn planned_events(
     from: Option<Time>,
     push: &mut dyn FnMut(Time, CausalId, ControlEvent),
 ) {
-    let lifecycle = CausalId::root(plan.seed, Purpose::Lifecycle);
+    let lifecycle = CausalId::root(plan.first_seed(), Purpose::Lifecycle);
     for host in (0..plan.cluster.len() as u32).filter(|_| from.is_none()) {
         let id = lifecycle.child(key_of(plan.cluster.address_at(host as usize)));
         push(Time::ZERO, id, ControlEvent::Boot { host });
+    }
+    if let Some(boot) = plan.boot.as_ref().filter(|_| from.is_none()) {
+        // With the smallest id, it comes before all else at its time.
+        push(boot.until, CausalId::from_u64(0), ControlEvent::EndBoot);
     }
     let from = from.unwrap_or(Time::ZERO);
     if plan.timeline.heal >= from {
         push(plan.timeline.heal, lifecycle.child(u64::MAX - 1), ControlEvent::Heal);
     }
-    let nemesis = CausalId::root(plan.seed, Purpose::Nemesis);
+    let nemesis = CausalId::root(plan.first_seed(), Purpose::Nemesis);
     for (fault, planned) in (0..).zip(&plan.faults).filter(|(_, planned)| planned.at >= from) {
         let id = nemesis.child(planned.id);
         push(planned.at, id, ControlEvent::BeginFault { fault });

@@ -2,7 +2,7 @@
 
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
-use stormglass_core::random::{CausalId, mix};
+use stormglass_core::random::{CausalId, Purpose, Seed, mix};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 
@@ -50,6 +50,8 @@ pub(crate) enum ControlEvent {
     Change { change: u32 },
     /// A reset has removed the message that was here.
     Removed,
+    /// The boot ends: the seed, the network and the disks of the plan apply.
+    EndBoot,
     /// The heal phase begins: all faults end.
     Heal,
 }
@@ -57,14 +59,15 @@ pub(crate) enum ControlEvent {
 #[derive(Clone)]
 pub(crate) struct Schedule<S: System> {
     now: Time,
-    /// Changes all later random choices of a forked run. 0 if the run is not forked.
+    /// Changes all later random choices: that of a fork combined with that of the seed after a boot. 0 if there is neither.
     salt: u64,
+    fork: u64,
     queue: Queue<Event<S>>,
 }
 
 impl<S: System> Schedule<S> {
     pub(crate) fn new(hosts: usize) -> Schedule<S> {
-        Schedule { now: Time::ZERO, salt: 0, queue: Queue::for_hosts(hosts) }
+        Schedule { now: Time::ZERO, salt: 0, fork: 0, queue: Queue::for_hosts(hosts) }
     }
 
     #[inline(always)]
@@ -115,18 +118,28 @@ impl<S: System> Schedule<S> {
         CausalId::from_u64(mix(id.as_u64(), self.salt))
     }
 
-    pub(crate) fn set_salt(&mut self, salt: u64) {
-        self.salt = salt;
+    /// As [`Schedule::salted`], but the same before and after the end of a boot.
+    pub(crate) const fn forked(&self, id: CausalId) -> CausalId {
+        if self.fork == 0 { id } else { CausalId::from_u64(mix(id.as_u64(), self.fork)) }
+    }
+
+    pub(crate) const fn fork(&mut self, salt: u64) {
+        self.salt ^= self.fork ^ salt;
+        self.fork = salt;
+    }
+
+    /// From now on, random choices also depend on this seed.
+    pub(crate) const fn end_boot(&mut self, seed: Seed) {
+        self.salt = self.fork ^ (CausalId::root(seed, Purpose::Lifecycle).as_u64() | 1 << 63);
     }
 
     pub(crate) const fn is_forked(&self) -> bool {
-        self.salt != 0
+        self.fork != 0
     }
 
     /// Removes the control events for which `is_removed` returns `true`. No trace of them stays, so they do not move the clock.
     pub(crate) fn remove_controls(&mut self, hosts: usize, is_removed: &mut dyn FnMut(ControlEvent) -> bool) {
-        let mut old =
-            std::mem::replace(self, Schedule { now: self.now, salt: self.salt, ..Schedule::new(hosts) });
+        let mut old = std::mem::replace(self, Schedule { queue: Queue::for_hosts(hosts), ..*self });
         while let Some((key, event)) = old.take() {
             if !matches!(event, Event::Control(control) if is_removed(control)) {
                 self.push_rare(key, event);

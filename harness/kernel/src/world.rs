@@ -125,7 +125,7 @@ impl<S: System> World<S> {
         let mut world = World {
             schedule: Schedule::new(cluster.len()),
             hosts: Hosts::new(&system, &plan, has_triggers || node_events.is_some()),
-            network: CompiledOnce(Network::new(&plan.network, plan.topology.as_ref(), cluster)),
+            network: CompiledOnce(Network::new(plan.conditions_at(Time::ZERO).0, plan.topology.as_ref(), cluster)),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
@@ -133,7 +133,7 @@ impl<S: System> World<S> {
             operator: (!plan.changes.steps.is_empty())
                 .then(|| CompiledOnce(Operator::new(&plan.changes, &Addressees::of(&system, closed)))),
             versions: Vec::new(),
-            ledger: Ledger::new(plan.seed, cluster, plan.operations.len()),
+            ledger: Ledger::new(plan.first_seed(), cluster, plan.operations.len()),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
             causes: Causes::default(),
             observations: Vec::new(),
@@ -219,6 +219,10 @@ impl<S: System> World<S> {
             }
             ControlEvent::Change { change } => self.control().change_due(change, id),
             ControlEvent::Removed => {}
+            ControlEvent::EndBoot => {
+                self.schedule.end_boot(self.plan.seed);
+                self.network.set_links(&self.plan.network, &self.plan.cluster);
+            }
             ControlEvent::Heal => self.control().heal(id),
         }
     }
@@ -229,7 +233,7 @@ impl<S: System> World<S> {
     /// If the salt is 0, because this would change nothing.
     pub fn fork(&mut self, salt: u64) {
         assert_ne!(salt, 0, "a fork needs a salt that is not 0");
-        self.schedule.set_salt(salt);
+        self.schedule.fork(salt);
     }
 
     /// Cancels all faults that have not begun. Active faults continue until they end.

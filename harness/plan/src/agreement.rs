@@ -9,8 +9,8 @@ impl OpenPlan {
     /// The first time at which a run of `other` can differ from a run of this plan; [`Time::MAX`] if it never can. Before this time, a run
     /// of this plan can continue with `other`.
     ///
-    /// Faults and operations matter from their own times on, and phases from their ends on. All else matters from the start, and so does a
-    /// fault that waits for a kind of event which this plan does not watch.
+    /// Faults and operations matter from their own times on, and phases from their ends on. The seed, the network and the disks matter from the
+    /// end of the boot on. All else matters from the start, and so does a fault that waits for a kind of event which this plan does not watch.
     #[must_use]
     pub fn agrees_until(&self, other: &OpenPlan) -> Time {
         // Every field is named, so that a new one is not forgotten.
@@ -21,6 +21,7 @@ impl OpenPlan {
             bug,
             engine,
             seed,
+            boot,
             params,
             buggify,
             quiet_end,
@@ -40,11 +41,10 @@ impl OpenPlan {
             faults,
             operations,
         } = other;
-        let is_same_world = (seed, format, wire, budget, limits)
-            == (&self.seed, &self.format, &self.wire, &self.budget, &self.limits)
+        let is_same_world = (boot, format, wire, budget, limits)
+            == (&self.boot, &self.format, &self.wire, &self.budget, &self.limits)
             && (system, bug, engine, params) == (&self.system, &self.bug, &self.engine, &self.params)
-            && (cluster, topology, network, disk)
-                == (&self.cluster, &self.topology, &self.network, &self.disk)
+            && (cluster, topology) == (&self.cluster, &self.topology)
             && (buggify, changes, checks, availability)
                 == (&self.buggify, &self.changes, &self.checks, &self.availability);
         let is_watched = |event| {
@@ -61,6 +61,11 @@ impl OpenPlan {
         let mut until = first_difference(&self.faults, faults, |fault| fault.at)
             .min(first_difference(&self.operations, operations, |operation| operation.at))
             .min(first_difference(&ends(self.timeline), &ends(*timeline), |end| *end));
+        if (seed, network, disk) != (&self.seed, &self.network, &self.disk) {
+            // What a fault can excuse depends on the network of the plan.
+            let first_fault = faults.first().map_or(Time::MAX, |fault| fault.at);
+            until = until.min(first_fault).min(boot.as_ref().map_or(Time::ZERO, |boot| boot.until));
+        }
         if *quiet_end != self.quiet_end {
             until = until.min(timeline.heal);
         }

@@ -7,6 +7,7 @@ use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
+use crate::boot::{self, Boot};
 use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of};
 use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
 use crate::problem::Problem;
@@ -71,17 +72,17 @@ where
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
 type DrawOperations =
-    fn(&OpenScenario, Seed, &Storm, u32, &[OpenPlannedFault]) -> Result<DrawnOperations, Problem>;
+    fn(&OpenScenario, (Seed, Option<&Boot>), &Storm, u32, &[OpenPlannedFault]) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
     scenario: &OpenScenario,
-    seed: Seed,
+    (seed, boot): (Seed, Option<&Boot>),
     storm: &Storm,
     clients: u32,
     faults: &[OpenPlannedFault],
 ) -> Result<DrawnOperations, Problem> {
     let timeline = storm.phases.timeline();
-    let mut schedule = Schedule::<O>::new(seed, &timeline, storm, clients, faults);
+    let mut schedule = Schedule::<O>::new(seed, boot, &timeline, storm, clients, faults);
     if let Some(workload) = &scenario.workload {
         O::draw(workload, &mut schedule)?;
     }
@@ -105,6 +106,10 @@ fn draw(
     let recovery = (system.recovers_within)(cluster.nodes().len());
     storm.outlast(recovery);
     storm.test_promise(scenario, seed, recovery);
+    let is_disturbed = boot::is_disturbed(scenario, seed, system.facts);
+    if is_disturbed {
+        storm.phases.chaos += std::mem::take(&mut storm.phases.warm_up);
+    }
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
@@ -125,7 +130,13 @@ fn draw(
         faults.extend(outages.draw(topology, seed, &timeline));
     }
     sort_by_key(&mut faults, |fault| (fault.at, fault.id));
-    let (operations, changed) = draw_operations(scenario, seed, storm, clients, &faults)?;
+    if is_disturbed {
+        boot::disturb(&mut faults, seed);
+        sort_by_key(&mut faults, |fault| (fault.at, fault.id));
+    }
+    let calm_until = faults.first().map_or(timeline.warm_up, |fault| fault.at.min(timeline.warm_up));
+    let boot = boot::draw(scenario, seed, system.facts, calm_until);
+    let (operations, changed) = draw_operations(scenario, (seed, boot.as_ref()), storm, clients, &faults)?;
     for (fault, count) in changed {
         faults[fault].operations = count;
     }
@@ -140,6 +151,7 @@ fn draw(
         bug: scenario.bug.clone(),
         engine: scenario.engine.clone(),
         seed,
+        boot,
         params: environment::settings(scenario, &system.settings, storm.drawn_thirds(seed), seed),
         buggify: points.into_iter().map(|(point, rate)| (point.to_owned(), rate)).collect(),
         quiet_end: scenario.network.is_none() && !network.link.loss.is_zero(),

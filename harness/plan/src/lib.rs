@@ -29,6 +29,7 @@ pub mod kind;
 pub mod latency;
 pub mod topology;
 pub mod plan;
+pub mod boot;
 pub mod operation;
 pub mod trigger;
 mod buggify;

@@ -67,7 +67,7 @@ use crate::workload::Workload;
 pub use crate::compat::storm::{Nemesis, Variety};
 pub use profile::Profile;
 pub use shape::Shape;
-pub(crate) use shape::Storm;
+pub(crate) use shape::{Storm, has_bounds};
 
 mod dense;
 mod follow_up;

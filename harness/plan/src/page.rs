@@ -51,6 +51,13 @@ impl Display for Page<'_> {
             regions(topology, f)?;
         }
         self.network_and_disk(f)?;
+        if let Some(boot) = &plan.boot {
+            write!(f, "boot      seed {} until {}", boot.seed, boot.until)?;
+            if (&boot.network, &boot.disk) != (&plan.network, &plan.disk) {
+                write!(f, ", with the network {} and the disk {}", boot.network.link, boot.disk)?;
+            }
+            writeln!(f)?;
+        }
         phases(&plan.timeline, f)?;
         faults(plan, f)?;
         for (index, change) in plan.changes.steps.iter().enumerate() {

@@ -14,6 +14,7 @@ use stormglass_core::id::{Address, ClientId};
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::{Duration, Time};
 
+use crate::boot::Boot;
 use crate::change::Changes;
 use crate::fault::OpenFault;
 use crate::latency::Latency;
@@ -46,8 +47,10 @@ pub struct OpenPlan {
     pub bug: Option<String>,
     /// The engine that runs the plan. Default: the kernel, or the own engine of a program that cannot run in the kernel.
     pub engine: Option<String>,
-    /// Keys all random choices during the run.
+    /// Keys all random choices during the run, apart from those of the boot.
     pub seed: Seed,
+    /// The beginning of the run, if other seeds share it.
+    pub boot: Option<Boot>,
     /// The settings of the system.
     pub params: toml::Table,
     /// The [`buggify`](stormglass_core::context::Context::buggify) points that are turned on, each with the share of its visits at which it

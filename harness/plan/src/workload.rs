@@ -13,6 +13,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose, Ratio, Seed};
 use stormglass_core::time::{Duration, Time};
 
 use crate::configure::settings;
+use crate::boot::Boot;
 use crate::count::Count;
 use crate::fault::{HotKey, OpenFault, Surge};
 use crate::nemesis::Storm;
@@ -159,6 +160,7 @@ pub trait Operations: Clone + Debug + Display + PartialEq + Serialize + Send + S
 /// Collects the operations of a run while they are drawn.
 pub struct Schedule<'p, O> {
     seed: Seed,
+    boot: Option<&'p Boot>,
     root: CausalId,
     timeline: &'p Timeline,
     storm: &'p Storm,
@@ -210,6 +212,7 @@ pub(crate) type DrawnOperations = (Vec<PlannedOperation>, Vec<(usize, u64)>);
 impl<'p, O: Operations> Schedule<'p, O> {
     pub(crate) fn new(
         seed: Seed,
+        boot: Option<&'p Boot>,
         timeline: &'p Timeline,
         storm: &'p Storm,
         clients: u32,
@@ -226,6 +229,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
         };
         Schedule {
             seed,
+            boot,
             root: CausalId::root(seed, Purpose::Workload),
             timeline,
             storm,
@@ -261,8 +265,14 @@ impl<'p, O: Operations> Schedule<'p, O> {
     /// Draws a number for the whole run, such as the number of keys. All magnitudes in the range are equally likely.
     #[must_use]
     pub fn size(&self, name: &str, range: Count) -> u64 {
-        let mut draws = random::draws(self.seed, Purpose::Workload, name);
-        log_uniform(&mut draws, range.min.into(), range.max.into())
+        self.sizes(name, range)[1]
+    }
+
+    /// The same number for after the boot, and for the boot. Other seeds can share only the second one.
+    fn sizes(&self, name: &str, range: Count) -> [u64; 2] {
+        [self.seed, self.boot.map_or(self.seed, |boot| boot.seed)].map(|seed| {
+            log_uniform(&mut random::draws(seed, Purpose::Workload, name), range.min.into(), range.max.into())
+        })
     }
 
     /// The operations so far.
@@ -275,6 +285,11 @@ impl<'p, O: Operations> Schedule<'p, O> {
     /// in the first half of the last phase. In dense and long storms, the chaos phase has a lower rate. `op` returns the content of each operation. If there
     /// would be too many operations for one run, drawing the plan fails.
     pub fn traffic(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws) -> O) {
+        self.traffic_in_parts(rate, |slot, draws, _| op(slot, draws));
+    }
+
+    /// The same, but `op` also learns whether the operation belongs to the boot.
+    fn traffic_in_parts(&mut self, rate: u32, mut op: impl FnMut(OperationSlot, &mut Draws, bool) -> O) {
         let Timeline { warm_up, chaos, settle, end, .. } = *self.timeline;
         let finish = end.since(settle) / 2;
         let thin_from = if self.storm.thinning > 1 { warm_up } else { chaos };
@@ -288,14 +303,20 @@ impl<'p, O: Operations> Schedule<'p, O> {
         let expected = busy.as_nanos() as f64 * f64::from(rate) / 1e9;
         // Four standard deviations more, so that the list almost never grows.
         self.operations.reserve((expected + 4.0 * libm::sqrt(expected)) as usize + 1);
-        self.poisson(rate.into(), Time::ZERO, thin_from, &mut op);
+        let booted = self.boot.map_or(Time::ZERO, |boot| boot.until);
+        if let Some(boot) = self.boot {
+            let own = std::mem::replace(&mut self.root, CausalId::root(boot.seed, Purpose::Workload));
+            self.poisson(rate.into(), Time::ZERO, booted, &mut op);
+            self.root = own;
+        }
+        self.poisson(rate.into(), booted, thin_from, &mut op);
         self.poisson(f64::from(rate) / f64::from(self.storm.thinning), thin_from, chaos, &mut op);
         self.poisson(rate.into(), settle, settle + finish, &mut op);
         self.surges(rate, &mut op);
     }
 
     /// Adds the operations of surges.
-    fn surges(&mut self, rate: u32, op: &mut impl FnMut(OperationSlot, &mut Draws) -> O) {
+    fn surges(&mut self, rate: u32, op: &mut impl FnMut(OperationSlot, &mut Draws, bool) -> O) {
         let next_id = self.next_id;
         for index in 0..self.load_faults.len() {
             let LoadFault { id, from, until, kind: LoadFaultKind::Surge(factor), .. } =
@@ -331,7 +352,7 @@ impl<'p, O: Operations> Schedule<'p, O> {
         rate: f64,
         from: Time,
         until: Time,
-        op: &mut impl FnMut(OperationSlot, &mut Draws) -> O,
+        op: &mut impl FnMut(OperationSlot, &mut Draws, bool) -> O,
     ) {
         if rate == 0.0 || self.clients == 0 {
             return;
@@ -348,7 +369,8 @@ impl<'p, O: Operations> Schedule<'p, O> {
             }
             let client = ClientId(draws.below(u64::from(self.clients)) as u32);
             let hot = !self.load_faults.is_empty() && self.is_hot(self.next_id, at);
-            let op = op(OperationSlot { id: self.next_id, client, hot }, &mut draws);
+            let is_in_boot = self.boot.is_some_and(|boot| at < boot.until);
+            let op = op(OperationSlot { id: self.next_id, client, hot }, &mut draws, is_in_boot);
             self.push(at, client, op);
         }
     }

@@ -133,6 +133,12 @@ pub trait AnySystem: Send + Sync {
         None
     }
 
+    /// These settings without the change of an operator that has this index in them; `None` if there is none.
+    #[doc(hidden)]
+    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<toml::Table> {
+        None
+    }
+
     /// Before a plan is saved, adds to its `params` what its run reads from outside the simulation. This may run the plan.
     ///
     /// # Errors

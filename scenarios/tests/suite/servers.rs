@@ -1,5 +1,6 @@
 //! Real servers with known results. They are listed as ignored, and `just servers-test` unpacks the programs and runs them.
 
+mod copies;
 mod hosts;
 
 use std::env;

@@ -22,9 +22,9 @@ use crate::stop;
 pub(crate) struct Blame {
     #[command(flatten)]
     run: RunId,
-    /// How many times to repeat the run from each moment with other random choices. Fewer than 64 prove nothing
-    #[arg(long, value_name = "N", default_value_t = 64, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(64..)))]
-    forks: u64,
+    /// How many times to repeat the run from each moment with other random choices. Fewer than 64 prove nothing. Default: 64, and 8 for real programs
+    #[arg(long, value_name = "N", value_parser = crate::args::Grouped(clap::value_parser!(u64).range(64..)))]
+    forks: Option<u64>,
     /// How much work to spend: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT")]
     effort: Option<Effort>,
@@ -36,7 +36,7 @@ pub(crate) struct Blame {
 impl Blame {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let run = single_run::find(app, &self.run)?;
-        let report = run.report()?;
+        let report = run.report_to_minimize()?;
         let check = run.check_to_minimize(&report).ok_or_else(|| {
             let (name, seed, verdict) = (&run.scenario.name, report.seed, &report.verdict);
             UsageError::new(format!(
@@ -59,7 +59,8 @@ impl Blame {
         let minimized = minimized.map(|it| minimized_case(&app.registry, &it.minimized)).transpose()?;
         let case: &dyn Case = minimized.as_deref().unwrap_or(&*run.case);
         let stoppable = stop::stoppable();
-        let forks = Forks { min: self.forks, effort, jobs: cores(), stop: stoppable.flag() };
+        let min = self.forks.unwrap_or(if case.is_costly() { 8 } else { 64 });
+        let forks = Forks { min, effort, jobs: cores(), stop: stoppable.flag() };
         match case.blame(run.seed, check, &forks).map_err(|problem| run.error(&problem))? {
             Some(blame) => print(out, &blame_page(&run.scenario, &blame))?,
             None => print(out, "this run has no plan that could be blamed")?,

@@ -1,4 +1,7 @@
 //! Runs a seed twice, to verify that both runs are equal, and reports a panic as a violation.
+//!
+//! The second run always begins at the boot, so it also verifies a first run that has continued a copy. Seed 0 is in nearly every sweep,
+//! however short. If it passes and has a boot, it is repeated only until a second after that boot.
 
 use std::sync::Arc;
 
@@ -15,7 +18,7 @@ use crate::judging::{outside, reported_limit};
 use crate::names::{HANG, OUTSIDE, PANIC};
 use crate::report::Report;
 use crate::run::panics::{Panic, catch_panic};
-use crate::run::repeat;
+use crate::run::{boots, repeat};
 
 /// One in this many passing seeds runs twice.
 const SAMPLE_INTERVAL: u64 = 32;
@@ -54,12 +57,17 @@ fn audited_with(
     run: &dyn Repeatable,
     tracing: fn(&Report, &Violation) -> Tracing,
 ) -> Result<Report, Problem> {
+    boots::take_mark();
     let report = run_catching_panics(run, Tracing::Off)?;
     let violated = report.verdict.violation().is_some();
     if !run.repeats() {
         return Ok(report);
     }
     if !violated && !run.seed().0.is_multiple_of(SAMPLE_INTERVAL) {
+        return Ok(report);
+    }
+    let _from_the_boot = boots::Scope::from_the_boot();
+    if !violated && run.seed() == Seed(0) && begins_alike(run) {
         return Ok(report);
     }
     let tracing = match report.verdict.violation() {
@@ -81,6 +89,17 @@ fn audited_with(
         return nondeterministic(run, &report);
     }
     Ok(Report { trace: None, ..again })
+}
+
+/// Whether another run has the digest that the last one had soon after its boot.
+fn begins_alike(run: &dyn Repeatable) -> bool {
+    let Some((at, digest)) = boots::take_mark() else { return false };
+    let again = || {
+        let (_, mut simulation) = run.start().ok()?;
+        simulation.run_until(at);
+        simulation.digest()
+    };
+    catch_panic(again).is_ok_and(|again| again == Some(digest))
 }
 
 /// Reports that two runs of one seed differ, with the first difference between their traces.

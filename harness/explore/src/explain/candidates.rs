@@ -9,10 +9,9 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::plan::{OpenPlan, PlannedOperation};
 use stormglass_subject::history::Outline;
-use stormglass_subject::{ClientHistory, FinishedRun};
+use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
 
 use super::cause::OutageCause;
-use super::checkpoints::Checkpoints;
 use super::shrink::costly::Observed;
 use super::shrink::effort::RUN_COST;
 use super::shrink::{Attempt, Finding, Signature};
@@ -29,9 +28,10 @@ pub(super) struct Candidates<'c> {
     pub(super) correct_version: Option<Trial>,
     pub(super) original: &'c Signature,
     pub(super) cause: OutageCause,
-    /// Whether candidates may continue copies of earlier runs.
-    pub(super) uses_copies: bool,
 }
+
+/// Returns the run of a trial from a copy of an earlier run; `None` if it should run from the start.
+pub(super) type Resume<'r> = &'r mut dyn FnMut(&Trial) -> Option<Box<dyn Simulation>>;
 
 /// The result of one run for one check.
 pub(super) struct CheckResult {
@@ -47,11 +47,7 @@ pub(super) struct CheckResult {
 impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
     /// settings are invalid.
-    pub(super) fn run(
-        &self,
-        plan: &Arc<OpenPlan>,
-        checkpoints: &mut Checkpoints,
-    ) -> (Attempt, Option<Observed>) {
+    pub(super) fn run(&self, plan: &Arc<OpenPlan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
         let check = &self.original.check;
         let Ok(trial) = self.trial.with_plan(plan.clone()) else {
             return (Attempt { finding: None, work: RUN_COST }, None);
@@ -59,15 +55,7 @@ impl Candidates<'_> {
         if self.trial.system.check_cluster(&trial.closed).is_err() {
             return (Attempt { finding: None, work: 0 }, None);
         }
-        let CheckResult { finding, cause, mut work, observed } =
-            match self.uses_copies.then(|| checkpoints.resume(&trial)).flatten() {
-                Some(simulation) => {
-                    let skipped = simulation.stats().events;
-                    let run = continue_single_check(&trial, check, || simulation);
-                    result(&trial, check, SingleCheckRun { work: run.work + skipped, ..run })
-                }
-                None => run_check(&trial, check),
-            };
+        let CheckResult { finding, cause, mut work, observed } = resume_check(&trial, check, resume);
         let mut finding =
             finding.filter(|found| found.signature == *self.original && cause.preserves(&self.cause));
         if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
@@ -84,6 +72,14 @@ impl Candidates<'_> {
 /// Runs the plan, and returns its violation of the check of this name, or its panic if `check` is [`PANIC`].
 pub(super) fn run_check(trial: &Trial, check: &str) -> CheckResult {
     fresh_thread::run(&*trial.system, || result(trial, check, run_single_check(trial, check)))
+}
+
+/// The same from a copy, if there is one. It counts as a whole run.
+pub(super) fn resume_check(trial: &Trial, check: &str, resume: Resume<'_>) -> CheckResult {
+    let Some(simulation) = resume(trial) else { return run_check(trial, check) };
+    let skipped = simulation.stats().events;
+    let run = continue_single_check(trial, check, || simulation);
+    result(trial, check, SingleCheckRun { work: run.work + skipped, ..run })
 }
 
 fn result(

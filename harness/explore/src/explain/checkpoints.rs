@@ -10,6 +10,7 @@ use stormglass_plan::plan::OpenPlan;
 use stormglass_subject::Simulation;
 
 use crate::prepare::Trial;
+use crate::run::copies::{Copies, first_planned};
 use crate::run::panics::catch_panic;
 use crate::run::{fresh_thread, watchdog};
 
@@ -33,9 +34,31 @@ pub(crate) struct Checkpoints {
     best: Option<Best>,
     /// Runs that could continue with the best plan, each with the plan that it follows, in order of time.
     copies: Vec<(Arc<OpenPlan>, Box<dyn Simulation>)>,
+    /// Those of real programs. They also stay if they have left the way of the best plan, because other candidates begin alike.
+    pub(crate) programs: Copies,
 }
 
 impl Checkpoints {
+    /// For a system of real programs.
+    pub(crate) fn of_programs() -> Checkpoints {
+        Checkpoints { programs: Copies::new(COPIES), ..Checkpoints::default() }
+    }
+
+    /// The run of real programs from the last moment that it shares with a known run; `None` if it should run from the start.
+    pub(crate) fn resume_programs(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
+        let (plan, end) = (&*trial.plan, trial.plan.timeline.end);
+        let (first, booted) = (first_planned(plan), plan.boot.as_ref().map(|boot| boot.until));
+        let mut pauses = match &self.best {
+            Some(best) => vec![first, best.plan.agrees_until(plan).min(best.violated_at.unwrap_or(end))],
+            // The first candidates will end the run at its violation, which is not known yet.
+            None => (1..4).map(|part| Time::from_nanos(plan.timeline.heal.as_nanos() / 4 * part)).collect(),
+        };
+        pauses.extend(booted.filter(|&booted| booted <= first));
+        pauses.sort_unstable();
+        let _watched = watchdog::watch(&trial.system, &trial.closed, trial.setup.engine_name());
+        self.programs.serve(trial).then(|| catch_panic(|| self.programs.resume(trial, &pauses, end)).ok())?
+    }
+
     /// Forgets the copies that have left the way of the best plan.
     pub(crate) fn follow(&mut self, best: Option<Best>) {
         let plans = self.best.as_ref().zip(best.as_ref());

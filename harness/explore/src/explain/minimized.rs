@@ -8,26 +8,32 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread;
 
+use stormglass_core::time::Time;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
 use stormglass_threads::outside::{is_fresh_thread, thread_builder};
 
-use super::audit::audited;
-use super::blame::{Blame, BlameSearch, Forks, Moment};
-use super::candidates::{Candidates, CheckResult, run_check};
-use super::checkpoints::are_copies_faithful;
+use super::audit::{audited, run_catching_panics};
+use super::blame::{Blame, BlameSearch, CostlyBlame, Forks, Moment};
+use super::candidates::{Candidates, CheckResult, resume_check, run_check};
+use super::checkpoints::{Checkpoints, are_copies_faithful};
 use super::shrink::effort::slowness;
-use super::shrink::{Attempt, Change, EndReason, Options, Progress, Signature, Size, costly, shrink_open};
+use super::shrink::{
+    Attempt, Change, EndReason, Options, Progress, Signature, Size, Smallest, costly, shrink_open,
+};
 use crate::names::PANIC;
 use crate::prepare::Trial;
 use crate::report::Report;
-use crate::run::fresh_thread;
+use crate::run::panics::catch_panic;
+use crate::run::{fresh_thread, repeat};
 use crate::threads::{channel, spawn_in};
 
 /// How many forks of a run decide whether a failure was inevitable.
 const FORKS: u64 = 64;
+/// The same for real programs. So few prove nothing, but the result says how many there were.
+const COSTLY_FORKS: u64 = 4;
 
 /// A minimized failure.
 pub struct Minimized {
@@ -42,7 +48,7 @@ pub struct Minimized {
     /// Why the search ended.
     pub ended: EndReason,
     /// When the failure became inevitable; `None` on engines other than the kernel, whose runs cannot be copied, and for
-    /// systems whose runs are costly.
+    /// costly systems other than real programs.
     pub moment: Option<Moment>,
     /// The minimized plan, as a file that can be replayed and kept.
     pub file: String,
@@ -57,81 +63,133 @@ pub(crate) fn minimize(
     options: &Options<'_>,
     save: Option<&(dyn Fn(&str) + Sync)>,
 ) -> Result<Option<Minimized>, Problem> {
-    on_fresh_thread(options, |options| minimize_here(trial, check, options, save))
+    let trial = trial.checked_by(Some(vec![check.to_owned()]));
+    on_fresh_thread(options, |options| {
+        let minimizing = Minimizing { trial: &trial, check, options, save };
+        match trial.system.facts().is_costly {
+            false => minimizing.cheap(),
+            true if cfg!(feature = "command") => minimizing.costly(Checkpoints::of_programs()),
+            true => Err(Problem::new(
+                "system",
+                "only the crate `stormglass` can minimize a system whose runs are costly",
+            )),
+        }
+    })
 }
 
-fn minimize_here(
-    trial: Trial,
-    check: &str,
-    options: &Options<'_>,
-    save: Option<&(dyn Fn(&str) + Sync)>,
-) -> Result<Option<Minimized>, Problem> {
-    let trial = trial.checked_by(Some(vec![check.to_owned()]));
-    let CheckResult { finding: Some(original), cause, work, observed } = run_check(&trial, check) else {
-        return Ok(None);
-    };
-    let (start, is_costly) = (for_one_check(&trial, check), trial.system.facts().is_costly);
-    let uses_copies = !is_costly && are_copies_faithful(&trial, work);
-    let candidates = Candidates {
-        correct_version: trial.correct_version()?,
-        trial: &trial,
-        original: &original.signature,
-        cause,
-        uses_copies,
-    };
-    let on_best = |plan: &Arc<OpenPlan>| {
-        if let Some(save) = save
-            && let Ok(file) =
-                trial.with_plan(plan.clone()).and_then(|it| it.checked_by(plan.checks.clone()).file())
+/// A failing trial, in which only the violated check counts.
+struct Minimizing<'m> {
+    trial: &'m Trial,
+    check: &'m str,
+    options: &'m Options<'m>,
+    save: Option<&'m (dyn Fn(&str) + Sync)>,
+}
+
+impl Minimizing<'_> {
+    fn cheap(&self) -> Result<Option<Minimized>, Problem> {
+        let Minimizing { trial, check, options, .. } = *self;
+        let CheckResult { finding: Some(original), cause, work, .. } = run_check(trial, check) else {
+            return Ok(None);
+        };
+        let uses_copies = are_copies_faithful(trial, work);
+        let candidates =
+            Candidates { correct_version: trial.correct_version()?, trial, original: &original.signature, cause };
+        let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
+            candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
+        };
+        let (start, slowness) = (for_one_check(trial, check), slowness(trial.system.facts()));
+        let Some(smallest) = shrink_open(&run, start, slowness, options, &|plan| self.save(plan)) else {
+            return Ok(None);
+        };
+        let small = self.trial_of(&smallest)?;
+        let (report, forks) = (audited(&small)?, self.forks(FORKS));
+        let moment = || {
+            let found = run_check(&small, check).finding;
+            found.map_or(Moment::NeverInevitable, |it| BlameSearch::new(&small, check, it.at, &forks).moment())
+        };
+        self.result(smallest, &small, report, small.setup.engine.is_none().then(moment)).map(Some)
+    }
+
+    /// If a copy turns out to differ from a run from the boot, the search begins again without copies.
+    fn costly(&self, mut checkpoints: Checkpoints) -> Result<Option<Minimized>, Problem> {
+        let Minimizing { trial, check, options, .. } = *self;
+        let start = for_one_check(trial, check);
+        // Its copies serve the candidates only if it has the same checks.
+        let first = trial.with_plan(Arc::new(start.clone()))?;
+        let CheckResult { finding: Some(original), cause, work, observed } =
+            resume_check(&first, check, &mut |trial| checkpoints.resume_programs(trial))
+        else {
+            return Ok(None);
+        };
+        let candidates =
+            Candidates { correct_version: trial.correct_version()?, trial, original: &original.signature, cause };
+        let uses_copies = checkpoints.programs.serve(trial);
+        let failure = costly::Failure {
+            subject: &*trial.setup.subject,
+            facts: trial.system.facts(),
+            plan: start,
+            run: (Attempt { finding: Some(original.clone()), work }, observed),
+        };
+        // Each further thread would boot the system again, for candidates that are often not needed.
+        let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };
+        let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
+            candidates.run(plan, &mut |trial| checkpoints.resume_programs(trial))
+        };
+        let smallest = costly::shrink(&run, failure, &mut checkpoints, &options, &|plan| self.save(plan));
+        let Some(smallest) = smallest else { return Ok(None) };
+        let small = self.trial_of(&smallest)?;
+        if !uses_copies {
+            return self.result(smallest, &small, audited(&small)?, None).map(Some);
+        }
+        let copied = catch_panic(|| checkpoints.programs.resume(&small, &[], Time::MAX).finish()).ok();
+        let tracing = repeat::tracing(copied.as_ref().map_or(0, |run| run.stats.events), smallest.finding.at);
+        let mut report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
+        if copied.is_some_and(|copied| copied.digest != report.digest) {
+            drop(checkpoints);
+            return self.costly(Checkpoints::default());
+        }
+        let forks = self.forks(COSTLY_FORKS);
+        let mut blame = CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.programs);
+        let moment = blame.annotate(&mut report.timeline);
+        drop(checkpoints);
+        self.result(smallest, &small, report, Some(moment)).map(Some)
+    }
+
+    /// Saves the best plan so far. It lacks the list of the real files that it reads, because that takes a run.
+    fn save(&self, plan: &OpenPlan) {
+        if let Some(save) = self.save
+            && let Ok(file) = stormglass_files::to_toml(&plan.clone().into())
         {
             save(&file);
         }
-    };
-    let smallest = if is_costly {
-        if cfg!(not(feature = "command")) {
-            return Err(Problem::new(
-                "system",
-                "only the crate `stormglass` can minimize a system whose runs are costly",
-            ));
-        }
-        let first = (Attempt { finding: Some(original.clone()), work }, observed);
-        let last_fixed_time = trial.setup.subject.last_fixed_time(&trial.closed);
-        costly::shrink(
-            &|plan| candidates.run(plan, &mut Default::default()),
-            start,
-            first,
-            last_fixed_time,
-            options,
-            &on_best,
-        )
-    } else {
-        shrink_open(
-            &|plan, checkpoints| candidates.run(plan, checkpoints).0,
-            start,
-            slowness(trial.system.facts()),
-            options,
-            &on_best,
-        )
-    };
-    let Some(smallest) = smallest else { return Ok(None) };
-    let small = trial.with_plan(Arc::new(smallest.plan.open()?))?.checked_by(smallest.plan.checks);
-    let forks = Forks { min: FORKS, effort: options.effort, jobs: options.jobs, stop: options.stop };
-    let moment = || {
-        run_check(&small, check)
-            .finding
-            .map(|found| BlameSearch::new(&small, check, found.at, &forks).moment())
-    };
-    Ok(Some(Minimized {
-        change: Change { before: Size::of_open(&trial.plan), after: Size::of_open(&small.plan) },
-        signature: smallest.finding.signature,
-        kinds: small.plan.faults.iter().filter_map(|fault| fault.inject.kind().closed()).collect(),
-        runs: smallest.runs,
-        ended: smallest.ended,
-        report: audited(&small)?,
-        file: small.file()?,
-        moment: (small.setup.engine.is_none() && !is_costly)
-            .then(|| moment().unwrap_or(Moment::NeverInevitable)),
-    }))
+    }
+
+    fn trial_of(&self, Smallest { plan, .. }: &Smallest) -> Result<Trial, Problem> {
+        Ok(self.trial.with_plan(Arc::new(plan.open()?))?.checked_by(plan.checks.clone()))
+    }
+
+    const fn forks(&self, min: u64) -> Forks<'_> {
+        Forks { min, effort: self.options.effort, jobs: self.options.jobs, stop: self.options.stop }
+    }
+
+    fn result(
+        &self,
+        smallest: Smallest,
+        small: &Trial,
+        report: Report,
+        moment: Option<Moment>,
+    ) -> Result<Minimized, Problem> {
+        Ok(Minimized {
+            change: Change { before: Size::of_open(&self.trial.plan), after: Size::of_open(&small.plan) },
+            signature: smallest.finding.signature,
+            kinds: small.plan.faults.iter().filter_map(|fault| fault.inject.kind().closed()).collect(),
+            runs: smallest.runs,
+            ended: smallest.ended,
+            report,
+            file: small.file()?,
+            moment,
+        })
+    }
 }
 
 /// The plan as it is kept: it names its engine, counts only this check, and says what it expects.
@@ -150,6 +208,11 @@ fn for_one_check(trial: &Trial, check: &str) -> OpenPlan {
 pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blame> {
     let trial = trial.checked_by(Some(vec![check.to_owned()]));
     fresh_thread::run(&*trial.system, || {
+        if cfg!(feature = "command") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
+            let mut checkpoints = Checkpoints::of_programs();
+            let found = resume_check(&trial, check, &mut |trial| checkpoints.resume_programs(trial)).finding?;
+            return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.programs).blame());
+        }
         let found = run_check(&trial, check).finding?;
         Some(BlameSearch::new(&trial, check, found.at, forks).blame())
     })

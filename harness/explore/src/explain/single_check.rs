@@ -77,13 +77,11 @@ pub(crate) fn continue_single_check(
         let watched = watchdog::watch(&trial.system, &trial.closed, Kernel::NAME);
         let simulation = running.insert(begin());
         before = simulation.stats().events;
-        let violated = loop {
-            match simulation.run_to_verdict() {
-                Some(Verdict::Violated(violation)) if violation.check == check => break true,
-                Some(_) => {}
-                None => break false,
-            }
-        };
+        let is_wanted = |verdict: &Verdict| verdict.violation().is_some_and(|it| it.check == check);
+        let mut violated = simulation.verdicts().iter().any(is_wanted);
+        while !violated && let Some(verdict) = simulation.run_to_verdict() {
+            violated = is_wanted(&verdict);
+        }
         after = simulation.stats().events;
         answers = simulation.answers().to_vec();
         let simulation = running.take().expect("the simulation was stored above");

@@ -44,6 +44,9 @@ pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
     if !plan.changes.steps.is_empty() {
         setup.needs_kernel("changed by an operator")?;
     }
+    if plan.boot.is_some() {
+        setup.needs_kernel("begun with the boot of another seed")?;
+    }
     for (index, fault @ OpenPlannedFault { after, inject, .. }) in plan.faults.iter().enumerate() {
         // Other engines show the steps of state machines to the world, but not what applications send.
         let is_unseen = |trigger: &Trigger| trigger.operation().is_some() || !setup.subject.engines().kernel;

@@ -23,6 +23,8 @@ use crate::run::panics::catch_panic;
 const COPIES: usize = 64;
 /// The initial number of events between two copies.
 const STRIDE: u64 = 256;
+/// The same for a costly system, whose copies are whole clusters of processes.
+const COSTLY: (usize, u64) = (8, 1_024);
 
 /// A run that can be stepped through.
 pub trait Walk {
@@ -72,6 +74,9 @@ pub(crate) struct Walker {
     /// Copies of the simulation, each with its number of events. The first one is the beginning. Empty if the system
     /// cannot be copied.
     copies: Vec<(u64, Box<dyn Simulation>)>,
+    /// The number of events at the last attempt to copy.
+    copied_at: u64,
+    capacity: usize,
     stride: u64,
     panic: Option<String>,
 }
@@ -82,17 +87,19 @@ impl Walker {
         let simulation = catch_panic(|| fresh_thread::start(&system, &plan, Tracing::On))
             .map_err(|panic| panic.problem("before the first event"))?;
         let (last, copies) = (Vec::new(), Vec::new());
+        let (capacity, stride) = if system.facts().is_costly { COSTLY } else { (COPIES, STRIDE) };
         let mut walker =
-            Walker { simulation, plan, system, events: 0, last, copies, stride: STRIDE, panic: None };
+            Walker { simulation, plan, system, events: 0, last, copies, copied_at: 0, capacity, stride, panic: None };
         if fresh_thread::can_copy(&*walker.system) {
             walker.keep_copy();
         }
         Ok(walker)
     }
 
-    /// If `Clone` of the system panics, the walk has one copy fewer.
+    /// If `Clone` of the system panics, as it does for a copy of programs that is refused, the walk has one copy fewer.
     fn keep_copy(&mut self) {
         self.copies.extend(catch_panic(|| (self.events, self.simulation.copy())));
+        self.copied_at = self.events;
     }
 
     fn step(&mut self, until: Time) -> bool {
@@ -108,9 +115,9 @@ impl Walker {
         if let Some(text) = self.panic.clone() {
             let (at, id) = (self.simulation.now(), CausalId::from_u64(0));
             self.last.push(Record { at, address: None, peer: None, kind: Kind::Log, id, cause: id, text });
-        } else if self.copies.last().is_some_and(|copy| self.events >= copy.0 + self.stride) {
+        } else if !self.copies.is_empty() && self.events >= self.copied_at + self.stride {
             self.keep_copy();
-            if self.copies.len() > COPIES {
+            if self.copies.len() > self.capacity {
                 self.stride *= 2;
                 let mut index = 0;
                 self.copies.retain(|_| {
@@ -128,10 +135,9 @@ impl Walker {
             self.copies.clear();
         }
         let index = self.copies.iter().rposition(|(events, copy)| fits(*events, &**copy)).unwrap_or(0);
-        (self.events, self.simulation) = match self.copies.get(index) {
-            Some(copy) => copy.clone(),
-            None => (0, fresh_thread::start(&self.system, &self.plan, Tracing::On)),
-        };
+        let copy = self.copies.get(index).and_then(|copy| catch_panic(|| copy.clone()).ok());
+        (self.events, self.simulation) =
+            copy.unwrap_or_else(|| (0, fresh_thread::start(&self.system, &self.plan, Tracing::On)));
         self.last.clear();
         self.panic = None;
     }

@@ -19,7 +19,7 @@ const DEFERRED: u32 = u32::MAX;
 
 impl dyn Control + '_ {
     pub(super) fn schedule_changes(&mut self) {
-        let root = CausalId::root(self.plan().seed, Purpose::Lifecycle).child(u64::MAX - 2);
+        let root = CausalId::root(self.plan().first_seed(), Purpose::Lifecycle).child(u64::MAX - 2);
         for (change, step) in (0..).zip(&self.plan().changes.steps) {
             // Nodes have booted by then.
             let at = step.at.max(Time::from_nanos(1));

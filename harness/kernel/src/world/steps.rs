@@ -225,8 +225,8 @@ impl<S: System> World<S> {
     /// A sync is due.
     pub(super) fn end_sync(&mut self, host: u32, sync: SyncId, id: CausalId) {
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
-        let page =
-            (self.plan.disk.atomic_write as usize).max(if S::OPERATING_SYSTEM { LINUX_PAGE } else { 1 });
+        let (_, settings) = self.plan.conditions_at(self.schedule.now());
+        let page = (settings.atomic_write as usize).max(if S::OPERATING_SYSTEM { LINUX_PAGE } else { 1 });
         let Some(result) = disk_faults.end_sync(disk, sync, id, page, &mut self.faults) else {
             return;
         };

@@ -41,7 +41,7 @@ impl<S: System> World<S> {
         }
         self.hosts.confinement().enter(host, self.now());
         self.hosts.stop(host, BY_OPERATOR);
-        let atomic_write = self.plan.disk.atomic_write as usize;
+        let atomic_write = self.plan.conditions_at(self.now()).1.atomic_write as usize;
         self.hosts.disk_mut(host).crash(CrashLoss::Nothing, atomic_write, &mut Draws::new(id, Purpose::Disk));
         self.observations.push(Observation::Crashed(node));
         self.ledger.node_crashed(host, node, now);

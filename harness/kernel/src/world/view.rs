@@ -51,7 +51,7 @@ impl<S: System> View<S> for World<S> {
     }
 
     fn loses_messages(&self) -> bool {
-        let network = &self.plan.network;
+        let (network, _) = self.plan.conditions_at(self.now());
         !network.link.loss.is_zero() || network.links.iter().any(|directed| !directed.link.loss.is_zero())
     }
 

@@ -162,6 +162,7 @@ impl Plan {
         OpenPlan {
             params: self.params.clone(),
             buggify: Default::default(),
+            boot: None,
             quiet_end: false,
             changes: Default::default(),
             faults: self.faults.iter().map(open).collect(),

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use stormglass_core::random::Ratio;
+use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::Duration;
 use toml::{Table, Value};
 
 use super::storm::{Exceptions, Mode, Modes, Variety};
 use crate::alerts::{OpenExpectedAlert, Resolution};
+use crate::boot::Boot;
 use crate::change::{Change, Changes, Version};
 use crate::configure::{to_table, to_value};
 use crate::kind::OpenKind;
@@ -26,8 +27,11 @@ const RESERVED: &str = "stormglass";
 
 // The tables in the entry.
 const ALERTS: &str = "alerts";
+const BOOT: &str = "boot";
 const BUGGIFY: &str = "buggify";
 const CHANGES: &str = "changes";
+/// It follows `boot` in the order of names.
+const HIGH_SEED: &str = "high-seed";
 const MODES: &str = "modes";
 const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
@@ -134,6 +138,12 @@ impl OpenPlan {
         add(&mut self.params, TRIGGERS, &triggers.collect::<BTreeMap<_, _>>());
         add(&mut self.params, BUGGIFY, &self.buggify);
         add(&mut self.params, CHANGES, &self.changes);
+        if let Some(boot) = &self.boot {
+            // A seed can be too large for a number of TOML.
+            let seed = Seed(boot.seed.0 & i64::MAX as u64);
+            add(&mut self.params, BOOT, &Boot { seed, ..boot.clone() });
+            set(&mut self.params, HIGH_SEED, BOOT, (seed != boot.seed).then_some(&true));
+        }
         if self.quiet_end {
             set(&mut self.params, NETWORK, QUIET_END, Some(&true));
         }
@@ -143,6 +153,8 @@ impl OpenPlan {
     pub(crate) fn unpack(&mut self) -> Result<(), Problem> {
         for (name, table) in take(&mut self.params)? {
             match &name[..] {
+                BOOT => self.boot = Some(read_value(BOOT, &table)?),
+                HIGH_SEED => self.boot.iter_mut().for_each(|boot| boot.seed.0 |= 1 << 63),
                 TRIGGERS => {
                     let triggers: BTreeMap<String, Trigger> =
                         read_value(&format!("params.{RESERVED}.{TRIGGERS}"), &table)?;

@@ -205,6 +205,6 @@ pub(super) fn can_follow(chaos: Duration, timer: Duration) -> bool {
     (chaos / FINEST..=chaos * STRETCH_MAX / TIMERS_PER_STORM).contains(&timer)
 }
 
-const fn has_bounds(scenario: &OpenScenario) -> bool {
+pub(crate) const fn has_bounds(scenario: &OpenScenario) -> bool {
     scenario.availability.is_some() || scenario.alerts.is_some()
 }

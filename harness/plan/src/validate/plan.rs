@@ -8,7 +8,7 @@ use stormglass_core::time::Time;
 use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::size::{too_many_clients, too_many_nodes};
 use crate::fault::Target;
-use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Timeline};
+use crate::plan::{Disks, FORMAT, Network, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
 
 /// More problems than this are not reported.
@@ -37,20 +37,36 @@ impl OpenPlan {
             problems.push(Problem::new("limits.events", "with a limit of 0 events, nothing runs"));
         }
         check_timeline(&self.timeline, &mut problems);
-        check_network(&self.network, &mut problems);
-        check_latency("disk.sync", &self.disk.sync, &mut problems);
-        check_atomic_write(self.disk.atomic_write, &mut problems);
-        for (index, link) in self.network.links.iter().enumerate() {
-            for (end, address) in [("from", link.from), ("to", link.to)] {
-                problems.extend(self.absent(format!("network.links[{index}].{end}"), address));
-            }
-        }
+        self.check_conditions(&self.network, &self.disk, &mut problems);
+        self.check_boot(&mut problems);
         problems.extend(self.changes.problems());
         self.check_topology(&mut problems);
         self.check_faults(&mut problems);
         self.check_operations(&mut problems);
         problems.truncate(PROBLEMS_MAX);
         problems
+    }
+
+    fn check_conditions(&self, network: &Network, disk: &Disks, problems: &mut Vec<Problem>) {
+        check_network(network, problems);
+        check_latency("disk.sync", &disk.sync, problems);
+        check_atomic_write(disk.atomic_write, problems);
+        for (index, link) in network.links.iter().enumerate() {
+            for (end, address) in [("from", link.from), ("to", link.to)] {
+                problems.extend(self.absent(format!("network.links[{index}].{end}"), address));
+            }
+        }
+    }
+
+    fn check_boot(&self, problems: &mut Vec<Problem>) {
+        let Some(boot) = &self.boot else { return };
+        let first = problems.len();
+        self.check_conditions(&boot.network, &boot.disk, problems);
+        if boot.until > self.timeline.heal {
+            let problem = Problem::new("until", "the boot ends after all faults have ended");
+            problems.push(problem.expected(format!("{} or earlier", self.timeline.heal)));
+        }
+        problems[first..].iter_mut().for_each(|problem| problem.path.insert_str(0, "boot."));
     }
 
     fn check_topology(&self, problems: &mut Vec<Problem>) {

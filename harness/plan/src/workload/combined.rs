@@ -23,6 +23,7 @@ impl<O: Operations> Schedule<'_, O> {
         let mut inner = Schedule::<I> {
             storm: self.storm,
             seed: self.seed,
+            boot: self.boot,
             root: self.root,
             timeline: self.timeline,
             clients: self.clients,

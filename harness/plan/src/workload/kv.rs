@@ -164,8 +164,10 @@ impl Operations for KvOp {
             return Err(Problem::wrong_workload(Self::WORKLOAD, workload.name()));
         };
         let mut used = UsedKeys::new();
-        let keys = schedule.size("keys", kv.keys);
-        schedule.traffic(kv.rate, |slot, draws| kv.draw_op(keys, slot, draws, &mut used));
+        let keys = schedule.sizes("keys", kv.keys);
+        schedule.traffic_in_parts(kv.rate, |slot, draws, is_in_boot| {
+            kv.draw_op(keys[usize::from(is_in_boot)], slot, draws, &mut used)
+        });
         if schedule.storm.has_reading_spells && kv.mix.read > 0 {
             add_reading_spells(schedule);
         }

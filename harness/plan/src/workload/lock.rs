@@ -60,8 +60,10 @@ impl Operations for LockOp {
             return Err(Problem::wrong_workload(Self::WORKLOAD, workload.name()));
         };
         let mut held = HeldLocks::new();
-        let locks = schedule.size("locks", lock.locks);
-        schedule.traffic(lock.rate, |slot, draws| lock.draw_op(locks, slot, draws, &mut held));
+        let locks = schedule.sizes("locks", lock.locks);
+        schedule.traffic_in_parts(lock.rate, |slot, draws, is_in_boot| {
+            lock.draw_op(locks[usize::from(is_in_boot)], slot, draws, &mut held)
+        });
         // Otherwise, those who wait for a lock would wait until the end of the run.
         schedule.last(held.into_iter().map(|(client, (lock, _))| (client, LockOp::Release { lock })));
         Ok(())

@@ -130,7 +130,7 @@ impl From<stormglass_tracer::Error> for Abort {
 }
 
 /// A call that a thread has made, and that has not returned.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Pending {
     number: u64,
     arguments: [u64; 6],
@@ -138,7 +138,7 @@ pub(crate) struct Pending {
     pub(crate) progress: Progress,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Progress {
     /// Whether the call has blocked before.
     is_repeated: bool,

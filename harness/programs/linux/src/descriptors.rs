@@ -27,7 +27,7 @@ use crate::tasks::{Id, signals};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct FileId(pub(crate) usize);
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Files {
     open: Slab<OpenFile>,
     pub(crate) pipes: Slab<Pipe>,
@@ -45,7 +45,7 @@ pub(crate) struct Files {
     pub(crate) changes: u64,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct OpenFile {
     pub(crate) object: Object,
     /// The flags of `F_GETFL`.
@@ -60,7 +60,7 @@ pub(crate) struct OpenFile {
     pub(crate) holders: u32,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Object {
     File {
         offset: u64,

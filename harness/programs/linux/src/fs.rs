@@ -56,7 +56,7 @@ pub(crate) const VOLATILE: [&str; 5] = ["tmp", "run", "dev", "proc", "sys"];
 const FIRST_ON_DISK: Ino = 100;
 const FIRST_IN_MEMORY: Ino = 1 << 30;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct FileSystem {
     /// The disk of the host, while the machine runs a step.
     pub(crate) disk: Disk,
@@ -80,7 +80,7 @@ pub(crate) struct FileSystem {
 }
 
 /// What has happened since the machine last looked.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Events {
     pub(crate) disk_changed: bool,
     pub(crate) disk_failed: bool,
@@ -90,7 +90,7 @@ pub(crate) struct Events {
     pub(crate) listed: Vec<(String, PathBuf)>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Inode {
     pub(crate) kind: Kind,
     pub(crate) place: Place,
@@ -116,7 +116,7 @@ pub(crate) enum Place {
     ReadOnly,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Kind {
     Folder(Folder),
     File(Content),
@@ -128,7 +128,7 @@ pub(crate) enum Kind {
     Proc(crate::proc::Entry),
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Folder {
     pub(crate) entries: BTreeMap<Vec<u8>, Ino>,
     /// The real folders that have more entries. The first one with a name decides what that name is.

@@ -1,5 +1,7 @@
 //! One boot of a host, as the simulation drives it.
 
+mod copies;
+
 use std::io;
 use std::net::Ipv4Addr;
 use std::rc::Rc;
@@ -34,6 +36,8 @@ pub struct Machine {
     syncing: Option<Vec<SyncId>>,
     /// Those with which the scenario changes files.
     credentials: Rc<Credentials>,
+    /// What a copy takes of the budget for copies.
+    _share: Option<copies::Share>,
 }
 
 impl Machine {
@@ -42,7 +46,7 @@ impl Machine {
     /// # Errors
     /// If a mounted file does not exist, or the real computer lacks memory or descriptors.
     pub fn boot(config: Config, host: &mut Host<'_>) -> Result<Machine, Failure> {
-        let tracer = Tracer::new()?;
+        let tracer = Rc::new(Tracer::new()?);
         let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos)?;
         let elapsed = host.elapsed.as_nanos() as Nanos;
         // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.
@@ -71,7 +75,7 @@ impl Machine {
         };
         crate::calls::open_log(&mut os);
         let credentials = os.fs.actor.clone();
-        Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None, credentials })
+        Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None, credentials, _share: None })
     }
 
     /// Creates or replaces a file, and the folders above it. In `/data` and `/var` it is written to the disk. Elsewhere it is

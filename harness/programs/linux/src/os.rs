@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::collections::{BTreeSet, VecDeque};
+use std::rc::Rc;
 
 use stormglass_core::random::{Draws, mix};
 use stormglass_tracer::Tracer;
@@ -22,7 +23,8 @@ const GROWTH: u64 = 32 << 20;
 pub(crate) struct Os {
     pub(crate) config: Config,
     pub(crate) tasks: Tasks,
-    pub(crate) tracer: Tracer,
+    /// Copies of the machine share it, because only one of them runs at a time.
+    pub(crate) tracer: Rc<Tracer>,
     pub(crate) clock: Clock,
     pub(crate) draws: Draws,
     /// A number that is drawn for each boot.
@@ -36,7 +38,7 @@ pub(crate) struct Os {
     pub(crate) activity: u64,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Report {
     pub(crate) notices: Vec<Notice>,
     pub(crate) digest: u64,

@@ -31,7 +31,7 @@ const MOST_STEPS: u64 = 10_000;
 /// A parked thread looks again after a quarter of the time that it has spun, within these bounds.
 const PARKED: (Nanos, Nanos) = (100 * MICROSECOND, 50 * MILLISECOND);
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Scheduler {
     current: Id,
     /// The threads that can run. It is kept for its allocation.

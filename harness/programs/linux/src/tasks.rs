@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 use std::ffi::CString;
 use std::rc::Rc;
 
+use stormglass_tracer::{Copier, Error, Tracer};
+
 pub(crate) use exec::{load, replace_program, start_job};
 pub(crate) use lifecycle::{close_input, end_process, end_thread, kill_job, tell_parent, terminate_job};
 
@@ -78,7 +80,7 @@ pub(crate) struct Scheduling {
     pub(crate) io_priority: u64,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum State {
     /// It can compute.
     Ready,
@@ -93,7 +95,7 @@ pub(crate) enum State {
     },
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Process {
     pub(crate) family: Family,
     pub(crate) program: Program,
@@ -173,6 +175,18 @@ impl Thread {
 }
 
 impl Tasks {
+    /// A copy with real processes of its own.
+    pub(crate) fn copy(&self, copier: Copier, tracer: &Tracer) -> Result<Tasks, Error> {
+        let originals: Vec<_> = self.threads.values().map(|thread| &thread.real).collect();
+        let mut threads = BTreeMap::new();
+        for ((&id, thread), real) in self.threads.iter().zip(copier.threads(&originals, tracer)?) {
+            let (state, signals, name) = (thread.state.clone(), thread.signals.clone(), thread.name.clone());
+            threads.insert(id, Thread { real, state, signals, name, ..*thread });
+        }
+        let (processes, zombies, inputs) = (self.processes.clone(), self.zombies.clone(), self.inputs.clone());
+        Ok(Tasks { threads, processes, zombies, inputs, ..*self })
+    }
+
     pub(crate) const fn new_id(&mut self) -> Id {
         self.ids += 1;
         FIRST_ID + self.ids

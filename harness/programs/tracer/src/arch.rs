@@ -17,7 +17,7 @@ pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event
 pub(crate) use processor::auxiliary_value;
 pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};
-pub(crate) use signal_frame::extended_state;
+pub(crate) use signal_frame::{copy_extended_state, extended_state};
 pub use signal_frame::{Interrupted, SignalFrame};
 
 /// The architecture in the headers of programs.

@@ -6,7 +6,7 @@ use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
 use crate::arch;
 
 /// These calls only change the private memory of a process. Their results are the same in every run.
-const UNSTOPPED: [i64; 4] = [libc::SYS_munmap, libc::SYS_brk, libc::SYS_madvise, libc::SYS_mremap];
+const UNSTOPPED: [i64; 3] = [libc::SYS_munmap, libc::SYS_brk, libc::SYS_mremap];
 
 // The offsets of the fields of `struct seccomp_data`.
 const NUMBER: u32 = 0;
@@ -42,6 +42,15 @@ pub(crate) fn instructions() -> Vec<u8> {
     for number in UNSTOPPED {
         filter.extend([(EQUALS, 0, 1, number as u32), ALLOW]);
     }
+    // A copy of the process must know of advice about `fork`.
+    filter.extend([
+        (EQUALS, 0, 5, libc::SYS_madvise as u32),
+        (LOAD, 0, 0, THIRD_ARGUMENT),
+        (EQUALS, 2, 0, libc::MADV_WIPEONFORK as u32),
+        (EQUALS, 1, 0, libc::MADV_DONTFORK as u32),
+        ALLOW,
+        STOP,
+    ]);
     // Mappings of new private memory and changes of rights need no stop either, unless they are for code.
     filter.extend([
         (EQUALS, 4, 0, libc::SYS_mprotect as u32),

@@ -10,6 +10,7 @@ use libc::{PROT_EXEC, PROT_READ, PROT_WRITE};
 
 use crate::arch;
 use crate::error::Error;
+use crate::mappings::Mapping;
 use crate::page::PAGE;
 use crate::thread::{Fault, Thread};
 
@@ -137,13 +138,10 @@ impl Thread {
 
     /// The mapped parts of these addresses, with the rights that they have now.
     fn rights_in(&self, addresses: &Range<u64>) -> Vec<(Range<u64>, i32)> {
-        let parse = |line: &str| {
-            let mut fields = line.split(['-', ' ']).map(|field| u64::from_str_radix(field, 16).ok());
-            let part = fields.next()??.max(addresses.start)..fields.next()??.min(addresses.end);
-            let letters = line.split(' ').nth(1)?.bytes().zip([PROT_READ, PROT_WRITE, PROT_EXEC]);
-            Some((part, letters.map(|(letter, right)| if letter == b'-' { 0 } else { right }).sum()))
+        let part = |Mapping { addresses: whole, rights, .. }| {
+            (whole.start.max(addresses.start)..whole.end.min(addresses.end), rights)
         };
-        self.memory().maps().lines().filter_map(parse).filter(|it| !it.0.is_empty()).collect()
+        self.memory().mappings().into_iter().map(part).filter(|it| !it.0.is_empty()).collect()
     }
 }
 

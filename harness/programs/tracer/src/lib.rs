@@ -10,6 +10,8 @@
 //! | `spawn` | starts a program, and prepares it before its first instruction |
 //! | `thread` | runs one thread to its next stop, and lets it make real calls |
 //! | `memory` | copies from and to a program |
+//! | `map`, `mappings` | maps files into a program, and lists its mappings |
+//! | `copy`, `space` | copies stopped programs, and keeps what that needs |
 //! | `filter` | decides which calls stop a thread |
 //! | `page`, `vdso` | the code and the clock that all programs of a machine share with the tracer |
 //! | `image` | finds the instructions in a file that would reveal the real processor or the real time |
@@ -23,21 +25,27 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 pub mod arch;
+mod copy;
 mod error;
 mod filter;
 mod generated;
 mod image;
+mod map;
+mod mappings;
 mod memory;
 mod page;
 mod pauses;
 mod pin;
+mod space;
 mod spawn;
 mod spin;
 mod thread;
 mod vdso;
 
+pub use copy::Copier;
 pub use error::Error;
 pub use image::Image;
+pub use mappings::Mapping;
 pub use memory::Memory;
 pub use page::{Clock, Tracer, memory_file};
 pub use spawn::{Program, USER};

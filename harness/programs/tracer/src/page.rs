@@ -153,3 +153,10 @@ pub fn memory_file(name: &CStr) -> Result<File, Errno> {
         Ok(File::from_raw_fd(descriptor as RawFd))
     }
 }
+
+/// A file in memory of this length, with data that programs can map and change.
+pub(crate) fn data_file(len: u64) -> Result<File, Error> {
+    const WHAT: &str = "create shared memory";
+    let file = memory_file(c"stormglass-file").map_err(|errno| Error::Other(WHAT, errno))?;
+    file.set_len(len).map_err(Error::io(WHAT)).map(|()| file)
+}

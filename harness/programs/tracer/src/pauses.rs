@@ -12,7 +12,7 @@ use crate::memory::Memory;
 const PATIENCE: u32 = 512;
 
 /// How often each instruction of a process has trapped in vain.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Pauses(BTreeMap<u64, u32>);
 
 impl Pauses {

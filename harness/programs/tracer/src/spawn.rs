@@ -182,8 +182,9 @@ fn prepare_and_execute(child: &Child) -> Result<(), Error> {
     // SAFETY: these calls change only the child, whose descriptors and signal handlers are copies. All pointers are to live values
     // of the types that the calls expect, and both lists of strings end with a null pointer.
     unsafe {
-        // The terminal must not send signals to programs. Until the tracer takes over, the death of its thread kills the child.
-        libc::setsid();
+        // The terminal must not send signals to programs. A session would also be a group of the scheduler, and make each stop slower.
+        libc::setpgid(0, 0);
+        // Until the tracer takes over, the death of its thread kills the child.
         libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
         libc::prctl(libc::PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
         Errno::result(libc::personality(libc::ADDR_NO_RANDOMIZE as _)).map_err(Error::Personality)?;

@@ -1,9 +1,6 @@
 //! One real thread: it runs to its next stop, and makes real calls for the tracer.
 
 use std::cell::{Cell, RefCell, RefMut};
-use std::fs::File;
-use std::ops::Range;
-use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
 use nix::errno::Errno;
@@ -14,15 +11,13 @@ use nix::unistd::Pid;
 use crate::arch::{self, Registers, Trapped};
 use crate::error::Error;
 use crate::generated::Generated;
-use crate::image::Image;
 use crate::memory::Memory;
 use crate::page::Tracer;
 use crate::pauses::Pauses;
+use crate::space::Space;
 
 /// A process stops with [`Stop::Tick`] whenever it has used this much real processor time.
 pub const TICK_NANOS: u64 = 20_000_000;
-
-const HUGE_PAGE: u64 = 2 << 20;
 
 /// Why a thread has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +48,7 @@ pub struct Fault {
 struct Process {
     /// The threads that have not been reaped. The first one has the id of the process, and is reaped last.
     threads: RefCell<Vec<Pid>>,
+    space: Rc<RefCell<Space>>,
     generated: RefCell<Generated>,
     pauses: RefCell<Pauses>,
     /// The most instructions of a round in which one of its threads has spun.
@@ -60,6 +56,17 @@ struct Process {
 }
 
 impl Process {
+    /// A process without threads that this one has created with these flags.
+    fn child(&self, flags: i32) -> Process {
+        let mut child = Process::default();
+        child.generated = self.generated.clone();
+        child.space = match flags & libc::CLONE_VM {
+            0 => Rc::new(RefCell::clone(&self.space)),
+            _ => self.space.clone(),
+        };
+        child
+    }
+
     fn wait(&self, thread: Pid) -> Result<Status, Error> {
         match wait_for(thread) {
             Some(status) if status >> 16 == libc::PTRACE_EVENT_SECCOMP => Ok(Status::Call),
@@ -108,7 +115,9 @@ impl Thread {
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let registers = Registers::load(id).map_err(Error::Ptrace)?;
-        let thread = Thread { id, process, registers, present: Cell::new(registers) };
+        let mut thread = Thread { id, process, registers, present: Cell::new(registers) };
+        // After a real call, Linux would otherwise repeat `execveat`.
+        thread.registers.take_call();
         unblock_signals(id)?;
         Ok(thread)
     }
@@ -139,7 +148,13 @@ impl Thread {
             let status;
             (status, self.registers) = self.run_from(&self.registers)?;
             let signal = match status {
-                Status::Call => return Ok(self.registers.take_call()),
+                Status::Call => match self.registers.take_call() {
+                    Stop::Call(number, arguments) if number == libc::SYS_madvise as u64 => {
+                        self.advise(arguments)?;
+                        continue;
+                    }
+                    stop => return Ok(stop),
+                },
                 Status::Signal(libc::SIGPROF) => return Ok(Stop::Tick),
                 Status::Signal(signal) => signal,
             };
@@ -161,12 +176,24 @@ impl Thread {
         }
     }
 
+    /// Executes advice about `fork`. Like any other advice, it takes no virtual time.
+    fn advise(&mut self, arguments: [u64; 6]) -> Result<(), Error> {
+        self.space().is_unusual = true;
+        let result = self.call(libc::SYS_madvise, arguments)?;
+        self.registers.set_result(result.unwrap_or_else(|errno| -(errno as i64) as u64));
+        Ok(())
+    }
+
     /// Creates a thread or a process with the `CLONE_…` flags that concern memory and threads. It is stopped, with the same
     /// registers.
     ///
     /// # Errors
     /// If Linux refuses, or this process is gone.
     pub fn duplicate(&mut self, flags: i32, tracer: &Tracer) -> Result<Thread, Error> {
+        self.child(flags, tracer)
+    }
+
+    pub(crate) fn child(&self, flags: i32, tracer: &Tracer) -> Result<Thread, Error> {
         let is_thread = flags & libc::CLONE_THREAD != 0;
         // All processes are real children of the tracer, so that it can reap them.
         let family = match is_thread {
@@ -176,10 +203,7 @@ impl Thread {
         let flags = flags & libc::CLONE_VM | family | libc::CLONE_PTRACE;
         let id = self.call(libc::SYS_clone, [flags as u64, 0, 0, 0, 0, 0])?;
         let id = Pid::from_raw(id.map_err(|errno| Error::Other("start a thread or process", errno))? as i32);
-        let process = if is_thread { self.process.clone() } else { Rc::default() };
-        if !is_thread {
-            process.generated.replace(self.generated().clone());
-        }
+        let process = if is_thread { self.process.clone() } else { Rc::new(self.process.child(flags)) };
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let new = Thread {
@@ -205,55 +229,6 @@ impl Thread {
         }
     }
 
-    /// Executes `mmap` with these arguments, but with `file` instead of the descriptor. Code of a private mapping gets its traps.
-    ///
-    /// # Errors
-    /// If the process cannot open the file, or is gone. The inner error is that of `mmap`.
-    pub fn map(
-        &mut self,
-        mut arguments: [u64; 6],
-        file: Option<&File>,
-        is_writable: bool,
-        tracer: &Tracer,
-    ) -> Result<Result<u64, Errno>, Error> {
-        let Some(file) = file else { return self.call(libc::SYS_mmap, arguments) };
-        let is_code =
-            arguments[2] as i32 & libc::PROT_EXEC != 0 && arguments[3] as i32 & libc::MAP_SHARED == 0;
-        let image = is_code.then(|| Image::of(file)).flatten();
-        let file = image.as_ref().map_or(Ok(file), |image| image.with_traps(file))?;
-        let path = format!("/proc/{}/fd/{}\0", std::process::id(), file.as_raw_fd());
-        let access = if is_writable { libc::O_RDWR } else { libc::O_RDONLY };
-        let open = [libc::AT_FDCWD as u64, tracer.argument(path.as_bytes())?, access as u64, 0, 0, 0];
-        let opened = self.call(libc::SYS_openat, open)?;
-        arguments[4] =
-            opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
-        let mapped = match self.choose_address(&mut arguments)? {
-            Ok(()) => self.call(libc::SYS_mmap, arguments)?,
-            Err(errno) => Err(errno),
-        };
-        _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
-        Ok(mapped)
-    }
-
-    /// Some file systems align large mappings for huge pages. With a reservation, the address does not depend on where a file lies.
-    fn choose_address(&self, arguments: &mut [u64; 6]) -> Result<Result<(), Errno>, Error> {
-        let [hint, len, _, flags, ..] = *arguments;
-        if len < HUGE_PAGE || flags as i32 & (libc::MAP_FIXED | libc::MAP_FIXED_NOREPLACE) != 0 {
-            return Ok(Ok(()));
-        }
-        let reserving = (libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_NORESERVE) as u64;
-        let reserved = self.call(libc::SYS_mmap, [hint, len, libc::PROT_NONE as u64, reserving, 0, 0])?;
-        Ok(reserved.map(|address| (arguments[0], arguments[3]) = (address, flags | libc::MAP_FIXED as u64)))
-    }
-
-    /// Removes a mapping.
-    ///
-    /// # Errors
-    /// If the process is gone.
-    pub fn unmap(&mut self, addresses: &Range<u64>) -> Result<(), Error> {
-        self.call(libc::SYS_munmap, [addresses.start, addresses.end - addresses.start, 0, 0, 0, 0]).map(drop)
-    }
-
     /// Sets the real limit of a resource of its process, as far as this computer allows.
     #[doc(hidden)]
     pub fn set_limit(&self, resource: u32, soft: u64, tracer: &Tracer) -> Result<(), Error> {
@@ -262,6 +237,26 @@ impl Thread {
         let [_, hard] = self.memory().words(limits).map_err(|_| Error::Lost)?;
         tracer.argument([soft.min(hard), hard].map(u64::to_ne_bytes).as_flattened())?;
         self.call(libc::SYS_setrlimit, [resource.into(), limits, 0, 0, 0, 0]).map(drop)
+    }
+
+    /// Takes the registers of another thread, and what the tracer has learnt about its process.
+    pub(crate) fn become_like(&mut self, other: &Thread) {
+        self.registers = other.registers;
+        self.generated().clone_from(&other.generated());
+        self.process.pauses.borrow_mut().clone_from(&other.process.pauses.borrow());
+        self.process.longest_round.set(other.longest_round());
+    }
+
+    pub(crate) fn shares_process(&self, other: &Thread) -> bool {
+        Rc::ptr_eq(&self.process, &other.process)
+    }
+
+    pub(crate) fn shares_memory(&self, other: &Thread) -> bool {
+        Rc::ptr_eq(&self.process.space, &other.process.space)
+    }
+
+    pub(crate) fn space(&self) -> RefMut<'_, Space> {
+        self.process.space.borrow_mut()
     }
 
     pub(crate) fn generated(&self) -> RefMut<'_, Generated> {

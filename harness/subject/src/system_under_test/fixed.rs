@@ -71,6 +71,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         None
     }
 
+    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<toml::Table> {
+        None
+    }
+
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         Vec::new()
     }

@@ -6,7 +6,7 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 
 use super::bisection::{Bisection, first_certain};
 use super::fork_pool::{ForkPool, with_fork_pool};
@@ -20,8 +20,6 @@ use crate::run::fresh_thread;
 use crate::run::panics::catch_panic;
 use crate::run::probing::observe;
 
-/// The default effort for a system whose runs are costly, in forks.
-const COSTLY_WORK: u64 = 1_000;
 /// On other engines, each fork repeats the run from its beginning, so the effort is this many times the usual one.
 const OTHER_ENGINES: u64 = 4;
 /// The number of points of the curve.
@@ -91,8 +89,8 @@ impl<'i> BlameSearch<'i> {
     /// Finds the decisive event, tests every fault, and computes the curve.
     pub(crate) fn blame(&self) -> Blame {
         self.with_pool(|active| {
-            // Costly forks often do not suffice to find the moment, so the faults come first then.
-            let is_cheap = self.trial.setup.engine.is_none() && !self.trial.system.facts().is_costly;
+            // The forks of other engines often do not suffice to find the moment, so the faults come first then.
+            let is_cheap = self.trial.setup.engine.is_none();
             let moment = is_cheap.then(|| active.moment());
             let count = self.trial.plan.faults.len();
             let faults: Vec<FaultImpact> =
@@ -116,7 +114,6 @@ impl<'i> BlameSearch<'i> {
         let facts = self.trial.system.facts();
         let usual = match self.trial.setup.engine {
             Some(_) => OTHER_ENGINES * USUAL_WORK,
-            None if facts.is_costly => COSTLY_WORK,
             None => USUAL_WORK / slowness(facts),
         };
         with_fork_pool(jobs, effort.of(usual), stop, &worker, |pool| {
@@ -151,11 +148,18 @@ impl<'i> BlameSearch<'i> {
     }
 }
 
+pub(super) fn describe(fault: &OpenPlannedFault) -> String {
+    match &fault.after {
+        Some(trigger) => format!("{} {trigger}", fault.inject),
+        None => format!("{} at {}", fault.inject, fault.at),
+    }
+}
+
 /// Records of this importance are not shown.
 const NOT_SHOWN: u8 = 5;
 
 /// How important a record is: 0 is the most important.
-fn importance(record: &Record) -> u8 {
+pub(super) fn importance(record: &Record) -> u8 {
     match record.kind {
         Kind::Fault if !record.text.ends_with(" ends") => 0,
         Kind::Crash | Kind::Start => 1,
@@ -259,10 +263,7 @@ impl ActiveSearch<'_> {
             self.pool.count_passes(request, from, to, max_passes)
         };
         let (fails, runs) = self.search.forks.count(passes)?;
-        let what = match &removed.after {
-            Some(trigger) => format!("{} {trigger}", removed.inject),
-            None => format!("{} at {}", removed.inject, removed.at),
-        };
+        let what = describe(&removed);
         Some(FaultImpact { what, without: FailureRate { after: Time::ZERO, fails, runs } })
     }
 

@@ -25,7 +25,7 @@ pub(crate) trait Worker<Request> {
 pub(crate) struct Fork {
     /// Whether the run passed.
     pub(crate) passes: bool,
-    /// The cost in simulated events, or 1 for a system whose runs are costly.
+    /// The cost in simulated events.
     pub(crate) work: u64,
 }
 

@@ -150,8 +150,7 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
                 simulation
             };
             let attempted = continue_single_check(trial, check, fork);
-            let work = if trial.system.facts().is_costly { 1 } else { attempted.work };
-            Fork { passes: !attempted.violates(check), work }
+            Fork { passes: !attempted.violates(check), work: attempted.work }
         };
         let repeat = || {
             let mut simulation = start(trial);

@@ -8,11 +8,13 @@
 //! have not begun, to find the last fault that is needed.
 //!
 //! "Nearly all" means more than 95 of 100 at a confidence of 95 %; where 64 forks cannot tell, up to 1,024 run. Each thread has its own copies, so
-//! nodes need not be `Send`. Systems that cannot be copied run again from the start.
+//! nodes need not be `Send`. Systems that cannot be copied run again from the start. Costly systems
+//! cannot afford so many forks, and have a search of their own: see `costly.rs`.
 
 mod bisection;
 mod blame_search;
 mod bound;
+mod costly;
 mod fork_pool;
 mod fork_worker;
 mod forks;
@@ -23,6 +25,7 @@ pub use crate::compat::blame::*;
 pub use forks::Forks;
 
 pub(crate) use blame_search::BlameSearch;
+pub(crate) use costly::CostlyBlame;
 
 /// How many forks fail if they begin at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -113,7 +113,7 @@ pub(crate) fn shrink_open(
     options: &Options<'_>,
     on_best: OnBest<'_>,
 ) -> Option<Smallest> {
-    with_runners(run, options.jobs, |runners| {
+    with_runners(run, options.jobs, &mut Default::default(), |runners| {
         Search::new(runners, plan, slowness, options, on_best).map(all_passes)
     })
 }

@@ -24,10 +24,11 @@ pub(crate) struct Runners<'r> {
     helpers: Vec<Helper>,
 }
 
-/// Calls `search` with `jobs` threads.
+/// Calls `search` with `jobs` threads. `own` has the copies of the calling thread.
 pub(crate) fn with_runners<T>(
     run: RunCandidate<'_>,
     jobs: usize,
+    own: &mut Checkpoints,
     search: impl FnOnce(&Runners<'_>) -> T,
 ) -> T {
     thread::scope(|scope| {
@@ -43,7 +44,11 @@ pub(crate) fn with_runners<T>(
             spawn_in(scope, thread::Builder::new().name(WORKER.to_owned()), Box::new(work));
             (orders, attempts)
         };
-        search(&Runners { run, checkpoints: RefCell::default(), helpers: (1..jobs).map(start).collect() })
+        let checkpoints = RefCell::new(std::mem::take(own));
+        let runners = Runners { run, checkpoints, helpers: (1..jobs).map(start).collect() };
+        let result = search(&runners);
+        *own = runners.checkpoints.take();
+        result
     })
 }
 

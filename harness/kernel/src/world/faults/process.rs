@@ -115,7 +115,7 @@ impl dyn Control + '_ {
         unsynced: CrashLoss,
         id: CausalId,
     ) -> u64 {
-        let atomic_write = self.plan().disk.atomic_write as usize;
+        let atomic_write = self.plan().conditions_at(self.now()).1.atomic_write as usize;
         let draws = &mut Draws::new(id, Purpose::Disk);
         let damage = self.parts().hosts.disk_mut(host).crash(unsynced, atomic_write, draws);
         self.parts().ledger.stats_mut().bytes_lost += damage.bytes_lost;

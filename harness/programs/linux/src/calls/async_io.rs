@@ -26,10 +26,10 @@ const WRITE_VECTOR: u16 = 8;
 const HAS_COUNTER: u64 = 1;
 
 /// The contexts, by their processes and ids.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct AsyncIo(BTreeMap<(Id, u64), Context>);
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Context {
     capacity: usize,
     running: Vec<Request>,
@@ -38,7 +38,7 @@ struct Context {
 }
 
 /// It holds its files.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Request {
     event: [u64; 4],
     file: FileId,

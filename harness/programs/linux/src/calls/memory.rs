@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use nix::errno::Errno;
+use stormglass_tracer::{Mapping, Memory};
 use syscalls::Sysno;
 
 use super::call::{Call, only};
@@ -25,7 +26,7 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
             Ok(call.own_thread().real.allow_code(number.id().into(), arguments)??)
         }
         Sysno::mincore if !address.is_multiple_of(PAGE) => Err(Errno::EINVAL.into()),
-        Sysno::mincore => match shared_files(&call.memory.maps(), address..address.saturating_add(len)) {
+        Sysno::mincore => match shared_files(call.memory, address..address.saturating_add(len)) {
             (_, true) => Err(Errno::ENOMEM.into()),
             _ => Ok(call
                 .memory
@@ -98,7 +99,7 @@ fn sync(call: &mut Call<'_>, address: u64, len: u64, flags: u64) -> Outcome {
         return Err(Errno::EINVAL.into());
     }
     let (real_files, has_gap) =
-        shared_files(&call.own_thread().real.memory().maps(), address..address.saturating_add(len));
+        shared_files(call.memory, address..address.saturating_add(len));
     let on_disk =
         real_files.into_iter().filter_map(|(real, bytes)| Some((call.os.fs.mapped_file(real)?, bytes)));
     let files: Vec<_> = on_disk.filter(|_| flags & libc::MS_SYNC != 0).collect();
@@ -117,22 +118,12 @@ fn sync(call: &mut Call<'_>, address: u64, len: u64, flags: u64) -> Outcome {
 }
 
 /// The real files that are shared at these addresses, each with its number and its bytes there, and whether some of the addresses are not mapped.
-///
-/// Only Linux knows this, because `munmap` and `mremap` do not stop the thread.
-fn shared_files(maps: &str, addresses: Range<u64>) -> (Vec<(u64, Range<u64>)>, bool) {
-    let parse = |line: &str| {
-        let fields: Vec<&str> = line.split_ascii_whitespace().collect();
-        let (start, end) = fields.first()?.split_once('-')?;
-        let shared_file = fields.get(4).filter(|_| fields[1].ends_with('s')).and_then(|it| it.parse().ok());
-        let [start, end, offset] =
-            [start, end, fields.get(2)?].map(|digits| u64::from_str_radix(digits, 16).ok());
-        Some((start?, end?, offset?, shared_file))
-    };
+fn shared_files(memory: Memory, addresses: Range<u64>) -> (Vec<(u64, Range<u64>)>, bool) {
     let (mut files, mut mapped) = (Vec::new(), 0);
-    for (start, end, offset, file) in maps.lines().filter_map(parse) {
+    for Mapping { addresses: Range { start, end }, offset, is_shared, inode, .. } in memory.mappings() {
         let len = end.min(addresses.end).saturating_sub(start.max(addresses.start));
         let first = offset + addresses.start.saturating_sub(start);
-        files.extend(file.filter(|_| len > 0).map(|file: u64| (file, first..first + len)));
+        files.extend((is_shared && len > 0).then_some((inode, first..first + len)));
         mapped += len;
     }
     (files, mapped < addresses.end - addresses.start)

@@ -16,10 +16,10 @@ const MOST_SEMAPHORES: u64 = 32_000;
 const MOST_OPERATIONS: u64 = 500;
 
 /// The sets, by their ids.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Semaphores(BTreeMap<i32, Set>);
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Set {
     key: i32,
     mode: u32,

@@ -13,7 +13,7 @@ use crate::descriptors::{FileId, Object};
 use crate::tasks::signals;
 
 /// The shares of calls that are disturbed.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct ShortIo {
     pub(crate) short: Ratio,
     pub(crate) interrupted: Ratio,

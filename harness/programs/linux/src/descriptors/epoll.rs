@@ -10,7 +10,7 @@ use crate::tasks::Id;
 const EDGE_TRIGGERED: u32 = libc::EPOLLET as u32;
 const ONE_SHOT: u32 = libc::EPOLLONESHOT as u32;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Epoll {
     /// A watch moves to the end when it is reported, so that all get their turn.
     watches: Vec<Watch>,

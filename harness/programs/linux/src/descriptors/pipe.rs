@@ -9,7 +9,7 @@ use crate::readiness::{Edges, Readiness};
 /// Writes up to this size are atomic.
 const ATOMIC: usize = 4096;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Pipe {
     pub(crate) bytes: VecDeque<u8>,
     pub(crate) capacity: usize,

@@ -26,7 +26,7 @@ pub(crate) enum Side {
     Inner,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Terminal {
     /// The bytes of `struct termios` and `struct winsize`.
     pub(crate) settings: Vec<u8>,

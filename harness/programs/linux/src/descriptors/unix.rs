@@ -26,7 +26,7 @@ pub(crate) enum Binding {
     Abstract(Vec<u8>),
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Sockets {
     all: BTreeMap<SocketId, Socket>,
     pub(crate) bound: BTreeMap<Binding, SocketId>,
@@ -53,7 +53,7 @@ pub(crate) enum Purpose {
 /// A process, with its user and its group.
 pub(crate) type Identity = [i32; 3];
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Socket {
     /// `SOCK_STREAM`, `SOCK_DGRAM` or `SOCK_SEQPACKET`.
     pub(crate) kind: i32,

@@ -2,13 +2,14 @@
 
 use std::fs::File;
 use std::ops::Range;
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::PathBuf;
 use std::rc::Rc;
 
 use nix::errno::Errno;
 use nix::unistd::{Whence, lseek};
 use stormglass_core::disk::FileId;
+use stormglass_tracer::{Copier, Error};
 
 use super::{FileSystem, Ino, Kind, errno};
 
@@ -18,7 +19,7 @@ const LARGEST_VECTOR: u64 = 1 << 20;
 const LARGEST_FILE: u64 = 1 << 44;
 pub(crate) const PAGE: u64 = 4096;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Content {
     /// A small file in memory.
     Bytes(Vec<u8>),
@@ -28,7 +29,7 @@ pub(crate) enum Content {
     Real(RealFile),
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct DiskFile {
     pub(super) id: FileId,
     /// Its name on the disk, which never changes.
@@ -40,7 +41,7 @@ pub(crate) struct DiskFile {
     pub(super) reported: u64,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct RealFile {
     path: PathBuf,
     len: u64,
@@ -57,6 +58,14 @@ impl Content {
         Content::Disk(DiskFile { id, name, mirror: None, failures: 0, reported: 0 })
     }
 
+    /// Its real file in memory, if it has one.
+    const fn in_memory(&self) -> Option<&Rc<File>> {
+        match self {
+            Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. }) => Some(file),
+            _ => None,
+        }
+    }
+
     /// No program has the file open any more.
     pub(super) fn close(&mut self) {
         if let Content::Real(real) = self {
@@ -66,6 +75,28 @@ impl Content {
 }
 
 impl FileSystem {
+    /// The number of its real files in memory, and their bytes.
+    pub(crate) fn files_in_memory(&self) -> (u64, u64) {
+        let files = self.inodes.values().filter_map(|inode| match &inode.kind {
+            Kind::File(content) => content.in_memory()?.metadata().ok(),
+            _ => None,
+        });
+        files.fold((0, 0), |(count, bytes), about| (count + 1, bytes + about.blocks() * 512))
+    }
+
+    /// A copy that shares none of these files.
+    pub(crate) fn copy(&self, copier: &mut Copier) -> Result<FileSystem, Error> {
+        let mut copy = self.clone();
+        for inode in copy.inodes.values_mut() {
+            if let Kind::File(Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. })) =
+                &mut inode.kind
+            {
+                *file = copier.file(file)?;
+            }
+        }
+        Ok(copy)
+    }
+
     fn content(&mut self, ino: Ino) -> Result<&mut Content, Errno> {
         match &mut self.inode_mut(ino).kind {
             Kind::File(content) => Ok(content),

@@ -49,7 +49,7 @@ pub(crate) struct Given {
     pub(crate) permissions: u32,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Installed {
     pub(super) given: Vec<Given>,
     /// The checksum of each given file, by its folder and name.

@@ -24,7 +24,7 @@ pub(crate) struct Lock {
     pub(crate) is_exclusive: bool,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Locks(Vec<Lock>);
 
 impl Locks {

@@ -16,7 +16,7 @@ const COMMIT_INTERVAL: Nanos = 5 * SECOND;
 /// Data is written back at every sixth commit (`dirty_expire_centisecs`).
 const COMMITS_PER_WRITE_BACK: u32 = 6;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Syncs {
     /// The syncs in progress, with their files. The names have none.
     running: BTreeMap<SyncId, Running>,
@@ -45,7 +45,7 @@ impl Syncs {
     }
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Running {
     file: Option<Ino>,
     is_awaited: bool,

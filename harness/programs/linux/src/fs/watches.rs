@@ -13,14 +13,14 @@ const LONGEST_QUEUE: usize = 16_384;
 /// The size of `struct inotify_event`, to a multiple of which names are padded.
 const HEADER: usize = 16;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Watches {
     instances: Slab<Instance>,
     /// The number of renames, which connects their two events.
     renames: u32,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Instance {
     /// The number and the mask of the watch of each file.
     watches: BTreeMap<Ino, (i32, u32)>,

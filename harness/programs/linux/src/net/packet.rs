@@ -30,7 +30,7 @@ pub(super) struct Header {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) enum Body {
     Segment(Segment),
-    Datagram(Vec<u8>),
+    Datagram(#[serde(with = "serde_bytes")] Vec<u8>),
     /// No socket has the port of a datagram.
     Unreachable,
     /// The bytes of another protocol, with its number.
@@ -54,6 +54,7 @@ pub(super) struct Segment {
     pub(super) received: u64,
     /// … and has space up to this one.
     pub(super) window_end: u64,
+    #[serde(with = "serde_bytes")]
     pub(super) bytes: Vec<u8>,
 }
 

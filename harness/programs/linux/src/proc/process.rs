@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use stormglass_tracer::Memory;
+use stormglass_tracer::{Mapping, Memory};
 
 use super::system;
 use crate::calls::Pending;
@@ -51,8 +51,8 @@ pub(super) fn text(os: &Os, id: Id, thread: Id, file: &str) -> Option<Vec<u8>> {
         "uid_map" | "gid_map" => "         0          0 4294967295\n".to_owned(),
         "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n".to_owned(),
         "limits" => limits(process),
-        "maps" => memory.maps().lines().map(without_real_file).collect(),
-        "smaps" => memory.maps().lines().map(|line| without_real_file(line) + &usage(0)).collect(),
+        "maps" => maps(os, memory).collect(),
+        "smaps" => maps(os, memory).map(|line| line + &usage(0)).collect(),
         "smaps_rollup" => format!("00400000-7ffffffff000 ---p 00000000 00:00 0 [rollup]\n{}", usage(RESIDENT)),
         "mounts" | "mountinfo" => system::mounts(file == "mountinfo"),
         "statm" => format!("{pages} {pages} 0 0 0 {pages} 0\n"),
@@ -133,9 +133,23 @@ fn command_line(program: &Program, memory: Memory) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// A line of `maps` without the device, number and path of the real file.
-fn without_real_file(line: &str) -> String {
-    let fields: Vec<&str> = line.split_ascii_whitespace().collect();
-    let name = fields.get(5).filter(|name| name.starts_with('[')).unwrap_or(&"");
-    format!("{} 00:00 0 {name}\n", fields[..fields.len().min(3)].join(" "))
+/// The lines of `maps`, without the real files. Whether Linux merges equal neighbours differs between a process and its copy, so they are
+/// always merged.
+fn maps(os: &Os, memory: Memory) -> impl Iterator<Item = String> {
+    let mut mappings = memory.mappings();
+    mappings.dedup_by(|next, last| {
+        let kind = |it: &Mapping| (it.rights, it.is_shared, it.inode, it.name.clone());
+        let continues = !os.config.host.behaviours.maps_are_not_merged
+            && (last.addresses.end, kind(last)) == (next.addresses.start, kind(next))
+            && (last.inode == 0 || last.offset + last.size() == next.offset);
+        last.addresses.end = if continues { next.addresses.end } else { last.addresses.end };
+        continues
+    });
+    mappings.into_iter().map(|Mapping { addresses, rights, is_shared, offset, name, .. }| {
+        let letter = |right: i32, letter: char| if rights & right == 0 { '-' } else { letter };
+        let rights = [letter(libc::PROT_READ, 'r'), letter(libc::PROT_WRITE, 'w'), letter(libc::PROT_EXEC, 'x')];
+        let (rights, sharing) = (String::from_iter(rights), if is_shared { 's' } else { 'p' });
+        let name = if name.starts_with('[') { &name[..] } else { "" };
+        format!("{:08x}-{:08x} {rights}{sharing} {offset:08x} 00:00 0 {name}\n", addresses.start, addresses.end)
+    })
 }

@@ -18,7 +18,7 @@ macro_rules! probes {
 
 probes!(descriptors, files, names, mappings, pipes, polling);
 probes!(tcp_connections, tcp_streams, udp, unix_sockets);
-probes!(processes, signals, clocks, threads, machine, facilities);
+probes!(processes, signals, clocks, threads, machine, facilities, copies);
 
 #[test]
 fn a_static_program() {

@@ -7,6 +7,7 @@
 
 mod support;
 mod conformance;
+mod copies;
 mod determinism;
 mod disks;
 mod limits;

@@ -81,6 +81,8 @@ impl ClientSettings {
 
 /// What happens to a client after it has begun.
 enum Stimulus {
+    /// Its program starts, so that it is ready for the first operation.
+    Start,
     Invoke(Operation),
     Packet(std::net::Ipv4Addr, stormglass_linux::net::Packet),
     Reset(Vec<std::net::Ipv4Addr>),
@@ -90,16 +92,18 @@ enum Stimulus {
 }
 
 /// A client of any kind.
+#[derive(Clone)]
 pub(super) struct AnyClient {
     member: Member,
     /// The nodes for which it still waits, and the operation that it holds back until then.
     unready: Vec<NodeId>,
     held: Option<Operation>,
     has_begun: bool,
-    /// It is created for the first operation.
+    /// It is created when the program starts, or for the first operation.
     driver: Option<Driver>,
 }
 
+#[derive(Clone)]
 enum Driver {
     Program(Box<ClientProgram>),
     BuiltIn(Box<BuiltIn>),
@@ -120,6 +124,10 @@ impl AnyClient {
             self.unready.clear();
             if !std::mem::replace(&mut self.has_begun, true) {
                 cx.emit(Event::Began);
+                let launch = self.member.programs.client.as_ref().and_then(|client| client.launch());
+                if launch.is_some() && self.held.is_none() && !cx.behaviours().clients_start_late {
+                    self.pass(Stimulus::Start, cx);
+                }
             }
             cx.cancel_timer(Timer::Proceed);
             return self.held.take().into_iter().for_each(|op| self.pass(Stimulus::Invoke(op), cx));
@@ -213,12 +221,6 @@ impl Client<Programs> for AnyClient {
             Some(Driver::Program(program)) => program.digest(),
             _ => 0,
         }
-    }
-}
-
-impl Clone for AnyClient {
-    fn clone(&self) -> AnyClient {
-        unreachable!("the system declares that its clients cannot be copied")
     }
 }
 

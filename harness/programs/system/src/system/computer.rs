@@ -54,6 +54,15 @@ pub(super) struct Computer {
     lines: u64,
 }
 
+impl Clone for Computer {
+    /// Panics if the machine refuses the copy. The caller then runs its plan from the boot.
+    fn clone(&self) -> Computer {
+        let copy = |it: &Machine| it.copy().unwrap_or_else(|why| panic!("a host cannot be copied: {why}"));
+        let (unfinished, log) = (self.unfinished.clone(), self.log.clone());
+        Computer { machine: self.machine.as_ref().map(copy), unfinished, log, ..*self }
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Writer {
     Job(Job, Stream),

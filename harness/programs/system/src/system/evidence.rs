@@ -36,7 +36,7 @@ pub(super) struct Evidence {
 }
 
 /// The end of a log.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Log {
     last: VecDeque<String>,
     errors: VecDeque<String>,

@@ -5,6 +5,7 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_files::programs::inputs::{INPUTS, PROCESSOR};
 use stormglass_kernel::MonitoredRun;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
@@ -12,12 +13,8 @@ use stormglass_plan::plan::Plan;
 use super::launch::Launch;
 use super::programs::{Programs, RealFiles};
 
-/// The key in the `params` of a plan.
-const INPUTS: &str = "inputs";
 /// A warning names at most this many files.
 const NAMED_MAX: usize = 8;
-/// The key of the real processor. It can show in code that a program generates late, and in the size of the vector registers.
-const PROCESSOR: &str = "(the processor)";
 
 /// Runs the plan, and adds the files that it has read to its `params`.
 pub(super) fn record(mut programs: Programs, plan: &mut Plan) {

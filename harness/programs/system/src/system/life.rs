@@ -26,7 +26,7 @@ const PROGRAMMING_ERRORS: [&str; 12] = [
 ];
 
 /// What has happened since the last start.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Life {
     pub(super) began: Time,
     pub(super) role: Role,

@@ -39,6 +39,7 @@ const LISTENING: Duration = Duration::from_secs(1);
 const BACKOFF_MAX: u64 = 4;
 
 /// A host that runs the command of its group.
+#[derive(Clone)]
 pub(super) struct ProgramNode {
     member: Member,
     group: usize,
@@ -375,12 +376,6 @@ impl Node<Programs> for ProgramNode {
 
     fn digest(&self) -> u64 {
         self.computer.digest()
-    }
-}
-
-impl Clone for ProgramNode {
-    fn clone(&self) -> ProgramNode {
-        unreachable!("the system declares that its nodes cannot be copied")
     }
 }
 

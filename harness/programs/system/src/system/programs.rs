@@ -130,7 +130,6 @@ impl TryFrom<toml::Table> for Programs {
 
 impl System for Programs {
     const NAME: &'static str = SYSTEM;
-    const COPIES: bool = false;
     const OPERATING_SYSTEM: bool = true;
     const COSTLY: bool = true;
 

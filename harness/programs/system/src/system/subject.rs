@@ -182,6 +182,13 @@ impl AnySystem for WithRealFiles {
         last_change(plan)
     }
 
+    fn without_change(&self, settings: &toml::Table, index: usize) -> Option<toml::Table> {
+        let mut settings = settings.clone();
+        let changes = settings.get_mut("change")?.as_array_mut().filter(|changes| index < changes.len())?;
+        changes.remove(index);
+        Some(settings)
+    }
+
     fn record_inputs(&self, plan: &mut Plan) -> Result<(), Problem> {
         inputs::record(Programs::read(&plan.params)?, plan);
         Ok(())

@@ -117,3 +117,7 @@ pub(crate) fn extended_state(thread: Pid) -> Result<Vec<u8>, Errno> {
     state.truncate(len);
     Ok(state)
 }
+
+pub(crate) fn copy_extended_state(from: Pid, to: Pid) -> Result<(), Errno> {
+    transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, to, &mut extended_state(from)?).map(drop)
+}

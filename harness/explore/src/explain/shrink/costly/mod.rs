@@ -33,12 +33,16 @@ mod observed;
 mod polish;
 mod sketch;
 mod suspects;
+mod timing;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_core::facts::Facts;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
+use stormglass_plan::boot;
 use stormglass_plan::plan::OpenPlan;
+use stormglass_subject::AnySystem;
 
 pub(crate) use observed::Observed;
 
@@ -46,8 +50,10 @@ use super::pass::ending;
 use super::runners::with_runners;
 use super::search::{OnBest, Search};
 use super::{Attempt, EndReason, Options, Smallest};
+use crate::explain::checkpoints::Checkpoints;
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
+use timing::after_boot;
 
 /// The default effort, in runs of the original plan.
 const RUNS: u64 = 40;
@@ -61,28 +67,35 @@ const CONNECTED_FAULTS: usize = 2;
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
-pub(crate) type Observe<'o> = &'o (dyn Fn(&Arc<OpenPlan>) -> (Attempt, Option<Observed>) + Sync);
+pub(crate) type Observe<'o> = &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
 
-/// Returns a small plan that shows the same violation as `plan`, whose run is `first`; `None` if that run has not failed. The result
+/// A failing plan, with its system and its run.
+pub(crate) struct Failure<'f> {
+    pub(crate) subject: &'f dyn AnySystem,
+    pub(crate) facts: Facts,
+    pub(crate) plan: OpenPlan,
+    pub(crate) run: (Attempt, Option<Observed>),
+}
+
+/// Returns a small plan that shows the same violation as this one; `None` if its run has not failed. The result
 /// does not depend on the number of jobs, unless the search is stopped from outside.
 pub(crate) fn shrink(
     observe: Observe<'_>,
-    plan: OpenPlan,
-    first: (Attempt, Option<Observed>),
-    last_fixed_time: Option<Time>,
+    Failure { subject, facts, plan, run: (Attempt { finding, work }, observed) }: Failure<'_>,
+    checkpoints: &mut Checkpoints,
     options: &Options<'_>,
     on_best: OnBest<'_>,
 ) -> Option<Smallest> {
-    let (plan, (Attempt { finding, work }, observed)) = (Arc::new(plan), first);
+    let plan = Arc::new(plan);
     let first_success = observed.as_ref().and_then(|observed| observed.first_success);
-    let ready = first_success.unwrap_or(plan.timeline.end).max(plan.timeline.warm_up);
-    let ready = ready.max(last_fixed_time.unwrap_or(Time::ZERO));
+    let started = first_success.unwrap_or(plan.timeline.end).max(plan.timeline.warm_up);
     let runs = Mutex::new(Vec::from_iter(observed.map(|observed| (plan.clone(), observed))));
     let trial = ObservingTrial { observe, original_work: work.max(1), runs };
-    with_runners(&|plan, _| trial.attempt(plan), options.jobs, |runners| {
+    with_runners(&|plan, checkpoints| trial.attempt(plan, checkpoints), options.jobs, checkpoints, |runners| {
         let search = Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
+        let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
         let mut costly =
-            CostlySearch { search, trial: &trial, tried: vec![plan], ready, keeps_timeline: false };
+            CostlySearch { search, trial: &trial, subject, tried, started, has_boots, keeps_timeline: false };
         costly.cut();
         costly.remove();
         let ended = costly.search.cut_short;
@@ -106,8 +119,8 @@ struct ObservingTrial<'t> {
 }
 
 impl ObservingTrial<'_> {
-    fn attempt(&self, plan: &Arc<OpenPlan>) -> Attempt {
-        let (Attempt { finding, work }, observed) = (self.observe)(plan);
+    fn attempt(&self, plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints) -> Attempt {
+        let (Attempt { finding, work }, observed) = { let t = std::time::Instant::now(); let r = (self.observe)(plan, checkpoints); if std::env::var("DBG").is_ok() { eprintln!("{:5.2}s {} ops {} faults seed {} first {} end {} work {} {}", t.elapsed().as_secs_f64(), plan.operations.len(), plan.faults.len(), plan.seed, crate::run::copies::first_planned(plan), plan.timeline.end, r.0.work, if r.0.finding.is_some() {"FAILS"} else {""}); } r };
         let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.extend(observed.map(|observed| (plan.clone(), observed)));
         Attempt { finding, work: (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN) }
@@ -123,10 +136,13 @@ impl ObservingTrial<'_> {
 struct CostlySearch<'s> {
     search: Search<'s>,
     trial: &'s ObservingTrial<'s>,
+    subject: &'s dyn AnySystem,
     /// The candidates that have run.
     tried: Vec<Arc<OpenPlan>>,
-    /// When the system had started in the original run, or its last change begins. Nothing moves to an earlier time.
-    ready: Time,
+    /// When the system had started in the original run.
+    started: Time,
+    /// Whether candidates that begin alike share their boot.
+    has_boots: bool,
     /// Whether the violation depends on the phases of the run, so that nothing may move in time.
     keeps_timeline: bool,
 }
@@ -181,10 +197,27 @@ impl CostlySearch<'_> {
     fn try_selection(&mut self, sketch: &Sketch, kept: &Selection) -> bool {
         let mut candidates: Vec<OpenPlan> = Vec::new();
         for style in [Style::Robust, Style::Faithful] {
-            let plan = self.with_new_seed(sketch.plan(kept, style, self.ready), &candidates);
+            let plan = self.with_new_seed(self.candidate(sketch, kept, style), &candidates);
             candidates.push(plan);
         }
         self.first_or_aimed_again(sketch, &candidates)
+    }
+
+    fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> OpenPlan {
+        let mut plan = sketch.plan(kept, style, self.ready());
+        if self.has_boots {
+            plan.end_boot_at(plan.faults.first().map_or(self.started, |fault| fault.at.min(self.started)));
+        }
+        if self.keeps_timeline || self.last_change().is_some() { plan } else { after_boot(plan) }
+    }
+
+    /// When the system has started, or its last change begins. Nothing moves to an earlier time.
+    fn ready(&self) -> Time {
+        self.started.max(self.last_change().unwrap_or(Time::ZERO))
+    }
+
+    fn last_change(&self) -> Option<Time> {
+        self.subject.last_fixed_time(&OpenPlan::clone(&self.search.best).into())
     }
 
     /// Runs the candidates. If all pass, corrects the trigger of the first one. Returns whether there is a new best plan.

@@ -1,14 +1,15 @@
 //! Makes a small plan easier to read, with a few runs beyond the budget.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::{Disks, Network, OpenPlan};
 
-use super::sketch::{Style, with_end};
+use super::sketch::Style;
+use super::timing::{gaps, shortened, with_end};
 use super::{CostlySearch, RUN};
-use crate::explain::shrink::pass::{self, earlier};
+use crate::explain::shrink::pass::{self, changed};
 
 /// The work for polishing, in runs of the original plan.
-const RUNS: u64 = 8;
+const RUNS: u64 = 10;
 /// How long the run continues after the violation.
 const MARGIN: Duration = Duration::from_secs(1);
 /// The longest gaps that are tried between two planned events.
@@ -22,10 +23,12 @@ impl CostlySearch<'_> {
         self.search.grant(RUNS * RUN);
         self.remove_unused();
         self.anchor();
-        self.search.run(pass::clients, 0);
+        self.remove_changes();
         if !self.keeps_timeline {
             self.shorten_gaps();
         }
+        self.remove_noise();
+        self.remove_clients();
         let best = self.search.best.clone();
         self.first(STEPS.map(|step| pass::rounded(&best, step)).to_vec());
         self.search.run(pass::simplify_operations, 0);
@@ -52,15 +55,59 @@ impl CostlySearch<'_> {
     fn anchor(&mut self) {
         let has_trigger = |plan: &OpenPlan| plan.faults.iter().any(|fault| fault.after.is_some());
         let sketch = self.sketch();
-        let plan = sketch.plan(&sketch.everything(), Style::Robust, self.ready);
+        let plan = self.candidate(&sketch, &sketch.everything(), Style::Robust);
         if has_trigger(&plan) && !has_trigger(&self.search.best) {
             self.first_or_aimed_again(&sketch, &[plan]);
         }
     }
 
+    /// Removes what an operator does: everything, or else one step after the other.
+    fn remove_changes(&mut self) {
+        let mut index = 0;
+        self.first(vec![changed(&*self.search.best, |plan| plan.changes = Default::default())]);
+        while index < self.search.best.changes.steps.len() {
+            let plan = changed(&*self.search.best, |plan| drop(plan.changes.steps.remove(index)));
+            index += usize::from(!self.first(vec![plan]));
+        }
+        index = 0;
+        while let Some(params) = self.subject.without_change(&self.search.best.params, index) {
+            let plan = changed(&*self.search.best, |plan| plan.params = params);
+            index += usize::from(!self.first_or_reseeded(plan));
+        }
+    }
+
+    /// Replaces the network and the disks by the usual ones, so that those that stay belong to the cause.
+    fn remove_noise(&mut self) {
+        let network = |plan: &mut OpenPlan| (plan.network, plan.quiet_end) = (Network::default(), false);
+        let disk = |plan: &mut OpenPlan| plan.disk = Disks::default();
+        let best = self.search.best.clone();
+        let (without_network, without_disk) = (changed(&*best, network), changed(&*best, disk));
+        if !self.first_or_reseeded(changed(&without_network, disk)) {
+            self.first(vec![without_network, without_disk]);
+        }
+    }
+
+    /// Gives the operations to fewer clients, and removes the others. Only the last step needs another boot, so it also gives the boot
+    /// the network and the disks of the plan.
+    fn remove_clients(&mut self) {
+        let best = self.search.best.clone();
+        self.first(vec![pass::renamed(&best, |_| 0), pass::packed(&best)]);
+        let mut plan = pass::without_idle_clients(&self.search.best);
+        if let Some(boot) = &mut plan.boot {
+            (boot.network, boot.disk) = (plan.network.clone(), plan.disk.clone());
+        }
+        self.first_or_reseeded(plan);
+    }
+
+    /// Runs a candidate, and again under another seed if it passes. Returns whether there is a new best plan.
+    fn first_or_reseeded(&mut self, plan: OpenPlan) -> bool {
+        let other = self.with_new_seed(plan.clone(), std::slice::from_ref(&plan));
+        plan != *self.search.best && self.first(vec![plan, other])
+    }
+
     /// Shortens all gaps at once. If the system needs one of them, for example for a failover, tries each long one alone.
     fn shorten_gaps(&mut self) {
-        let (best, ready) = (self.search.best.clone(), self.ready);
+        let (best, ready) = (self.search.best.clone(), self.ready());
         let squeezed = |most| {
             gaps(&best, ready)
                 .into_iter()
@@ -84,19 +131,4 @@ impl CostlySearch<'_> {
         let end = Time::from_nanos((at + MARGIN).as_nanos().next_multiple_of(STEPS[0].as_nanos()));
         self.first(vec![with_end(&self.search.best, end)]);
     }
-}
-
-/// The times between two planned events from `ready` on, in order. The last operation keeps its time until the end of the run.
-fn gaps(plan: &OpenPlan, ready: Time) -> Vec<(Time, Time)> {
-    let mut times: Vec<Time> = plan.operations.iter().map(|operation| operation.at).collect();
-    times.extend(plan.faults.iter().flat_map(|fault| [fault.at, fault.until]));
-    times.retain(|&time| time > ready && time < plan.timeline.end);
-    times.push(ready);
-    times.sort_unstable();
-    times.windows(2).map(|pair| (pair[0], pair[1])).collect()
-}
-
-/// The same plan, but this gap lasts at most for the time `most`.
-fn shortened(plan: &OpenPlan, (from, until): (Time, Time), most: Duration) -> OpenPlan {
-    earlier(plan, from + most, until.since(from).saturating_sub(most))
 }

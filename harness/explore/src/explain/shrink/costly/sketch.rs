@@ -12,8 +12,9 @@ use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
 use stormglass_plan::trigger::Trigger;
 
 use super::observed::{Observed, ObservedFault};
+use super::timing::with_end;
 use crate::explain::shrink::Finding;
-use crate::explain::shrink::pass::{earlier, ending};
+use crate::explain::shrink::pass::earlier;
 
 /// The largest number of operations in the witness.
 const WITNESS: usize = 4;
@@ -329,22 +330,4 @@ fn set_target(fault: &mut OpenFault, target: Target) {
     if let Some(first) = fault.targets_mut().into_iter().next() {
         *first = target;
     }
-}
-
-/// The same plan, but the run ends at `end`. The phases and faults that lasted until the old end last until the new one.
-pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
-    let mut plan = plan.clone();
-    let (old, timeline) = (plan.timeline.end, &mut plan.timeline);
-    let phases = [
-        &mut timeline.warm_up,
-        &mut timeline.chaos,
-        &mut timeline.heal,
-        &mut timeline.settle,
-        &mut timeline.end,
-    ];
-    let lasting = plan.faults.iter_mut().filter(|fault| fault.at < fault.until).map(|fault| &mut fault.until);
-    for time in phases.into_iter().chain(lasting).filter(|time| **time == old) {
-        *time = end.max(old);
-    }
-    ending(&plan, end)
 }

@@ -45,6 +45,7 @@ pub(crate) fn ending(plan: &OpenPlan, end: Time) -> OpenPlan {
     let Timeline { warm_up, chaos, heal, settle, .. } = plan.timeline;
     let [warm_up, chaos, heal, settle] = [warm_up, chaos, heal, settle].map(|phase| phase.min(end));
     plan.timeline = Timeline { warm_up, chaos, heal, settle, end };
+    plan.boot.iter_mut().for_each(|boot| boot.until = boot.until.min(heal));
     plan.operations.retain(|operation| operation.at <= end);
     plan.faults.retain(|fault| fault.at <= heal);
     for fault in &mut plan.faults {

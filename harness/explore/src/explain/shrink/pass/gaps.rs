@@ -60,6 +60,7 @@ pub(in crate::explain::shrink) fn earlier(plan: &OpenPlan, from: Time, by: Durat
     let Timeline { warm_up, chaos, heal, settle, end } = plan.timeline;
     let [warm_up, chaos, heal, settle, end] = [warm_up, chaos, heal, settle, end].map(moved);
     plan.timeline = Timeline { warm_up, chaos, heal, settle, end };
+    plan.boot.iter_mut().for_each(|boot| boot.until = moved(boot.until));
     for operation in &mut plan.operations {
         operation.at = moved(operation.at);
     }

@@ -19,17 +19,9 @@ pub(super) fn remove(search: &mut Search<'_>) {
 }
 
 /// First removes clients without operations. Then moves the operations of one client to another.
-pub(in crate::explain::shrink) fn clients(search: &mut Search<'_>) {
-    let used: SortedSet<u32> = search.best.operations.iter().map(|operation| operation.client.0).collect();
-    let active: Vec<u32> = used.iter().copied().collect();
-    let packed = renamed(&search.best, |client| {
-        active.binary_search(&client).expect("the list contains every client with operations") as u32
-    });
-    search.first([with_clients(packed, used.len() as u32)]);
-    let fewest =
-        |plan: &OpenPlan| plan.operations.iter().map(|operation| operation.client.0 + 1).max().unwrap_or(0);
-    let fewer = with_clients((*search.best).clone(), fewest(&search.best));
-    search.first([fewer]);
+fn clients(search: &mut Search<'_>) {
+    search.first([without_idle_clients(&packed(&search.best))]);
+    search.first([without_idle_clients(&search.best)]);
     // Try a single client first, then one client fewer at a time.
     if search.best.cluster.clients().count() > 1 {
         search.first([with_clients(renamed(&search.best, |_| 0), 1)]);
@@ -50,7 +42,22 @@ pub(in crate::explain::shrink) fn clients(search: &mut Search<'_>) {
     }
 }
 
-fn renamed(plan: &OpenPlan, name: impl Fn(u32) -> u32) -> OpenPlan {
+/// The same plan, but the clients with operations are the first ones.
+pub(in crate::explain::shrink) fn packed(plan: &OpenPlan) -> OpenPlan {
+    let used: SortedSet<u32> = plan.operations.iter().map(|operation| operation.client.0).collect();
+    let active: Vec<u32> = used.iter().copied().collect();
+    renamed(plan, |client| {
+        active.binary_search(&client).expect("the list contains every client with operations") as u32
+    })
+}
+
+/// Removes the clients after the last one with an operation.
+pub(in crate::explain::shrink) fn without_idle_clients(plan: &OpenPlan) -> OpenPlan {
+    let count = plan.operations.iter().map(|operation| operation.client.0 + 1).max().unwrap_or(0);
+    with_clients(plan.clone(), count)
+}
+
+pub(in crate::explain::shrink) fn renamed(plan: &OpenPlan, name: impl Fn(u32) -> u32) -> OpenPlan {
     let mut plan = plan.clone();
     for operation in &mut plan.operations {
         operation.client = ClientId(name(operation.client.0));
@@ -65,9 +72,11 @@ fn with_clients(mut plan: OpenPlan, count: u32) -> OpenPlan {
         leave_region(&mut plan, member);
     }
     plan.cluster = Cluster::new(plan.cluster.nodes().to_vec(), count);
-    plan.network.links.retain(|link| {
-        [link.from, link.to].iter().all(|end| end.client().is_none_or(|client| client.0 < count))
-    });
+    for network in plan.boot.iter_mut().map(|boot| &mut boot.network).chain([&mut plan.network]) {
+        network.links.retain(|link| {
+            [link.from, link.to].iter().all(|end| end.client().is_none_or(|client| client.0 < count))
+        });
+    }
     plan
 }
 

@@ -20,7 +20,7 @@ mod window;
 pub(super) use cut::{cut, ending};
 pub(super) use faults::remove as faults;
 pub(super) use gaps::earlier;
-pub(super) use members::clients;
+pub(super) use members::{packed, renamed, without_idle_clients};
 pub(super) use narrow::name_targets;
 pub(super) use operations::remove as operations;
 pub(super) use start_times::correct as start_times;
@@ -29,7 +29,7 @@ pub(super) use values::{operations as simplify_operations, rounded};
 pub(super) use window::window;
 
 /// A copy with one change.
-fn changed<T: Clone>(original: &T, change: impl FnOnce(&mut T)) -> T {
+pub(super) fn changed<T: Clone>(original: &T, change: impl FnOnce(&mut T)) -> T {
     let mut copy = original.clone();
     change(&mut copy);
     copy

@@ -40,6 +40,7 @@ pub(crate) struct Computer {
     pub(crate) failure: Option<Failure>,
 }
 
+#[derive(Clone)]
 enum Event {
     Packet(Ipv4Addr, Packet),
     Synced(SyncId),
@@ -142,6 +143,17 @@ impl World {
         self.boot(host);
     }
 
+    pub(crate) fn copy(&self) -> Result<World, Failure> {
+        let copy = |it: &Computer| {
+            let (config, disk, output) = (it.config.clone(), it.disk.clone(), it.output.clone());
+            let machine = it.machine.as_ref().map(Machine::copy).transpose()?;
+            Ok(Computer { config, machine, disk, output, failure: it.failure.clone(), ..*it })
+        };
+        let hosts = self.hosts.iter().map(copy).collect::<Result<_, Failure>>()?;
+        let (program, queue, draws) = (self.program.clone(), self.queue.clone(), self.draws.clone());
+        Ok(World { hosts, program, queue, draws, ..*self })
+    }
+
     pub(crate) fn digest(&self, host: usize) -> u64 {
         self.hosts[host].machine.as_ref().unwrap().digest()
     }
@@ -206,7 +218,7 @@ impl World {
     }
 
     /// Handles the next event. Returns false if there is none before `deadline`.
-    fn advance(&mut self, deadline: Time) -> bool {
+    pub(crate) fn advance(&mut self, deadline: Time) -> bool {
         let wakes =
             self.hosts.iter().enumerate().filter_map(|(index, host)| Some((host.wakes_at?, Some(index))));
         let queued = self.queue.first_key_value().map(|(&(at, _), _)| (at, None));

@@ -80,6 +80,7 @@ impl BuiltInSettings {
 }
 
 /// The state of one built-in client.
+#[derive(Clone)]
 pub(super) struct BuiltIn {
     network: Network,
     servers: Vec<SocketAddrV4>,
@@ -89,6 +90,7 @@ pub(super) struct BuiltIn {
     call: Option<Call>,
 }
 
+#[derive(Clone)]
 struct Connection {
     socket: Socket,
     peer: SocketAddrV4,
@@ -96,6 +98,7 @@ struct Connection {
 }
 
 /// The open operation.
+#[derive(Clone)]
 struct Call {
     op: KvOp,
     /// The request in progress; `None` between two attempts.
@@ -105,6 +108,7 @@ struct Call {
     last_failure: Option<String>,
 }
 
+#[derive(Clone)]
 struct Exchange {
     request: Request,
     /// The number of the request in its attempt.
@@ -190,7 +194,7 @@ impl BuiltIn {
             Stimulus::Packet(from, packet) => self.network.receive(from, packet),
             Stimulus::Reset(peers) => self.network.reset(&peers),
             Stimulus::Timeout => self.time_out(cx),
-            Stimulus::Wake => {}
+            Stimulus::Start | Stimulus::Wake => {}
         }
         while let Some(mut call) = self.call.take() {
             let Some(reply) = self.advance(&mut call, around, cx) else {

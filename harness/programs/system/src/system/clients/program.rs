@@ -15,8 +15,8 @@ use crate::system::layout::Member;
 use crate::system::programs::Cx;
 use crate::system::workloads::{Answer, Operation};
 
-/// The program of one client. It starts with the first operation, and again after a timeout or an exit.
-#[derive(Default)]
+/// The program of one client. It starts when the nodes are ready, and again with the next operation after a timeout or an exit.
+#[derive(Clone, Default)]
 pub(super) struct ClientProgram {
     computer: Computer,
     job: Option<Job>,
@@ -42,6 +42,7 @@ impl ClientProgram {
                 input.machine.kill(None, input.host);
             }
             match stimulus {
+                Stimulus::Start => self.job = Some(input.spawn(&launch.command)?),
                 Stimulus::Invoke(op) => {
                     let job = self.job.map_or_else(|| input.spawn(&launch.command), Ok)?;
                     input.machine.write_input(job, request(self.id + 1, &op).as_bytes());

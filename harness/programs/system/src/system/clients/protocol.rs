@@ -16,7 +16,7 @@ pub(super) const NOT_A_NUMBER: &str = "has a value that is not a number";
 const EXCERPT: usize = 160;
 
 /// Bytes for a server, which answers them with one reply.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Request {
     pub(super) to: SocketAddrV4,
     pub(super) bytes: Vec<u8>,

@@ -13,7 +13,7 @@ use crate::system::layout::Member;
 use crate::system::programs::Cx;
 use crate::system::workloads::{Answer, Operation, Returned};
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(in crate::system) struct Caller {
     /// The `msg_id` of the last request.
     number: u64,

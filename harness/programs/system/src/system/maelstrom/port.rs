@@ -17,6 +17,7 @@ use crate::system::programs::Cx;
 /// A request to a service is sent again if it has had no answer for this long.
 const RESEND_AFTER: Duration = Duration::from_millis(500);
 
+#[derive(Clone)]
 pub(in crate::system) struct Port {
     settings: Maelstrom,
     id: String,

@@ -13,7 +13,7 @@ pub(super) const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 /// The services run on a client, where no fault of a node reaches them.
 pub(super) const HOST: ClientId = ClientId(0);
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Services {
     linearizable: BTreeMap<String, Value>,
     sequential: Sequential,

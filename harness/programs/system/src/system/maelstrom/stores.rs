@@ -36,7 +36,7 @@ fn error(code: u64, text: &str) -> Value {
 
 /// A store whose changes are numbered. A request that changes nothing there is executed in an earlier state, but never before the last
 /// request of its sender.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Sequential {
     /// The values of each key, each after the number of its change.
     versions: BTreeMap<String, Vec<(u64, Value)>>,
@@ -66,10 +66,10 @@ impl Sequential {
 }
 
 /// Two replicas. Each request goes to one of them, and at times one sends its writes to the other.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct LastWriteWins([Replica; 2]);
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Replica {
     /// A Lamport clock.
     clock: u64,

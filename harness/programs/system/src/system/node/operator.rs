@@ -14,7 +14,7 @@ use crate::system::programs::Cx;
 const TIME_TO_STOP: Duration = Duration::from_secs(10);
 
 /// The changes that a node still has to do.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Operator {
     /// The times and indexes of those that have not begun, latest first.
     pending: Vec<(Time, usize)>,

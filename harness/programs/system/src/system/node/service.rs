@@ -14,7 +14,7 @@ use crate::system::life::Life;
 const MARKER: &[u8] = b"setup";
 
 /// What a service manager would know.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Service {
     pub(super) stage: Stage,
     /// Whether the set-up is durable, but its marker may not be.

@@ -1,0 +1,104 @@
+//! Paused copies of runs of real programs, from which other runs continue instead of booting again.
+//!
+//! A continued run equals one from the boot, so copies change nothing but the time that it takes. If a copy is refused, the run begins at an
+//! earlier copy or at the boot. A copy stays on the thread that made it.
+
+use std::sync::Arc;
+
+use stormglass_core::time::Time;
+use stormglass_plan::boot;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::OpenPlan;
+use stormglass_subject::Simulation;
+
+use super::fresh_thread;
+use super::panics::catch_panic;
+use crate::prepare::Trial;
+
+/// A copy takes about as long as this many events, so it is made only after as many.
+const STRIDE: u64 = 100;
+
+/// The copies of one thread.
+#[derive(Default)]
+pub(crate) struct Copies {
+    /// Each with the plan that it follows. The one that was used last is last.
+    kept: Vec<(Arc<OpenPlan>, Box<dyn Simulation>)>,
+    capacity: usize,
+}
+
+impl Copies {
+    /// `capacity` is at least 2, or 0 for none.
+    pub(crate) const fn new(capacity: usize) -> Copies {
+        Copies { kept: Vec::new(), capacity }
+    }
+
+    /// Whether runs of this trial can continue copies on this thread.
+    pub(crate) fn serve(&self, trial: &Trial) -> bool {
+        let system = &*trial.system;
+        self.capacity > 0
+            && boot::are_shared(system.facts())
+            && trial.setup.engine.is_none()
+            && fresh_thread::can_run_here(system)
+            && fresh_thread::can_copy(system)
+    }
+
+    /// The run of a trial, at a moment before `limit` and not after its first verdict. On its way it keeps a copy just before each of the
+    /// `pauses`, which are in order.
+    pub(crate) fn resume(&mut self, trial: &Trial, pauses: &[Time], limit: Time) -> Box<dyn Simulation> {
+        let boot = || trial.system.start(&trial.closed, Tracing::Off);
+        if !self.serve(trial) {
+            return boot();
+        }
+        let mut run = self.continue_latest(trial, limit).unwrap_or_else(boot);
+        let mut copied_at = run.stats().events;
+        for &pause in pauses.iter().filter(|&&pause| pause <= limit) {
+            let Some(last) = pause.as_nanos().checked_sub(1).map(Time::from_nanos) else { continue };
+            while run.verdicts().is_empty() && run.step(last) {}
+            if run.verdicts().is_empty() && run.stats().events >= copied_at + STRIDE {
+                copied_at = run.stats().events;
+                self.keep(trial, &*run);
+            }
+        }
+        run
+    }
+
+    /// Ends the copies of the plans that `is_useless` accepts.
+    pub(crate) fn forget(&mut self, is_useless: impl Fn(&OpenPlan) -> bool) {
+        self.kept.retain(|(plan, _)| !is_useless(plan));
+    }
+
+    fn continue_latest(&mut self, trial: &Trial, limit: Time) -> Option<Box<dyn Simulation>> {
+        let fits = |&index: &usize| {
+            let (plan, copy) = &self.kept[index];
+            copy.now() < plan.agrees_until(&trial.plan).min(limit)
+        };
+        let index = (0..self.kept.len()).filter(fits).max_by_key(|&index| self.kept[index].1.now())?;
+        let (plan, paused) = self.kept.remove(index);
+        // If it cannot be copied, this run uses it up.
+        let mut run = match catch_panic(|| paused.copy()) {
+            Ok(copy) => {
+                self.kept.push((plan, paused));
+                copy
+            }
+            Err(_) => paused,
+        };
+        run.continue_with(&trial.closed).ok().map(|()| run)
+    }
+
+    fn keep(&mut self, trial: &Trial, run: &dyn Simulation) {
+        if self.kept.len() >= self.capacity {
+            // All other copies can be made again from the boot that was used last.
+            let is_boot = |(plan, copy): &(Arc<OpenPlan>, Box<dyn Simulation>)| {
+                plan.boot.as_ref().is_some_and(|boot| copy.now() < boot.until)
+            };
+            self.kept.remove(usize::from(self.kept.iter().rposition(is_boot) == Some(0)));
+        }
+        self.kept.extend(catch_panic(|| (trial.plan.clone(), run.copy())));
+    }
+}
+
+/// When the first operation or fault of a plan is due. Until then, its run is that of many other plans.
+pub(crate) fn first_planned(plan: &OpenPlan) -> Time {
+    let firsts = [plan.operations.first().map(|it| it.at), plan.faults.first().map(|it| it.at)];
+    firsts.into_iter().flatten().min().unwrap_or(plan.timeline.end)
+}
