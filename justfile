@@ -91,6 +91,12 @@ servers-test $STORMGLASS_PACKAGES=packages:
     .ci/tools servers npm
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers::
 
+# Copies each real server this often during one run, and the probes of the model at as many seeds. The copies must end like the originals.
+[group('test')]
+copies-test count="100" $STORMGLASS_PACKAGES=packages:
+    STORMGLASS_COPIES={{count}} cargo test -q --workspace --test suite -- --ignored copies_of_every_server
+    PROBE_SEEDS={{count}} cargo test -q --workspace --test suite probes_can_be_copied
+
 # Runs all scenarios of the real servers, or the named ones: `just servers-all etcd`.
 [group('test')]
 servers-all scenarios=servers $STORMGLASS_PACKAGES=packages:
@@ -101,7 +107,7 @@ servers-all scenarios=servers $STORMGLASS_PACKAGES=packages:
 [group('test')]
 known-programs $STORMGLASS_PACKAGES=packages:
     cargo run -q -- unpack harness/programs/system/tests/known/*.toml debian:libpython3.11-testsuite
-    cargo run -q -- run harness/programs/system/tests/known/*.toml --no-shrink
+    cargo run -q -- run harness/programs/system/tests/known/*.toml --no-shrink --seeds 32..33
     cargo run -q -- exec --package debian:libpython3.11-testsuite -- python3.11 -m test test_os test_posix test_signal test_subprocess test_mmap test_asyncio
 
 # Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.
@@ -285,6 +291,12 @@ bench-programs:
     .ci/tools servers
     cargo build --release --no-default-features
     bash -c 'source target/tools/servers/env && python3 harness/programs/system/benches/real_time.py target/release/stormglass'
+
+# Compares sweeps, minimizing and blame of real servers with those of an older command, and measures the memory of copies: `just bench-copies OLDER sweeps`.
+[group('measure')]
+bench-copies older *parts:
+    cargo build --release --no-default-features
+    python3 -B harness/programs/system/benches/copies.py target/release/stormglass {{quote(older)}} {{parts}}
 
 # Kills the leader of etcd and of Redis 20 times in the simulation and for real on loopback, and compares the outages.
 [group('measure')]

@@ -53,6 +53,8 @@ pub(crate) struct PlanDocument {
     checks: Option<Vec<String>>,
     expect: Option<Expect>,
     limits: Limits,
+    #[serde(default)]
+    order: Vec<[u64; 2]>,
     faults: Vec<OpenPlannedFault>,
     operations: Vec<PlannedOperation>,
 }
@@ -81,6 +83,7 @@ impl PlanDocument {
         it.checks = self.checks;
         it.expect = self.expect;
         it.limits = self.limits;
+        it.order = self.order;
         it.faults = self.faults;
         it.operations = self.operations;
         Ok(it)

@@ -69,6 +69,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         limits,
         faults,
         operations,
+        order,
         ..
     } = &plan;
     let mut text = HEADER.to_owned();
@@ -128,6 +129,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "expect", expect)?;
     }
     line(&mut text, "limits", limits)?;
+    if !order.is_empty() {
+        line(&mut text, "order", order)?;
+    }
     list(&mut text, "faults", faults)?;
     list(&mut text, "operations", operations)?;
     Ok(text)

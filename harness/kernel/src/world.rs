@@ -358,7 +358,7 @@ pub(crate) fn placed(plan: &Plan, has_all_checks: bool) -> Arc<OpenPlan> {
 fn waits_for_answers(plan: &OpenPlan) -> bool {
     let waits =
         |fault: &OpenPlannedFault| fault.after.as_ref().is_some_and(|trigger| trigger.operation().is_some());
-    plan.faults.iter().any(waits)
+    plan.boot.is_some() || plan.faults.iter().any(waits)
 }
 
 /// A number that identifies a member. It does not depend on the other members, so random draws that use it do not change if one of

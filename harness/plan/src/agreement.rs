@@ -40,6 +40,7 @@ impl OpenPlan {
             limits,
             faults,
             operations,
+            order,
         } = other;
         let is_same_world = (boot, format, wire, budget, limits)
             == (&self.boot, &self.format, &self.wire, &self.budget, &self.limits)
@@ -53,7 +54,7 @@ impl OpenPlan {
         };
         // The turns of a change depend on the phases.
         if !is_same_world
-            || !WATCHED.into_iter().all(is_watched)
+            || !WATCHED.into_iter().skip(usize::from(boot.is_some())).all(is_watched)
             || (*timeline != self.timeline && !changes.steps.is_empty())
         {
             return Time::ZERO;
@@ -65,6 +66,11 @@ impl OpenPlan {
             // What a fault can excuse depends on the network of the plan.
             let first_fault = faults.first().map_or(Time::MAX, |fault| fault.at);
             until = until.min(first_fault).min(boot.as_ref().map_or(Time::ZERO, |boot| boot.until));
+        }
+        if *order != self.order {
+            let differs = |pair: &&[u64; 2]| order.contains(pair) != self.order.contains(pair);
+            let waiting: Vec<u64> = order.iter().chain(&self.order).filter(differs).map(|pair| pair[1]).collect();
+            until = operations.iter().find(|it| waiting.contains(&it.id)).map_or(until, |it| until.min(it.at));
         }
         if *quiet_end != self.quiet_end {
             until = until.min(timeline.heal);
@@ -78,7 +84,7 @@ impl OpenPlan {
     }
 }
 
-/// What a run records from its start, and only if a fault waits for it.
+/// What a run records from its start, and only if a fault waits for it. A run with a boot always records the first.
 const WATCHED: [fn(&Trigger) -> bool; 3] = [
     |trigger| matches!(trigger, Trigger::Answer { .. }),
     |trigger| matches!(trigger, Trigger::Event { .. }),

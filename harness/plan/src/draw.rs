@@ -170,6 +170,7 @@ fn draw(
         timeline,
         faults,
         operations,
+        order: Vec::new(),
     };
     Ok(plan.into())
 }

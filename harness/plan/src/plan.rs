@@ -89,6 +89,9 @@ pub struct OpenPlan {
     pub faults: Vec<OpenPlannedFault>,
     /// The operations of the clients, ordered by time.
     pub operations: Vec<PlannedOperation>,
+    /// Pairs of the ids of an operation and of a later one, which is not invoked before the first one has ended. A read can then follow a
+    /// write of another client at once, however long that write takes.
+    pub order: Vec<[u64; 2]>,
 }
 
 impl OpenPlan {

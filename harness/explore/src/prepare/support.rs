@@ -44,6 +44,9 @@ pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
     if !plan.changes.steps.is_empty() {
         setup.needs_kernel("changed by an operator")?;
     }
+    if !plan.order.is_empty() {
+        setup.needs_kernel("given an order of its operations")?;
+    }
     if plan.boot.is_some() {
         setup.needs_kernel("begun with the boot of another seed")?;
     }

@@ -12,13 +12,20 @@ pub(crate) struct ClientState<S: System> {
     pub(crate) process: ProcessId,
     /// The operation in progress.
     pub(crate) open: Option<OperationId>,
+    /// The index in the plan of the last operation that it has begun.
+    last: u32,
     /// Operations that are due: their indexes in the plan.
     pub(crate) waiting: VecDeque<u32>,
 }
 
 impl<S: System> ClientState<S> {
     pub(super) fn new(id: ClientId, client: S::Client) -> ClientState<S> {
-        ClientState { client, process: ProcessId(u64::from(id.0)), open: None, waiting: VecDeque::new() }
+        ClientState { client, process: ProcessId(u64::from(id.0)), open: None, last: 0, waiting: VecDeque::new() }
+    }
+
+    /// The indexes of its operations that are due, and have not ended.
+    pub(crate) fn unfinished(&self) -> impl Iterator<Item = u32> {
+        self.open.map(|_| self.last).into_iter().chain(self.waiting.iter().copied())
     }
 
     /// Removes and returns the next operation, if the client is free. Skips expired operations.
@@ -28,6 +35,7 @@ impl<S: System> ClientState<S> {
         }
         while let Some(index) = self.waiting.pop_front() {
             if !is_expired(index) {
+                self.last = index;
                 return Some(index);
             }
         }

@@ -134,6 +134,7 @@ impl<S: System> World<S> {
             client.process = self.ledger.new_process();
             Some(operation)
         });
+        self.wake_other_clients(host, id);
         if let Some(triggers) = &mut self.triggers {
             triggers.completed(self.plan.cluster.address_at(host as usize), false);
         }

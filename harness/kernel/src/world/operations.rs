@@ -1,10 +1,14 @@
 //! The operations of the plan, from their due time to their completion.
 
+use std::collections::VecDeque;
+
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
+use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
+use stormglass_plan::plan::OpenPlan;
 use stormglass_threads::panics;
 
 use super::World;
@@ -41,14 +45,12 @@ impl<S: System> World<S> {
     /// Begins the next operation of a client that is up and free. Operations of the chaos phase expire at its end, so they do not
     /// disturb the idle phase.
     pub(super) fn begin_next_operation(&mut self, host: u32) {
-        if self.hosts.is_down(host) {
+        if self.hosts.is_down(host) || !self.plan.order.is_empty() && self.waits_for_other_operation(host) {
             return;
         }
         let (now, plan) = (self.schedule.now(), &self.plan);
-        let chaos = plan.timeline.chaos;
-        let is_expired = |index: u32| plan.operations[index as usize].at < chaos && now >= chaos;
         let Some(client) = self.hosts.client_mut(host as usize) else { return };
-        let Some(index) = client.next(is_expired) else { return };
+        let Some(index) = client.next(|index| is_expired(plan, index, now)) else { return };
         let planned = &plan.operations[index as usize];
         let op = planned.op.get::<S::Op>().clone();
         client.open = Some(self.ledger.invoke(client.process, planned.client, op.clone(), now));
@@ -60,6 +62,28 @@ impl<S: System> World<S> {
             world.host_record(host, Kind::Invoke, id, id, panics::format(format_args!("{op}")))
         });
         self.accept(host, id, Input::Invoke(op));
+    }
+
+    /// Whether the [order](OpenPlan::order) of the plan holds back the next operation of this client.
+    #[cold]
+    fn waits_for_other_operation(&mut self, host: u32) -> bool {
+        let (now, plan, mut unfinished) = (self.schedule.now(), &*self.plan, Vec::new());
+        for other in 0..plan.cluster.len() {
+            let own = self.hosts.client_mut(other).into_iter().flat_map(|client| client.unfinished());
+            unfinished.extend(own.map(|index| (other as u32, index)));
+        }
+        is_held_back(plan, now, host, &unfinished)
+    }
+
+    /// An operation has ended, so the clients that are held back look again.
+    #[cold]
+    pub(super) fn wake_other_clients(&mut self, own: u32, id: CausalId) {
+        for host in (0..self.plan.cluster.len() as u32).filter(|&host| host != own) {
+            let Some(client) = self.hosts.client_mut(host as usize) else { continue };
+            if is_ordered(&self.plan, &client.waiting) {
+                self.schedule.push_control(self.now(), id.child(host.into()), ControlEvent::NextOperation { host });
+            }
+        }
     }
 
     /// A client has completed its operation.
@@ -78,6 +102,9 @@ impl<S: System> World<S> {
         if !client.waiting.is_empty() {
             self.schedule.push_control(now, id, ControlEvent::NextOperation { host });
         }
+        if !self.plan.order.is_empty() {
+            self.wake_other_clients(host, id);
+        }
         if let Some(triggers) = &mut self.triggers {
             triggers.completed(address, matches!(outcome, Outcome::Ok(_)));
         }
@@ -87,4 +114,21 @@ impl<S: System> World<S> {
             world.host_record(host, Kind::Complete, id, cause, operation)
         });
     }
+}
+
+fn is_expired(plan: &OpenPlan, index: u32, now: Time) -> bool {
+    plan.operations[index as usize].at < plan.timeline.chaos && now >= plan.timeline.chaos
+}
+
+/// Whether one of the operations with these indexes waits for another one.
+fn is_ordered(plan: &OpenPlan, indexes: &VecDeque<u32>) -> bool {
+    indexes.iter().any(|&index| plan.order.iter().any(|pair| pair[1] == plan.operations[index as usize].id))
+}
+
+/// `unfinished` has the client and the index of each operation that is due and has not ended, in the order of each client.
+fn is_held_back(plan: &OpenPlan, now: Time, host: u32, unfinished: &[(u32, u32)]) -> bool {
+    let left = || unfinished.iter().filter(|&&(_, index)| !is_expired(plan, index, now));
+    let id = |&(_, index): &(u32, u32)| plan.operations[index as usize].id;
+    let next = left().find(|(client, _)| *client == host).map(id);
+    next.is_some_and(|next| left().any(|other| plan.order.contains(&[id(other), next])))
 }

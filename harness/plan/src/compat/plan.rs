@@ -163,6 +163,7 @@ impl Plan {
             params: self.params.clone(),
             buggify: Default::default(),
             boot: None,
+            order: Vec::new(),
             quiet_end: false,
             changes: Default::default(),
             faults: self.faults.iter().map(open).collect(),

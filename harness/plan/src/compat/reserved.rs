@@ -35,6 +35,7 @@ const HIGH_SEED: &str = "high-seed";
 const MODES: &str = "modes";
 const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
+const ORDER: &str = "order";
 const NEWER_KINDS: &str = "newer-kinds";
 /// By the ids of their faults.
 const TRIGGERS: &str = "triggers";
@@ -144,6 +145,9 @@ impl OpenPlan {
             add(&mut self.params, BOOT, &Boot { seed, ..boot.clone() });
             set(&mut self.params, HIGH_SEED, BOOT, (seed != boot.seed).then_some(&true));
         }
+        if !self.order.is_empty() {
+            set(&mut self.params, ORDER, ORDER, Some(&self.order));
+        }
         if self.quiet_end {
             set(&mut self.params, NETWORK, QUIET_END, Some(&true));
         }
@@ -162,6 +166,7 @@ impl OpenPlan {
                         .iter_mut()
                         .for_each(|fault| fault.after = triggers.get(&fault.id.to_string()).cloned());
                 }
+                ORDER => self.order = read_value(ORDER, table.get(ORDER).ok_or_else(misuse)?)?,
                 BUGGIFY => self.buggify = read_value(BUGGIFY, &table)?,
                 CHANGES => self.changes = read_changes(&table)?,
                 NETWORK => self.quiet_end = table.get(QUIET_END).is_some(),

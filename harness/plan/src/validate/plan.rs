@@ -43,6 +43,7 @@ impl OpenPlan {
         self.check_topology(&mut problems);
         self.check_faults(&mut problems);
         self.check_operations(&mut problems);
+        self.check_order(&mut problems);
         problems.truncate(PROBLEMS_MAX);
         problems
     }
@@ -67,6 +68,19 @@ impl OpenPlan {
             problems.push(problem.expected(format!("{} or earlier", self.timeline.heal)));
         }
         problems[first..].iter_mut().for_each(|problem| problem.path.insert_str(0, "boot."));
+    }
+
+    fn check_order(&self, problems: &mut Vec<Problem>) {
+        let place = |id: u64| self.operations.iter().position(|operation| operation.id == id);
+        for (index, &[first, second]) in self.order.iter().enumerate() {
+            let message = match (place(first), place(second)) {
+                (Some(one), Some(other)) if one < other => continue,
+                (Some(_), Some(_)) => format!("operation {second} cannot wait for {first}, which is not earlier"),
+                (None, _) => format!("there is no operation with the id {first}"),
+                (_, None) => format!("there is no operation with the id {second}"),
+            };
+            problems.push(Problem::new(format!("order[{index}]"), message).help("remove this pair"));
+        }
     }
 
     fn check_topology(&self, problems: &mut Vec<Problem>) {

@@ -76,7 +76,7 @@ impl<'b> CostlyBlame<'b> {
     /// Tests every fault, and finds the decisive moment. The curve has the moments at which all forks have run.
     pub(crate) fn blame(mut self) -> Blame {
         let faults = self.test_faults();
-        let moment = self.moment(&faults);
+        let moment = self.moment(&faults, Until::AllHaveRun);
         let untested = self.trial.plan.faults.len() - faults.len();
         let unfinished = (untested > 0).then(|| format!("{untested} of {} faults", faults.len() + untested));
         let mut curve = self.rates;
@@ -96,7 +96,7 @@ impl<'b> CostlyBlame<'b> {
                 line.text += &format!("   ← {needed}without it, {} of {} runs fail", without.fails, without.runs);
             }
         }
-        self.moment(&faults)
+        self.moment(&faults, Until::OnePasses)
     }
 
     /// Leaves half of the effort for the moment.
@@ -116,7 +116,8 @@ impl<'b> CostlyBlame<'b> {
         tested
     }
 
-    fn moment(&mut self, faults: &[FaultImpact]) -> Moment {
+    /// `until` says how well the moment before the decisive one is measured.
+    fn moment(&mut self, faults: &[FaultImpact], until: Until) -> Moment {
         let needed = faults.iter().zip(&self.began).filter(|(fault, _)| fault.without.fails == 0);
         let earliest = needed.filter_map(|(_, began)| *began).max().unwrap_or(self.start);
         let mut times = vec![earliest];
@@ -136,7 +137,7 @@ impl<'b> CostlyBlame<'b> {
         let after = FailureRate { after: decisive, fails: self.forks.min, runs: self.forks.min };
         let earlier = self.notable.iter().map(|record| record.at).filter(|&at| at < decisive).max();
         let before = match decisive > self.start {
-            true => self.rate(earlier.unwrap_or(self.start), Until::AllHaveRun).map(Some),
+            true => self.rate(earlier.unwrap_or(self.start), until).map(Some),
             false => Some(None),
         };
         let Some(before) = before else { return Moment::Between(earlier.unwrap_or(self.start), decisive) };

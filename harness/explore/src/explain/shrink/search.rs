@@ -196,7 +196,11 @@ impl<'s> Search<'s> {
     fn first_of(&mut self, candidates: &mut dyn Iterator<Item = OpenPlan>) -> Option<usize> {
         let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
         let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty();
-        let candidates = candidates.enumerate().filter(|(_, plan)| is_valid(plan));
+        let whole = |mut plan: OpenPlan| {
+            super::pass::forget_order(&mut plan);
+            plan
+        };
+        let candidates = candidates.map(whole).enumerate().filter(|(_, plan)| is_valid(plan));
         let mut candidates = candidates.flat_map(|(index, plan)| {
             let span = |plan: &OpenPlan| plan.timeline.end.as_nanos() / 1000 + 1;
             // A shorter run costs less.

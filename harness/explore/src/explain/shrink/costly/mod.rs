@@ -53,16 +53,14 @@ use super::{Attempt, EndReason, Options, Smallest};
 use crate::explain::checkpoints::Checkpoints;
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
-use timing::after_boot;
+use timing::{after_boot, into_gap_after_boot};
 
 /// The default effort, in runs of the original plan.
-const RUNS: u64 = 40;
+const RUNS: u64 = 24;
 /// The work of one such run. A shorter run counts less, but at least a quarter, because programs take time to start.
 const RUN: u64 = 1_000_000;
 /// The numbers of nearest faults with which the witness is tried.
 const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
-/// The same for the witness together with the operations that have connected its clients.
-const CONNECTED_FAULTS: usize = 2;
 /// How long a cut run continues after the violation.
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
@@ -173,34 +171,39 @@ impl CostlySearch<'_> {
     fn remove(&mut self) {
         let mut sketch = self.sketch();
         let mut suspects = Suspects::new(&sketch);
-        let mut first_guesses = NEAREST_FAULTS.map(|faults| suspects.witness_with(faults)).to_vec();
-        first_guesses.push(&suspects.witness_with(CONNECTED_FAULTS) | &sketch.connecting());
-        // A violation that depends on the phases needs more than its witness, unless a later read reveals it.
-        let has_witness =
-            !sketch.witness().is_empty() && (!self.keeps_timeline || !sketch.revealing().is_empty());
-        first_guesses.retain(|kept| has_witness && suspects.is_smaller(kept));
-        first_guesses.dedup();
-        first_guesses.reverse();
+        let mut guesses = self.guesses(&sketch, &suspects, &NEAREST_FAULTS);
+        let mut style = Style::Faithful;
         while !self.search.is_over() {
-            let Some(kept) = first_guesses.pop().or_else(|| suspects.next_selection()) else { return };
-            if self.try_selection(&sketch, &kept) {
-                first_guesses.clear();
-                sketch = self.sketch();
+            let next = guesses.pop().or_else(|| Some((suspects.next_selection()?, style)));
+            let Some((kept, tried)) = next else { return };
+            let plan = self.with_new_seed(self.candidate(&sketch, &kept, tried), &[]);
+            if self.first_or_aimed_again(&sketch, &[plan]) {
+                let old = std::mem::replace(&mut sketch, self.sketch());
                 suspects.succeeded(&sketch);
+                // Another witness may need less.
+                let faults: &[usize] = if old.witness() == sketch.witness() { &[] } else { &NEAREST_FAULTS[1..2] };
+                (guesses, style) = (self.guesses(&sketch, &suspects, faults), tried);
             } else {
                 suspects.failed(&kept);
+                style = if tried == Style::Robust { Style::Faithful } else { Style::Robust };
             }
         }
     }
 
-    /// Tries these elements of the best plan in both styles. Returns whether there is a new best plan.
-    fn try_selection(&mut self, sketch: &Sketch, kept: &Selection) -> bool {
-        let mut candidates: Vec<OpenPlan> = Vec::new();
-        for style in [Style::Robust, Style::Faithful] {
-            let plan = self.with_new_seed(self.candidate(sketch, kept, style), &candidates);
-            candidates.push(plan);
+    /// The witness with each of these numbers of faults, and then with what has connected its clients. The first guess is last.
+    fn guesses(&self, sketch: &Sketch, suspects: &Suspects, faults: &[usize]) -> Vec<(Selection, Style)> {
+        // A violation that depends on the phases needs more than its witness, unless a later read reveals it.
+        let has_witness =
+            !sketch.witness().is_empty() && (!self.keeps_timeline || !sketch.revealing().is_empty());
+        let mut all = Vec::from_iter(faults.iter().map(|&count| (suspects.witness_with(count), Style::Robust)));
+        if let Some(&most) = faults.last() {
+            let connected = &suspects.witness_with(most) | &sketch.connecting();
+            all.extend([(connected.clone(), Style::Robust), (connected, Style::Faithful)]);
         }
-        self.first_or_aimed_again(sketch, &candidates)
+        all.retain(|(kept, _)| has_witness && suspects.is_smaller(kept));
+        all.dedup();
+        all.reverse();
+        all
     }
 
     fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> OpenPlan {
@@ -208,7 +211,10 @@ impl CostlySearch<'_> {
         if self.has_boots {
             plan.end_boot_at(plan.faults.first().map_or(self.started, |fault| fault.at.min(self.started)));
         }
-        if self.keeps_timeline || self.last_change().is_some() { plan } else { after_boot(plan) }
+        match self.keeps_timeline || self.last_change().is_some() {
+            true => into_gap_after_boot(plan),
+            false => after_boot(plan),
+        }
     }
 
     /// When the system has started, or its last change begins. Nothing moves to an earlier time.

@@ -18,6 +18,8 @@ use crate::judging::JudgedRun;
 pub(crate) struct Observed {
     /// When each operation was invoked.
     pub(super) invoked: SortedMap<u64, Time>,
+    /// When those completed that did, and whether they succeeded.
+    pub(super) completed: SortedMap<u64, (Time, bool)>,
     /// When the first operation succeeded. The system may need this long to start.
     pub(super) first_success: Option<Time>,
     /// The answers to the operations that succeeded.
@@ -53,6 +55,9 @@ impl Observed {
         let (run, operations) = (&judged.run, judged.outline.operations());
         let invoked =
             operations.iter().zip(ids).filter_map(|(operation, &id)| Some((id?, operation.invoked.at)));
+        let completed = operations.iter().zip(ids).filter_map(|(operation, &id)| {
+            Some((id?, (operation.completed?.at, operation.outcome.ok().is_some())))
+        });
         let successes =
             operations.iter().filter_map(|operation| operation.outcome.ok().and(operation.completed));
         let conflicting = violation.iter().flat_map(|violation| &violation.operations);
@@ -63,6 +68,7 @@ impl Observed {
         };
         Observed {
             invoked: invoked.collect(),
+            completed: completed.collect(),
             first_success: successes.map(|completed| completed.at).min(),
             answers: answers.iter().map(|&answer| (answer.operation, answer)).collect(),
             sources: sources.filter_map(|(reader, writer)| ids[reader.0].zip(ids[writer.0])).collect(),

@@ -14,7 +14,7 @@ use stormglass_plan::trigger::Trigger;
 use super::observed::{Observed, ObservedFault};
 use super::timing::with_end;
 use crate::explain::shrink::Finding;
-use crate::explain::shrink::pass::earlier;
+use crate::explain::shrink::pass::{earlier, forget_order};
 
 /// The largest number of operations in the witness.
 const WITNESS: usize = 4;
@@ -25,6 +25,9 @@ const LEAD: Duration = Duration::from_millis(500);
 /// A fault is anchored to an answer if it began at most this long after it: a fault that stops a node, and a fault of the network.
 const NODE_DELAY: Duration = Duration::from_secs(1);
 const NETWORK_DELAY: Duration = Duration::from_millis(20);
+
+/// An operation follows another one at once if it began at most this long after its end.
+const CHAIN_GAP: Duration = Duration::from_secs(1);
 
 /// An operation or a fault, by its id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,7 +42,7 @@ pub(super) type Selection = BTreeSet<Element>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Style {
     /// It depends little on the schedule. The fault nearest to an answer waits for that answer, faults that hit the leader aim at the leader,
-    /// and the idle time at the beginning is left out.
+    /// the operations of the witness follow each other at once, and the idle time at the beginning is left out.
     Robust,
     /// It has the times and the nodes of the best run, and crashes keep their positions in a step.
     Faithful,
@@ -147,12 +150,22 @@ impl Sketch {
         last.into_values().collect()
     }
 
-    /// The first success of each client of the witness. It may have chosen the server to which that client is still connected.
+    /// The operations that may have given the clients of the witness their connections: the first success of each, and its last failure
+    /// before the witness with the success after that.
     pub(super) fn connecting(&self) -> Selection {
-        let in_witness = self.operations().iter().filter(|operation| self.witness().contains(&operation.id));
-        let successes = || self.operations().iter().filter(|operation| self.answer(operation.id).is_some());
-        let firsts = in_witness.filter_map(|one| successes().find(|first| first.client == one.client));
-        firsts.map(|first| Element::Operation(first.id)).collect()
+        let (revealing, mut connecting) = (self.revealing(), Selection::new());
+        let has_succeeded = |it: &&PlannedOperation| self.completed(it.id).is_some_and(|(_, is_ok)| is_ok);
+        for (index, one) in self.operations().iter().enumerate() {
+            if !self.witness().contains(&one.id) && !revealing.contains(&one.id) {
+                continue;
+            }
+            let earlier: Vec<_> = self.operations()[..index].iter().filter(|it| it.client == one.client).collect();
+            let failed = earlier.iter().rposition(|it| !has_succeeded(it));
+            let renewing = failed.iter().flat_map(|&failed| earlier[failed..].iter().copied().take(2));
+            let first = earlier.iter().copied().find(has_succeeded);
+            connecting.extend(first.into_iter().chain(renewing).map(|it| Element::Operation(it.id)));
+        }
+        connecting
     }
 
     pub(super) fn is_idle(&self, fault: u64) -> bool {
@@ -179,6 +192,7 @@ impl Sketch {
                 fault.clone_from(planned);
             }
         }
+        self.chain(&mut plan, style);
         if let Some(end) = self.end {
             plan = with_end(&plan, end);
         }
@@ -192,6 +206,7 @@ impl Sketch {
         }
         sort_by_key(&mut plan.operations, |operation| operation.at);
         sort_by_key(&mut plan.faults, |fault| fault.at);
+        forget_order(&mut plan);
         let starts = plan
             .operations
             .iter()
@@ -234,6 +249,26 @@ impl Sketch {
             }
         }
         (plan != *candidate).then_some(plan)
+    }
+
+    /// Lets each operation of the witness that began soon after another one had ended begin at once then. With less load, that one ends
+    /// at another time, and a fixed time would miss the moment after it. A faithful candidate only keeps the order that it has.
+    fn chain(&self, plan: &mut OpenPlan, style: Style) {
+        let invoked: Vec<(u64, Time)> = plan.operations.iter().map(|it| (it.id, it.at)).collect();
+        for (index, &(id, at)) in invoked.iter().enumerate() {
+            let ended = |other: usize| Some((self.completed(invoked[other].0)?.0, other));
+            let is_calm = |since: Time| {
+                at.since(since) <= CHAIN_GAP && plan.faults.iter().all(|it| !(since..=at).contains(&it.at))
+            };
+            let in_witness = (0..index).filter(|&other| self.is_conflicting(invoked[other].0));
+            let latest = in_witness.filter_map(ended).filter(|&(end, _)| end <= at).max();
+            let new = latest.filter(|&(end, _)| style == Style::Robust && self.is_conflicting(id) && is_calm(end));
+            let known = (0..index).find(|&other| plan.order.contains(&[invoked[other].0, id]));
+            if let Some(first) = known.or(new.map(|(_, other)| other)) {
+                plan.order.extend(known.is_none().then_some([invoked[first].0, id]));
+                plan.operations[index].at = plan.operations[first].at;
+            }
+        }
     }
 
     /// Replaces a target that is drawn at random by the nodes that it meant, or by the leader.
@@ -279,6 +314,10 @@ impl Sketch {
 
     fn answer(&self, operation: u64) -> Option<&Answer> {
         self.observed.as_ref()?.answers.get(&operation)
+    }
+
+    fn completed(&self, operation: u64) -> Option<(Time, bool)> {
+        self.observed.as_ref()?.completed.get(&operation).copied()
     }
 
     fn begun(&self, fault: u64) -> Option<&ObservedFault> {

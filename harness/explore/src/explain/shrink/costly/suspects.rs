@@ -11,7 +11,7 @@ use stormglass_plan::plan::{OpenPlannedFault, PlannedOperation};
 use super::sketch::{Element, Selection, Sketch};
 
 /// The assumed probability that a selection with all needed elements shows the violation in one of its runs.
-const LUCK: f64 = 0.6;
+const LUCK: f64 = 0.7;
 /// An element that is needed with this probability stays.
 const CERTAIN: f64 = 0.9;
 
@@ -21,6 +21,8 @@ enum Group {
     Witness,
     /// An operation that wrote what the witness returned, or that reveals its loss.
     Source,
+    /// An operation that may have chosen the server of a client of the witness.
+    Connecting,
     /// A further conflicting operation, or any operation if there is no witness.
     Related,
     SameKey,
@@ -37,6 +39,7 @@ impl Group {
             Group::Witness => return 0.85,
             Group::IdleFault => return 0.001,
             Group::Source => 0.6,
+            Group::Connecting => return 0.25,
             Group::Related => 0.4,
             Group::SameKey => 0.25,
             Group::OtherKey => 0.08,
@@ -51,6 +54,8 @@ impl Group {
 pub(super) struct Suspects {
     needed: SortedMap<Element, f64>,
     witness: Selection,
+    /// The size of the last selection that has passed, unless one has failed since.
+    too_few: usize,
 }
 
 impl Suspects {
@@ -60,6 +65,7 @@ impl Suspects {
             sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));
         let keys: Vec<Option<u64>> = in_witness.map(|operation| operation.op.key()).collect();
         let sources: Vec<u64> = sketch.sources().chain(sketch.revealing()).collect();
+        let connecting = sketch.connecting();
         let mut groups: SortedMap<Group, Vec<(Duration, Element)>> = SortedMap::new();
         for OpenPlannedFault { id, at, until, .. } in sketch.faults() {
             let group = if sketch.is_idle(*id) { Group::IdleFault } else { Group::Fault };
@@ -69,13 +75,14 @@ impl Suspects {
             let group = match () {
                 () if sketch.witness().contains(id) => Group::Witness,
                 () if sources.contains(id) => Group::Source,
+                () if connecting.contains(&Element::Operation(*id)) => Group::Connecting,
                 () if keys.is_empty() || sketch.is_conflicting(*id) => Group::Related,
                 () if keys.contains(&op.key()) => Group::SameKey,
                 () => Group::OtherKey,
             };
             groups.entry(group).or_default().push((distance(&moments, *at, *at), Element::Operation(*id)));
         }
-        let mut suspects = Suspects { needed: SortedMap::new(), witness: Selection::new() };
+        let mut suspects = Suspects { needed: SortedMap::new(), witness: Selection::new(), too_few: 0 };
         for (group, mut elements) in groups {
             sort_by(&mut elements, Ord::cmp);
             for (rank, (_, element)) in (0..).zip(elements) {
@@ -111,11 +118,14 @@ impl Suspects {
                 best = (unneeded * gain, index + 1);
             }
         }
-        (best.1 > 0).then(|| ascending[best.1..].iter().map(|&(element, _)| element).collect())
+        // Estimates rise slowly. If they are all too low, doubling the selection finds that out sooner.
+        let removed = best.1.min(ascending.len().saturating_sub(2 * self.too_few).max(best.1.div_ceil(2)));
+        (removed > 0).then(|| ascending[removed..].iter().map(|&(element, _)| element).collect())
     }
 
     /// A candidate with only these elements has not shown the violation. Applies Bayes' rule to the others.
     pub(super) fn failed(&mut self, kept: &Selection) {
+        self.too_few = kept.len();
         let removed = |element: &Element| !kept.contains(element);
         let estimates = self.needed.iter().filter(|(element, _)| removed(element));
         let unneeded: f64 = estimates.map(|(_, needed)| 1.0 - needed).product();

@@ -26,6 +26,17 @@ pub(super) fn after_boot(mut plan: OpenPlan) -> OpenPlan {
     plan
 }
 
+/// The same without moving anything else, if the boot has only a few operations, and there is room for them after it.
+pub(super) fn into_gap_after_boot(mut plan: OpenPlan) -> OpenPlan {
+    let Some(booted) = plan.boot.as_ref().map(|boot| boot.until) else { return plan };
+    let early = plan.operations.partition_point(|operation| operation.at < booted);
+    let next = [plan.operations.get(early).map(|it| it.at), plan.faults.first().map(|it| it.at)];
+    if next.into_iter().flatten().fold(plan.timeline.chaos, Time::min) > booted + MOVED_GAP * early as u64 {
+        (0..).zip(&mut plan.operations[..early]).for_each(|(index, it)| it.at = booted + MOVED_GAP * index);
+    }
+    plan
+}
+
 /// The times between two planned events from `ready` on, in order. The last operation keeps its time until the end of the run.
 pub(super) fn gaps(plan: &OpenPlan, ready: Time) -> Vec<(Time, Time)> {
     let mut times: Vec<Time> = plan.operations.iter().map(|operation| operation.at).collect();
