@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::{Case, Minimized, Registry, Report, audited, traced};
-use stormglass_plan::engine::Tracing;
 use stormglass_files::Source;
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 

@@ -114,7 +114,10 @@ pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
 /// The report with the timeline of its violation. Reports of a sweep have none.
 pub fn with_timeline(case: &dyn Case, report: Report) -> Report {
     let check = report.verdict.check();
-    if report.verdict.violation().is_none() || !report.timeline.is_empty() || ["determinism", ABORT].contains(&check) {
+    if report.verdict.violation().is_none()
+        || !report.timeline.is_empty()
+        || ["determinism", ABORT].contains(&check)
+    {
         return report;
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));

@@ -31,7 +31,8 @@ pub(crate) fn check(began: &Inputs, case: &dyn Case, request: &SweepRequest) -> 
         let now = now.get(path).filter(|&now| now != then)?;
         Some(format!("{path} had {then}, and now has {now}"))
     });
-    let gone = began.keys().filter(|&path| !now.contains_key(path)).map(|it| format!("{it} is no longer read"));
+    let gone =
+        began.keys().filter(|&path| !now.contains_key(path)).map(|it| format!("{it} is no longer read"));
     let new = now.keys().filter(|&path| !began.contains_key(path)).map(|it| format!("{it} is new"));
     let mut differences: Vec<String> = changed.chain(gone).chain(new).collect();
     if differences.is_empty() {

@@ -125,7 +125,11 @@ impl<S: System> World<S> {
         let mut world = World {
             schedule: Schedule::new(cluster.len()),
             hosts: Hosts::new(&system, &plan, has_triggers || node_events.is_some()),
-            network: CompiledOnce(Network::new(plan.conditions_at(Time::ZERO).0, plan.topology.as_ref(), cluster)),
+            network: CompiledOnce(Network::new(
+                plan.conditions_at(Time::ZERO).0,
+                plan.topology.as_ref(),
+                cluster,
+            )),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
             triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),

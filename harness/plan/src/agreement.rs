@@ -69,8 +69,10 @@ impl OpenPlan {
         }
         if *order != self.order {
             let differs = |pair: &&[u64; 2]| order.contains(pair) != self.order.contains(pair);
-            let waiting: Vec<u64> = order.iter().chain(&self.order).filter(differs).map(|pair| pair[1]).collect();
-            until = operations.iter().find(|it| waiting.contains(&it.id)).map_or(until, |it| until.min(it.at));
+            let waiting: Vec<u64> =
+                order.iter().chain(&self.order).filter(differs).map(|pair| pair[1]).collect();
+            until =
+                operations.iter().find(|it| waiting.contains(&it.id)).map_or(until, |it| until.min(it.at));
         }
         if *quiet_end != self.quiet_end {
             until = until.min(timeline.heal);

@@ -71,8 +71,13 @@ where
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
-type DrawOperations =
-    fn(&OpenScenario, (Seed, Option<&Boot>), &Storm, u32, &[OpenPlannedFault]) -> Result<DrawnOperations, Problem>;
+type DrawOperations = fn(
+    &OpenScenario,
+    (Seed, Option<&Boot>),
+    &Storm,
+    u32,
+    &[OpenPlannedFault],
+) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
     scenario: &OpenScenario,

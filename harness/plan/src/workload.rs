@@ -12,8 +12,8 @@ use stormglass_core::id::ClientId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio, Seed};
 use stormglass_core::time::{Duration, Time};
 
-use crate::configure::settings;
 use crate::boot::Boot;
+use crate::configure::settings;
 use crate::count::Count;
 use crate::fault::{HotKey, OpenFault, Surge};
 use crate::nemesis::Storm;

@@ -102,8 +102,10 @@ fn a_minimized_failure_keeps_only_what_it_needs_and_names_its_fault() {
     let change = "[[change]]\nat = \"1500ms\"\non = \"node\"\nrun = [\"true\"]\n";
     let folder = folder_with(&(SCENARIO.replace("ready =", "never = [\"again\"]\nready =") + change));
     let found = run(&folder, "run boots.toml --seeds 16 --no-shrink --format json", 1);
-    let found: serde_json::Value = serde_json::Deserializer::from_str(&found).into_iter().next().unwrap().unwrap();
-    let line = format!("replay boots.toml --seed {} --shrink --save small.toml", found["failures"][0]["seed"]);
+    let found: serde_json::Value =
+        serde_json::Deserializer::from_str(&found).into_iter().next().unwrap().unwrap();
+    let line =
+        format!("replay boots.toml --seed {} --shrink --save small.toml", found["failures"][0]["seed"]);
     let story = run(&folder, &line, 1);
     assert!(story.contains("← needed: without it, 0 of 4 runs fail"), "{story}");
     assert!(story.contains("← inevitable from here, without any further fault (4 of 4 runs)"), "{story}");
@@ -116,9 +118,12 @@ fn a_minimized_failure_keeps_only_what_it_needs_and_names_its_fault() {
 
 #[test]
 fn no_process_of_a_copy_outlives_a_killed_harness() {
-    let one_process = "[program.node]\nnodes = 1\ncommand = [\"sh\", \"-c\", \"while :; do :>/tmp/file; done\"]\n";
+    let one_process =
+        "[program.node]\nnodes = 1\ncommand = [\"sh\", \"-c\", \"while :; do :>/tmp/file; done\"]\n";
     let phases = "phases = { warm-up = \"30ms\", chaos = \"100s\" }";
-    let folder = folder_with(&format!("name = \"a/b\"\nabout = \"It runs.\"\nsystem = \"programs\"\n{phases}\n{one_process}"));
+    let folder = folder_with(&format!(
+        "name = \"a/b\"\nabout = \"It runs.\"\nsystem = \"programs\"\n{phases}\n{one_process}"
+    ));
     let mut harness = Command::new(env!("CARGO_BIN_EXE_stormglass"));
     harness.args(["run", "boots.toml", "--seeds", "2", "--jobs", "1"]).current_dir(&folder);
     let mut harness = harness.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
@@ -136,7 +141,8 @@ fn no_process_of_a_copy_outlives_a_killed_harness() {
         }
     };
     harness.kill().and_then(|()| harness.wait()).unwrap();
-    let runs = |id: &String| fs::read_to_string(format!("/proc/{id}/stat")).is_ok_and(|it| !it.contains(") Z "));
+    let runs =
+        |id: &String| fs::read_to_string(format!("/proc/{id}/stat")).is_ok_and(|it| !it.contains(") Z "));
     assert!((0..10_000_000).any(|_| !programs.iter().any(runs)), "{programs:?} still run");
 }
 

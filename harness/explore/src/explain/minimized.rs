@@ -92,8 +92,12 @@ impl Minimizing<'_> {
             return Ok(None);
         };
         let uses_copies = are_copies_faithful(trial, work);
-        let candidates =
-            Candidates { correct_version: trial.correct_version()?, trial, original: &original.signature, cause };
+        let candidates = Candidates {
+            correct_version: trial.correct_version()?,
+            trial,
+            original: &original.signature,
+            cause,
+        };
         let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
             candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
         };
@@ -105,7 +109,8 @@ impl Minimizing<'_> {
         let (report, forks) = (audited(&small)?, self.forks(FORKS));
         let moment = || {
             let found = run_check(&small, check).finding;
-            found.map_or(Moment::NeverInevitable, |it| BlameSearch::new(&small, check, it.at, &forks).moment())
+            found
+                .map_or(Moment::NeverInevitable, |it| BlameSearch::new(&small, check, it.at, &forks).moment())
         };
         self.result(smallest, &small, report, small.setup.engine.is_none().then(moment)).map(Some)
     }
@@ -121,8 +126,12 @@ impl Minimizing<'_> {
         else {
             return Ok(None);
         };
-        let candidates =
-            Candidates { correct_version: trial.correct_version()?, trial, original: &original.signature, cause };
+        let candidates = Candidates {
+            correct_version: trial.correct_version()?,
+            trial,
+            original: &original.signature,
+            cause,
+        };
         let uses_copies = checkpoints.programs.serve(trial);
         let failure = costly::Failure {
             subject: &*trial.setup.subject,
@@ -149,7 +158,8 @@ impl Minimizing<'_> {
             return self.costly(Checkpoints::default());
         }
         let forks = self.forks(COSTLY_FORKS);
-        let mut blame = CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.programs);
+        let mut blame =
+            CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.programs);
         let moment = blame.annotate(&mut report.timeline);
         drop(checkpoints);
         self.result(smallest, &small, report, Some(moment)).map(Some)
@@ -210,7 +220,8 @@ pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blam
     fresh_thread::run(&*trial.system, || {
         if cfg!(feature = "command") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
             let mut checkpoints = Checkpoints::of_programs();
-            let found = resume_check(&trial, check, &mut |trial| checkpoints.resume_programs(trial)).finding?;
+            let found =
+                resume_check(&trial, check, &mut |trial| checkpoints.resume_programs(trial)).finding?;
             return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.programs).blame());
         }
         let found = run_check(&trial, check).finding?;

@@ -88,8 +88,18 @@ impl Walker {
             .map_err(|panic| panic.problem("before the first event"))?;
         let (last, copies) = (Vec::new(), Vec::new());
         let (capacity, stride) = if system.facts().is_costly { COSTLY } else { (COPIES, STRIDE) };
-        let mut walker =
-            Walker { simulation, plan, system, events: 0, last, copies, copied_at: 0, capacity, stride, panic: None };
+        let mut walker = Walker {
+            simulation,
+            plan,
+            system,
+            events: 0,
+            last,
+            copies,
+            copied_at: 0,
+            capacity,
+            stride,
+            panic: None,
+        };
         if fresh_thread::can_copy(&*walker.system) {
             walker.keep_copy();
         }

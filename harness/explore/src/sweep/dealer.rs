@@ -43,7 +43,8 @@ impl Dealer {
             return begun.last_mut()?.0.next();
         }
         // At the end, a worker that would be idle helps where most is left.
-        let longest = || (0..begun.len()).max_by_key(|&index| len(&begun[index].0) / u64::from(begun[index].1));
+        let longest =
+            || (0..begun.len()).max_by_key(|&index| len(&begun[index].0) / u64::from(begun[index].1));
         let index = begun.iter().position(needs_help).or_else(longest)?;
         begun[index].1 += 1;
         begun[index].0.next()

@@ -20,7 +20,13 @@ pub(crate) struct ClientState<S: System> {
 
 impl<S: System> ClientState<S> {
     pub(super) fn new(id: ClientId, client: S::Client) -> ClientState<S> {
-        ClientState { client, process: ProcessId(u64::from(id.0)), open: None, last: 0, waiting: VecDeque::new() }
+        ClientState {
+            client,
+            process: ProcessId(u64::from(id.0)),
+            open: None,
+            last: 0,
+            waiting: VecDeque::new(),
+        }
     }
 
     /// The indexes of its operations that are due, and have not ended.

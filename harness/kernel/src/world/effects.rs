@@ -141,7 +141,11 @@ impl<S: System> World<S> {
             Effect::Write { .. } => {}
             Effect::Sync { sync } => {
                 let (_, disk_faults) = self.hosts.disk_and_faults(host);
-                let delay = disk_faults.sync_delay(id, &self.plan.conditions_at(self.schedule.now()).1.sync, &mut self.faults);
+                let delay = disk_faults.sync_delay(
+                    id,
+                    &self.plan.conditions_at(self.schedule.now()).1.sync,
+                    &mut self.faults,
+                );
                 self.schedule.push_control(self.now() + delay, id, ControlEvent::EndSync { host, sync });
             }
             Effect::Emit(event) => self.emit(step, event),

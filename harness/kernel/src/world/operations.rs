@@ -81,7 +81,11 @@ impl<S: System> World<S> {
         for host in (0..self.plan.cluster.len() as u32).filter(|&host| host != own) {
             let Some(client) = self.hosts.client_mut(host as usize) else { continue };
             if is_ordered(&self.plan, &client.waiting) {
-                self.schedule.push_control(self.now(), id.child(host.into()), ControlEvent::NextOperation { host });
+                self.schedule.push_control(
+                    self.now(),
+                    id.child(host.into()),
+                    ControlEvent::NextOperation { host },
+                );
             }
         }
     }

@@ -75,7 +75,9 @@ impl OpenPlan {
         for (index, &[first, second]) in self.order.iter().enumerate() {
             let message = match (place(first), place(second)) {
                 (Some(one), Some(other)) if one < other => continue,
-                (Some(_), Some(_)) => format!("operation {second} cannot wait for {first}, which is not earlier"),
+                (Some(_), Some(_)) => {
+                    format!("operation {second} cannot wait for {first}, which is not earlier")
+                }
                 (None, _) => format!("there is no operation with the id {first}"),
                 (_, None) => format!("there is no operation with the id {second}"),
             };

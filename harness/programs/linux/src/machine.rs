@@ -75,7 +75,14 @@ impl Machine {
         };
         crate::calls::open_log(&mut os);
         let credentials = os.fs.actor.clone();
-        Ok(Machine { os, scheduler: Scheduler::default(), is_paused: false, syncing: None, credentials, _share: None })
+        Ok(Machine {
+            os,
+            scheduler: Scheduler::default(),
+            is_paused: false,
+            syncing: None,
+            credentials,
+            _share: None,
+        })
     }
 
     /// Creates or replaces a file, and the folders above it. In `/data` and `/var` it is written to the disk. Elsewhere it is

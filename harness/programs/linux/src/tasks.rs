@@ -183,7 +183,8 @@ impl Tasks {
             let (state, signals, name) = (thread.state.clone(), thread.signals.clone(), thread.name.clone());
             threads.insert(id, Thread { real, state, signals, name, ..*thread });
         }
-        let (processes, zombies, inputs) = (self.processes.clone(), self.zombies.clone(), self.inputs.clone());
+        let (processes, zombies, inputs) =
+            (self.processes.clone(), self.zombies.clone(), self.inputs.clone());
         Ok(Tasks { threads, processes, zombies, inputs, ..*self })
     }
 

@@ -17,8 +17,8 @@ pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event
 pub(crate) use processor::auxiliary_value;
 pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};
-pub(crate) use signal_frame::{copy_extended_state, extended_state};
 pub use signal_frame::{Interrupted, SignalFrame};
+pub(crate) use signal_frame::{copy_extended_state, extended_state};
 
 /// The architecture in the headers of programs.
 pub(crate) const MACHINE: u16 = elf::abi::EM_X86_64;

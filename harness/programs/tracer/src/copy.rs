@@ -145,7 +145,10 @@ fn map_again(
     let flags = libc::MAP_FIXED | if mapping.is_shared { libc::MAP_SHARED } else { libc::MAP_PRIVATE };
     let arguments =
         [mapping.addresses.start, mapping.size(), mapping.rights as u64, flags as u64, 0, mapping.offset];
-    thread.map_file(arguments, file, is_writable, tracer)?.map(drop).map_err(|errno| Error::Other(WHAT, errno))
+    thread
+        .map_file(arguments, file, is_writable, tracer)?
+        .map(drop)
+        .map_err(|errno| Error::Other(WHAT, errno))
 }
 
 /// Copies the pages of a private mapping that are no longer those of its file, whatever their rights.

@@ -1,7 +1,7 @@
 //! Copies of the shipped servers, and blame from them.
 
-use stormglass::prelude::*;
 use stormglass::core::random::{CausalId, Draws, Purpose};
+use stormglass::prelude::*;
 use stormglass_scenarios::{library, registry};
 use tempfile::tempdir;
 
@@ -30,7 +30,8 @@ fn copies_of_every_server_continue_like_the_original() {
         run(&tempdir().unwrap(), &format!("unpack {name}"), 0);
         let case = library().load(name, &registry()).unwrap().case(&registry()).unwrap();
         let (plan, mut original) = case.start(seed).unwrap();
-        let end = if wanted.is_some() { plan.timeline.end } else { plan.timeline.warm_up + Duration::from_secs(1) };
+        let end =
+            if wanted.is_some() { plan.timeline.end } else { plan.timeline.warm_up + Duration::from_secs(1) };
         let mut draws = Draws::new(CausalId::root(seed, Purpose::Node), Purpose::Node);
         let mut moments = Vec::from_iter((0..wanted.unwrap_or(2)).map(|_| draws.below(end.as_nanos())));
         moments.sort_unstable();
@@ -53,7 +54,9 @@ fn copies_of_every_server_continue_like_the_original() {
 #[ignore = "downloads the servers: just servers-test"]
 fn blame_names_the_fault_that_a_failure_needs() {
     let folder = tempdir().unwrap();
-    for (name, seed, fault) in [("etcd/known-lost-write", 16, "crash"), ("redis-sentinel/bug-default-limits", 0, "partition")] {
+    for (name, seed, fault) in
+        [("etcd/known-lost-write", 16, "crash"), ("redis-sentinel/bug-default-limits", 0, "partition")]
+    {
         run(&folder, &format!("unpack {name}"), 0);
         let page = run(&folder, &format!("blame {name} --seed {seed}"), 1);
         assert!(page.contains(&format!(" needed   {fault}")), "{page}");

@@ -90,10 +90,12 @@ impl<'b> CostlyBlame<'b> {
         let faults = self.test_faults();
         for (index, FaultImpact { without, .. }) in faults.iter().enumerate() {
             let name = format!("fault {}", self.trial.plan.faults[index].inject.name());
-            let is_its = |line: &&mut Line| Some(line.at) == self.began[index] && line.text.starts_with(&name);
+            let is_its =
+                |line: &&mut Line| Some(line.at) == self.began[index] && line.text.starts_with(&name);
             if let Some(line) = timeline.iter_mut().find(is_its) {
                 let needed = if without.fails == 0 { "needed: " } else { "" };
-                line.text += &format!("   ← {needed}without it, {} of {} runs fail", without.fails, without.runs);
+                line.text +=
+                    &format!("   ← {needed}without it, {} of {} runs fail", without.fails, without.runs);
             }
         }
         self.moment(&faults, Until::OnePasses)
@@ -108,7 +110,9 @@ impl<'b> CostlyBlame<'b> {
             let trial = self.trial.with_plan(Arc::new(plan)).expect("the settings are the same");
             let mut without = FailureRate { after: Time::ZERO, fails: 0, runs: self.forks.min };
             for salt in 1..=self.forks.min {
-                let Some(fails) = self.fork(&trial, self.start, ForkMode::Reseeded, salt) else { return tested };
+                let Some(fails) = self.fork(&trial, self.start, ForkMode::Reseeded, salt) else {
+                    return tested;
+                };
                 without.fails += u64::from(fails);
             }
             tested.push(FaultImpact { what: describe(&removed), without });
@@ -127,7 +131,9 @@ impl<'b> CostlyBlame<'b> {
         let (mut low, mut high, mut index) = (0, times.len(), 0);
         while low < high {
             match self.rate(times[index], Until::OnePasses) {
-                None => return Moment::Between(times[low.saturating_sub(1)], times[high.min(times.len() - 1)]),
+                None => {
+                    return Moment::Between(times[low.saturating_sub(1)], times[high.min(times.len() - 1)]);
+                }
                 Some(rate) if rate.fails == rate.runs => high = index,
                 Some(_) => low = index + 1,
             }
@@ -153,7 +159,8 @@ impl<'b> CostlyBlame<'b> {
 
     /// How many forks fail from this moment on; `None` if the effort is spent.
     fn rate(&mut self, after: Time, until: Until) -> Option<FailureRate> {
-        let known = self.rates.iter().position(|rate| rate.after == after).map(|index| self.rates.remove(index));
+        let known =
+            self.rates.iter().position(|rate| rate.after == after).map(|index| self.rates.remove(index));
         let mut rate = known.unwrap_or(FailureRate { after, fails: 0, runs: 0 });
         while rate.runs < self.forks.min && (until == Until::AllHaveRun || rate.fails == rate.runs) {
             rate.runs += 1;

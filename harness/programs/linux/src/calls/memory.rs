@@ -98,8 +98,7 @@ fn sync(call: &mut Call<'_>, address: u64, len: u64, flags: u64) -> Outcome {
     {
         return Err(Errno::EINVAL.into());
     }
-    let (real_files, has_gap) =
-        shared_files(call.memory, address..address.saturating_add(len));
+    let (real_files, has_gap) = shared_files(call.memory, address..address.saturating_add(len));
     let on_disk =
         real_files.into_iter().filter_map(|(real, bytes)| Some((call.os.fs.mapped_file(real)?, bytes)));
     let files: Vec<_> = on_disk.filter(|_| flags & libc::MS_SYNC != 0).collect();

@@ -147,9 +147,13 @@ fn maps(os: &Os, memory: Memory) -> impl Iterator<Item = String> {
     });
     mappings.into_iter().map(|Mapping { addresses, rights, is_shared, offset, name, .. }| {
         let letter = |right: i32, letter: char| if rights & right == 0 { '-' } else { letter };
-        let rights = [letter(libc::PROT_READ, 'r'), letter(libc::PROT_WRITE, 'w'), letter(libc::PROT_EXEC, 'x')];
+        let rights =
+            [letter(libc::PROT_READ, 'r'), letter(libc::PROT_WRITE, 'w'), letter(libc::PROT_EXEC, 'x')];
         let (rights, sharing) = (String::from_iter(rights), if is_shared { 's' } else { 'p' });
         let name = if name.starts_with('[') { &name[..] } else { "" };
-        format!("{:08x}-{:08x} {rights}{sharing} {offset:08x} 00:00 0 {name}\n", addresses.start, addresses.end)
+        format!(
+            "{:08x}-{:08x} {rights}{sharing} {offset:08x} 00:00 0 {name}\n",
+            addresses.start, addresses.end
+        )
     })
 }

@@ -53,10 +53,10 @@ use super::{Attempt, EndReason, Options, Smallest};
 use crate::explain::checkpoints::Checkpoints;
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
-use timing::{after_boot, into_gap_after_boot};
+use timing::{after_boot, into_gap_after_boot, with_time_to_recover};
 
 /// The default effort, in runs of the original plan.
-const RUNS: u64 = 24;
+const RUNS: u64 = 28;
 /// The work of one such run. A shorter run counts less, but at least a quarter, because programs take time to start.
 const RUN: u64 = 1_000_000;
 /// The numbers of nearest faults with which the witness is tried.
@@ -65,7 +65,8 @@ const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
-pub(crate) type Observe<'o> = &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
+pub(crate) type Observe<'o> =
+    &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
 
 /// A failing plan, with its system and its run.
 pub(crate) struct Failure<'f> {
@@ -89,24 +90,37 @@ pub(crate) fn shrink(
     let started = first_success.unwrap_or(plan.timeline.end).max(plan.timeline.warm_up);
     let runs = Mutex::new(Vec::from_iter(observed.map(|observed| (plan.clone(), observed))));
     let trial = ObservingTrial { observe, original_work: work.max(1), runs };
-    with_runners(&|plan, checkpoints| trial.attempt(plan, checkpoints), options.jobs, checkpoints, |runners| {
-        let search = Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
-        let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
-        let mut costly =
-            CostlySearch { search, trial: &trial, subject, tried, started, has_boots, keeps_timeline: false };
-        costly.cut();
-        costly.remove();
-        let ended = costly.search.cut_short;
-        costly.polish();
-        let Search { best, finding, runs, cut_short, .. } = costly.search;
-        let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
-        Some(Smallest {
-            plan: OpenPlan::clone(&best).into(),
-            finding,
-            runs,
-            ended: ended.unwrap_or(EndReason::Minimal),
-        })
-    })
+    with_runners(
+        &|plan, checkpoints| trial.attempt(plan, checkpoints),
+        options.jobs,
+        checkpoints,
+        |runners| {
+            let search =
+                Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
+            let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
+            let mut costly = CostlySearch {
+                search,
+                trial: &trial,
+                subject,
+                tried,
+                started,
+                has_boots,
+                keeps_timeline: false,
+            };
+            costly.cut();
+            costly.remove();
+            let ended = costly.search.cut_short;
+            costly.polish();
+            let Search { best, finding, runs, cut_short, .. } = costly.search;
+            let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
+            Some(Smallest {
+                plan: OpenPlan::clone(&best).into(),
+                finding,
+                runs,
+                ended: ended.unwrap_or(EndReason::Minimal),
+            })
+        },
+    )
 }
 
 /// Remembers what has happened in each run, and counts its work as a share of the original run.
@@ -118,7 +132,7 @@ struct ObservingTrial<'t> {
 
 impl ObservingTrial<'_> {
     fn attempt(&self, plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints) -> Attempt {
-        let (Attempt { finding, work }, observed) = { let t = std::time::Instant::now(); let r = (self.observe)(plan, checkpoints); if std::env::var("DBG").is_ok() { eprintln!("{:5.2}s {} ops {} faults seed {} first {} end {} work {} {}", t.elapsed().as_secs_f64(), plan.operations.len(), plan.faults.len(), plan.seed, crate::run::copies::first_planned(plan), plan.timeline.end, r.0.work, if r.0.finding.is_some() {"FAILS"} else {""}); } r };
+        let (Attempt { finding, work }, observed) = (self.observe)(plan, checkpoints);
         let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.extend(observed.map(|observed| (plan.clone(), observed)));
         Attempt { finding, work: (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN) }
@@ -174,36 +188,50 @@ impl CostlySearch<'_> {
         let mut guesses = self.guesses(&sketch, &suspects, &NEAREST_FAULTS);
         let mut style = Style::Faithful;
         while !self.search.is_over() {
-            let next = guesses.pop().or_else(|| Some((suspects.next_selection()?, style)));
-            let Some((kept, tried)) = next else { return };
-            let plan = self.with_new_seed(self.candidate(&sketch, &kept, tried), &[]);
-            if self.first_or_aimed_again(&sketch, &[plan]) {
+            let select =
+                || suspects.next_selection().map(|kept| (self.candidate(&sketch, &kept, style), kept));
+            let Some((plan, kept)) = guesses.pop().or_else(select) else { return };
+            if self.first_or_aimed_again(&sketch, &[self.with_new_seed(plan, &[])]) {
                 let old = std::mem::replace(&mut sketch, self.sketch());
                 suspects.succeeded(&sketch);
                 // Another witness may need less.
-                let faults: &[usize] = if old.witness() == sketch.witness() { &[] } else { &NEAREST_FAULTS[1..2] };
-                (guesses, style) = (self.guesses(&sketch, &suspects, faults), tried);
+                let faults: &[usize] =
+                    if old.witness() == sketch.witness() { &[] } else { &NEAREST_FAULTS[1..2] };
+                guesses = self.guesses(&sketch, &suspects, faults);
             } else {
                 suspects.failed(&kept);
-                style = if tried == Style::Robust { Style::Faithful } else { Style::Robust };
+                style = if style == Style::Robust { Style::Faithful } else { Style::Robust };
             }
         }
     }
 
     /// The witness with each of these numbers of faults, and then with what has connected its clients. The first guess is last.
-    fn guesses(&self, sketch: &Sketch, suspects: &Suspects, faults: &[usize]) -> Vec<(Selection, Style)> {
+    fn guesses(&self, sketch: &Sketch, suspects: &Suspects, faults: &[usize]) -> Vec<(OpenPlan, Selection)> {
         // A violation that depends on the phases needs more than its witness, unless a later read reveals it.
         let has_witness =
             !sketch.witness().is_empty() && (!self.keeps_timeline || !sketch.revealing().is_empty());
-        let mut all = Vec::from_iter(faults.iter().map(|&count| (suspects.witness_with(count), Style::Robust)));
-        if let Some(&most) = faults.last() {
-            let connected = &suspects.witness_with(most) | &sketch.connecting();
-            all.extend([(connected.clone(), Style::Robust), (connected, Style::Faithful)]);
+        let Some(&most) = faults.last().filter(|_| has_witness) else { return Vec::new() };
+        let mut selections = Vec::from_iter(faults.iter().map(|&count| suspects.witness_with(count)));
+        let connected = &suspects.witness_with(most) | &sketch.connecting();
+        selections.push(connected.clone());
+        let mut all = Vec::new();
+        for kept in selections {
+            let plan = self.candidate(sketch, &kept, Style::Robust);
+            // The lost writes of one client belong to one loss, however far apart they are.
+            let other = match self.keeps_timeline {
+                true => sketch.with_one_client(&plan),
+                false => with_time_to_recover(plan.clone()),
+            };
+            all.extend([(other, kept.clone()), (plan, kept)]);
         }
-        all.retain(|(kept, _)| has_witness && suspects.is_smaller(kept));
-        all.dedup();
-        all.reverse();
-        all
+        all.push((self.candidate(sketch, &connected, Style::Faithful), connected));
+        let mut new: Vec<(OpenPlan, Selection)> = Vec::new();
+        for guess in all.into_iter().filter(|(_, kept)| suspects.is_smaller(kept)) {
+            if !new.contains(&guess) {
+                new.insert(0, guess);
+            }
+        }
+        new
     }
 
     fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> OpenPlan {

@@ -159,7 +159,8 @@ impl Sketch {
             if !self.witness().contains(&one.id) && !revealing.contains(&one.id) {
                 continue;
             }
-            let earlier: Vec<_> = self.operations()[..index].iter().filter(|it| it.client == one.client).collect();
+            let earlier: Vec<_> =
+                self.operations()[..index].iter().filter(|it| it.client == one.client).collect();
             let failed = earlier.iter().rposition(|it| !has_succeeded(it));
             let renewing = failed.iter().flat_map(|&failed| earlier[failed..].iter().copied().take(2));
             let first = earlier.iter().copied().find(has_succeeded);
@@ -220,6 +221,15 @@ impl Sketch {
         }
     }
 
+    /// The same candidate, but the first client of the witness invokes all of it.
+    pub(super) fn with_one_client(&self, candidate: &OpenPlan) -> OpenPlan {
+        let (mut plan, mut first) = (candidate.clone(), None);
+        for operation in plan.operations.iter_mut().filter(|it| self.witness().contains(&it.id)) {
+            operation.client = *first.get_or_insert(operation.client);
+        }
+        plan
+    }
+
     /// A candidate whose trigger fits what these runs of it and of similar plans have shown. `None` if they have shown nothing new.
     pub(super) fn aimed_again(&self, candidate: &OpenPlan, runs: &[Observed]) -> Option<OpenPlan> {
         let mut plan = candidate.clone();
@@ -262,7 +272,8 @@ impl Sketch {
             };
             let in_witness = (0..index).filter(|&other| self.is_conflicting(invoked[other].0));
             let latest = in_witness.filter_map(ended).filter(|&(end, _)| end <= at).max();
-            let new = latest.filter(|&(end, _)| style == Style::Robust && self.is_conflicting(id) && is_calm(end));
+            let new =
+                latest.filter(|&(end, _)| style == Style::Robust && self.is_conflicting(id) && is_calm(end));
             let known = (0..index).find(|&other| plan.order.contains(&[invoked[other].0, id]));
             if let Some(first) = known.or(new.map(|(_, other)| other)) {
                 plan.order.extend(known.is_none().then_some([invoked[first].0, id]));
@@ -359,7 +370,7 @@ fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
     fault.after = Some(Trigger::answer(answer.operation, answer.message));
 }
 
-fn stops_nodes(fault: &OpenFault) -> bool {
+pub(super) fn stops_nodes(fault: &OpenFault) -> bool {
     matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
         || (fault.kind().family() == Family::Process
             && !matches!(fault, OpenFault::Slow(_) | OpenFault::ShortIo(_)))

@@ -3,10 +3,13 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::{OpenPlan, Timeline};
 
+use super::sketch::stops_nodes;
 use crate::explain::shrink::pass::{earlier, ending};
 
 /// The longest gap between two operations that have moved behind the boot.
 const MOVED_GAP: Duration = Duration::from_millis(100);
+/// The time that a restarted node gets in addition.
+const RECOVERY: Duration = Duration::from_secs(3);
 
 /// Moves the operations of the boot behind it, so that all such plans share one boot. Everything else makes room.
 pub(super) fn after_boot(mut plan: OpenPlan) -> OpenPlan {
@@ -17,13 +20,31 @@ pub(super) fn after_boot(mut plan: OpenPlan) -> OpenPlan {
         let gap = following.since(std::mem::replace(&mut plan.operations[index].at, next));
         next += gap.min(MOVED_GAP);
     }
-    let Timeline { chaos, heal, settle, end, .. } = &mut plan.timeline;
-    let faults = plan.faults.iter_mut().flat_map(|fault| [&mut fault.at, &mut fault.until]);
-    let operations = plan.operations[early..].iter_mut().map(|operation| &mut operation.at);
-    for time in [chaos, heal, settle, end].into_iter().chain(faults).chain(operations) {
-        *time += next.since(booted);
+    delay(&mut plan, early, booted, next.since(booted));
+    plan
+}
+
+/// Delays the operations after the last fault that stops a node. They may have been the first ones that the restarted node could serve,
+/// and in another run it needs longer.
+pub(super) fn with_time_to_recover(mut plan: OpenPlan) -> OpenPlan {
+    if let Some(last) = plan.faults.iter().filter(|fault| stops_nodes(&fault.inject)).map(|it| it.until).max()
+    {
+        let earlier = plan.operations.partition_point(|operation| operation.at <= last);
+        delay(&mut plan, earlier, last + Duration::from_nanos(1), RECOVERY);
     }
     plan
+}
+
+/// Delays the operations from this index on, and the faults and the ends of phases from this time on.
+fn delay(plan: &mut OpenPlan, index: usize, from: Time, by: Duration) {
+    let Timeline { chaos, heal, settle, end, .. } = &mut plan.timeline;
+    let faults = plan.faults.iter_mut().flat_map(|fault| [&mut fault.at, &mut fault.until]);
+    [chaos, heal, settle, end]
+        .into_iter()
+        .chain(faults)
+        .filter(|time| **time >= from)
+        .for_each(|time| *time += by);
+    plan.operations[index..].iter_mut().for_each(|operation| operation.at += by);
 }
 
 /// The same without moving anything else, if the boot has only a few operations, and there is room for them after it.
