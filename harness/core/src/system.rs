@@ -48,7 +48,7 @@ pub trait System: Clone + Send + Sync + 'static {
     const OPERATING_SYSTEM: bool = false;
 
     /// Whether a run takes so long that only about a hundred are affordable. Failures are then minimized with a budget of runs, and
-    /// blame runs only on request.
+    /// blame has few forks. Unless its nodes are hosts that can be copied, blame runs only on request.
     const COSTLY: bool = false;
 
     /// Whether its events take about ten times as long as those of an optimised state machine, as those of a `Sim` do in an ordinary test

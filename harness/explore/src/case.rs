@@ -80,7 +80,7 @@ pub trait Case: Send + Sync {
         true
     }
 
-    /// Whether its runs are [costly](stormglass_core::system::System::COSTLY). Blame then runs only on request.
+    /// Whether its runs are [costly](stormglass_core::system::System::COSTLY). Blame then has few forks.
     fn is_costly(&self) -> bool {
         false
     }

@@ -45,6 +45,7 @@
 //! | file | content |
 //! |---|---|
 //! | `manifest.json` | the scenarios, their seeds, and the build |
+//! | `inputs.json` | only for real programs: the size and checksum of the files that they read |
 //! | `results/lock/storm/0-20.json` | the result of the seeds from 0 to before 20: totals, and the first seeds of each kind of failure |
 //! | `logs/` | the output of workers on Slurm |
 //!

@@ -42,7 +42,7 @@
 //!
 //! For a restart, the program gets `SIGTERM`, and is killed after 10 seconds. It then starts in the named version; `default` is the group's own. The host
 //! reboots for another version, so only its disk stays. A node that is down misses a command, but starts in the new version when it returns. Times follow the
-//! node's own clock, and the minimizer does not remove or move changes.
+//! node's own clock, and the minimizer removes the changes that a failure does not need, but moves none.
 //!
 //! # What a run depends on
 //!

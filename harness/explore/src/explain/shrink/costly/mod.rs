@@ -11,23 +11,23 @@
 //! # Design
 //!
 //! **Costly systems have a search of their own.** The passes need thousands of runs, and they rely on a run staying the same when something else is removed. A run of real programs takes up to
-//! seconds, and every removal changes its schedule. With `System::COSTLY`, the budget is 40 runs of the failing plan, times the effort. A shorter run
-//! counts by its events, but at least a quarter, because programs take time to start. So it tries up to 160 plans. A few more runs make the result easier to read.
-//! The result is small, not minimal. Nodes, settings and the noise of the network stay.
+//! seconds, and every removal changes its schedule. With `System::COSTLY`, the budget is 28 runs of the failing plan, times the effort. A shorter run
+//! counts by its events, but at least a quarter. So it tries up to 112 plans. A few more runs remove the changes of operators, idle time, the drawn
+//! network and disks, and clients. The result is small, not minimal. Nodes and settings stay.
 //!
-//! The search first tries the checker's witness with the 1, 2 and 4 nearest faults, and then with the first
-//! operation of each of its clients, which may have chosen their server. Then it keeps a probability for each
+//! The search first tries the checker's witness with the 1, 2 and 4 nearest faults, and then with the operations
+//! that may have given its clients their connections. Then it keeps a probability for each
 //! operation and fault that it is needed, and removes the least likely ones, as many as promise the greatest gain (probabilistic delta debugging).
 //! Without a witness, the estimates come from the distance to the violation. A bound on lost writes names only writes, so their last read joins the witness.
 //!
 //! *Rejected*: the same passes with a smaller budget. They treat a candidate that passes as proof that something in it was needed.
 //!
-//! Each selection runs in two styles. One keeps the times and nodes of the best run. The other depends little on the schedule: a fault that hit the
-//! leader aims at the leader, and a fault that began soon after an answer gets a trigger. A crash at a fixed
-//! time would miss the moment between an answer and its sync in most schedules. At most two candidates run at once, because each result decides the next.
+//! Selections have one of two styles, which changes whenever one passes. One keeps the times and nodes of the best run. The other depends little on the schedule: a fault that hit the
+//! leader aims at the leader, a fault that began soon after an answer gets a trigger, and the operations of the witness follow each other at once. A crash at a fixed
+//! time would miss the moment between an answer and its sync in most schedules.
 //!
-//! **Costly systems are blamed only on request.** Their runs cannot be copied, so each fork starts from the beginning. `blame` runs at most 1,000 forks, times the effort. It first tests
-//! which faults are needed.
+//! **Candidates of real programs share one boot.** Their operations move behind it, and another seed changes only what follows it. Each continues the latest copy that
+//! agrees with it. They run on one thread, because each result decides the next, and another thread would need a boot of its own.
 
 mod observed;
 mod polish;
@@ -57,7 +57,7 @@ use timing::{after_boot, into_gap_after_boot, with_time_to_recover};
 
 /// The default effort, in runs of the original plan.
 const RUNS: u64 = 28;
-/// The work of one such run. A shorter run counts less, but at least a quarter, because programs take time to start.
+/// The work of one such run. A shorter run counts less, but at least a quarter, because programs take time to restart.
 const RUN: u64 = 1_000_000;
 /// The numbers of nearest faults with which the witness is tried.
 const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
