@@ -24,11 +24,11 @@ pub(crate) fn planned_events(
     }
     let from = from.unwrap_or(Time::ZERO);
     if plan.timeline.heal >= from {
-        push(plan.timeline.heal, lifecycle.child(u64::MAX - 1), ControlEvent::Heal);
+        let id = CausalId::root(plan.seed_at(plan.timeline.heal), Purpose::Lifecycle).child(u64::MAX - 1);
+        push(plan.timeline.heal, id, ControlEvent::Heal);
     }
-    let nemesis = CausalId::root(plan.first_seed(), Purpose::Nemesis);
     for (fault, planned) in (0..).zip(&plan.faults).filter(|(_, planned)| planned.at >= from) {
-        let id = nemesis.child(planned.id);
+        let id = CausalId::root(plan.seed_at(planned.at), Purpose::Nemesis).child(planned.id);
         push(planned.at, id, ControlEvent::BeginFault { fault });
         // The end of a fault that waits for a leader or a trigger depends on when it begins.
         if !planned.inject.waits_for_leader() && planned.after.is_none() {

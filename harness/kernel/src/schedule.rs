@@ -2,7 +2,7 @@
 
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
-use stormglass_core::random::{CausalId, Purpose, Seed, mix};
+use stormglass_core::random::{CausalId, Seed, mix};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 
@@ -59,15 +59,16 @@ pub(crate) enum ControlEvent {
 #[derive(Clone)]
 pub(crate) struct Schedule<S: System> {
     now: Time,
-    /// Changes all later random choices: that of a fork combined with that of the seed after a boot. 0 if there is neither.
+    /// Changes all later random choices of a forked run. 0 if the run is not forked.
     salt: u64,
-    fork: u64,
+    /// The seed of the plan, from the end of its boot on.
+    after_boot: Option<Seed>,
     queue: Queue<Event<S>>,
 }
 
 impl<S: System> Schedule<S> {
     pub(crate) fn new(hosts: usize) -> Schedule<S> {
-        Schedule { now: Time::ZERO, salt: 0, fork: 0, queue: Queue::for_hosts(hosts) }
+        Schedule { now: Time::ZERO, salt: 0, after_boot: None, queue: Queue::for_hosts(hosts) }
     }
 
     #[inline(always)]
@@ -118,23 +119,22 @@ impl<S: System> Schedule<S> {
         CausalId::from_u64(mix(id.as_u64(), self.salt))
     }
 
-    /// As [`Schedule::salted`], but the same before and after the end of a boot.
-    pub(crate) const fn forked(&self, id: CausalId) -> CausalId {
-        if self.fork == 0 { id } else { CausalId::from_u64(mix(id.as_u64(), self.fork)) }
-    }
-
-    pub(crate) const fn fork(&mut self, salt: u64) {
-        self.salt ^= self.fork ^ salt;
-        self.fork = salt;
-    }
-
-    /// From now on, random choices also depend on this seed.
-    pub(crate) const fn end_boot(&mut self, seed: Seed) {
-        self.salt = self.fork ^ (CausalId::root(seed, Purpose::Lifecycle).as_u64() | 1 << 63);
+    pub(crate) fn set_salt(&mut self, salt: u64) {
+        self.salt = salt;
     }
 
     pub(crate) const fn is_forked(&self) -> bool {
-        self.fork != 0
+        self.salt != 0
+    }
+
+    pub(crate) const fn end_boot(&mut self, seed: Seed) {
+        self.after_boot = Some(seed);
+    }
+
+    /// The id of an effect, which depends on the seed of the plan after its boot. Unlike the salt of a fork, this keeps the id of a message
+    /// the same from its sender to its receiver.
+    pub(crate) fn effect_id(&self, id: CausalId) -> CausalId {
+        self.after_boot.map_or(id, |seed| CausalId::from_u64(mix(id.as_u64(), seed.0)))
     }
 
     /// Removes the control events for which `is_removed` returns `true`. No trace of them stays, so they do not move the clock.

@@ -237,7 +237,7 @@ impl<S: System> World<S> {
     /// If the salt is 0, because this would change nothing.
     pub fn fork(&mut self, salt: u64) {
         assert_ne!(salt, 0, "a fork needs a salt that is not 0");
-        self.schedule.fork(salt);
+        self.schedule.set_salt(salt);
     }
 
     /// Cancels all faults that have not begun. Active faults continue until they end.

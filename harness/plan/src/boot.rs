@@ -54,6 +54,12 @@ impl OpenPlan {
         self.boot.as_ref().map_or(self.seed, |boot| boot.seed)
     }
 
+    /// The seed that keys what is planned for this time.
+    #[must_use]
+    pub fn seed_at(&self, at: Time) -> Seed {
+        self.boot.as_ref().filter(|boot| at < boot.until).map_or(self.seed, |boot| boot.seed)
+    }
+
     /// The network and the disks at this time, without faults.
     #[must_use]
     pub fn conditions_at(&self, at: Time) -> (&Network, &Disks) {

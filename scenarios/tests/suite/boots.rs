@@ -5,6 +5,8 @@ use std::ops::{ControlFlow, Range};
 use std::process::{Command, Stdio};
 use std::thread::yield_now;
 
+use stormglass::core::random::CausalId;
+use stormglass::core::trace::Kind;
 use stormglass::explore::{Case, Sweep};
 use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
@@ -87,6 +89,22 @@ fn the_seeds_of_a_group_share_only_their_warm_up() {
     assert!(others.iter().any(|other| other.network != first.network));
     assert_ne!(plan(&*case, 32).first_seed(), first.first_seed());
     assert_eq!(plan(&*case, u64::MAX - 1).first_seed(), Seed(u64::MAX - 15));
+}
+
+/// Stories, pages and triggers follow a message by its id.
+#[test]
+fn a_message_keeps_its_id_after_the_boot_and_calm_seeds_differ() {
+    let calm = SCENARIO.replace("nemesis.faults", "# ").replace("workload.kv", "# ");
+    let calm = case(&calm.replace("{ min = 1, max = 2 }", "1"));
+    let digests = digests(&*calm, 1..3, 1);
+    assert_ne!(digests[0], digests[1]);
+
+    let late = SCENARIO.replace("echo up;", "sleep 2; echo up;");
+    let records = case(&late).run(Seed(1), Tracing::On).unwrap().trace.unwrap().records;
+    let ids = |kind: Kind| records.iter().filter(move |it| it.kind == kind).map(|it| (it.id, it.at));
+    assert!(ids(Kind::Deliver).any(|(_, at)| at > Time::ZERO + Duration::from_millis(1_500)));
+    let is_sent = |id: CausalId| ids(Kind::Send).any(|(sent, _)| sent == id || sent.child(0) == id);
+    assert!(ids(Kind::Deliver).all(|(id, _)| is_sent(id)));
 }
 
 #[test]

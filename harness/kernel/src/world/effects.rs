@@ -58,7 +58,8 @@ impl<S: System> World<S> {
         self.notice_effects(host);
         let mut effects = std::mem::take(&mut self.effects);
         for (index, effect) in effects.iter_mut().enumerate() {
-            let id = step.id.child(index as u64);
+            // A run with a boot always takes this path.
+            let id = self.schedule.effect_id(step.id.child(index as u64));
             self.record_effect(step, id, effect);
             if let (Some(triggers), Address::Node(from), Effect::Send { to, message }) =
                 (&mut self.triggers, step.address, &*effect)

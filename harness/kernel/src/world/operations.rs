@@ -21,15 +21,14 @@ impl<S: System> World<S> {
     pub(super) fn schedule_operation(&mut self, index: u32) {
         if let Some(operation) = self.plan.operations.get(index as usize) {
             let at = operation.at.max(self.now());
-            // A run that changes its plan adds this event again, perhaps after the boot.
-            let id = self.schedule.forked(self.operation_id(index));
-            self.schedule.push_control(at, id, ControlEvent::Operation { index });
+            self.schedule.push_control(at, self.operation_id(index), ControlEvent::Operation { index });
         }
     }
 
     fn operation_id(&self, index: u32) -> CausalId {
         let operation = &self.plan.operations[index as usize];
-        CausalId::root(self.plan.first_seed(), Purpose::Workload).child(operation.id)
+        self.schedule
+            .salted(CausalId::root(self.plan.seed_at(operation.at), Purpose::Workload).child(operation.id))
     }
 
     /// An operation is due. If its client is busy, the operation waits.
@@ -57,7 +56,7 @@ impl<S: System> World<S> {
         if let Some(triggers) = &mut self.triggers {
             triggers.invoked(planned.client.into(), planned.id);
         }
-        let id = self.schedule.salted(self.operation_id(index));
+        let id = self.operation_id(index);
         self.record(|world| {
             world.host_record(host, Kind::Invoke, id, id, panics::format(format_args!("{op}")))
         });

@@ -61,6 +61,8 @@ const RUNS: u64 = 28;
 const RUN: u64 = 1_000_000;
 /// The numbers of nearest faults with which the witness is tried.
 const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
+/// A candidate runs at most this often while its trigger is corrected.
+const AIMS: usize = 3;
 /// How long a cut run continues after the violation.
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
@@ -191,7 +193,7 @@ impl CostlySearch<'_> {
             let select =
                 || suspects.next_selection().map(|kept| (self.candidate(&sketch, &kept, style), kept));
             let Some((plan, kept)) = guesses.pop().or_else(select) else { return };
-            if self.first_or_aimed_again(&sketch, &[self.with_new_seed(plan, &[])]) {
+            if self.first_or_aimed_again(&sketch, self.with_new_seed(plan, &[])) {
                 let old = std::mem::replace(&mut sketch, self.sketch());
                 suspects.succeeded(&sketch);
                 // Another witness may need less.
@@ -254,17 +256,18 @@ impl CostlySearch<'_> {
         self.subject.last_fixed_time(&OpenPlan::clone(&self.search.best).into())
     }
 
-    /// Runs the candidates. If all pass, corrects the trigger of the first one. Returns whether there is a new best plan.
-    fn first_or_aimed_again(&mut self, sketch: &Sketch, candidates: &[OpenPlan]) -> bool {
-        if self.first(candidates.to_vec()) {
-            return true;
+    /// Runs a candidate. If it passes, corrects its trigger. Returns whether there is a new best plan.
+    fn first_or_aimed_again(&mut self, sketch: &Sketch, mut candidate: OpenPlan) -> bool {
+        for _ in 0..AIMS {
+            if self.first(vec![candidate.clone()]) {
+                return true;
+            }
+            // The answer that a fault waits for may now be another message, or come from another node.
+            let run = self.trial.observed(&candidate).filter(|_| !self.search.is_over());
+            let Some(aimed) = run.and_then(|run| sketch.aimed_again(&candidate, &run)) else { break };
+            candidate = aimed;
         }
-        if self.search.is_over() {
-            return false;
-        }
-        // The answer that a fault waits for may now be another message, or come from another node.
-        let runs: Vec<Observed> = candidates.iter().filter_map(|plan| self.trial.observed(plan)).collect();
-        self.first(Vec::from_iter(sketch.aimed_again(&candidates[0], &runs)))
+        false
     }
 
     /// The plan under its own seed if it has not run yet, or else under the first seed under which it has not.

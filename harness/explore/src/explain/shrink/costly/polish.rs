@@ -57,7 +57,7 @@ impl CostlySearch<'_> {
         let sketch = self.sketch();
         let plan = self.candidate(&sketch, &sketch.everything(), Style::Robust);
         if has_trigger(&plan) && !has_trigger(&self.search.best) {
-            self.first_or_aimed_again(&sketch, &[plan]);
+            self.first_or_aimed_again(&sketch, plan);
         }
     }
 

@@ -230,17 +230,17 @@ impl Sketch {
         plan
     }
 
-    /// A candidate whose trigger fits what these runs of it and of similar plans have shown. `None` if they have shown nothing new.
-    pub(super) fn aimed_again(&self, candidate: &OpenPlan, runs: &[Observed]) -> Option<OpenPlan> {
+    /// A candidate whose trigger fits what this run of it has shown. `None` if it has shown nothing new.
+    pub(super) fn aimed_again(&self, candidate: &OpenPlan, run: &Observed) -> Option<OpenPlan> {
         let mut plan = candidate.clone();
         for (index, fault) in candidate.faults.iter().enumerate() {
-            let Some(Trigger::Answer { operation, message, .. }) = fault.after else {
+            let Some(Trigger::Answer { operation, .. }) = fault.after else {
                 continue;
             };
-            let Some(answer) = runs.iter().find_map(|run| run.answers.get(&operation)) else {
-                // If the fault has begun and there is no answer, it has come too early.
-                if runs.first().is_some_and(|run| run.faults.contains_key(&fault.id)) {
-                    plan.faults[index].after = Some(Trigger::answer(operation, message + 1));
+            let Some(answer) = run.answers.get(&operation) else {
+                // If the fault has begun and there is no answer, it has come too early. A run in which it never begins shows the answer.
+                if run.faults.contains_key(&fault.id) {
+                    plan.faults[index].after = Some(Trigger::answer(operation, u32::MAX));
                 }
                 continue;
             };
@@ -250,10 +250,7 @@ impl Sketch {
                 .begun(fault.id)
                 .zip(self.answer(operation))
                 .is_some_and(|(begun, old)| hit_sender(&begun.nodes, old));
-            let does = runs
-                .first()
-                .and_then(|run| run.faults.get(&fault.id))
-                .is_none_or(|begun| hit_sender(&begun.nodes, answer));
+            let does = run.faults.get(&fault.id).is_none_or(|begun| hit_sender(&begun.nodes, answer));
             if did && !does {
                 set_target(&mut plan.faults[index].inject, Target::Nodes(vec![answer.from]));
             }
