@@ -172,7 +172,7 @@ fn a_continued_fleet_refuses_a_changed_program() {
     run(&folder, line, 0);
     fs::remove_file(folder.path().join("sweep/results/programs/boots/0-2.json")).unwrap();
     fs::write(folder.path().join("start.sh"), "false\n").unwrap();
-    for line in [line, "fleet work sweep"] {
+    for line in [line, "fleet work sweep 0"] {
         let error = run(&folder, line, 2);
         assert!(error.contains("/project/start.sh had 5 bytes"), "{error}");
     }

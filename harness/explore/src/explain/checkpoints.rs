@@ -35,17 +35,17 @@ pub(crate) struct Checkpoints {
     /// Runs that could continue with the best plan, each with the plan that it follows, in order of time.
     copies: Vec<(Arc<OpenPlan>, Box<dyn Simulation>)>,
     /// Those of real programs. They also stay if they have left the way of the best plan, because other candidates begin alike.
-    pub(crate) programs: Copies,
+    pub(crate) hosts: Copies,
 }
 
 impl Checkpoints {
     /// For a system of real programs.
-    pub(crate) fn of_programs() -> Checkpoints {
-        Checkpoints { programs: Copies::new(COPIES), ..Checkpoints::default() }
+    pub(crate) fn of_hosts() -> Checkpoints {
+        Checkpoints { hosts: Copies::new(COPIES), ..Checkpoints::default() }
     }
 
     /// The run of real programs from the last moment that it shares with a known run; `None` if it should run from the start.
-    pub(crate) fn resume_programs(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
+    pub(crate) fn resume_hosts(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
         let (plan, end) = (&*trial.plan, trial.plan.timeline.end);
         let (first, booted) = (first_planned(plan), plan.boot.as_ref().map(|boot| boot.until));
         let mut pauses = match &self.best {
@@ -56,7 +56,7 @@ impl Checkpoints {
         pauses.extend(booted.filter(|&booted| booted <= first));
         pauses.sort_unstable();
         let _watched = watchdog::watch(&trial.system, &trial.closed, trial.setup.engine_name());
-        self.programs.serve(trial).then(|| catch_panic(|| self.programs.resume(trial, &pauses, end)).ok())?
+        self.hosts.serve(trial).then(|| catch_panic(|| self.hosts.resume(trial, &pauses, end)).ok())?
     }
 
     /// Forgets the copies that have left the way of the best plan.

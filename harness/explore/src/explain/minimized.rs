@@ -68,7 +68,7 @@ pub(crate) fn minimize(
         let minimizing = Minimizing { trial: &trial, check, options, save };
         match trial.system.facts().is_costly {
             false => minimizing.cheap(),
-            true if cfg!(feature = "command") => minimizing.costly(Checkpoints::of_programs()),
+            true if cfg!(feature = "command") => minimizing.costly(Checkpoints::of_hosts()),
             true => Err(Problem::new(
                 "system",
                 "only the crate `stormglass` can minimize a system whose runs are costly",
@@ -122,7 +122,7 @@ impl Minimizing<'_> {
         // Its copies serve the candidates only if it has the same checks.
         let first = trial.with_plan(Arc::new(start.clone()))?;
         let CheckResult { finding: Some(original), cause, work, observed } =
-            resume_check(&first, check, &mut |trial| checkpoints.resume_programs(trial))
+            resume_check(&first, check, &mut |trial| checkpoints.resume_hosts(trial))
         else {
             return Ok(None);
         };
@@ -132,7 +132,7 @@ impl Minimizing<'_> {
             original: &original.signature,
             cause,
         };
-        let uses_copies = checkpoints.programs.serve(trial);
+        let uses_copies = checkpoints.hosts.serve(trial);
         let failure = costly::Failure {
             subject: &*trial.setup.subject,
             facts: trial.system.facts(),
@@ -142,7 +142,7 @@ impl Minimizing<'_> {
         // Each further thread would boot the system again, for candidates that are often not needed.
         let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };
         let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
-            candidates.run(plan, &mut |trial| checkpoints.resume_programs(trial))
+            candidates.run(plan, &mut |trial| checkpoints.resume_hosts(trial))
         };
         let smallest = costly::shrink(&run, failure, &mut checkpoints, &options, &|plan| self.save(plan));
         let Some(smallest) = smallest else { return Ok(None) };
@@ -150,7 +150,7 @@ impl Minimizing<'_> {
         if !uses_copies {
             return self.result(smallest, &small, audited(&small)?, None).map(Some);
         }
-        let copied = catch_panic(|| checkpoints.programs.resume(&small, &[], Time::MAX).finish()).ok();
+        let copied = catch_panic(|| checkpoints.hosts.resume(&small, &[], Time::MAX).finish()).ok();
         let tracing = repeat::tracing(copied.as_ref().map_or(0, |run| run.stats.events), smallest.finding.at);
         let mut report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
         if copied.is_some_and(|copied| copied.digest != report.digest) {
@@ -158,8 +158,7 @@ impl Minimizing<'_> {
             return self.costly(Checkpoints::default());
         }
         let forks = self.forks(COSTLY_FORKS);
-        let mut blame =
-            CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.programs);
+        let mut blame = CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.hosts);
         let moment = blame.annotate(&mut report.timeline);
         drop(checkpoints);
         self.result(smallest, &small, report, Some(moment)).map(Some)
@@ -219,10 +218,9 @@ pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blam
     let trial = trial.checked_by(Some(vec![check.to_owned()]));
     fresh_thread::run(&*trial.system, || {
         if cfg!(feature = "command") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
-            let mut checkpoints = Checkpoints::of_programs();
-            let found =
-                resume_check(&trial, check, &mut |trial| checkpoints.resume_programs(trial)).finding?;
-            return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.programs).blame());
+            let mut checkpoints = Checkpoints::of_hosts();
+            let found = resume_check(&trial, check, &mut |trial| checkpoints.resume_hosts(trial)).finding?;
+            return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.hosts).blame());
         }
         let found = run_check(&trial, check).finding?;
         Some(BlameSearch::new(&trial, check, found.at, forks).blame())

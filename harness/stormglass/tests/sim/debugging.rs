@@ -28,6 +28,14 @@ fn tickets_grow() {
     sim.run();
 }
 
+/// All failures of the test are saved in one file beside its program, so the tests that cause them take turns.
+fn alone() -> std::fs::File {
+    let file =
+        std::fs::File::create(Path::new(env!("CARGO_TARGET_TMPDIR")).join("tickets_grow.lock")).unwrap();
+    file.lock().unwrap();
+    file
+}
+
 /// Runs a printed line with this program in place of cargo.
 fn follow(line: &str, folder: &Path) -> (bool, String) {
     let (variables, cargo) = line.split_once("cargo test").unwrap();
@@ -44,7 +52,7 @@ fn follow(line: &str, folder: &Path) -> (bool, String) {
 #[test]
 #[cfg(unix)]
 fn a_failure_can_be_repeated_traced_inspected_and_kept() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _alone) = (tempfile::tempdir().unwrap(), alone());
     let run = |line: &str| follow(&format!("FORGET=1 {line}"), folder.path());
     let plain = format!("cargo test -p stormglass --test sim -- --exact {TEST}");
     let (passed, output) = run(&plain);
@@ -84,7 +92,7 @@ fn a_failure_can_be_repeated_traced_inspected_and_kept() {
 #[test]
 #[cfg(unix)]
 fn a_run_that_ends_the_process_can_be_repeated() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _alone) = (tempfile::tempdir().unwrap(), alone());
     let run = |line: &str| follow(&format!("ABORT=1 {line}"), folder.path());
     let (passed, output) = run(&format!("cargo test -p stormglass --test sim -- --exact {TEST}"));
     assert!(!passed);
@@ -95,8 +103,8 @@ fn a_run_that_ends_the_process_can_be_repeated() {
 #[test]
 #[cfg(unix)]
 fn a_test_that_is_ended_while_it_minimizes_leaves_a_plan_that_fails() {
-    let folder = tempfile::tempdir().unwrap();
-    let run = |line: &str| follow(&format!("FORGET=1 CARGO_TARGET_DIR=target {line}"), folder.path()).1;
+    let (folder, _alone) = (tempfile::tempdir().unwrap(), alone());
+    let run = |line: &str| follow(&format!("FORGET=1 {line}"), folder.path()).1;
     let plain = format!("cargo test -p stormglass --test sim -- --exact {TEST}");
     let complete = run(&format!("INTERRUPT=never {plain}"));
     let plan = complete.lines().find_map(|line| line.strip_prefix(" plan     ")).expect(&complete);

@@ -197,7 +197,7 @@ impl<'s> Search<'s> {
         let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
         let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty();
         let whole = |mut plan: OpenPlan| {
-            super::pass::forget_order(&mut plan);
+            forget_order(&mut plan);
             plan
         };
         let candidates = candidates.map(whole).enumerate().filter(|(_, plan)| is_valid(plan));
@@ -274,4 +274,10 @@ fn seeded(plan: OpenPlan, others: u64) -> impl Iterator<Item = OpenPlan> {
         plan.seed = seed;
         plan
     })
+}
+
+/// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one.
+pub(super) fn forget_order(plan: &mut OpenPlan) {
+    let place = |id: u64| plan.operations.iter().position(|operation| operation.id == id);
+    plan.order.retain(|&[first, second]| place(first).is_some() && place(first) < place(second));
 }

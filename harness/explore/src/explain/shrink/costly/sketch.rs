@@ -12,9 +12,10 @@ use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
 use stormglass_plan::trigger::Trigger;
 
 use super::observed::{Observed, ObservedFault};
-use super::timing::with_end;
+use super::timing::{stops_nodes, with_end};
 use crate::explain::shrink::Finding;
-use crate::explain::shrink::pass::{earlier, forget_order};
+use crate::explain::shrink::pass::earlier;
+use crate::explain::shrink::search::forget_order;
 
 /// The largest number of operations in the witness.
 const WITNESS: usize = 4;
@@ -264,8 +265,12 @@ impl Sketch {
         let invoked: Vec<(u64, Time)> = plan.operations.iter().map(|it| (it.id, it.at)).collect();
         for (index, &(id, at)) in invoked.iter().enumerate() {
             let ended = |other: usize| Some((self.completed(invoked[other].0)?.0, other));
+            // A later crash would also lose the earlier operation, if that had no time to become durable.
+            let disturbs = |since: Time, fault: &OpenPlannedFault| {
+                since <= fault.at && (fault.at <= at || stops_nodes(&fault.inject))
+            };
             let is_calm = |since: Time| {
-                at.since(since) <= CHAIN_GAP && plan.faults.iter().all(|it| !(since..=at).contains(&it.at))
+                at.since(since) <= CHAIN_GAP && !plan.faults.iter().any(|it| disturbs(since, it))
             };
             let in_witness = (0..index).filter(|&other| self.is_conflicting(invoked[other].0));
             let latest = in_witness.filter_map(ended).filter(|&(end, _)| end <= at).max();
@@ -365,12 +370,6 @@ fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
         fault.inject = Crash { target: target.clone(), after_effects: None, unsynced }.into();
     }
     fault.after = Some(Trigger::answer(answer.operation, answer.message));
-}
-
-pub(super) fn stops_nodes(fault: &OpenFault) -> bool {
-    matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
-        || (fault.kind().family() == Family::Process
-            && !matches!(fault, OpenFault::Slow(_) | OpenFault::ShortIo(_)))
 }
 
 fn set_target(fault: &mut OpenFault, target: Target) {

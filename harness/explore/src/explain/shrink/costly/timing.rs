@@ -1,9 +1,10 @@
 //! Moves the events of a plan in time.
 
 use stormglass_core::time::{Duration, Time};
+use stormglass_plan::fault::OpenFault;
+use stormglass_plan::kind::Family;
 use stormglass_plan::plan::{OpenPlan, Timeline};
 
-use super::sketch::stops_nodes;
 use crate::explain::shrink::pass::{earlier, ending};
 
 /// The longest gap between two operations that have moved behind the boot.
@@ -89,4 +90,10 @@ pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
         *time = end.max(old);
     }
     ending(&plan, end)
+}
+
+pub(super) fn stops_nodes(fault: &OpenFault) -> bool {
+    matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
+        || (fault.kind().family() == Family::Process
+            && !matches!(fault, OpenFault::Slow(_) | OpenFault::ShortIo(_)))
 }

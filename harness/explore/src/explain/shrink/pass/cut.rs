@@ -53,9 +53,3 @@ pub(crate) fn ending(plan: &OpenPlan, end: Time) -> OpenPlan {
     }
     plan
 }
-
-/// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one.
-pub(in crate::explain::shrink) fn forget_order(plan: &mut OpenPlan) {
-    let place = |id: u64| plan.operations.iter().position(|operation| operation.id == id);
-    plan.order.retain(|&[first, second]| place(first).is_some() && place(first) < place(second));
-}

@@ -17,7 +17,7 @@ mod values;
 mod weaker;
 mod window;
 
-pub(super) use cut::{cut, ending, forget_order};
+pub(super) use cut::{cut, ending};
 pub(super) use faults::remove as faults;
 pub(super) use gaps::earlier;
 pub(super) use members::{packed, renamed, without_idle_clients};
