@@ -1,12 +1,14 @@
 //! Copies of the shipped servers, and blame from them.
 
+use stormglass::Library;
 use stormglass::core::random::{CausalId, Draws, Purpose};
 use stormglass::prelude::*;
-use stormglass_scenarios::{library, registry};
+use stormglass_scenarios::registry;
 use tempfile::tempdir;
 
 use crate::installed::run;
 
+const SERVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../systems-under-test/servers");
 const SCENARIOS: [&str; 10] = [
     "etcd/storm",
     "zookeeper/storm",
@@ -28,7 +30,7 @@ fn copies_of_every_server_continue_like_the_original() {
     let wanted = std::env::var("STORMGLASS_COPIES").ok().map(|count| count.parse().unwrap());
     for (seed, name) in (0..).map(Seed).zip(SCENARIOS) {
         run(&tempdir().unwrap(), &format!("unpack {name}"), 0);
-        let case = library().load(name, &registry()).unwrap().case(&registry()).unwrap();
+        let case = Library::new(SERVERS).load(name, &registry()).unwrap().case(&registry()).unwrap();
         let (plan, mut original) = case.start(seed).unwrap();
         let end =
             if wanted.is_some() { plan.timeline.end } else { plan.timeline.warm_up + Duration::from_secs(1) };
@@ -55,7 +57,7 @@ fn copies_of_every_server_continue_like_the_original() {
 fn blame_names_the_fault_that_a_failure_needs() {
     let folder = tempdir().unwrap();
     for (name, seed, fault) in
-        [("etcd/known-lost-write", 81, "crash"), ("redis-sentinel/bug-default-limits", 0, "partition")]
+        [("etcd/known-lost-write", 81, "crash"), ("redis-sentinel/bug-default-limits", 0, "isolate")]
     {
         run(&folder, &format!("unpack {name}"), 0);
         let page = run(&folder, &format!("blame {name} --seed {seed}"), 1);

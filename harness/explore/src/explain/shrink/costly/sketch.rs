@@ -265,17 +265,17 @@ impl Sketch {
         let invoked: Vec<(u64, Time)> = plan.operations.iter().map(|it| (it.id, it.at)).collect();
         for (index, &(id, at)) in invoked.iter().enumerate() {
             let ended = |other: usize| Some((self.completed(invoked[other].0)?.0, other));
-            // A later crash would also lose the earlier operation, if that had no time to become durable.
-            let disturbs = |since: Time, fault: &OpenPlannedFault| {
-                since <= fault.at && (fault.at <= at || stops_nodes(&fault.inject))
-            };
-            let is_calm = |since: Time| {
-                at.since(since) <= CHAIN_GAP && !plan.faults.iter().any(|it| disturbs(since, it))
+            // A crash needs the time before it, in which writes become durable, and the time after it, in which its node restarts.
+            let is_calm = |&(end, other): &(Time, usize)| {
+                let disturbs = |fault: &OpenPlannedFault| {
+                    (end..=at).contains(&fault.at)
+                        || stops_nodes(&fault.inject) && fault.at >= invoked[other].1
+                };
+                at.since(end) <= CHAIN_GAP && !plan.faults.iter().any(disturbs)
             };
             let in_witness = (0..index).filter(|&other| self.is_conflicting(invoked[other].0));
             let latest = in_witness.filter_map(ended).filter(|&(end, _)| end <= at).max();
-            let new =
-                latest.filter(|&(end, _)| style == Style::Robust && self.is_conflicting(id) && is_calm(end));
+            let new = latest.filter(|it| style == Style::Robust && self.is_conflicting(id) && is_calm(it));
             let known = (0..index).find(|&other| plan.order.contains(&[invoked[other].0, id]));
             if let Some(first) = known.or(new.map(|(_, other)| other)) {
                 plan.order.extend(known.is_none().then_some([invoked[first].0, id]));
