@@ -30,7 +30,7 @@ fn copies_of_every_server_continue_like_the_original() {
     let wanted = std::env::var("STORMGLASS_COPIES").ok().map(|count| count.parse().unwrap());
     for (seed, name) in (0..).map(Seed).zip(SCENARIOS) {
         run(&tempdir().unwrap(), &format!("unpack {name}"), 0);
-        let case = Library::new(SERVERS).load(name, &registry()).unwrap().case(&registry()).unwrap();
+        let case = Library::in_folder(SERVERS).load(name, &registry()).unwrap().case(&registry()).unwrap();
         let (plan, mut original) = case.start(seed).unwrap();
         let end =
             if wanted.is_some() { plan.timeline.end } else { plan.timeline.warm_up + Duration::from_secs(1) };
