@@ -87,8 +87,8 @@
 
 #![cfg_attr(test, allow(clippy::single_range_in_vec_init, reason = "lists of ranges often have one entry"))]
 
-pub mod inputs;
-mod manifest;
+mod inputs;
+pub mod manifest;
 pub mod planning;
 pub mod canary;
 pub mod build;
