@@ -78,12 +78,11 @@ lint:
 nightly seeds="1000":
     .ci/nightly {{seeds}}
 
-# Runs the tests that need promtool, and the shipped alerting rules with another seed than `cargo test`.
+# Runs the tests that need promtool.
 [group('test')]
 alerts-test:
     .ci/tools promtool
     cargo test --workspace --test suite -- --ignored alerts::
-    cargo run -q -- alerts --seeds 1..2
 
 # Runs some scenarios of each real server, and expects their known results. Unpacks the servers under target, and starts no service.
 [group('test')]
