@@ -3,7 +3,8 @@
 //! Only systems of real programs have such a part. Their seeds form groups of [`GROUP`], which begin at its multiples. The first seed of a
 //! group decides the warm-up: its operations, its network and disks, and all chance in it. Everything else follows each seed: the cluster,
 //! the modes, the faults, and the network, the disks, the operations and the chance after the warm-up. Seeds that draw different clusters
-//! or modes boot separately.
+//! or modes boot separately. So does every seed of a scenario without a nemesis: its faults are fixed, so its seeds must differ in what the
+//! start decides, such as the leader, the phase of its timers and the server of each client.
 //!
 //! If a scenario has a nemesis, no bounds and the default warm-up, the last seed of each group shares nothing. It has no warm-up, and its
 //! first fault begins while the programs start for the first time.
@@ -96,7 +97,7 @@ pub(crate) fn disturb(faults: &mut [OpenPlannedFault], seed: Seed) {
 
 /// The boot of a seed, which ends with the warm-up or at the first fault. `None` if nothing is shared.
 pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts, until: Time) -> Option<Boot> {
-    let seed = Seed(seed.0 - seed.0 % GROUP);
+    let seed = if scenario.nemesis.is_some() { Seed(seed.0 - seed.0 % GROUP) } else { seed };
     (are_shared(facts) && until > Time::ZERO).then(|| Boot {
         seed,
         until,

@@ -91,6 +91,13 @@ fn the_seeds_of_a_group_share_only_their_warm_up() {
     assert_eq!(plan(&*case, u64::MAX - 1).first_seed(), Seed(u64::MAX - 15));
 }
 
+#[test]
+fn each_seed_of_a_scenario_with_fixed_faults_has_its_own_boot() {
+    let fault = "[[fault]]\nat = \"1s\"\nlasts = \"1s\"\ninject.pause.target = \"all\"\n";
+    let drill = case(&(SCENARIO.replace("nemesis.faults", "# ") + fault));
+    assert_eq!([16, 17, 31].map(|seed| plan(&*drill, seed).first_seed().0), [16, 17, 31]);
+}
+
 /// Stories, pages and triggers follow a message by its id.
 #[test]
 fn a_message_keeps_its_id_after_the_boot_and_calm_seeds_differ() {
