@@ -17,7 +17,7 @@ pub(super) fn note(call: &mut Call<'_>, name: Option<Sysno>, errno: Errno) {
         }
         (Errno::ENOENT, false) => report.hinder(Obstacle::MissingFile(path())),
         (Errno::EACCES | Errno::EROFS, false) => report.hinder(Obstacle::Forbidden(path())),
-        // Nobody can watch an ordinary file, and Go tries it with each one.
+        // Epoll refuses an ordinary file even for root, and Go tries to add each one.
         (Errno::EPERM, _) if name == "epoll_ctl" => {}
         (Errno::EPERM, false) => report.hinder(Obstacle::NotPermitted(format!("{name} of {}", path()))),
         (Errno::EPERM, true) => report.hinder(Obstacle::NotPermitted(name.to_owned())),
