@@ -21,12 +21,18 @@ pub fn replace(
     content: impl FnOnce(&mut dyn Write) -> Result<(), UsageError>,
 ) -> Result<(), UsageError> {
     let mut content = Some(content);
-    replace_with(file, &mut |out| content.take().map_or(Ok(()), |content| content(out)))
+    replace_with(file, true, &mut |out| content.take().map_or(Ok(()), |content| content(out)))
+}
+
+/// As [`replace`], for a format that is no text, so that nothing is escaped.
+#[doc(hidden)]
+pub fn replace_binary(file: &Path, content: Content<'_>) -> Result<(), UsageError> {
+    replace_with(file, false, content)
 }
 
 type Content<'c> = &'c mut dyn FnMut(&mut dyn Write) -> Result<(), UsageError>;
 
-fn replace_with(file: &Path, content: Content<'_>) -> Result<(), UsageError> {
+fn replace_with(file: &Path, is_text: bool, content: Content<'_>) -> Result<(), UsageError> {
     let failed = |error: io::Error| not_written(file, &error);
     // Replaces the target of a link, not the link.
     let target = &fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
@@ -37,7 +43,7 @@ fn replace_with(file: &Path, content: Content<'_>) -> Result<(), UsageError> {
         }
         // A device or a pipe has no old content to protect, and must not be replaced.
         Some(old) if !old.is_file() => {
-            return fill(file, &File::options().write(true).open(target).map_err(failed)?, content);
+            return fill(file, &File::options().write(true).open(target).map_err(failed)?, is_text, content);
         }
         Some(old) if old.permissions().readonly() => {
             return Err(UsageError::new(format!("`{}` is read-only; nothing was changed", file.display())));
@@ -45,7 +51,7 @@ fn replace_with(file: &Path, content: Content<'_>) -> Result<(), UsageError> {
         _ => {}
     }
     let new = Temporary::beside(target, old.as_ref()).map_err(failed)?;
-    fill(file, &new.file, content)?;
+    fill(file, &new.file, is_text, content)?;
     new.file.sync_all().map_err(failed)?;
     fs::rename(&new.path, target).map_err(failed)?;
     sync_folder(target).map_err(failed)
@@ -113,8 +119,9 @@ pub fn stem(scenario: &str) -> String {
     stem
 }
 
-fn fill(file: &Path, new: &File, content: Content<'_>) -> Result<(), UsageError> {
+fn fill(file: &Path, new: &File, is_text: bool, content: Content<'_>) -> Result<(), UsageError> {
     let mut out = Output::new(BufWriter::new(new));
+    out.is_text = is_text;
     let written = content(&mut out).and_then(|()| out.flush().map_err(|error| not_written(file, &error)));
     // An error of the disk is reported with the name of the file.
     out.into_error().map_or(written, |error| Err(not_written(file, &error)))

@@ -44,12 +44,13 @@ pub fn count(number: usize, noun: &str) -> String {
 pub struct Output<W> {
     inner: W,
     error: Option<io::Error>,
+    pub(crate) is_text: bool,
 }
 
 impl<W: Write> Output<W> {
     /// Wraps a writer.
     pub const fn new(inner: W) -> Output<W> {
-        Output { inner, error: None }
+        Output { inner, error: None, is_text: true }
     }
 
     /// Whether the output is a pipe that was closed at the other end.
@@ -72,7 +73,7 @@ impl<W: Write> Output<W> {
 
 impl<W: Write> Write for Output<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let result = escape(bytes, &mut self.inner);
+        let result = if self.is_text { escape(bytes, &mut self.inner) } else { self.inner.write_all(bytes) };
         self.keep_error(result).map(|()| bytes.len())
     }
 

@@ -83,6 +83,8 @@ mod describe;
 mod drives;
 mod failed_sync;
 mod file;
+#[allow(missing_docs, reason = "its items are hidden")]
+mod losses;
 mod names;
 mod operating_system;
 mod pages;
@@ -103,6 +105,8 @@ mod tests;
 
 pub use crash::{CrashDamage, CrashLoss};
 pub use disk_fault::{DiskFault, DiskFaultKind};
+#[doc(hidden)]
+pub use losses::{Entry, Loss, Paths};
 pub use power_loss::SECTOR;
 pub(crate) use syncs::Action;
 

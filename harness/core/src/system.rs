@@ -56,6 +56,14 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const SLOW_EVENTS: bool = false;
 
+    /// The names by which a node knows the files of its disk.
+    #[doc(hidden)]
+    const PATHS: fn(&crate::disk::Disk) -> crate::disk::Paths = crate::disk::Disk::paths;
+
+    /// Describes the threads of a node that wait for a lock.
+    #[doc(hidden)]
+    const STUCK_THREADS: Option<fn(&Self::Node) -> Vec<String>> = None;
+
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
     /// The state machine of a client.

@@ -12,6 +12,17 @@ use crate::id::Address;
 use crate::random::CausalId;
 use crate::time::Time;
 
+// The kernel adds log records that begin with these words.
+/// A node has a new role.
+#[doc(hidden)]
+pub const ROLE: &str = "role: ";
+/// A loss of power has taken a change of a file. The cause of the record is the step that made the change.
+#[doc(hidden)]
+pub const LOSS: &str = "power loss: ";
+/// A line about a thread that waits for a lock at the end of the run.
+#[doc(hidden)]
+pub const STUCK: &str = "at the end: ";
+
 /// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -151,6 +162,9 @@ impl fmt::Display for Record {
             Kind::Timer => "timer",
             Kind::Sync => "synced",
             Kind::Event => "emits",
+            Kind::Log if [ROLE, LOSS, STUCK].iter().any(|start| self.text.starts_with(start)) => {
+                return f.write_str(&self.text.replace('\n', "\\n"));
+            }
             Kind::Log => "logs",
             Kind::Invoke => "invokes",
             Kind::Complete => "completes",

@@ -5,6 +5,7 @@ pub mod blame;
 mod candidates;
 mod cause;
 mod checkpoints;
+mod contrast;
 pub mod incident;
 pub mod minimized;
 pub mod recording;

@@ -21,6 +21,7 @@
 mod bounded;
 mod expected_loss;
 pub(crate) mod figures;
+pub(crate) mod known;
 pub(crate) mod outside;
 pub(crate) mod written_faults;
 

@@ -15,6 +15,9 @@
 mod names;
 mod threads;
 pub mod report;
+#[cfg(feature = "command")]
+#[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
+mod pattern;
 mod prepare;
 mod run;
 mod judging;
@@ -42,6 +45,9 @@ pub use explain::timeline::{LastSteps, milestones};
 pub use explain::{blame, incident, minimized, recording, shrink};
 pub use failure_groups::FailureGroups;
 pub use judging::outside::is_refusal;
+#[cfg(feature = "command")]
+#[doc(hidden)]
+pub use pattern::Pattern;
 pub use registry::Registry;
 pub use report::Report;
 #[cfg(feature = "command")]

@@ -1,6 +1,7 @@
 //! Checks a scenario or a saved plan against its system once, and then builds the [`Trial`] of each seed.
 
 mod checks;
+mod known;
 mod modes;
 mod no_effect;
 mod saved;
@@ -17,8 +18,9 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::ConfiguredSystem;
 
+pub(crate) use known::Known;
 pub(crate) use saved::Saved;
-pub(crate) use trial::{Setup, Trial};
+pub(crate) use trial::{Contrast, Setup, Trial};
 
 /// A scenario or a saved plan that fits its system.
 #[derive(Clone)]
@@ -53,6 +55,7 @@ impl Prepared {
                     plan: plan.clone(),
                     closed: closed.clone(),
                     modes: Default::default(),
+                    contrast: None,
                 });
             }
         };
@@ -82,7 +85,7 @@ impl Prepared {
         } else {
             drawn
         };
-        Ok(Trial { setup, system, plan: Arc::new(plan), closed: Arc::new(closed), modes })
+        Ok(Trial { setup, system, plan: Arc::new(plan), closed: Arc::new(closed), modes, contrast: None })
     }
 
     /// As [`Prepared::trial`], but an error if the engine cannot run the plan.

@@ -147,6 +147,7 @@ mod ledger;
 mod digest;
 mod trace_buffer;
 mod causes;
+mod disk_notes;
 mod compiled_once;
 mod user_values;
 mod compat;
@@ -156,5 +157,7 @@ pub use external_world::{ByteFate, ExternalWorld, OutgoingMessage};
 pub use kernel::Kernel;
 pub use monitored_run::MonitoredRun;
 pub use network::Reset;
+#[doc(hidden)]
+pub use trace_buffer::Tap;
 pub use triggers::Answer;
 pub use world::{FileSnapshot, HostSnapshot, HostStatus, World};

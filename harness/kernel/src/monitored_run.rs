@@ -171,6 +171,7 @@ impl<S: System> MonitoredRun<S> {
             _ if is_at_limit => Verdict::Ok,
             verdict => verdict,
         });
+        self.world.record_stuck_threads();
         self.into_run(true)
     }
 

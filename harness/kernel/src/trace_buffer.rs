@@ -1,12 +1,21 @@
 //! The trace while it is recorded.
 
+use std::any::Any;
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
 use stormglass_plan::engine::{FULL_TRACE, Tracing};
+
+use crate::disk_notes::DiskNotes;
+
+/// Sees each message that is sent or delivered, with its record.
+#[doc(hidden)]
+pub type Tap = Arc<dyn Fn(&Record, &dyn Any) + Send + Sync>;
 
 #[derive(Clone)]
 pub(crate) struct TraceBuffer {
@@ -19,13 +28,17 @@ pub(crate) struct TraceBuffer {
     step: Option<(Time, Address, CausalId)>,
     /// The labels of the points that hosts have passed.
     points: Vec<&'static str>,
+    /// The role that each node has had last since its start.
+    pub(crate) roles: SortedMap<u32, Role>,
+    pub(crate) disks: SortedMap<u32, DiskNotes>,
+    pub(crate) tap: Option<Tap>,
 }
 
 impl TraceBuffer {
     /// Returns `None` if no trace is wanted.
     pub(crate) fn new(tracing: Tracing) -> Option<TraceBuffer> {
-        let buffer =
-            TraceBuffer { trace: Trace::default(), tracing, logs: None, step: None, points: Vec::new() };
+        let (trace, points, roles, disks) = Default::default();
+        let buffer = TraceBuffer { trace, tracing, logs: None, step: None, points, roles, disks, tap: None };
         (tracing != Tracing::Off).then_some(buffer)
     }
 
@@ -62,6 +75,18 @@ impl TraceBuffer {
         };
         if is_wanted {
             self.trace.records.push(record);
+        }
+    }
+
+    /// Adds a record about the end of the run, which every kind of trace has.
+    pub(crate) fn push_last(&mut self, record: Record) {
+        self.take_logs();
+        self.trace.records.push(record);
+    }
+
+    pub(crate) fn show_to_tap(&self, message: &dyn Any) {
+        if let Some((tap, record)) = self.tap.as_ref().zip(self.trace.records.last()) {
+            tap(record, message);
         }
     }
 

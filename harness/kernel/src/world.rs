@@ -54,6 +54,8 @@ mod noticing;
 mod host_events;
 mod roles;
 mod records;
+mod notes;
+mod inspection;
 mod other_plan;
 mod snapshot;
 mod view;

@@ -97,7 +97,8 @@ pub(crate) fn disturb(faults: &mut [OpenPlannedFault], seed: Seed) {
 
 /// The boot of a seed, which ends with the warm-up or at the first fault. `None` if nothing is shared.
 pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts, until: Time) -> Option<Boot> {
-    let seed = if scenario.nemesis.is_some() { Seed(seed.0 - seed.0 % GROUP) } else { seed };
+    let is_shared = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.shares_boots != Some(false));
+    let seed = if is_shared { Seed(seed.0 - seed.0 % GROUP) } else { seed };
     (are_shared(facts) && until > Time::ZERO).then(|| Boot {
         seed,
         until,

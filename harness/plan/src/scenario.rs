@@ -83,6 +83,23 @@ pub struct OpenScenario {
     pub outages: Option<Outages>,
     /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
     pub alerts: Option<OpenAlerts>,
+    /// Bugs of the system that are known, and that do not fail a sweep.
+    pub known: Vec<KnownFailure>,
+}
+
+/// A bug of the system that is known. Its violations are counted apart, and do not fail the run. Other violations still do.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct KnownFailure {
+    /// The check that the bug violates.
+    pub check: String,
+    /// A regular expression that tells this bug from others. It must match a line of the violation's message, or a line that `replay --log`
+    /// prints in the 60 seconds before the violation: the output of a program, or what a crash has lost.
+    pub pattern: String,
+    /// Where the bug is reported or described.
+    pub link: String,
 }
 
 /// The settings of disks that a scenario can fix.

@@ -133,7 +133,7 @@ function drawOutages(context, plan) {
 
 function decidedText() {
   const { before, later, fails, of } = run.decided;
-  return before ? `inevitable from here${later} (${fails} of ${of})` : `inevitable from the beginning (${fails} of ${of})`;
+  return before ? `inevitable from here${later} (${fails} of ${of})` : `inevitable from ${run.decided.at > 0 ? "the start of the programs" : "the beginning"} (${fails} of ${of})`;
 }
 
 // Draws two markers: the violation, and the event that decided it. The label of the later one is placed first.

@@ -7,10 +7,18 @@ const STRIPS = { gutter: 96, mark: 19, title: 24, success: 46, gap: 12, latency:
 const TONES = new Map(Object.entries({
   fault: "fault", violation: "violation", change: "odd", detection: "info", failover: "lost", restore: "odd", promotion: "leader",
   DNS: "accent", alert: "violation", rollback: "odd", failback: "decided", resolution: "ok",
+  leader: "leader", "power loss": "fault", "lost write": "violation", decided: "decided",
 }));
 const toneOf = (kind) => TONES.get(kind) ?? "message";
 // With more visible marks, their lines would hide the charts.
 const MOST_LINES = 40;
+
+// A system that marks its own promotions needs no row of leaders.
+const leaderSteps = run.incident.kinds.includes("promotion") ? [] : run.roles.flat().filter(([, , role]) => role === "leader")
+  .map(([at, member]) => ({ at, kind: "leader", text: `${name(member)} becomes leader`, hosts: [member] }));
+const POWER_LOSS = "power loss: ";
+const lossSteps = logEvents.filter((event) => run.text(event).startsWith(POWER_LOSS))
+  .map((event) => ({ at: run.events.at[event], kind: "power loss", text: run.text(event).slice(POWER_LOSS.length), hosts: [run.events.address[event]] }));
 
 // Everything that has a mark, in order of time.
 const steps = [
@@ -18,10 +26,11 @@ const steps = [
     { at: fault.at, kind: "fault", text: fault.plan, hosts: fault.on, fault: index, begins: true },
     ...(fault.until > fault.at && fault.until < run.end ? [{ at: fault.until, kind: "fault", text: `${fault.name} ends`, hosts: fault.on, fault: index }] : []),
   ])),
-  ...run.incident.marks,
+  ...run.incident.marks, ...leaderSteps, ...lossSteps,
+  ...(run.decided ? [{ at: run.decided.at, kind: "decided", text: decidedText(), hosts: [] }] : []),
   ...(run.violated === null ? [] : [{ at: run.violated, kind: "violation", text: "the violation is certain", hosts: [] }]),
 ].sort((one, other) => one.at - other.at);
-const stepKinds = [...new Set(["fault", ...run.incident.kinds, "violation"])].filter((kind) => steps.some((step) => step.kind === kind));
+const stepKinds = [...new Set(["fault", "power loss", "leader", ...run.incident.kinds, "decided", "violation"])].filter((kind) => steps.some((step) => step.kind === kind));
 const visibleSteps = () => steps.filter(({ at }) => lens.from <= at && at <= lens.to);
 const clientsOf = (region) => (region !== null && run.members.some((member) => member.region) ? `clients in ${region}` : "all clients");
 

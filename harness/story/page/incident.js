@@ -65,6 +65,9 @@ function drawServices() {
     clientsOf(region), formatNines(down, measured), formatSpan(down), formatSpan(longest), formatNines(failed, requests),
     `${formatCount(failed)} of ${formatCount(requests)}`,
   ]);
+  const lost = run.incident.marks.filter(({ kind }) => kind === "lost write").length;
+  const count = lost === 1 ? "An acknowledged write is" : "Acknowledged writes are";
+  if (lost) ids("services").append(element("p", { class: "evidence", id: "lost" }, `${count} lost. The figures and charts below count answers, and not whether they were right.`));
   if (rows.length) ids("services").append(table(["whole run", "availability", "downtime", "longest outage", "success", "failed requests"], rows));
 }
 

@@ -90,12 +90,15 @@ new ResizeObserver(() => changed(CHANGES.filter)).observe(ids("stage"));
 document.querySelectorAll("details").forEach((one) => one.addEventListener("toggle", () => changed(CHANGES.filter)));
 drawCharts();
 const timeline = document.querySelector(".timeline");
-if (timeline) timeline.scrollTop = timeline.scrollHeight;
 if (run.end >= MINUTE) timeline?.classList.add("long");
+// The timeline opens where the failure begins: at its first conflict, or at the decisive moment if that is earlier.
+const opening = [...timeline?.children ?? []].find((line) => line.matches(".conflicting") || Number(line.firstChild.dataset.at) >= (run.decided?.at ?? Infinity));
+if (timeline) timeline.scrollTop = opening ? opening.offsetTop - timeline.firstElementChild.offsetTop : timeline.scrollHeight;
 if (run.violated >= MINUTE) ids("violation-at")?.replaceChildren(formatTime(run.violated, 3));
 document.querySelectorAll('a[href="#diagram"]').forEach((link) => link.addEventListener("click", () => showView("messages")));
 buildExcerpts();
 buildIncident();
+buildLogs();
 if (violationSpan() && isRecorded(violationSpan().to)) showViolation();
 else if (run.incident.excerpts?.length) setRange(...(excerptIn(run.incident, run.faults[0]?.at) ?? run.incident.excerpts[0]));
 else showWhole();

@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use stormglass_core::time::Time;
 use stormglass_explore::blame::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Moment};
 use stormglass_plan::scenario::Scenario;
 
@@ -56,8 +57,9 @@ fn moment(page: &mut String, moment: &Moment) {
         Moment::Between(from, to) => {
             line(page, "decided", &format!("between {from} and {to}; more effort narrows it"));
         }
-        Moment::Decided(Decided { after: FailureRate { fails, runs, .. }, before: None, .. }) => {
-            let text = format!("from the beginning: {fails} of {runs} runs with other random choices fail");
+        Moment::Decided(Decided { after: FailureRate { after, fails, runs }, before: None, .. }) => {
+            let text =
+                format!("{}: {fails} of {runs} runs with other random choices fail", beginning(*after));
             line(page, "decided", &text);
         }
         Moment::Decided(Decided { after, before, what, .. }) => {
@@ -70,6 +72,14 @@ fn moment(page: &mut String, moment: &Moment) {
                 writeln!(page, "          {line}").expect(INFALLIBLE);
             }
         }
+    }
+}
+
+/// The forks of real programs all continue the same start, so chance in that can have decided the failure.
+pub(crate) fn beginning(first_fork: Time) -> String {
+    match first_fork {
+        Time::ZERO => "from the beginning".to_owned(),
+        at => format!("by the plan or by chance in the start; from {at} on"),
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
-use stormglass_explore::report::{LATE_OPERATIONS, WARNED};
+use stormglass_explore::report::{KNOWN, LATE_OPERATIONS, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -30,6 +30,9 @@ pub struct Checked {
     /// The warnings of the system, by their texts.
     #[serde(skip)]
     warned: BTreeMap<String, Counts>,
+    /// For each known failure, the runs without it, and as excused those with it.
+    #[serde(skip)]
+    known: BTreeMap<String, Counts>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -63,6 +66,7 @@ impl Checked {
             let Key::Cases { check, of, counted } = Key::of(name) else { continue };
             let counts = match of {
                 TARGETS => checked.faults.entry(check.to_owned()).or_default(),
+                KNOWN => checked.known.entry(check.to_owned()).or_default(),
                 WARNED => checked.warned.entry(check.to_owned()).or_default(),
                 Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {
                     checked.role_changes.get_or_insert_default()
@@ -149,6 +153,11 @@ impl Checked {
             .chain(failures)
             .chain(warned.map(|(text, _)| text.clone()))
             .collect()
+    }
+
+    /// Each known failure of the scenario, with the number of runs that have shown it and of all runs.
+    pub(crate) fn known(&self) -> impl Iterator<Item = (&str, u64, u64)> {
+        self.known.iter().map(|(name, runs)| (&name[..], runs.excused, runs.judged + runs.excused))
     }
 
     /// The number of runs that passed although a figure was beyond its bound.

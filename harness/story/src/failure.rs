@@ -68,7 +68,13 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         let of = if seeds > 1 { format!(" (of {seeds} seeds run)") } else { String::new() };
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
+    let checked = Checked::in_run(&report.figures);
+    let known: Vec<&str> = checked.known().filter(|(_, runs, _)| *runs > 0).map(|(name, ..)| name).collect();
     match &shown.verdict {
+        Verdict::Ok if !known.is_empty() => {
+            page.push_str(&head("KNOWN", "no other check is violated", None));
+            indent(&mut page, "`--set known=[]` shows the story");
+        }
         Verdict::Ok => {
             let checked = Checked::in_run(&shown.figures);
             let idle = checked.idle();
@@ -102,6 +108,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     }
     others(&mut page, report, shown);
     page.push('\n');
+    known.iter().for_each(|name| line(&mut page, "known", name.trim_start_matches("known ")));
     more(&mut page, failure);
     page.truncate(page.trim_end().len());
     page
@@ -180,8 +187,10 @@ fn inevitable(moment: &Moment) -> Option<String> {
         Moment::NeverInevitable => None,
         Moment::Between(from, to) => Some(format!("between {from} and {to}; more effort narrows it")),
         Moment::Decided(Decided { after, before: None, .. }) => Some(format!(
-            "from the beginning: {} of {} runs with other random choices fail",
-            after.fails, after.runs
+            "{}: {} of {} runs with other random choices fail",
+            crate::blame::beginning(after.after),
+            after.fails,
+            after.runs
         )),
         Moment::Decided(Decided { mode, after, what, .. }) => {
             let what = what.first().map_or(String::new(), |what| format!("{what}   "));

@@ -159,6 +159,10 @@ impl Tally {
     #[must_use]
     pub fn warnings(&self, scenario: &Scenario) -> Vec<String> {
         let mut warnings = self.checked().warnings();
+        warnings.extend(self.checked().known().map(|(name, shown, runs)| match shown {
+            0 => format!("{name} matched none of {runs} runs; if the bug is gone, remove it"),
+            _ => format!("{name} occurred in {shown} of {runs} runs; with `--set known=[]` they fail"),
+        }));
         let spared: Vec<&str> = self.always_spared().map(|(kind, _)| kind.name()).collect();
         if !spared.is_empty() {
             warnings.push(format!("the `budget` spared every node from {}", spared.join(", ")));

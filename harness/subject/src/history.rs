@@ -18,6 +18,12 @@ pub trait ClientHistory {
     /// What an operation requested: `write 0 ← 1`.
     fn op(&self, id: OperationId) -> String;
 
+    /// The same with `Debug`, as messages print it.
+    #[doc(hidden)]
+    fn op_in_messages(&self, id: OperationId) -> String {
+        self.op(id)
+    }
+
     /// What an operation returned, or why it failed.
     fn result(&self, id: OperationId) -> String;
 
@@ -50,6 +56,10 @@ where
 
     fn op(&self, id: OperationId) -> String {
         panics::format(format_args!("{}", self.operation(id).op))
+    }
+
+    fn op_in_messages(&self, id: OperationId) -> String {
+        panics::format(format_args!("{:?}", self.operation(id).op))
     }
 
     fn result(&self, id: OperationId) -> String {

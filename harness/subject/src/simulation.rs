@@ -124,6 +124,12 @@ pub trait Simulation {
         &[]
     }
 
+    /// The typed run, if it is on this thread.
+    #[doc(hidden)]
+    fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {
+        None
+    }
+
     /// Ends the trace, if the simulation can.
     fn stop_trace(&mut self) {}
 
@@ -254,6 +260,10 @@ where
 
     fn answers(&self) -> &[Answer] {
         self.world().answers()
+    }
+
+    fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {
+        Some(self)
     }
 
     fn stop_trace(&mut self) {

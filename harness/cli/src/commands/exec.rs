@@ -16,6 +16,7 @@ use crate::app::App;
 use crate::args::{Jobs, number, seeds};
 use crate::exit::{ExitStatus, PASSED_ON, UsageError};
 use crate::output::{not_printed, notice};
+use crate::reserved_stdout;
 use crate::stop::{self, Stoppable};
 
 /// Test suites need more than the nodes of a scenario.
@@ -246,12 +247,16 @@ impl Exec {
     }
 }
 
-fn print(out: &mut dyn Write, is_error: bool, bytes: &[u8]) -> io::Result<()> {
-    if is_error { io::stderr().write_all(bytes) } else { out.write_all(bytes).and_then(|()| out.flush()) }
+pub(super) fn print(out: &mut dyn Write, is_error: bool, bytes: &[u8]) -> io::Result<()> {
+    match reserved_stdout::pipe() {
+        _ if is_error => io::stderr().write_all(bytes),
+        Some(mut pipe) => pipe.write_all(bytes),
+        None => out.write_all(bytes).and_then(|()| out.flush()),
+    }
 }
 
 /// Says what the simulation has lacked, and what else may explain a failure.
-fn conclude(ending: &Ending) -> ExitStatus {
+pub(super) fn conclude(ending: &Ending) -> ExitStatus {
     if !ending.refused.is_empty() {
         notice(&format!("note: the simulation has refused {}", ending.refused.join("; ")));
     }

@@ -1,5 +1,6 @@
 //! `replay`: one run, looked at closely.
 
+mod inside;
 mod saved_files;
 mod walk;
 
@@ -50,6 +51,8 @@ pub(crate) struct Replay {
     /// Save the files on the disks of programs at that time into this new folder: those of all nodes, or of each --node
     #[arg(long, value_name = "FOLDER", requires = "at")]
     save_files: Option<PathBuf>,
+    #[command(flatten)]
+    inside: inside::Inside,
     /// Step through the run event by event, forward and backward. Commands come from standard input
     #[arg(long, conflicts_with_all = ["trace", "availability", "format"])]
     step: bool,
@@ -101,6 +104,11 @@ impl Replay {
                 "only programs have files to save; for `{system}`, --node shows what is on a disk"
             )));
         }
+        self.inside.check(
+            &self.node,
+            app.facts_of(&run.scenario).has_operating_system,
+            &run.scenario.system,
+        )?;
         let mut minimized = None;
         if self.shrink {
             let minimizer = Minimizer {
@@ -109,12 +117,19 @@ impl Replay {
                 jobs: cores(),
             };
             let is_page = matches!(self.format, ReplayFormat::Text | ReplayFormat::Html);
-            let is_optional = is_page && self.save.is_none() && self.at.is_none() && !self.step;
+            let is_optional = is_page
+                && self.save.is_none()
+                && self.at.is_none()
+                && !self.step
+                && self.inside.option().is_none();
             minimized =
                 replay::minimize(&app.registry, minimizer, &mut run, self.save.as_deref(), is_optional)?;
         }
         if let Some(filter) = &self.log {
             run.case = run.case.logging(filter);
+        }
+        if self.inside.option().is_some() {
+            return self.inside.execute(&run, self.at.unwrap_or_default(), &self.node, out);
         }
         if self.at.is_some() || self.step {
             let mut steps = run.case.walk(run.seed).map_err(|problem| run.error(&problem))?;

@@ -5,6 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use stormglass_core::sorted::SortedMap;
+use stormglass_plan::boot;
+use stormglass_plan::scenario::OpenScenario;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 use stormglass_report::table::{fault_table, long_time};
@@ -72,6 +74,19 @@ fn details(
             tables.push(("reach", if is_drill { reached.table_of_drill() } else { reached.table() }));
         } else if !is_drill && !reached.never().is_empty() {
             remarks.push(format!("never reached in {name}: {}", reached.never().join("; ")));
+        }
+        let shares = |it: OpenScenario| {
+            it.nemesis.is_some_and(|it| it.shares_boots != Some(false)) && !it.phases.warm_up.is_zero()
+        };
+        if is_alone
+            && tally.runs > 1
+            && boot::are_shared(app.facts_of(scenario))
+            && scenario.open().is_ok_and(shares)
+        {
+            remarks.push(format!(
+                "note: each {} seeds of {name} share one first start; `--set nemesis.shares-boots=false` tests one for each seed",
+                boot::GROUP
+            ));
         }
         remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
     }

@@ -35,6 +35,10 @@ impl FailedPages {
         start..end
     }
 
+    pub(super) fn ranges(&self) -> impl Iterator<Item = Range<usize>> {
+        self.numbers.iter().map(|page| page * self.size..(page + 1) * self.size)
+    }
+
     /// A sync has written the pages with these bytes.
     pub(super) fn repair(&mut self, bytes: &Range<usize>) {
         for page in units(bytes, self.size) {

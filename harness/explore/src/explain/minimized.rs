@@ -9,6 +9,8 @@ use std::sync::Arc;
 use std::thread;
 
 use stormglass_core::time::Time;
+use stormglass_core::verdict::Violation;
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::problem::Problem;
@@ -19,6 +21,7 @@ use super::audit::{audited, run_catching_panics};
 use super::blame::{Blame, BlameSearch, CostlyBlame, Forks, Moment};
 use super::candidates::{Candidates, CheckResult, resume_check, run_check};
 use super::checkpoints::{Checkpoints, are_copies_faithful};
+use super::contrast;
 use super::shrink::effort::slowness;
 use super::shrink::{
     Attempt, Change, EndReason, Options, Progress, Signature, Size, Smallest, costly, shrink_open,
@@ -152,6 +155,10 @@ impl Minimizing<'_> {
         }
         let copied = catch_panic(|| checkpoints.hosts.resume(&small, &[], Time::MAX).finish()).ok();
         let tracing = repeat::tracing(copied.as_ref().map_or(0, |run| run.stats.events), smallest.finding.at);
+        let violation = Violation { at: smallest.finding.at, ..Violation::new(check, "") };
+        let contrast =
+            (tracing == Tracing::On).then(|| contrast::of(&small, &violation, &mut checkpoints.hosts));
+        let small = Trial { contrast: contrast.map(Arc::new), ..small };
         let mut report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
         if copied.is_some_and(|copied| copied.digest != report.digest) {
             drop(checkpoints);

@@ -206,6 +206,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
         }
         Some(simulation)
     });
+    simulation.iter().for_each(|simulation| survey.note_losses(trial, &report, &**simulation));
     let recording = recorder.finish(report, simulation.as_deref(), &[Time::ZERO..=Time::MAX]);
     let traffic = simulation.map(|simulation| traffic(&trial.closed, simulation)).unwrap_or_default();
     Ok((recording, survey.into_incident(traffic, messages, None)))
@@ -217,7 +218,7 @@ fn record_excerpts(
     mut simulation: Box<dyn Simulation>,
     messages: Messages,
 ) -> (Recording, Incident) {
-    let survey = Survey::of_run(&mut *simulation, report.stats.events);
+    let mut survey = Survey::of_run(&mut *simulation, report.stats.events);
     // Without a trace, a panic has no time.
     if let Some(mut violation) = report.verdict.violation().filter(|it| it.check == PANIC).cloned() {
         violation.at = Some(simulation.now());
@@ -225,6 +226,7 @@ fn record_excerpts(
     }
     let moments =
         excerpts::Moments::of(&report, simulation.history(), simulation.injected_faults(), &survey.marks);
+    survey.note_losses(trial, &report, &*simulation);
     let traffic = traffic(&trial.closed, simulation);
     let (recording, spans) = match messages {
         Messages::Between(from, until) => record_spans(trial, &report, &survey, messages, &[from..=until]),

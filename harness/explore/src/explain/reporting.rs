@@ -5,21 +5,28 @@ use std::sync::Arc;
 
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::trace::{Kind, STUCK, Trace};
+use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::{Effects, to_closed};
 use stormglass_plan::engine::{Effect, Tracing};
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::history::Outline;
+use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 use stormglass_subject::{FinishedRun, Simulation};
 
 use super::audit::Repeatable;
+use super::checkpoints::Checkpoints;
+use super::contrast;
 use super::timeline::{self, LastSteps, TracedRun};
-use crate::judging::{JudgedRun, figures, written_faults};
+use crate::judging::{JudgedRun, figures, known, written_faults};
 use crate::prepare::Trial;
-use crate::report::Report;
+use crate::report::{Report, WITHIN_BOUNDS};
 use crate::run;
+
+/// A violation shows this many threads that wait for locks.
+const STUCK_THREADS: usize = 4;
 
 impl Repeatable for Trial {
     fn seed(&self) -> Seed {
@@ -32,21 +39,35 @@ impl Repeatable for Trial {
 
     fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
         let plan = &*self.plan;
-        let JudgedRun { mut run, outline, verdicts, measures, expected_loss } =
+        let JudgedRun { mut run, outline, mut verdicts, measures, expected_loss } =
             self.run_and_judge(tracing, Probe::default());
+        known::remove(self, &mut verdicts, &mut run.figures);
         let effects = effects(plan, &run, &outline);
-        let verdict = verdicts.iter().cloned().fold(Verdict::Ok, Verdict::and);
+        let (liveness, safety): (Vec<&Verdict>, _) = verdicts.iter().partition(|it| is_about_liveness(it));
+        let mut verdict = safety.into_iter().chain(liveness).cloned().fold(Verdict::Ok, Verdict::and);
         let timeline = match (&run.trace, verdict.violation()) {
             (Some(trace), Some(violation)) => {
                 let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
-                timeline::of_system(
-                    &*self.setup.subject,
-                    violation,
-                    &TracedRun { plan, history, outline: &outline, injected_faults, trace },
-                )
+                let compare = || Arc::new(contrast::of(self, violation, &mut Checkpoints::of_hosts().hosts));
+                let is_small = plan.expect.is_some() && tracing == Tracing::On;
+                let contrast = self.contrast.clone().or_else(|| is_small.then(compare)).unwrap_or_default();
+                let run = TracedRun {
+                    plan,
+                    history,
+                    outline: &outline,
+                    injected_faults,
+                    trace,
+                    contrast: &contrast,
+                };
+                timeline::of_system(&*self.setup.subject, violation, &run)
             }
             _ => Vec::new(),
         };
+        if is_about_liveness(&verdict)
+            && let (Verdict::Violated(violation), Some(trace)) = (&mut verdict, &run.trace)
+        {
+            violation.evidence.extend(stuck_threads(trace));
+        }
         for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
             timeline::output_as_log(&*self.setup.subject, record);
         }
@@ -89,6 +110,21 @@ impl Repeatable for Trial {
         self.setup.needs_kernel("scraped")?;
         Ok((self.closed.clone(), run::start(self, Tracing::Off)))
     }
+}
+
+/// Whether it is a violation that only says that something has not happened in time. A wrong result is reported before it.
+fn is_about_liveness(verdict: &Verdict) -> bool {
+    let is_late =
+        |check: &str| check.ends_with(RECOVERS.name) || [AVAILABILITY.name, WITHIN_BOUNDS].contains(&check);
+    let is_loss = |it: &Violation| it.check == AVAILABILITY.name && !it.operations.is_empty();
+    verdict.violation().is_some_and(|violation| is_late(&violation.check) && !is_loss(violation))
+}
+
+fn stuck_threads(trace: &Trace) -> impl Iterator<Item = String> {
+    let logs = trace.records.iter().filter(|record| record.kind == Kind::Log);
+    let lines = logs
+        .filter_map(|it| Some(format!("on {} at the end, {}", it.address?, it.text.strip_prefix(STUCK)?)));
+    lines.take(STUCK_THREADS)
 }
 
 /// The total effect of each kind of fault, with the number of operations that were in progress during these faults.

@@ -4,11 +4,13 @@
 //! violation ──anchors──▶ causes ──gather──▶ items ──fold, leave out──▶ lines
 //! ```
 //!
-//! A short run is shown completely. Otherwise repeated events are folded, the most frequent first. If that is not
-//! enough, events are removed in the same order, so `became leader` stays longer than `committed`. Events that are part
-//! of the violation always stay, and so does all that its words name. If that began long before the violation, the timeline tells what
-//! happened since, instead of the last messages.
+//! Some items are needed: the operations in the verdict, the messages that carried their values and answers, changes of roles, faults,
+//! and crashes with what they lost. Other events fill the rest. They are folded and then removed, the most frequent first, and those that
+//! no passing run has last. If what the violation names began long before it, the timeline tells what happened since, instead of the last
+//! messages.
 
+mod conditions;
+mod durability;
 mod exchange;
 mod fault;
 mod fold;
@@ -16,14 +18,18 @@ mod gather;
 mod item;
 mod loss;
 mod named;
+mod news;
 mod output;
 mod path;
+mod roles;
 mod shape;
 mod tidy;
+mod values;
 mod wording;
 
+use stormglass_core::history::OperationId;
 use stormglass_core::id::Address;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
@@ -31,18 +37,27 @@ use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_subject::{AnySystem, ClientHistory, Detail, Simulation};
 
 use crate::names::PANIC;
-use crate::prepare::Trial;
+use crate::prepare::{Contrast, Trial};
 use crate::report::Line;
+use crate::run::copies::first_planned;
 use crate::run::repeat::until_panic;
-use output::Output;
 use stormglass_subject::history::Outline;
 
+pub(crate) use shape::kind_of;
 pub(crate) use tidy::{Tidier, output_as_log};
 
-/// The largest number of lines.
+/// The largest number of lines, and how many of them are kept for the output of programs.
+const MOST_LINES: usize = 30;
+const OUTPUT_LINES: usize = 8;
+/// Events that are not needed fill a timeline up to this many lines.
 const LINES: usize = 24;
 /// The limit if the violation has conflicting operations, because these have lines of their own.
 const LINES_WITH_OPERATIONS: usize = 16;
+
+/// So many of the last reads are searched for one that shows a loss.
+const READS: usize = 50;
+/// Follows an event or a log line that the nearest passing run with the same faults lacks.
+const UNEQUALLED: &str = "   ← not in a run that passes";
 
 /// A traced run, with what its timeline needs.
 pub(crate) struct TracedRun<'r> {
@@ -51,31 +66,66 @@ pub(crate) struct TracedRun<'r> {
     pub(crate) outline: &'r Outline,
     pub(crate) injected_faults: &'r [InjectedFault],
     pub(crate) trace: &'r Trace,
+    pub(crate) contrast: &'r Contrast,
+}
+
+impl TracedRun<'_> {
+    /// Only the plans of minimized failures say what they expect.
+    const fn is_minimized(&self) -> bool {
+        self.plan.expect.is_some()
+    }
+
+    /// Whether an event has no equal in the nearest passing run with fewer faults, and in that with the same faults.
+    fn rarity(&self, record: &Record) -> [bool; 2] {
+        let Contrast { with_faults, without_faults } = self.contrast;
+        let is_compared = record.kind == Kind::Event && record.at >= first_planned(self.plan);
+        [without_faults, with_faults]
+            .map(|kinds| is_compared && kinds.as_ref().is_some_and(|it| !it.contains(&kind_of(record))))
+    }
 }
 
 /// The timeline of a violation without the routine records of its system, and with some output of its programs.
 pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
-    let records = &run.trace.records;
-    if records.iter().all(|record| system.detail(record) == Detail::Usual) {
-        return of_violation(violation, run);
+    let (records, violation) = (&run.trace.records, &with_revealing_read(system, violation, run));
+    if !system.facts().has_operating_system && records.iter().all(|it| system.detail(it) == Detail::Usual) {
+        return of_violation(violation, run, false);
     }
     let (mut tidier, mut trace, mut output) = (Tidier::new(system), Trace::default(), Vec::new());
     for record in records {
-        match (system.detail(record), record.address) {
-            (Detail::Output(text), Some(host)) => output.push(Output { at: record.at, host, text }),
+        match system.detail(record) {
+            Detail::Output(text) => output.push((record, text)),
             _ => trace.records.extend(tidier.shown(record.clone())),
         }
     }
-    let mut timeline = of_violation(violation, &TracedRun { trace: &trace, ..*run });
-    let first_fault = timeline.iter().find(|line| line.text.starts_with("fault ")).map(|line| line.at);
-    output::add_to(&mut timeline, &output, first_fault);
+    let mut timeline = of_violation(violation, &TracedRun { trace: &trace, ..*run }, !output.is_empty());
+    output::add_to(&mut timeline, &output, violation, run, MOST_LINES);
     timeline
 }
 
+/// A verdict about lost writes may name only these. The story ends with the last read that lacks one of them.
+fn with_revealing_read(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Violation {
+    let (mut violation, all) = (violation.clone(), run.outline.operations());
+    let is_read = |id: &OperationId| all[id.0].op == "read" && all[id.0].outcome.ok().is_some();
+    let reveals = |read: &OperationId| {
+        let span = all[read.0].completed.map(|end| all[read.0].invoked.at..end.at + Duration::from_nanos(1));
+        let missing = span.map(|span| system.writes_missing_in(run.history, span)).unwrap_or_default();
+        violation.operations.iter().any(|write| missing.contains(write))
+    };
+    if system.finds_losses() && !violation.operations.is_empty() && !violation.operations.iter().any(is_read)
+    {
+        let read = (0..all.len()).rev().map(OperationId).filter(is_read).take(READS).find(reveals);
+        violation.operations.extend(read);
+    }
+    violation
+}
+
 /// The timeline of a violation, in order of time.
-fn of_violation(violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
+fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) -> Vec<Line> {
     let lines = if violation.operations.is_empty() { LINES } else { LINES_WITH_OPERATIONS };
-    let items = fold::fit(gather::gather(violation, run, lines), lines);
+    let most = MOST_LINES - if has_output { OUTPUT_LINES } else { 0 };
+    // Without events, only messages tell what nodes know.
+    let lines = if news::stand_in(&run.trace.records) { most } else { lines.min(most) };
+    let items = fold::fit(gather::gather(violation, run, lines, has_output), lines, most);
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
 }
 
@@ -125,11 +175,12 @@ pub(crate) fn last_steps(trial: &Trial) -> Option<LastSteps> {
 fn steps_before_panic(plan: &OpenPlan, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
     let trace = Trace { records: simulation.take_records() };
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
-    let run = TracedRun { plan, history, outline: &history.outline(), injected_faults, trace: &trace };
+    let (outline, contrast) = (&history.outline(), &Contrast::default());
+    let run = TracedRun { plan, history, outline, injected_faults, trace: &trace, contrast };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };
     let panicked = path::Path::of(&violation, &run, &trace.parents()).shown;
     let address = panicked.last().and_then(|&index| trace.records[index].address);
-    LastSteps { at, address, timeline: of_violation(&violation, &run) }
+    LastSteps { at, address, timeline: of_violation(&violation, &run, false) }
 }
 
 /// Describes a record without its time.

@@ -42,6 +42,7 @@ impl Saved {
             engine: subject.engines().choose(plan.engine.as_deref())?,
             checks: plan.checks.clone(),
             is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
+            known: Arc::default(),
             measures: false,
             #[cfg(feature = "command")]
             logs: None,

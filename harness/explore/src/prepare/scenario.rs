@@ -10,7 +10,7 @@ use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};
-use super::{PlanSource, Prepared, Setup, modes, no_effect, support};
+use super::{PlanSource, Prepared, Setup, known, modes, no_effect, support};
 use crate::report::ALERTS;
 
 impl Prepared {
@@ -72,6 +72,7 @@ impl Prepared {
             engine: subject.engines().choose(scenario.engine.as_deref())?,
             checks: scenario.checks.clone(),
             is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
+            known: known::read(&scenario, &checks)?,
             measures: false,
             #[cfg(feature = "command")]
             logs: None,

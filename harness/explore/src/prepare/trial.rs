@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::sorted::SortedSet;
 use stormglass_kernel::Kernel;
 #[cfg(feature = "command")]
 use stormglass_logging::Directives;
@@ -10,6 +11,7 @@ use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
 
+use super::known::Known;
 use super::modes::DrawnModes;
 
 /// One plan, the system with its settings, and how to run and judge them.
@@ -21,6 +23,17 @@ pub(crate) struct Trial {
     /// The same plan, as the traits of systems and engines take it.
     pub(crate) closed: Arc<Plan>,
     pub(crate) modes: DrawnModes,
+    /// What runs near its failure show, if they have run already.
+    pub(crate) contrast: Option<Arc<Contrast>>,
+}
+
+/// The kinds of events and log lines in the nearest runs that pass; `None` where there is no such run.
+#[derive(Default)]
+pub(crate) struct Contrast {
+    /// With the same faults, and other random choices.
+    pub(crate) with_faults: Option<SortedSet<String>>,
+    /// Without the last fault, or without any.
+    pub(crate) without_faults: Option<SortedSet<String>>,
 }
 
 /// What all seeds of a case share.
@@ -31,6 +44,7 @@ pub(crate) struct Setup {
     pub(crate) engine: Option<EngineInfo>,
     /// The names of the enabled checks; all checks if `None`.
     pub(crate) checks: Option<Vec<String>>,
+    pub(crate) known: Arc<[Known]>,
     /// Whether all faults are written, and none is drawn.
     pub(crate) is_drill: bool,
     /// Whether to measure availability even if the scenario asserts nothing about it.
@@ -51,7 +65,14 @@ impl Trial {
             true => self.system.clone(),
             false => self.setup.subject.configure(&closed.params, plan.bug.as_deref())?,
         };
-        Ok(Trial { setup: self.setup.clone(), system, plan, closed, modes: DrawnModes::default() })
+        Ok(Trial {
+            setup: self.setup.clone(),
+            system,
+            plan,
+            closed,
+            modes: DrawnModes::default(),
+            contrast: None,
+        })
     }
 
     /// The same trial without the planted bug; `None` if it has none.
@@ -60,9 +81,9 @@ impl Trial {
         plan.bug.take().map(|_| self.with_plan(Arc::new(plan))).transpose()
     }
 
-    /// The same trial, in which only these checks count.
+    /// The same trial, in which only these checks count, and no failure is known.
     pub(crate) fn checked_by(mut self, checks: Option<Vec<String>>) -> Trial {
-        self.setup.checks = checks;
+        (self.setup.checks, self.setup.known) = (checks, Arc::default());
         self
     }
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::OpenPlan;
@@ -17,6 +17,7 @@ use crate::prepare::Trial;
 
 /// A copy takes about as long as this many events, so it is made only after as many.
 const STRIDE: u64 = 100;
+const INSTANT: Duration = Duration::from_nanos(1);
 
 /// The copies of one thread.
 #[derive(Default)]
@@ -101,4 +102,25 @@ impl Copies {
 pub(crate) fn first_planned(plan: &OpenPlan) -> Time {
     let firsts = [plan.operations.first().map(|it| it.at), plan.faults.first().map(|it| it.at)];
     firsts.into_iter().flatten().min().unwrap_or(plan.timeline.end)
+}
+
+/// The run after all events up to this time.
+pub(crate) fn at(trial: &Trial, time: Time, copies: &mut Copies) -> Box<dyn Simulation> {
+    let mut run = copies.resume(trial, &[time + INSTANT], time + INSTANT);
+    if time > Time::ZERO {
+        run.run_until(time);
+    }
+    run
+}
+
+/// Does the work of one run here with these copies, or on a fresh thread without any.
+pub(crate) fn on_fitting_thread<T: Send>(
+    trial: &Trial,
+    copies: &mut Copies,
+    work: impl FnOnce(&mut Copies) -> T + Send,
+) -> T {
+    match copies.serve(trial) {
+        true => work(copies),
+        false => fresh_thread::run(&*trial.system, || work(&mut Copies::default())),
+    }
 }

@@ -116,6 +116,7 @@ impl Walker {
         if self.panic.is_some() {
             return false;
         }
+        stormglass_before_event(self.events);
         match catch_panic(|| self.simulation.step(until)) {
             Ok(false) => return false,
             stepped => self.panic = stepped.err().map(|panic| panic.line()),
@@ -151,6 +152,12 @@ impl Walker {
         self.last.clear();
         self.panic = None;
     }
+}
+
+/// A place for the breakpoint of a debugger. The manual names it.
+#[inline(never)]
+fn stormglass_before_event(events: u64) {
+    std::hint::black_box(events);
 }
 
 impl Walk for Walker {

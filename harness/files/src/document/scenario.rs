@@ -13,7 +13,7 @@ use stormglass_plan::outages::Outages;
 use stormglass_plan::plan::{Limits, Network};
 use stormglass_plan::problem::{Part, Problem};
 use stormglass_plan::scenario::{
-    Budget, DiskSettings, Expect, Members, OpenScenario, OpenTimedFault, Phases, Scenario,
+    Budget, DiskSettings, Expect, KnownFailure, Members, OpenScenario, OpenTimedFault, Phases, Scenario,
 };
 use stormglass_plan::topology::Topology;
 use stormglass_plan::workload::{Bank, Kv, Lock, Requests, Workload};
@@ -90,6 +90,8 @@ pub(crate) struct Document {
     alerts: Option<OpenAlerts>,
     /// Groups of modes, by name: features of the system that only some seeds turn on. Each seed draws one mode of each group.
     modes: Option<BTreeMap<String, BTreeMap<String, OpenMode>>>,
+    /// Bugs of the system that are known. Runs that show one are counted apart, and do not fail the sweep.
+    known: Option<Vec<KnownFailure>>,
     /// What an operator does during the run.
     change: Option<Written<Vec<Change>>>,
     /// For systems in Rust: the versions in which a change can restart nodes, by name.
@@ -164,6 +166,7 @@ impl Document {
             workload,
             fault,
             modes,
+            known,
             change,
             versions,
             program,
@@ -199,6 +202,7 @@ impl Document {
         it.nemesis = nemesis;
         it.outages = outages;
         it.alerts = alerts;
+        it.known = known.unwrap_or_default();
         (it.params, it.faults, it.modes) = (params, fault, modes.unwrap_or_default());
         it.workload = workload.map(|workload| workload.into_workload(has_programs)).transpose()?;
         let tables = present([

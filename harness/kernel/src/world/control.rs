@@ -15,6 +15,7 @@ use stormglass_plan::fault::Release;
 use stormglass_plan::plan::OpenPlan;
 
 use super::key_of;
+use crate::disk_notes::PathsOf;
 use crate::hosts::{HostClock, Machines};
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Books;
@@ -43,6 +44,7 @@ pub(super) trait Control {
     fn plan(&self) -> Arc<OpenPlan>;
     fn now(&self) -> Time;
     fn has_operating_system(&self) -> bool;
+    fn paths(&self) -> PathsOf;
     fn schedule(&mut self, at: Time, id: CausalId, event: ControlEvent);
     fn salted(&self, id: CausalId) -> CausalId;
 

@@ -47,6 +47,10 @@ impl<S: System> Control for World<S> {
         self.schedule.now()
     }
 
+    fn paths(&self) -> crate::disk_notes::PathsOf {
+        S::PATHS
+    }
+
     fn has_operating_system(&self) -> bool {
         S::OPERATING_SYSTEM
     }

@@ -71,6 +71,9 @@ impl<S: System> World<S> {
         }
         effects.clear();
         self.effects = effects;
+        if self.trace.is_some() && crash.is_none() && self.hosts.is_node(host) {
+            self.control().note_role(host, id);
+        }
         if let Some(mark) = first_undone {
             self.hosts.disk_mut(host).undo_from(mark);
         }

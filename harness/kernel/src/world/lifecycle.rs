@@ -31,6 +31,16 @@ impl<S: System> World<S> {
     /// `unsynced` names. If only its process had crashed before, a power loss now destroys the page cache.
     #[cold]
     pub(super) fn crash_node(&mut self, index: usize, host: u32, unsynced: CrashLoss, id: CausalId) {
+        let is_told = self.trace.is_some() && unsynced.is_power_loss();
+        let before = is_told.then(|| self.hosts.disk(host as usize).clone());
+        self.bring_down(index, host, unsynced, id);
+        if let Some(before) = before {
+            self.control().note_losses(host, &before, id);
+        }
+        self.trace.iter_mut().for_each(|trace| _ = trace.roles.remove(&host));
+    }
+
+    fn bring_down(&mut self, index: usize, host: u32, unsynced: CrashLoss, id: CausalId) {
         self.hosts.begin_downtime(host, index);
         if self.hosts.is_down(host) {
             if unsynced.is_power_loss() {

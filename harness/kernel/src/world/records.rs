@@ -1,7 +1,6 @@
 //! Records of the trace.
 
 use stormglass_core::context::Effect;
-use stormglass_core::disk::{Disk, WriteMark};
 use stormglass_core::id::Address;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
@@ -74,10 +73,19 @@ impl<S: System> World<S> {
     pub(super) fn record_effect(&mut self, step: &Step, id: CausalId, effect: &Effect<S>) {
         let Step { host, id: cause, .. } = *step;
         match effect {
-            Effect::Send { to, message } => self.record(|world| Record {
-                peer: Some(*to),
-                ..world.host_record(host, Kind::Send, id, cause, panics::format(format_args!("{message:?}")))
-            }),
+            Effect::Send { to, message } => {
+                self.record(|world| Record {
+                    peer: Some(*to),
+                    ..world.host_record(
+                        host,
+                        Kind::Send,
+                        id,
+                        cause,
+                        panics::format(format_args!("{message:?}")),
+                    )
+                });
+                self.show_to_tap(message);
+            }
             Effect::Emit(event) => {
                 self.record(|world| {
                     world.host_record(host, Kind::Event, id, cause, panics::format(format_args!("{event:?}")))
@@ -86,8 +94,11 @@ impl<S: System> World<S> {
             Effect::SetTimer { timer, .. } if self.trace.is_some() => {
                 self.causes.insert_timer(host, *timer, cause);
             }
-            Effect::Write { mark } => log_change(self.hosts.disk(host as usize), *mark),
-            Effect::Sync { .. } => self.record_cause(id, cause),
+            Effect::Write { mark } if self.trace.is_some() => self.control().note_change(host, *mark, cause),
+            Effect::Sync { sync } if self.trace.is_some() => {
+                self.record_cause(id, cause);
+                self.control().note_sync(host, *sync);
+            }
             Effect::Point(label) => {
                 if let Some(trace) = &mut self.trace {
                     trace.add_point(label);
@@ -95,6 +106,31 @@ impl<S: System> World<S> {
             }
             _ => {}
         }
+    }
+
+    pub(super) fn show_to_tap(&self, message: &S::Message) {
+        if S::OPERATING_SYSTEM
+            && let Some(trace) = &self.trace
+        {
+            trace.show_to_tap(message);
+        }
+    }
+
+    /// Records the threads that wait for locks at the end of the run.
+    pub(crate) fn record_stuck_threads(&mut self) {
+        let Some(stuck) = S::STUCK_THREADS.filter(|_| self.trace.is_some()) else { return };
+        for host in 0..self.hosts.nodes().len() {
+            let lines = self.hosts.nodes()[host].as_ref().map(stuck).unwrap_or_default();
+            self.control().note_stuck(host as u32, lines);
+        }
+    }
+
+    /// Records what a step of a node without effects has done.
+    #[cold]
+    #[inline(never)]
+    pub(super) fn record_quiet_step(&mut self, host: u32, step: CausalId) {
+        self.record_fired_points(host, step);
+        self.control().note_role(host, step);
     }
 
     /// Records the `buggify` points that have fired in a step.
@@ -150,9 +186,4 @@ impl<S: System> World<S> {
     pub(super) fn general_record(&self, kind: Kind, id: CausalId, text: String) -> Record {
         Record { at: self.now(), address: None, peer: None, kind, id, cause: id, text }
     }
-}
-
-/// Changes of files are many, so they are log lines: `--log disk` shows them.
-fn log_change(disk: &Disk, mark: WriteMark) {
-    tracing::trace!(target: "disk", "{}", disk.describe(mark).unwrap_or_default());
 }

@@ -14,6 +14,7 @@ use stormglass_core::trace::{Kind, Record};
 use stormglass_threads::panics;
 
 use super::{Observation, World};
+use crate::disk_notes;
 use crate::hosts::{Input, NextInput};
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event};
@@ -62,6 +63,7 @@ impl<S: System> World<S> {
                         panics::format(format_args!("{message:?}")),
                     )
                 });
+                self.show_to_tap(&message);
                 self.process_message(host, from, message, id);
             }
             Input::Timer(timer, key) => self.process_timer(host, timer, key),
@@ -167,7 +169,7 @@ impl<S: System> World<S> {
         if !self.effects.is_empty() {
             self.execute_effects(host, id);
         } else if self.trace.is_some() {
-            self.record_fired_points(host, id);
+            self.record_quiet_step(host, id);
         }
     }
 
@@ -224,12 +226,20 @@ impl<S: System> World<S> {
 
     /// A sync is due.
     pub(super) fn end_sync(&mut self, host: u32, sync: SyncId, id: CausalId) {
+        let logged = if self.trace.is_some() { self.control().logged_sync(host, sync) } else { None };
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
         let (_, settings) = self.plan.conditions_at(self.schedule.now());
         let page = (settings.atomic_write as usize).max(if S::OPERATING_SYSTEM { LINUX_PAGE } else { 1 });
         let Some(result) = disk_faults.end_sync(disk, sync, id, page, &mut self.faults) else {
             return;
         };
+        if let Some(target) = logged {
+            self.record_step(host, id);
+            disk_notes::log(&format!(
+                "the sync of {target} {}",
+                if result.is_ok() { "ends" } else { "fails" }
+            ));
+        }
         if !self.hosts.is_node(host) {
             return;
         }

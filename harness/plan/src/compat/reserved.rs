@@ -19,7 +19,7 @@ use crate::modes::{OpenMode, merge};
 use crate::nemesis::Shape;
 use crate::plan::{OpenPlan, Plan};
 use crate::problem::Problem;
-use crate::scenario::{OpenScenario, Scenario};
+use crate::scenario::{KnownFailure, OpenScenario, Scenario};
 use crate::trigger::Trigger;
 use crate::value_reader::read_value;
 
@@ -32,6 +32,7 @@ const BUGGIFY: &str = "buggify";
 const CHANGES: &str = "changes";
 /// It follows `boot` in the order of names.
 const HIGH_SEED: &str = "high-seed";
+const KNOWN: &str = "known";
 const MODES: &str = "modes";
 const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
@@ -54,6 +55,13 @@ struct NewerKinds {
     fires: Vec<(usize, OpenExpectedAlert)>,
 }
 
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Known {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    known: Vec<KnownFailure>,
+}
+
 fn newer<T: Clone>(items: &[T], kind: fn(&T) -> OpenKind) -> Vec<(usize, T)> {
     items.iter().cloned().enumerate().filter(|(_, item)| kind(item).closed().is_none()).collect()
 }
@@ -68,13 +76,19 @@ impl OpenScenario {
         let mut kinds = NewerKinds::default();
         add(&mut self.params, MODES, &self.modes);
         add(&mut self.params, CHANGES, &self.changes);
+        add(&mut self.params, KNOWN, &Known { known: self.known.clone() });
         if let Some(it) = self.nemesis.clone() {
             kinds.faults = newer(it.faults.as_deref().unwrap_or_default(), |kind| *kind);
             kinds.except = newer(&it.except, |kind| *kind);
             add(
                 &mut self.params,
                 NEMESIS,
-                &Variety { shapes: it.shapes, timers: it.timers, keep_rate: it.keep_rate },
+                &Variety {
+                    shapes: it.shapes,
+                    timers: it.timers,
+                    keep_rate: it.keep_rate,
+                    shares_boots: it.shares_boots,
+                },
             );
         }
         if let Some(it) = self.alerts.clone() {
@@ -88,11 +102,16 @@ impl OpenScenario {
     pub(super) fn unpack(&mut self) -> Result<(), Problem> {
         for (name, table) in take(&mut self.params)? {
             match (&name[..], &mut self.nemesis, &mut self.alerts) {
+                (KNOWN, ..) => Known { known: self.known } = read_value("", &table)?,
                 (MODES, ..) => self.modes = read_value(MODES, &table)?,
                 (CHANGES, ..) => self.changes = read_changes(&table)?,
                 (NEMESIS, Some(it), _) => {
-                    Variety { shapes: it.shapes, timers: it.timers, keep_rate: it.keep_rate } =
-                        read_value(NEMESIS, &table)?;
+                    Variety {
+                        shapes: it.shapes,
+                        timers: it.timers,
+                        keep_rate: it.keep_rate,
+                        shares_boots: it.shares_boots,
+                    } = read_value(NEMESIS, &table)?;
                 }
                 (NEMESIS, None, _) => {
                     let problem =

@@ -188,6 +188,7 @@ impl Scenario {
             params: self.params.clone(),
             modes: Default::default(),
             changes: Default::default(),
+            known: Vec::new(),
             faults: self.faults.iter().cloned().map(OpenTimedFault::from).collect(),
             nemesis: self.nemesis.clone().map(Into::into),
             alerts: self.alerts.clone().map(Into::into),

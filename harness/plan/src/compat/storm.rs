@@ -51,6 +51,10 @@ pub struct Variety {
     /// clients notice the end of an outage only by their requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep_rate: Option<bool>,
+    /// For real programs: whether each 16 seeds share their first start and their warm-up, which saves time. Turn it off to find bugs that
+    /// depend on chance in the first start. Default: true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shares_boots: Option<bool>,
 }
 
 /// The modes of a scenario, by group and name.

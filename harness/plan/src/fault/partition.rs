@@ -28,9 +28,9 @@ impl Definition for Partition {
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let side = match draws.below(10) {
-            0..=3 => Target::Minority,
+            0..=3 if cx.nodes > 2 => Target::Minority,
             4..=5 => Target::Leader,
-            6 => Target::One,
+            0..=6 => Target::One,
             _ => Target::Random(draws.between(1, u64::from(cx.nodes.max(2)) - 1) as u32),
         };
         Partition { side, direction: draw::direction(draws), clients: draw::clients(draws) }

@@ -29,8 +29,10 @@ impl Definition for Sever {
         participants.nodes >= 2
     }
 
-    fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
-        Sever { from: draw::cut_off(draws), to: Target::Minority, direction: draw::direction(draws) }
+    fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
+        // Two nodes have no minority.
+        let to = if cx.nodes > 2 { Target::Minority } else { Target::Majority };
+        Sever { from: draw::cut_off(draws), to, direction: draw::direction(draws) }
     }
 
     fn impact(&self, _: LongestLatency<'_>) -> Impact {

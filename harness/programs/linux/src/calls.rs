@@ -12,6 +12,7 @@ mod clone;
 mod constants;
 mod control_messages;
 mod copy;
+mod describe;
 mod descriptor;
 mod extended_attributes;
 mod file;
@@ -44,7 +45,6 @@ mod users;
 mod watch;
 
 use std::cell::Cell;
-use std::fmt::Write;
 
 use nix::errno::Errno;
 use stormglass_core::disk::SyncId;
@@ -63,6 +63,7 @@ use crate::tasks::{Id, State, signals};
 use call::Call;
 
 pub(crate) use async_io::{AsyncIo, complete as complete_async_io};
+pub(crate) use describe::text;
 pub(crate) use limits::MOST_DESCRIPTORS;
 pub(crate) use message::open_log;
 pub(crate) use segments::Segment;
@@ -194,10 +195,6 @@ impl Pending {
         Pending { number, arguments, wait: None, progress: Progress::default() }
     }
 
-    pub(crate) fn name(&self) -> &'static str {
-        Sysno::new(self.number as usize).map_or("an unknown call", |name| name.name())
-    }
-
     /// The call is executed again if it is of a kind that a stop can interrupt.
     pub(crate) fn continue_after_stop(&mut self) {
         if self
@@ -228,6 +225,8 @@ pub(crate) fn forget_process(os: &mut Os, id: Id) {
 /// Executes the call of a thread, for the first time or again.
 pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failure> {
     let Pending { number, arguments, progress, .. } = pending;
+    // The call may close its descriptor, or replace the memory with its arguments.
+    let described = os.config.traces_calls.then(|| describe::Described::new(os, id, number, arguments));
     let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
     let outcome = dispatch(&mut call, name).unwrap_or_else(|| {
         call.refuse(
@@ -238,10 +237,10 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     let only_waits =
         matches!(name, Some(Sysno::futex | Sysno::nanosleep | Sysno::epoll_wait | Sysno::epoll_pwait));
     call.os.activity += u64::from(!only_waits);
-    if call.os.config.traces_calls
+    if let Some(described) = described
         && !(call.progress.is_repeated && matches!(outcome, Err(Abort::Blocked(_))))
     {
-        let line = describe(&call, name, &outcome);
+        let line = described.with_result(&call, &outcome);
         call.os.report.notices.push(Notice::Call(line));
     }
     let turn = turn_of(&call, name, &outcome);
@@ -303,20 +302,4 @@ fn dispatch(call: &mut Call<'_>, name: Option<Sysno>) -> Option<Outcome> {
         }
     }
     None
-}
-
-/// `102 openat(0xffffff9c, 0x4a1f20, 0x80000) "/data/log" = 3`.
-fn describe(call: &Call<'_>, name: Option<Sysno>, outcome: &Outcome) -> String {
-    let [a, b, c, ..] = call.arguments;
-    let name = name.map_or("unknown", |name| name.name());
-    let mut line = format!("{} {name}({a:#x}, {b:#x}, {c:#x}){}", call.thread, call.shown);
-    _ = match outcome {
-        Ok(value @ ..0x1_0000_0000) => write!(line, " = {value}"),
-        Ok(address) => write!(line, " = {address:#x}"),
-        Err(Abort::Error(errno)) => write!(line, " = {errno:?}"),
-        Err(Abort::Blocked(_)) => write!(line, " waits"),
-        Err(Abort::Restart) => write!(line, " is interrupted"),
-        Err(_) => Ok(()),
-    };
-    line
 }

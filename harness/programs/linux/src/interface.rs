@@ -245,6 +245,9 @@ pub enum Notice {
     /// A program has listed a real folder, for the first time on this machine: its path for programs, and its real path.
     #[doc(hidden)]
     Listed(String, PathBuf),
+    /// A process is about to end with a crash. The lines have the functions of its thread.
+    #[doc(hidden)]
+    Stack(String),
     /// A program waits for the standard input of this job, which is empty.
     #[doc(hidden)]
     WantsInput(Job),

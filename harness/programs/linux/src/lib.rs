@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `machine`, `interface` | what the simulation calls, and what it gets back |
 //! | `scheduler` | chooses the thread that runs, and ends waits |
+//! | `debugger` | halts a process at breakpoints, without a change of the run |
 //! | `calls` | the system calls, one file for each area |
 //! | `tasks`, `credentials` | processes, threads, signals and users |
 //! | `descriptors` | open files, pipes, Unix sockets, terminals and epoll |
@@ -20,6 +21,8 @@ mod interface;
 mod machine;
 mod os;
 mod scheduler;
+#[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
+mod debugger;
 mod calls;
 mod tasks;
 mod credentials;
@@ -32,10 +35,12 @@ pub mod net;
 mod clock;
 mod requirements;
 
-pub use fs::{Listings, Snapshot, is_visible, save_files};
+#[doc(hidden)]
+pub use debugger::{Debuggee, Halt};
+pub use fs::{Listings, Snapshot, is_visible, paths_on, save_files};
 pub use interface::{Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream};
 pub use interface::{HostConfig, Obstacle, User};
 pub use machine::Machine;
 pub use requirements::requirements;
 #[doc(hidden)]
-pub use stormglass_tracer::arch::real_processor;
+pub use stormglass_tracer::arch::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, real_processor};

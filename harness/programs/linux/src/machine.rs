@@ -1,6 +1,7 @@
 //! One boot of a host, as the simulation drives it.
 
 mod copies;
+mod inspection;
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -71,6 +72,7 @@ impl Machine {
             report: Report::default(),
             short_io: Default::default(),
             activity: 0,
+            debugger: None,
             config,
         };
         crate::calls::open_log(&mut os);
@@ -205,19 +207,6 @@ impl Machine {
     #[doc(hidden)]
     pub fn forget_obstacles(&mut self) {
         self.os.report.obstacles.clear();
-    }
-
-    /// Each thread with the call in which it waits: `thread 103 of etcd waits in futex`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn describe_threads(&self) -> Vec<String> {
-        let describe = |(&id, thread): (&_, &tasks::Thread)| match &thread.state {
-            tasks::State::Calling(pending) => {
-                format!("{} waits in {}", self.os.tasks.describe(id), pending.name())
-            }
-            _ => format!("{} runs", self.os.tasks.describe(id)),
-        };
-        self.os.tasks.threads.iter().map(describe).collect()
     }
 
     /// Kills the processes of a job, or all. Their connections are closed or reset. No [`Notice::Exited`] or [`Notice::Ended`] follows.

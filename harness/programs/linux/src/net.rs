@@ -5,6 +5,8 @@
 
 mod connection;
 mod datagrams;
+mod first_line;
+mod frames;
 mod names;
 mod neighbours;
 mod options;
@@ -368,4 +370,11 @@ pub(crate) const fn unbound(is_ipv6: bool) -> SocketAddr {
         if is_ipv6 { IpAddr::V6(Ipv6Addr::UNSPECIFIED) } else { IpAddr::V4(Ipv4Addr::UNSPECIFIED) },
         0,
     )
+}
+
+pub(crate) const fn as_ipv6(ip: IpAddr) -> Ipv6Addr {
+    match ip {
+        IpAddr::V4(ip) => ip.to_ipv6_mapped(),
+        IpAddr::V6(ip) => ip,
+    }
 }

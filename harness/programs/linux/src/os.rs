@@ -36,6 +36,7 @@ pub(crate) struct Os {
     pub(crate) short_io: crate::calls::ShortIo,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,
+    pub(crate) debugger: Option<crate::debugger::Debugger>,
 }
 
 #[derive(Clone, Debug, Default)]

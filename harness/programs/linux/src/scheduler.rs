@@ -11,9 +11,11 @@ pub(crate) use polling::{Polling, Turn, note_turn};
 
 use crate::calls::{self, Pending, Wait};
 use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos};
+use crate::debugger;
 use crate::descriptors::{self, Object};
 use crate::interface::Failure;
 use crate::os::Os;
+use crate::tasks::stacks::Loop;
 use crate::tasks::{Id, State, Thread, signals};
 
 /// The longest step.
@@ -169,28 +171,29 @@ fn can_continue(os: &Os, id: Id) -> bool {
 
 /// The inner error is the round in which the thread spins.
 fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, Round>, Failure> {
-    let mut ticks = 0;
+    let (mut ticks, mut endless) = (0, Loop::default());
     loop {
-        let real = &mut os.tasks.thread_mut(id).real;
-        match real.resume(&os.tracer)? {
+        match debugger::resume(os, id)? {
             Stop::Tick => ticks += 1,
             stop => return Ok(Ok(stop)),
         }
         if ticks >= FIRST_SUSPICION
             && ticks.is_power_of_two()
-            && let Some(round) =
-                real.park_at((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize, os.report.digest)?
+            && let Some(round) = (os.tasks.thread_mut(id).real)
+                .park_at((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize, os.report.digest)?
         {
             return Ok(Err(round));
         }
         os.check_memory()?;
         let most = os.config.limits.computing;
+        if ticks * TICK_NANOS > most.as_nanos() / 2 {
+            endless.sample(os, id);
+        }
         if ticks * TICK_NANOS > most.as_nanos() {
-            let message = format!(
-                "{} has computed for {most} without a system call, perhaps in an endless loop",
-                os.tasks.describe(id)
-            );
-            return Err(Failure::beyond("computing", message));
+            let thread = os.tasks.describe(id);
+            let what =
+                format!("{thread} has computed for {most} without a system call, perhaps in an endless loop");
+            return Err(Failure::beyond("computing", endless.added_to(what)));
         }
     }
 }
@@ -198,9 +201,11 @@ fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, Round>, Failure> {
 fn park(os: &mut Os, id: Id, since: Nanos, round: Round) -> Result<(), Failure> {
     let (spun, most) = (os.clock.now - since, os.config.limits.computing);
     if spun as u64 > most.as_nanos() {
-        let message =
+        let what =
             format!("{} has spun for {most} in an endless loop without a system call", os.tasks.describe(id));
-        return Err(Failure::beyond("computing", message));
+        let mut endless = Loop::default();
+        endless.sample(os, id);
+        return Err(Failure::beyond("computing", endless.added_to(what)));
     }
     let until = os.clock.after((spun / 4).clamp(PARKED.0, PARKED.1));
     let thread = os.tasks.thread_mut(id);

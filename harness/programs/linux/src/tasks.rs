@@ -4,12 +4,13 @@ mod exec;
 mod lifecycle;
 pub(crate) mod futex;
 pub(crate) mod signals;
+pub(crate) mod stacks;
 
 use std::collections::BTreeMap;
 use std::ffi::CString;
 use std::rc::Rc;
 
-use stormglass_tracer::{Copier, Error, Tracer};
+use stormglass_tracer::{Copier, Error, Loaded, Tracer};
 
 pub(crate) use exec::{load, replace_program, start_job};
 pub(crate) use lifecycle::{close_input, end_process, end_thread, kill_job, tell_parent, terminate_job};
@@ -45,7 +46,7 @@ pub(crate) struct Tasks {
     ids: Id,
     /// Orders the waiters of futexes, and tells shared mappings apart.
     pub(crate) tickets: u64,
-    /// The thread that makes the current call.
+    /// The thread that makes the current call, or takes a signal.
     pub(crate) caller: Id,
 }
 
@@ -140,6 +141,11 @@ pub(crate) struct Program {
     pub(crate) arguments_address: u64,
     pub(crate) environment: Rc<[CString]>,
     pub(crate) shared: Vec<futex::SharedMapping>,
+    /// The address of its auxiliary vector.
+    pub(crate) auxiliary: u64,
+    pub(crate) loader: Option<Ino>,
+    /// The files whose code it has mapped since its start.
+    pub(crate) libraries: Vec<(Ino, Loaded)>,
 }
 
 impl Program {

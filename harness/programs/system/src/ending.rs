@@ -5,7 +5,7 @@ pub trait Surroundings {
     /// Takes bytes of standard output, or of standard error.
     fn print(&mut self, is_error: bool, bytes: &[u8]);
 
-    /// The whole standard input. It is asked for only when a program waits for it.
+    /// More standard input, or none at its end. It is asked for only when a program waits for it.
     fn input(&mut self) -> Vec<u8>;
 
     /// Whether the run is no longer wanted.

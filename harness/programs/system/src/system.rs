@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  settings ──▶ Programs ──▶ ProgramNode, AnyClient ──▶ Computer ──▶ the model of Linux
-//!               groups, launches, templates, patterns
+//!               groups, launches, templates
 //! ```
 
 mod subject;
@@ -15,7 +15,6 @@ mod lookup;
 mod layers;
 mod packages;
 mod template;
-mod pattern;
 mod layout;
 mod names;
 mod event;
@@ -25,6 +24,8 @@ mod node;
 mod alone;
 mod prepared;
 mod execution;
+mod inspection;
+mod visit;
 mod clients;
 mod maelstrom;
 mod life;
@@ -37,5 +38,6 @@ mod progress;
 mod inputs;
 
 pub use execution::Execution;
+pub use inspection::Inspection;
 pub use packages::unpack;
 pub use subject::{requirements, save_files, subject};

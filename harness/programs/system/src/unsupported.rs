@@ -6,7 +6,9 @@ use std::path::Path;
 
 use stormglass_core::bug::Bug;
 use stormglass_core::disk::Disk;
-use stormglass_core::time::Duration;
+use stormglass_core::id::NodeId;
+use stormglass_core::random::Seed;
+use stormglass_core::time::{Duration, Time};
 use stormglass_explore::{Case, Regression, Subject};
 use stormglass_files::programs::SYSTEM;
 use stormglass_files::{Diagnostics, Source};
@@ -70,6 +72,38 @@ impl Execution {
 
     pub fn run(&self, _: u64, _: &mut dyn Surroundings) -> Ending {
         match *self {}
+    }
+}
+
+/// One moment of a run of programs. There is none on this platform.
+#[derive(Clone, Copy)]
+#[allow(missing_docs, reason = "it is hidden")]
+pub struct Inspection<'i> {
+    pub case: &'i dyn Case,
+    pub seed: Seed,
+    pub at: Time,
+}
+
+impl Inspection<'_> {
+    pub fn stacks(&self, _: &[NodeId]) -> Result<Vec<(NodeId, Result<Vec<String>, String>)>, String> {
+        Err(problem().message)
+    }
+
+    pub fn execute(&self, _: NodeId, _: &str, _: &mut dyn Surroundings) -> Result<Ending, String> {
+        Err(problem().message)
+    }
+
+    pub fn debug(
+        &self,
+        _: (NodeId, Option<&str>),
+        _: &mut dyn FnMut() -> Result<(Box<dyn io::Read + Send>, Box<dyn io::Write>), String>,
+        _: &dyn Fn(&str),
+    ) -> Result<(), String> {
+        Err(problem().message)
+    }
+
+    pub fn write_packets(_: &dyn Case, _: Seed, _: &mut dyn io::Write) -> Result<usize, String> {
+        Err(problem().message)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Everything that depends on x86-64. A port to another processor replaces this module.
 
 mod code;
+mod debugging;
 mod effects;
 mod instructions;
 mod layouts;
@@ -9,6 +10,9 @@ mod registers;
 mod signal_frame;
 
 pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, code};
+pub(crate) use debugging::{BREAK, Frame, after_special, from_gdb, to_gdb};
+#[doc(hidden)]
+pub use debugging::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER};
 pub(crate) use effects::{Effects, Place};
 pub(crate) use instructions::{
     CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap,

@@ -18,6 +18,7 @@
 //! | `generated` | finds them in the code that a program generates |
 //! | `pauses` | decides which `pause` instructions take time |
 //! | `spin` | recognizes loops that wait for another thread without any call |
+//! | `stack`, `debugging` | names the functions on a stack, and gives a debugger its breakpoints and steps |
 //! | `pin` | keeps the tracer and its programs on one core |
 //! | [`arch`] | everything that depends on x86-64 |
 //!
@@ -26,6 +27,7 @@
 
 pub mod arch;
 mod copy;
+mod debugging;
 mod error;
 mod filter;
 mod generated;
@@ -39,6 +41,8 @@ mod pin;
 mod space;
 mod spawn;
 mod spin;
+#[allow(missing_docs, reason = "its items are hidden")]
+mod stack;
 mod thread;
 mod vdso;
 
@@ -50,4 +54,6 @@ pub use memory::Memory;
 pub use page::{Clock, Tracer, memory_file};
 pub use spawn::{Program, USER};
 pub use spin::Round;
+#[doc(hidden)]
+pub use stack::{Loaded, Module};
 pub use thread::{Fault, Stop, TICK_NANOS, Thread};

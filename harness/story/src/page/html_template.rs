@@ -15,7 +15,7 @@ use crate::failure::{Failure, other_verdicts};
 use crate::figures::{all_figures, figure_rows};
 
 /// The scripts in the order in which the page contains them. They share one scope.
-const SCRIPTS: [(&str, &str); 17] = [
+const SCRIPTS: [(&str, &str); 18] = [
     ("format", include_str!("../../page/format.js")),
     ("data", include_str!("../../page/data.js")),
     ("view", include_str!("../../page/view.js")),
@@ -29,6 +29,7 @@ const SCRIPTS: [(&str, &str); 17] = [
     ("panel", include_str!("../../page/panel.js")),
     ("filters", include_str!("../../page/filters.js")),
     ("list", include_str!("../../page/list.js")),
+    ("logs", include_str!("../../page/logs.js")),
     ("excerpts", include_str!("../../page/excerpts.js")),
     ("incident-chart", include_str!("../../page/incident-chart.js")),
     ("incident", include_str!("../../page/incident.js")),

@@ -10,10 +10,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use stormglass_core::numbered::sort_by_key;
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_plan::plan::OpenPlan;
-use stormglass_subject::Simulation;
 
 use super::blame_search::{describe, importance};
 use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Forks, Moment};
@@ -21,15 +20,13 @@ use crate::explain::single_check::continue_single_check;
 use crate::explain::timeline;
 use crate::prepare::Trial;
 use crate::report::Line;
-use crate::run::copies::{Copies, first_planned};
-use crate::run::fresh_thread;
+use crate::run::copies::{Copies, at, first_planned, on_fitting_thread};
 use crate::run::panics::catch_panic;
 
 /// The default effort is as many forks as this many questions take.
 const QUESTIONS: u64 = 12;
 /// Records of this [`importance`] or a greater one can be decisive.
 const NOTABLE: u8 = 2;
-const INSTANT: Duration = Duration::from_nanos(1);
 
 pub(crate) struct CostlyBlame<'b> {
     trial: &'b Trial,
@@ -192,25 +189,4 @@ impl<'b> CostlyBlame<'b> {
 enum Until {
     OnePasses,
     AllHaveRun,
-}
-
-/// The run after all events up to this time.
-fn at(trial: &Trial, time: Time, copies: &mut Copies) -> Box<dyn Simulation> {
-    let mut run = copies.resume(trial, &[time + INSTANT], time + INSTANT);
-    if time > Time::ZERO {
-        run.run_until(time);
-    }
-    run
-}
-
-/// Does the work of one run here with these copies, or on a fresh thread without any.
-fn on_fitting_thread<T: Send>(
-    trial: &Trial,
-    copies: &mut Copies,
-    work: impl FnOnce(&mut Copies) -> T + Send,
-) -> T {
-    match copies.serve(trial) {
-        true => work(copies),
-        false => fresh_thread::run(&*trial.system, || work(&mut Copies::default())),
-    }
 }

@@ -1,11 +1,14 @@
 //! What is noted about every step of a run, also of one that is too long to trace: its milestones, and how dense its events are.
 
+use stormglass_core::milestone::{Milestone, MilestoneKind};
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_subject::Simulation;
 
 use super::Span;
 use crate::explain::incident::{Incident, Marks, Messages, Traffic};
+use crate::prepare::Trial;
+use crate::report::Report;
 use crate::run::panics::catch_panic;
 
 /// About the most times that are noted.
@@ -65,6 +68,31 @@ impl Survey {
         for (host, milestone) in milestones {
             let last_fault = simulation.injected_faults().last().map_or(Time::ZERO, |fault| fault.at);
             self.marks.report(simulation.now(), host, milestone, last_fault);
+        }
+    }
+
+    /// Marks the writes that were acknowledged and then lost, when the simulation has ended.
+    pub(super) fn note_losses(&mut self, trial: &Trial, report: &Report, simulation: &dyn Simulation) {
+        let (system, history) = (&trial.setup.subject, simulation.history());
+        let outline = history.outline();
+        let conflicting = report.verdict.violation().map_or(&[][..], |violation| &violation.operations);
+        let last = conflicting.iter().map(|&id| outline.operation(id).invoked.at).max();
+        let lost = catch_panic(|| {
+            let mut lost = system.lost_writes(history, trial.plan.timeline.settle);
+            let missing =
+                last.map(|last| system.writes_missing_in(history, last..Time::MAX)).unwrap_or_default();
+            lost.extend(missing.into_iter().filter(|id| conflicting.contains(id)));
+            lost
+        });
+        for id in lost.unwrap_or_default() {
+            let Some((client, completed)) =
+                Some(outline.operation(id)).and_then(|it| Some((it.client, it.completed?)))
+            else {
+                continue;
+            };
+            let text = format!("{} is acknowledged, and lost later", history.op(id));
+            let milestone = Milestone::new(MilestoneKind::Other("lost write"), text);
+            self.marks.report(completed.at, client.into(), milestone, Time::MAX);
         }
     }
 

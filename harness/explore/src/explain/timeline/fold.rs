@@ -6,16 +6,18 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 
-use super::item::Item;
+use super::item::{Importance, Item};
 
 /// Equal events that occur at least this often are always folded.
 const OFTEN: usize = 3;
 /// Equal events of several nodes within this time share a line.
 const TOGETHER: Duration = Duration::from_millis(20);
 
-/// Returns at most `lines` items in order of time, or more if more are part of the violation.
-pub(super) fn fit(items: Vec<Item>, lines: usize) -> Vec<Item> {
+/// Returns at most `lines` items in order of time, or `most` if more are needed. All that are part of the violation stay.
+pub(super) fn fit(items: Vec<Item>, lines: usize, most: usize) -> Vec<Item> {
     let items = joined(items);
+    // Needed items never crowd out all other events.
+    let lines = lines.max((items.iter().filter(|item| item.needed).count() + lines / 4).min(most));
     let repeated = counted(&items, |item| item.text.clone());
     let mut items = folded(items, &|item| repeated[&item.text] >= OFTEN, &|item| &item.text);
     // Fold the most frequent events first, and those about the subject of the violation last.
@@ -34,13 +36,15 @@ pub(super) fn fit(items: Vec<Item>, lines: usize) -> Vec<Item> {
         }
         items.retain(|item| item.needed || item.about != *about || item.shape != *shape);
     }
-    // Only needed items are left. The oldest ones explain least.
-    let mut surplus = items.len().saturating_sub(lines);
-    items.retain(|item| {
-        let goes = surplus > 0 && !item.conflicting && !item.named;
-        surplus -= usize::from(goes);
-        !goes
-    });
+    // Only needed items are left. Of equally important ones, the oldest explain least.
+    let mut surplus = items.len().saturating_sub(most);
+    for importance in [Importance::Detail, Importance::Cause, Importance::Turn] {
+        items.retain(|item| {
+            let goes = surplus > 0 && item.importance == importance && !item.conflicting && !item.named;
+            surplus -= usize::from(goes);
+            !goes
+        });
+    }
     items
 }
 
@@ -104,7 +108,7 @@ mod tests {
     }
 
     fn lines(items: Vec<Item>, lines: usize) -> Vec<String> {
-        fit(items, lines).iter().map(Item::words).collect()
+        fit(items, lines, lines).iter().map(Item::words).collect()
     }
 
     /// A run that fits is shown completely, with equal events of several nodes on one line.

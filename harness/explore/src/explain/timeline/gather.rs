@@ -6,16 +6,18 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::reach::FIRED;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::{Kind, LOSS, Record, STUCK};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 
-use super::item::Item;
+use super::item::{Importance, Item};
 use super::named::Named;
 use super::path::{self, Path};
 use super::wording::mentions;
-use super::{TracedRun, exchange, fault, loss, wording};
+use super::{
+    TracedRun, UNEQUALLED, conditions, durability, exchange, fault, loss, news, roles, values, wording,
+};
 
 /// A message is late if it took this long and several times longer than usual.
 const LATE: Duration = Duration::from_millis(20);
@@ -24,14 +26,26 @@ const AFTERMATH: Duration = Duration::from_millis(500);
 /// An event is part of the violation if it has at least this many names and numbers, and the summary contains all of
 /// them.
 const NAMED: usize = 3;
-/// At most this many faults are marked as needed.
+/// At most this many faults are needed with their ends, and at most this many crashes.
 const FAULTS: usize = 4;
+const CRASHES: usize = 5;
+/// Of this many events that no passing run has, the first ones are needed.
+const UNUSUAL: usize = 3;
 /// A run with at most this many operations can show them all.
 const FEW_OPERATIONS: usize = 8;
 
 /// Everything that the timeline of this violation can show, in order of time. It will have about this many lines.
-pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -> Vec<Item> {
+pub(super) fn gather(
+    violation: &Violation,
+    run: &TracedRun<'_>,
+    lines: usize,
+    has_output: bool,
+) -> Vec<Item> {
     let mut context = ViolationContext::new(violation, run);
+    if has_output {
+        // The logs of programs say more than their packets.
+        context.details.clear();
+    }
     let records = &run.trace.records;
     let until = records.partition_point(|record| record.at <= context.violated_at);
     let mut items: Vec<Item> = (0..until).filter_map(|index| context.item(index)).collect();
@@ -48,7 +62,9 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
     items.extend(
         (until..records.len()).filter(|&index| context.names(index)).filter_map(|index| context.item(index)),
     );
-    items.extend(operations(violation, run, &context.words.operations));
+    items.extend(context.operations.iter().map(|&id| context.operation(id)));
+    items.extend(durability::items(&records[..until], &context.parents, run, &context.operations));
+    items.splice(..0, conditions::item(run, outage(violation, run).is_some()));
     items.extend(loss::decisive(violation, run, &context.parents, context.violated_at));
     if let Some((from, until)) = outage(violation, run) {
         items.extend(exchange::repeated(records, &context.parents, from, until));
@@ -85,7 +101,11 @@ fn outage(violation: &Violation, run: &TracedRun<'_>) -> Option<(Time, Time)> {
 
 /// The conflicting and the `named` operations, and those that wrote the values that they returned. A single operation explains nothing, such as a
 /// read of a value from another key, so a small run then shows all operations.
-fn operations(violation: &Violation, run: &TracedRun<'_>, named: &SortedSet<OperationId>) -> Vec<Item> {
+fn operations(
+    violation: &Violation,
+    run: &TracedRun<'_>,
+    named: &SortedSet<OperationId>,
+) -> Vec<OperationId> {
     let conflicting: SortedSet<OperationId> = violation.operations.iter().copied().collect();
     let mut sources: SortedSet<OperationId> =
         conflicting.iter().flat_map(|&id| run.history.sources(id)).collect();
@@ -95,27 +115,7 @@ fn operations(violation: &Violation, run: &TracedRun<'_>, named: &SortedSet<Oper
         sources.extend((0..all).map(OperationId));
     }
     sources.extend(named.iter().chain(&conflicting).copied());
-    let item = |&id: &OperationId| {
-        let operation = run.outline.operation(id);
-        let invoked = operation.invoked.at;
-        let (at, text) = match operation.completed {
-            Some(completed) => {
-                let took = completed.at.since(invoked).rounded();
-                (completed.at, format!("{}   (invoked {took} earlier)", run.history.line(id)))
-            }
-            None => {
-                let text = format!("{} invokes {}   (never completed)", operation.client, run.history.op(id));
-                (invoked, text)
-            }
-        };
-        Item {
-            conflicting: conflicting.contains(&id),
-            needed: true,
-            named: named.contains(&id),
-            ..Item::new(at, "", text)
-        }
-    };
-    sources.iter().map(item).collect()
+    sources.iter().copied().collect()
 }
 
 /// What is known about a violation while the items of its timeline are selected.
@@ -129,6 +129,14 @@ struct ViolationContext<'g> {
     named: SortedSet<String>,
     /// The parts of the run that its words name.
     words: Named,
+    operations: Vec<OperationId>,
+    /// The records that tell changes of roles and crashes, and the events that no passing run with the same faults has.
+    turns: SortedSet<usize>,
+    unusual: SortedSet<usize>,
+    /// The messages that have led to roles and to earlier answers, those that have carried values, and those that stand in for events.
+    details: SortedSet<usize>,
+    carriers: SortedSet<usize>,
+    news: SortedSet<usize>,
     /// When the violation was complete.
     violated_at: Time,
     /// The faults that are needed to understand the timeline.
@@ -149,13 +157,33 @@ impl<'g> ViolationContext<'g> {
         let mut flights: Vec<Duration> =
             delivered.filter_map(|(record, parent)| Some(record.at.since(records[(*parent)?].at))).collect();
         flights.sort_unstable();
+        let words = Named::of(violation, run, violated_at);
+        let operations = operations(violation, run, &words.operations);
+        let earlier = &records[..records.partition_point(|record| record.at <= violated_at)];
+        let (roles, mut details) = (roles::changes(earlier), SortedSet::new());
+        let answers = violation.operations.iter().rev().take(3).filter_map(|&id| path::answer(id, run));
+        for start in roles.iter().rev().take(2).copied().chain(answers) {
+            details.extend(path::chain(start, 1, records, &parents));
+        }
+        let crashes = (0..earlier.len())
+            .rev()
+            .filter(|&it| records[it].kind == Kind::Crash && is_of_node(&records[it]));
+        let mut kinds = SortedSet::new();
+        let is_unusual =
+            |it: &usize| run.rarity(&records[*it])[1] && kinds.insert(super::kind_of(&records[*it]));
         ViolationContext {
+            turns: roles.into_iter().chain(crashes.take(CRASHES)).collect(),
+            unusual: (0..earlier.len()).filter(is_unusual).take(UNUSUAL).collect(),
+            details,
+            carriers: values::carriers(earlier, &parents, run, &operations).into_iter().collect(),
+            news: if news::stand_in(records) { news::of(earlier, &parents) } else { SortedSet::new() },
+            operations,
+            words,
             violation,
             run,
             records,
             path: Path::of(violation, run, &parents),
             named: path::tokens(&violation.summary),
-            words: Named::of(violation, run, violated_at),
             parents,
             violated_at,
             injected_faults: relevant_faults(violation, run, violated_at),
@@ -163,53 +191,93 @@ impl<'g> ViolationContext<'g> {
         }
     }
 
+    fn operation(&self, id: OperationId) -> Item {
+        let (history, operation) = (self.run.history, self.run.outline.operation(id));
+        let invoked = operation.invoked.at;
+        let (at, text) = match operation.completed {
+            Some(completed) => {
+                let took = completed.at.since(invoked).rounded();
+                (completed.at, format!("{}   (invoked {took} earlier)", history.line(id)))
+            }
+            None => (invoked, format!("{} invokes {}   (never completed)", operation.client, history.op(id))),
+        };
+        let (conflicting, named) =
+            (self.violation.operations.contains(&id), self.words.operations.contains(&id));
+        Item { conflicting, named, ..Item::needed(Importance::Turn, at, &"", text) }
+    }
+
     /// Converts a record to an item; `None` if timelines do not show it.
     fn item(&self, index: usize) -> Option<Item> {
         let record = &self.records[index];
         let address = record.address.map(|address| address.to_string()).unwrap_or_default();
-        let is_cause = self.path.causes.contains(&index);
+        let (is_cause, is_turn) = (self.path.causes.contains(&index), self.turns.contains(&index));
+        let [is_carrier, is_detail, is_news] =
+            [&self.carriers, &self.details, &self.news].map(|it| it.contains(&index));
         let (subject, text, needed) = match record.kind {
             Kind::Fault if self.has_no_target(record) => return None,
             // The line of the restart is sufficient.
             Kind::Fault if record.text.ends_with(" ends") && self.restarts_at(record.at) => return None,
+            Kind::Fault if record.text.ends_with(" ends") && self.has_many_faults() => return None,
             Kind::Fault => {
-                let text = fault::words(record, self.run.plan, self.run.injected_faults);
-                ("fault".to_owned(), text, self.is_relevant(record) || self.begins_one_of_few(record))
+                let text =
+                    fault::words(record, self.run.plan, self.run.injected_faults) + &self.duration(record);
+                ("fault".to_owned(), text, self.is_relevant(record) || self.begins_needed_fault(record))
             }
             // A step of the operator.
             Kind::Phase if record.text != "heal" => (String::new(), record.text.clone(), true),
             // The line of the fault is sufficient.
-            Kind::Crash if record.text.starts_with("and loses 0 ") && self.was_affected_at(record) => {
+            Kind::Crash if crash(&record.text) == "crashed" && self.was_affected_at(record) => {
                 return None;
             }
-            Kind::Crash => (address, crash(&record.text), self.is_relevant(record)),
+            Kind::Crash => (address, crash(&record.text), is_turn || self.is_relevant(record)),
             Kind::Start if record.at > Time::ZERO => {
                 (address, "restarted".to_owned(), self.is_relevant(record))
             }
             Kind::Log if record.text.starts_with(FIRED) => {
                 (address, record.text.clone(), self.is_needed_firing(index))
             }
+            Kind::Log if let Some(role) = roles::role_of(record) => {
+                (address, is_turn.then(|| format!("became {role}"))?, true)
+            }
+            Kind::Log if record.text.starts_with(LOSS) || record.text.starts_with(STUCK) => return None,
             Kind::Log => (address, format!("logged {}", record.text), true),
-            Kind::Event if is_cause || !self.is_boot(index) => {
-                (address, wording::event(&record.text), is_cause)
+            Kind::Event if self.unusual.contains(&index) && !self.path.shown.contains(&index) => {
+                (address, wording::event(&record.text) + UNEQUALLED, true)
+            }
+            Kind::Event if is_cause || is_turn || !self.is_boot(index) => {
+                (address, wording::event(&record.text), is_cause || is_turn)
+            }
+            Kind::Drop if is_carrier || is_news => {
+                let item = loss::item(&self.records[self.parents[index]?], record)?;
+                return Some(Item { needed: is_carrier, ..item });
             }
             Kind::Timer if is_cause && record.address?.node().is_some() => {
                 (address, wording::timer(&record.text), true)
             }
-            Kind::Deliver if is_cause => {
-                (format!("{} → {address}", record.peer?), self.message(index)?, true)
-            }
+            Kind::Deliver if is_cause || is_carrier || is_detail || is_news => (
+                format!("{} → {address}", record.peer?),
+                self.message(index)?,
+                is_cause || is_carrier || is_detail,
+            ),
             _ => return None,
         };
         let conflicting = self.path.shown.contains(&index);
         let about = self.violation.subject.as_ref().is_some_and(|subject| mentions(&text, subject))
-            || record.kind == Kind::Event && self.is_named(record);
+            || record.kind == Kind::Event && (self.is_named(record) || self.run.rarity(record)[1]);
+        let importance = match record.kind {
+            Kind::Fault if !record.text.ends_with(" ends") => Importance::Turn,
+            _ if is_turn => Importance::Turn,
+            Kind::Fault | Kind::Start => Importance::Detail,
+            Kind::Deliver if !is_cause && !is_carrier => Importance::Detail,
+            _ => Importance::Cause,
+        };
         let named = self.names(index);
         Some(Item {
             conflicting,
             needed: needed || named,
             named,
             about,
+            importance,
             ..Item::new(record.at, subject, text)
         })
     }
@@ -229,7 +297,9 @@ impl<'g> ViolationContext<'g> {
         let is_late = took >= LATE && took >= self.flight * 4;
         let is_client =
             [record.address, record.peer].iter().flatten().any(|address| address.client().is_some());
-        if is_client && !is_late && !self.violation.operations.is_empty() {
+        if !is_late
+            && (is_client && !self.violation.operations.is_empty() || !wording::is_readable(&record.text))
+        {
             return None;
         }
         let text = wording::message(&record.text);
@@ -248,10 +318,24 @@ impl<'g> ViolationContext<'g> {
         self.run.injected_faults.iter().any(|injected| injected.id == record.id && injected.on.is_empty())
     }
 
-    /// A minimized run needs each of its faults, however long ago it ended.
-    fn begins_one_of_few(&self, record: &Record) -> bool {
+    /// A minimized run needs each of its faults, however long ago it ended. Any run needs those that have led to a crash that it shows.
+    fn begins_needed_fault(&self, record: &Record) -> bool {
         let faults = self.run.injected_faults;
-        faults.len() <= FAULTS && faults.iter().any(|injected| injected.id == record.id)
+        let has_crashed =
+            |it: &usize| self.records[*it].kind == Kind::Crash && self.records[*it].at == record.at;
+        (faults.len() <= FAULTS || self.run.is_minimized() || self.turns.iter().any(has_crashed))
+            && faults.iter().any(|injected| injected.id == record.id)
+    }
+
+    const fn has_many_faults(&self) -> bool {
+        self.run.injected_faults.len() > FAULTS
+    }
+
+    /// How long the fault that begins here lasts, if its end has no line.
+    fn duration(&self, record: &Record) -> String {
+        let injected = self.run.injected_faults.iter().find(|injected| injected.id == record.id);
+        let until = injected.and_then(|it| it.until).filter(|&it| self.has_many_faults() && it > record.at);
+        until.map(|until| format!("   (until {until})")).unwrap_or_default()
     }
 
     /// Whether the beginning or end of a fault, a crash or a restart belongs to a relevant fault.
@@ -319,6 +403,10 @@ fn relevant_faults<'r>(
     injected_faults.extend(earlier().next_back().filter(|_| injected_faults.is_empty()));
     injected_faults.drain(..injected_faults.len().saturating_sub(FAULTS));
     injected_faults
+}
+
+fn is_of_node(record: &Record) -> bool {
+    record.address.is_some_and(|address| address.node().is_some())
 }
 
 /// Converts `and loses 88 unsynced bytes` to `crashed and lost 88 unsynced bytes`.

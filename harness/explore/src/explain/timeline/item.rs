@@ -18,9 +18,11 @@ pub(super) struct Item {
     pub(super) conflicting: bool,
     /// Whether it is needed to understand the timeline.
     pub(super) needed: bool,
+    /// If there are too many needed items, the least important ones go first.
+    pub(super) importance: Importance,
     /// Whether the words of the violation name it. It is then needed, and never left out.
     pub(super) named: bool,
-    /// Whether it is about the subject of the violation: `lock 0`, `term 4`.
+    /// Whether it is about the subject of the violation, such as `lock 0`, or has no equal in a passing run.
     pub(super) about: bool,
     /// How often it happened.
     pub(super) count: usize,
@@ -28,7 +30,25 @@ pub(super) struct Item {
     pub(super) last: Option<(Time, String)>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Importance {
+    /// The way of a message that is not the last one, or the end of a fault.
+    Detail,
+    Cause,
+    /// A fault, a crash, a loss, or a change of role.
+    Turn,
+}
+
 impl Item {
+    pub(super) fn needed(
+        importance: Importance,
+        at: Time,
+        subject: &dyn ToString,
+        text: impl Into<String>,
+    ) -> Item {
+        Item { needed: true, importance, ..Item::new(at, subject.to_string(), text) }
+    }
+
     pub(super) fn new(at: Time, subject: impl Into<String>, text: impl Into<String>) -> Item {
         let (subject, text) = (subject.into(), text.into());
         let shape = shape::shape_of(&text);
@@ -39,6 +59,7 @@ impl Item {
             shape,
             conflicting: false,
             needed: false,
+            importance: Importance::Cause,
             named: false,
             about: false,
             count: 1,

@@ -40,7 +40,7 @@ pub(super) fn decisive(
     losses.filter_map(|index| item(&records[parents[index]?], &records[index])).collect()
 }
 
-fn item(send: &Record, loss: &Record) -> Option<Item> {
+pub(super) fn item(send: &Record, loss: &Record) -> Option<Item> {
     let prefix = if loss.text.starts_with("lost") { "" } else { "lost: " };
     let text = format!("{}, {prefix}{}", wording::brief(&send.text), loss.text);
     Some(Item { needed: true, ..Item::new(loss.at, format!("{} → {}", send.address?, send.peer?), text) })

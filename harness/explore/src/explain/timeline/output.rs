@@ -1,57 +1,162 @@
 //! Selects the lines of programs' logs that a timeline shows.
 //!
-//! Programs repeat most of what they log, at every boot or all the time. So the rarest lines are shown, and among equally rare ones
-//! the latest.
-
-use std::cmp::Reverse;
+//! Programs repeat most of what they log, at every boot or all the time. A line counts for more if no passing run has its like, if its
+//! words tell of a loss or an error, and if its host has a part in the violation.
 
 use stormglass_core::id::Address;
-use stormglass_core::numbered::{sort_by, sort_by_key};
+use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
+use stormglass_core::verdict::Violation;
 
-use super::shape::shape_of;
+use super::wording::mentions;
+use super::{TracedRun, UNEQUALLED, kind_of};
 use crate::report::Line;
 
 /// The largest number of lines.
-const LINES: usize = 12;
+const LINES: usize = 10;
 /// A longer line keeps its start and its end, where errors often have their reason.
 const WIDTH: usize = 160;
 const START: usize = 110;
+/// Each line makes those of its host within this time count for less.
+const BURST: Duration = Duration::from_millis(20);
 
-/// A line that a program has logged.
-pub(super) struct Output<'r> {
-    pub(super) at: Time,
-    pub(super) host: Address,
-    pub(super) text: &'r str,
+const LOSSES: [&str; 16] = [
+    "discard",
+    "flushing",
+    "truncat",
+    "corrupt",
+    "damag",
+    "rewind",
+    "roll back",
+    "rollback",
+    "rolled back",
+    "overwrit",
+    "conflict",
+    "mismatch",
+    "inconsisten",
+    "data loss",
+    "integrity",
+    "ignoring",
+];
+const ERRORS: [&str; 12] = [
+    "error",
+    "fatal",
+    "panic",
+    "exception",
+    "fail",
+    "invalid",
+    "unexpected",
+    "not found",
+    "missing",
+    "lost",
+    "cannot",
+    "unable",
+];
+const TURNS: [&str; 6] = ["failover", "promot", "demot", "elected", "switch", "step down"];
+
+struct Candidate<'r> {
+    record: &'r Record,
+    text: &'r str,
+    kind: String,
+    weight: i32,
 }
 
-/// Adds lines from the time that a timeline covers, or from before its only moment.
-pub(super) fn add_to(timeline: &mut Vec<Line>, output: &[Output<'_>], first_fault: Option<Time>) {
+/// Adds lines from the time that a timeline covers, or from before its only moment, until it has `most`.
+pub(super) fn add_to(
+    timeline: &mut Vec<Line>,
+    output: &[(&Record, &str)],
+    violation: &Violation,
+    run: &TracedRun<'_>,
+    most: usize,
+) {
     let Some(until) = timeline.last().map(|line| line.at) else { return };
-    let first_conflict = timeline.iter().find(|line| line.conflicting).map(|line| line.at);
+    let firsts = [|it: &&Line| it.text.starts_with("fault "), |it: &&Line| it.conflicting]
+        .map(|is| timeline.iter().find(is));
     let from =
-        first_fault.into_iter().chain(first_conflict).filter(|&at| at < until).min().unwrap_or(Time::ZERO);
-    let earlier =
-        output.iter().take_while(|line| line.at <= until).filter(|line| !line.text.trim().is_empty());
-    let shaped: Vec<(String, &Output<'_>)> = earlier.map(|line| (shape_of(line.text), line)).collect();
-    let (mut counts, mut last_lines) = (SortedMap::<&str, usize>::new(), SortedMap::new());
-    for (index, (shape, line)) in shaped.iter().enumerate() {
-        *counts.entry(shape).or_default() += 1;
-        last_lines.extend((line.at >= from).then_some(((&shape[..], line.host), index)));
+        firsts.into_iter().flatten().map(|line| line.at).filter(|&at| at < until).min().unwrap_or(Time::ZERO);
+    let earlier = output
+        .iter()
+        .take_while(|(record, _)| record.at <= until)
+        .filter(|(_, text)| !text.trim().is_empty());
+    let mut candidates: Vec<Candidate<'_>> =
+        earlier.map(|&(record, text)| Candidate { record, text, kind: kind_of(record), weight: 0 }).collect();
+    let mut counts = SortedMap::<String, (u32, bool)>::new();
+    for candidate in &candidates {
+        let (count, is_old) = counts.entry(candidate.kind.clone()).or_default();
+        (*count, *is_old) = (*count + 1, *is_old || candidate.record.at < from);
     }
-    let mut ranked: Vec<_> =
-        last_lines.into_iter().map(|((shape, _), last)| (counts[shape], Reverse(last))).collect();
-    sort_by(&mut ranked, Ord::cmp);
-    let mut chosen: Vec<usize> = ranked.into_iter().take(LINES).map(|(_, Reverse(last))| last).collect();
-    chosen.sort_unstable();
-    let lines = chosen.into_iter().map(|index| {
-        let Output { at, host, text } = shaped[index].1;
-        Line { at: *at, text: format!("{host}  | {}", shortened(text)), conflicting: false }
+    candidates.retain(|candidate| candidate.record.at >= from);
+    let involved = involved(timeline, violation);
+    for candidate in &mut candidates {
+        let is_involved = candidate.record.address.is_some_and(|host| mentions(&involved, &host.to_string()));
+        let ((count, is_old), rarity) = (counts[&candidate.kind], run.rarity(candidate.record));
+        let rarity = match rarity {
+            [_, true] if !is_old => 5,
+            _ if is_old || run.contrast.with_faults.is_some() => -4,
+            [is_new, _] => 2 * i32::from(is_new),
+        };
+        candidate.weight = 2 + rarity + 2 * i32::from(is_involved) + weight_of_words(candidate.text)
+            - count.ilog2().min(6) as i32 / 2;
+    }
+    let chosen = choose(candidates, most.saturating_sub(timeline.len()).min(LINES));
+    let lines = chosen.iter().filter_map(|Candidate { record, text, kind, .. }| {
+        let mark = if run.rarity(record)[1] && !counts[kind].1 { UNEQUALLED } else { "" };
+        Some(Line {
+            at: record.at,
+            text: format!("{}  | {}{mark}", record.address?, shortened(text)),
+            conflicting: false,
+        })
     });
     // A line comes before what follows from it at the same moment.
     timeline.splice(..0, lines);
     sort_by_key(timeline, |line| line.at);
+}
+
+/// A text with the names of the hosts that the violation is about.
+fn involved(timeline: &[Line], violation: &Violation) -> String {
+    let lines = timeline.iter().filter(|line| line.conflicting).map(|line| &line.text[..]);
+    let words = lines.chain([&violation.summary[..]]).flat_map(|text| text.split([' ', ',']));
+    words
+        .filter(|word| word.parse::<Address>().is_ok_and(|it| it.node().is_some()))
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+fn weight_of_words(text: &str) -> i32 {
+    let lower = text.to_ascii_lowercase();
+    let has = |words: &[&str]| i32::from(words.iter().any(|word| lower.contains(word)));
+    let is_frame = text.starts_with(['\t', ' '])
+        && (text.contains(".go:") || text.trim_start().starts_with("at "))
+        || text.contains("(0x")
+        || text.ends_with("()");
+    if is_frame { -20 } else { (4 * has(&LOSSES)).max(2 * has(&ERRORS)).max(2 * has(&TURNS)) }
+}
+
+/// The heaviest lines in order of time, one of each kind. Of equally heavy ones, the first is taken, which may have caused the others.
+fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>> {
+    let mut chosen = Vec::new();
+    let mut order: Vec<usize> = (0..candidates.len()).collect();
+    while chosen.len() < count
+        && let Some(best) = (0..candidates.len()).rev().max_by_key(|&index| candidates[index].weight)
+        && candidates[best].weight > 0
+    {
+        let (line, position) = (candidates.remove(best), order.remove(best));
+        for other in &mut candidates {
+            let distance = other.record.at.since(line.record.at).max(line.record.at.since(other.record.at));
+            match other.kind == line.kind {
+                true => other.weight = 0,
+                false => {
+                    other.weight -=
+                        i32::from(other.record.address == line.record.address && distance <= BURST)
+                }
+            }
+        }
+        chosen.push((position, line));
+    }
+    sort_by_key(&mut chosen, |(position, _)| *position);
+    chosen.into_iter().map(|(_, line)| line).collect()
 }
 
 fn shortened(text: &str) -> String {
@@ -66,25 +171,7 @@ fn shortened(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use stormglass_core::id::NodeId;
-
     use super::*;
-
-    #[test]
-    fn rare_and_recent_lines_are_merged_in_order_of_time() {
-        let at = Time::from_nanos;
-        let words: Vec<String> = (b'a'..=b'l').map(|letter| format!("rare {}", char::from(letter))).collect();
-        let mut texts = vec!["before the fault", "early"];
-        texts.extend(words.iter().map(String::as_str).chain(["tick 1", "tick 2", "after the violation"]));
-        let output =
-            (1..).zip(texts).map(|(time, text)| Output { at: at(time), host: NodeId(1).into(), text });
-        let line = |time, text: &str| Line { at: at(time), text: text.to_owned(), conflicting: false };
-        let mut timeline = vec![line(2, "fault"), line(16, "violation")];
-        add_to(&mut timeline, &output.collect::<Vec<_>>(), Some(at(2)));
-        let shown: Vec<&str> = timeline.iter().map(|line| line.text.trim_start_matches("n1  | ")).collect();
-        let expected = ["fault"].into_iter().chain(words.iter().map(String::as_str)).chain(["violation"]);
-        assert_eq!(shown, expected.collect::<Vec<_>>());
-    }
 
     #[test]
     fn a_long_line_keeps_its_end() {

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use stormglass_core::history::OperationId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
@@ -34,18 +35,8 @@ impl Path {
             false => SortedSet::new(),
         };
         let mut causes = SortedSet::new();
-        for start in shown.iter().copied().chain(answer(violation, run)) {
-            let (mut index, mut hops) = (start, 0);
-            loop {
-                causes.insert(index);
-                hops += usize::from(records[index].kind == Kind::Deliver);
-                // Timers, operations and starts of nodes have no earlier cause of interest.
-                let begins = matches!(records[index].kind, Kind::Timer | Kind::Invoke | Kind::Start);
-                match parents[index] {
-                    Some(parent) if !begins && hops <= HOPS => index = parent,
-                    _ => break,
-                }
-            }
+        for start in shown.iter().copied().chain(last_answer(violation, run)) {
+            causes.extend(chain(start, HOPS, records, parents));
         }
         let messages = (0..records.len()).filter(|&index| records[index].kind == Kind::Deliver);
         if violation.check == PANIC && messages.clone().count() <= FEW_MESSAGES {
@@ -61,11 +52,30 @@ impl Path {
     }
 }
 
+/// A record and its causes, over at most this many messages.
+pub(super) fn chain(start: usize, most: usize, records: &[Record], parents: &[Option<usize>]) -> Vec<usize> {
+    let (mut chain, mut index, mut hops) = (Vec::new(), start, 0);
+    loop {
+        chain.push(index);
+        hops += usize::from(records[index].kind == Kind::Deliver);
+        // Timers, operations and starts of nodes have no earlier cause of interest.
+        let begins = matches!(records[index].kind, Kind::Timer | Kind::Invoke | Kind::Start);
+        match parents[index] {
+            Some(parent) if !begins && hops <= most => index = parent,
+            _ => return chain,
+        }
+    }
+}
+
 /// The completion of the last conflicting operation.
-fn answer(violation: &Violation, run: &TracedRun<'_>) -> Option<usize> {
-    let records = &run.trace.records;
-    let operations = violation.operations.iter().map(|&id| run.outline.operation(id));
-    let last = operations.max_by_key(|operation| operation.completed.map(|moment| moment.at))?;
+fn last_answer(violation: &Violation, run: &TracedRun<'_>) -> Option<usize> {
+    let completed = |&&id: &&OperationId| run.outline.operation(id).completed.map(|moment| moment.at);
+    answer(*violation.operations.iter().max_by_key(completed)?, run)
+}
+
+/// The completion of an operation.
+pub(super) fn answer(id: OperationId, run: &TracedRun<'_>) -> Option<usize> {
+    let (records, last) = (&run.trace.records, run.outline.operation(id));
     let at = last.completed?.at;
     let is_answer =
         |record: &Record| record.kind == Kind::Complete && record.address == Some(last.client.into());

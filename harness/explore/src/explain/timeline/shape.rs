@@ -1,10 +1,17 @@
 //! Compares and combines texts that differ only in their numbers.
 
 use stormglass_core::id::Address;
+use stormglass_core::trace::Record;
 
 /// A text without its numbers. It is equal for similar events.
 pub(super) fn shape_of(text: &str) -> String {
     words(text).map(|word| if is_number(word) { "#" } else { word }).collect()
+}
+
+/// The text of an event without its numbers and nodes. It is equal for similar events of different runs.
+pub(crate) fn kind_of(record: &Record) -> String {
+    let words = words(&record.text);
+    words.map(|word| if word.contains(|letter: char| letter.is_ascii_digit()) { "#" } else { word }).collect()
 }
 
 /// Combines the first and last text of the same shape: `committed index 3 to 41`.

@@ -34,6 +34,11 @@ pub(super) fn brief(debug: &str) -> String {
     shortened(debug, str::to_owned, BRIEF)
 }
 
+/// Whether the text of a message tells a reader something. Packets show other bytes than text as dots.
+pub(super) fn is_readable(message: &str) -> bool {
+    !message.contains('·') && (!message.contains('→') || message.contains('"') || message.contains('{'))
+}
+
 fn shortened(debug: &str, name: impl Fn(&str) -> String, width: usize) -> String {
     let mut parser = Parser { rest: debug.trim() };
     let (head, parts) = match parser.value() {

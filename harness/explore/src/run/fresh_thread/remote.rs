@@ -155,6 +155,10 @@ impl Simulation for RemoteSimulation {
         self.change(|it| it.start_trace());
     }
 
+    fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {
+        None
+    }
+
     fn stop_trace(&mut self) {
         self.change(|it| it.stop_trace());
     }

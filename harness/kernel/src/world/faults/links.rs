@@ -48,7 +48,7 @@ impl Links<'_> {
             cut => return self.begin_cut(cut, draws),
         };
         let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
-        let on = self.nodes_in(&from);
+        let on = self.senders(&from, &to);
         self.change_links(from, to, kind);
         on
     }
@@ -74,7 +74,7 @@ impl Links<'_> {
             }
             OpenFault::Sever(Sever { from, to, direction }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
-                let on = self.nodes_in(&from);
+                let on = self.senders(&from, &to);
                 self.cut(from, to, *direction);
                 on
             }
@@ -85,7 +85,7 @@ impl Links<'_> {
             OpenFault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
             OpenFault::Reset(Reset { from, to }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
-                let on = self.nodes_in(&from);
+                let on = self.senders(&from, &to);
                 self.reset = Some(network::Reset::new(self.fault, from, to));
                 on
             }
@@ -103,6 +103,11 @@ impl Links<'_> {
             }
             other => unreachable!("{} is not a fault of links", other.name()),
         }
+    }
+
+    /// The nodes at the near end of links. A fault without a far end has no target.
+    fn senders(&self, from: &FixedBitSet, to: &FixedBitSet) -> Vec<usize> {
+        if to.is_clear() { Vec::new() } else { self.nodes_in(from) }
     }
 
     fn cut_region(&mut self, cut: &WanCut, draws: &mut Draws) -> Vec<usize> {

@@ -7,6 +7,7 @@ use nix::errno::Errno;
 use super::call::{Call, HERE};
 use crate::descriptors::unix::{Binding, SocketId};
 use crate::fs::Kind;
+use crate::net::as_ipv6;
 use crate::paths::Follow;
 
 const LONGEST: u32 = 128;
@@ -89,13 +90,6 @@ impl Address {
             }
         };
         call.os.files.unix.bound.get(&binding).copied().ok_or(Errno::ECONNREFUSED)
-    }
-}
-
-pub(super) const fn as_ipv6(ip: IpAddr) -> Ipv6Addr {
-    match ip {
-        IpAddr::V4(ip) => ip.to_ipv6_mapped(),
-        IpAddr::V6(ip) => ip,
     }
 }
 

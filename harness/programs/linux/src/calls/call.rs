@@ -1,7 +1,5 @@
 //! One execution of a call, and what most calls need: descriptors, paths, times and waiting.
 
-use std::fmt::Write;
-
 use nix::errno::Errno;
 use stormglass_tracer::Memory;
 
@@ -28,8 +26,8 @@ pub(super) struct Call<'a> {
     pub(super) memory: Memory,
     pub(super) arguments: [u64; 6],
     pub(super) progress: Progress,
-    /// The paths and bytes for the trace of calls.
-    pub(super) shown: String,
+    /// The first bytes that it has transferred, for the trace of calls.
+    pub(super) shown: Option<String>,
     /// The last path that it has read, and whether it has read or written any bytes of a file.
     pub(super) last_path: Vec<u8>,
     pub(super) has_transferred: bool,
@@ -48,7 +46,7 @@ impl Call<'_> {
     pub(super) fn new(os: &mut Os, thread: Id, arguments: [u64; 6], progress: Progress) -> Call<'_> {
         let (process, memory) = (os.tasks.thread(thread).process, os.tasks.thread(thread).real.memory());
         (os.fs.actor, os.tasks.caller) = (os.tasks.process(process).credentials.clone(), thread);
-        let (shown, last_path) = (String::new(), Vec::new());
+        let (shown, last_path) = (None, Vec::new());
         Call { os, thread, process, memory, arguments, progress, shown, last_path, has_transferred: false }
     }
 
@@ -91,16 +89,11 @@ impl Call<'_> {
         Err(errno.into())
     }
 
-    pub(super) fn show(&mut self, bytes: &[u8], most: usize) {
-        if self.os.config.traces_calls {
-            let more = if bytes.len() > most { "…" } else { "" };
-            _ = write!(self.shown, " \"{}{more}\"", bytes[..bytes.len().min(most)].escape_ascii());
-        }
-    }
-
     pub(super) fn show_data(&mut self, bytes: &[u8]) {
         self.has_transferred |= !bytes.is_empty();
-        self.show(bytes, SHOWN);
+        if self.os.config.traces_calls && self.shown.is_none() {
+            self.shown = Some(super::describe::quoted(bytes, SHOWN));
+        }
     }
 
     pub(super) fn read_int(&self, address: u64) -> Result<i32, Errno> {
@@ -168,7 +161,6 @@ impl Call<'_> {
 
     pub(super) fn path(&mut self, address: u64) -> Result<Vec<u8>, Errno> {
         let path = self.memory.string(address, LONGEST_PATH)?;
-        self.show(&path, LONGEST_PATH);
         self.last_path.clone_from(&path);
         Ok(path)
     }

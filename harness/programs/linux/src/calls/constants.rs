@@ -9,6 +9,7 @@ macro_rules! name {
             .map_or_else(|| $value.to_string(), |(_, name)| name.to_owned())
     };
 }
+pub(super) use name;
 
 pub(super) fn socket_option((level, name): (i32, i32)) -> String {
     let option = match level {

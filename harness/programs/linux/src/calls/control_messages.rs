@@ -5,12 +5,13 @@ use std::net::IpAddr;
 use libc::{IPPROTO_IP, IPPROTO_IPV6, SOL_SOCKET};
 use nix::errno::Errno;
 
-use super::addresses::{Address, as_ipv6, bytes_of, ip_of};
+use super::addresses::{Address, bytes_of, ip_of};
 use super::call::{Call, words_of};
 use super::message::Envelope;
 use super::{Abort, constants};
 use crate::clock::MICROSECOND;
 use crate::credentials::Capability;
+use crate::net::as_ipv6;
 use crate::net::{Datagram, Key, Socket};
 
 /// The size of `struct cmsghdr`.

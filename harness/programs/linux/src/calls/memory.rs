@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use nix::errno::Errno;
+use stormglass_tracer::Loaded;
 use stormglass_tracer::{Mapping, Memory};
 use syscalls::Sysno;
 
@@ -79,6 +80,12 @@ fn map(call: &mut Call<'_>) -> Outcome {
         if call.open(call.file(descriptor)?).is_log {
             super::logs::note_unread(call, inode);
         }
+    }
+    if let Some(inode) = inode.filter(|_| access as i32 & libc::PROT_EXEC != 0 && !is_shared) {
+        let (libraries, loaded) =
+            (&mut call.own_process().program.libraries, Loaded::Code { address, offset });
+        libraries.retain(|&(_, old)| old != loaded);
+        libraries.push((inode, loaded));
     }
     let os = &mut *call.os;
     if is_shared {

@@ -289,6 +289,17 @@ impl FileSystem {
         }
     }
 
+    /// The same file if it is a real one already. Looking at it changes nothing.
+    pub(crate) fn real_file(&self, ino: Ino) -> Option<File> {
+        match &self.inodes.get(&ino)?.kind {
+            Kind::File(Content::Real(real)) => File::open(&real.path).ok(),
+            Kind::File(Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. })) => {
+                File::open(format!("/proc/self/fd/{}", std::os::fd::AsRawFd::as_raw_fd(&**file))).ok()
+            }
+            _ => None,
+        }
+    }
+
     /// Writes the pages to the disk's cache that programs have changed through mappings.
     pub(super) fn write_mapped_pages(&mut self, ino: Ino) -> Result<(), Errno> {
         let (Some(id), Some(mirror)) = self.copies(ino)? else { return Ok(()) };

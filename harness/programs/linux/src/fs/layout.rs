@@ -21,7 +21,7 @@ pub(super) const DATA: Ino = 3;
 pub(crate) const TERMINALS: Ino = 15;
 
 /// The built-in folders after the root. Their numbers follow from their order.
-const FOLDERS: [(&str, Place); 14] = [
+pub(super) const FOLDERS: [(&str, Place); 14] = [
     ("/proc", Place::ReadOnly),
     ("/data", Place::Disk),
     ("/var", Place::Disk),

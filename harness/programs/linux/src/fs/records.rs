@@ -198,7 +198,7 @@ fn encode(file_type: u32, attributes: &Attributes) -> String {
 }
 
 /// The type of the file, its attributes, and what follows them.
-fn decode(record: &[u8]) -> Option<(u32, Attributes, &[u8])> {
+pub(super) fn decode(record: &[u8]) -> Option<(u32, Attributes, &[u8])> {
     let mut parts = record.splitn(2, |&byte| byte == b' ');
     let mut fields = parts.next()?.split(|&byte| byte == b',');
     let mode: u32 = number(fields.next())?;
@@ -212,6 +212,6 @@ fn decode(record: &[u8]) -> Option<(u32, Attributes, &[u8])> {
     Some((mode & libc::S_IFMT, attributes, parts.next().unwrap_or_default()))
 }
 
-fn number<T: FromStr>(field: Option<&[u8]>) -> Option<T> {
+pub(super) fn number<T: FromStr>(field: Option<&[u8]>) -> Option<T> {
     str::from_utf8(field?).ok()?.parse().ok()
 }

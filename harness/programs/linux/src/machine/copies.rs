@@ -44,6 +44,7 @@ impl Machine {
             network: os.network.clone(),
             report: os.report.clone(),
             short_io: os.short_io.clone(),
+            debugger: None,
             ..*os
         };
         Ok(Machine {

@@ -5,8 +5,9 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-/// How many bytes of a packet its text shows.
+/// How many bytes of a packet its text shows, and how many of a line of HTTP or Redis.
 const SHOWN: usize = 48;
+const LINE: usize = 120;
 
 /// A TCP segment or UDP datagram. Its `Debug` text is one short line with the first bytes.
 #[derive(Clone, Serialize, Deserialize)]
@@ -113,7 +114,7 @@ impl Packet {
     }
 }
 
-/// `Data 40112→2379, 96 bytes: "POST /v3/kv/put HTTP/1.1\r\n…"`.
+/// `Data 40112→2379, 96 bytes: "POST /v3/kv/put HTTP/1.1"`.
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let bytes = match &self.body {
@@ -133,14 +134,15 @@ impl fmt::Debug for Packet {
         if bytes.is_empty() {
             return Ok(());
         }
+        let (line, most) = super::first_line::of(bytes).map_or((bytes.into(), SHOWN), |line| (line, LINE));
         write!(f, ", {} bytes: \"", bytes.len())?;
-        for &byte in bytes.iter().take(SHOWN) {
+        for &byte in line.iter().take(most) {
             match byte {
                 b' '..=b'~' => write!(f, "{}", char::from(byte))?,
                 b'\r' | b'\n' => write!(f, "{}", byte.escape_ascii())?,
                 _ => f.write_str("·")?,
             }
         }
-        f.write_str(if bytes.len() > SHOWN { "…\"" } else { "\"" })
+        f.write_str(if line.len() > most { "…\"" } else { "\"" })
     }
 }

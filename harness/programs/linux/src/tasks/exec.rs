@@ -45,8 +45,9 @@ pub(crate) fn load(
         }
         os.fs.allows(ino, libc::X_OK)?;
         let Some(words) = interpreter(&os.fs.read(ino, 0, 256)?) else {
-            let real = load_binary(os, (process, ino), &arguments, environment)?;
-            let [_count, arguments_address] = real.memory().words(real.registers().stack_pointer())?;
+            let (real, loader) = load_binary(os, (process, ino), &arguments, environment)?;
+            let stack = real.registers().stack_pointer();
+            let [count, arguments_address] = real.memory().words(stack)?;
             os.fs.hold(ino);
             let program = Program {
                 file: ino,
@@ -54,6 +55,9 @@ pub(crate) fn load(
                 arguments_address,
                 environment: environment.into(),
                 shared: Vec::new(),
+                auxiliary: stack + 8 * (count + environment.len() as u64 + 3),
+                loader,
+                libraries: Vec::new(),
             };
             return Ok(Loaded { real, program, name });
         };
@@ -87,21 +91,22 @@ fn load_binary(
     (process, ino): (Id, Ino),
     arguments: &[CString],
     environment: &[CString],
-) -> Result<stormglass_tracer::Thread, Abort> {
+) -> Result<(stormglass_tracer::Thread, Option<Ino>), Abort> {
     let file = os.fs.mappable(ino)?;
     let image = Image::of(&file).ok_or(Errno::ENOEXEC)?;
     let mut loader = None;
     if let Some(path) = image.interpreter() {
         let found = paths::walk(os, process, ROOT, path.as_os_str().as_encoded_bytes(), Follow::Yes);
-        let found = found.and_then(|it| os.fs.mappable(it.existing()?));
+        let found = found.and_then(|it| it.existing()).and_then(|ino| Ok((ino, os.fs.mappable(ino)?)));
         loader =
             Some(found.inspect_err(|_| os.report.hinder(Obstacle::MissingFile(path.display().to_string())))?);
     }
     let random = os.random_bytes(16).try_into().expect("sixteen bytes were drawn");
     let program = stormglass_tracer::Program { file: &file, image: &image, arguments, environment, random };
     let Credentials { users, groups, .. } = *os.fs.actor;
-    match os.tracer.spawn_as(&program, loader.as_deref(), [users[0], users[1], groups[0], groups[1]]) {
-        Ok(real) => Ok(real),
+    let (loader, loader_file) = loader.unzip();
+    match os.tracer.spawn_as(&program, loader_file.as_deref(), [users[0], users[1], groups[0], groups[1]]) {
+        Ok(real) => Ok((real, loader)),
         Err(Error::Exec(errno)) => Err(errno.into()),
         Err(error) => Err(error.into()),
     }

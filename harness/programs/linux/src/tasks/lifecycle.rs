@@ -1,6 +1,7 @@
 //! The end of threads, processes and jobs.
 
 use super::signals::{self, Info, Target};
+use super::stacks::{self, Stacks};
 use super::{Family, INIT, Id, State, futex};
 use crate::calls::{Pending, Wait};
 use crate::descriptors;
@@ -30,11 +31,19 @@ pub(super) fn remove_thread(os: &mut Os, id: Id) -> stormglass_tracer::Thread {
 
 pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
     let name = os.tasks.processes.get(&id).map(|process| process.program.name());
+    let (caller, has_crashed) =
+        (os.tasks.caller, exit.is_fault() || exit == Exit::Signal(libc::SIGABRT as u8));
+    if has_crashed && os.tasks.threads.get(&caller).is_some_and(|thread| thread.process == id) {
+        let heading = format!("the stack of {}:", os.tasks.describe(caller));
+        let stack = stacks::with_functions(heading, &Stacks::default().of(os, caller, stacks::REPORTED));
+        os.report.notices.push(Notice::Stack(stack));
+    }
     let Some((family, name)) = remove_process(os, id).zip(name) else { return };
+    crate::debugger::note_end(os, id, exit);
     os.tasks.zombies.insert(id, (family, exit));
     if family.job == Job(id) {
         os.report.notices.push(Notice::Exited(family.job, exit));
-    } else if exit.is_fault() || exit == Exit::Signal(libc::SIGABRT as u8) {
+    } else if has_crashed {
         os.report.notices.push(Notice::Crashed(name, exit));
     } else if family.parent == INIT {
         os.report.notices.push(Notice::OrphanExited(family.job, exit));

@@ -317,6 +317,7 @@ fn set_stopped(os: &mut Os, id: Id, signal: i32) {
 /// An instruction has failed. If the thread cannot handle that now, its process ends.
 pub(crate) fn raise_fault(os: &mut Os, id: Id, Fault { signal, code, address }: Fault) {
     let process = os.tasks.thread(id).process;
+    os.tasks.caller = id;
     let is_blocked = os.tasks.thread(id).signals.mask & bit(signal) != 0;
     match is_blocked || os.tasks.process(process).signals.action(signal).handler <= IGNORE {
         true => end_process(os, process, Exit::Signal(signal as u8)),
@@ -337,6 +338,7 @@ pub(crate) fn deliver(os: &mut Os, id: Id) -> bool {
             let Some(mask) = signals.saved_mask.take() else { return true };
             signals.mask = mask;
         } else if let Some(info) = take(&mut os.tasks, id, set) {
+            os.tasks.caller = id;
             match os.tasks.process(process).signals.action(info.signal).handler {
                 DEFAULT => act_by_default(os, process, info.signal),
                 IGNORE => {}

@@ -20,6 +20,7 @@ use super::lookup::PROJECT;
 use super::maelstrom::Maelstrom;
 use super::prepared;
 use super::programs::Cx;
+use super::visit::Visit;
 
 /// A longer line is cut into several.
 const LINE_MAX: usize = 16 << 10;
@@ -52,6 +53,8 @@ pub(super) struct Computer {
     unfinished: BTreeMap<Writer, Vec<u8>>,
     log: Log,
     lines: u64,
+    /// A command of the user who looks inside.
+    pub(super) visit: Option<Visit>,
 }
 
 impl Clone for Computer {
@@ -59,7 +62,7 @@ impl Clone for Computer {
     fn clone(&self) -> Computer {
         let copy = |it: &Machine| it.copy().unwrap_or_else(|why| panic!("a host cannot be copied: {why}"));
         let (unfinished, log) = (self.unfinished.clone(), self.log.clone());
-        Computer { machine: self.machine.as_ref().map(copy), unfinished, log, ..*self }
+        Computer { machine: self.machine.as_ref().map(copy), unfinished, log, visit: None, ..*self }
     }
 }
 
@@ -147,6 +150,7 @@ impl Computer {
                 input.write_files(Storage::Installed).map_err(not_written)?;
             }
             inputs(input)?;
+            self.visit.iter_mut().for_each(|visit| visit.proceed(machine, host));
             Ok(machine.run(host))
         });
         let step = step.unwrap_or_else(|error| {
@@ -199,6 +203,21 @@ impl Computer {
         self.machine.iter_mut().for_each(Machine::forget_obstacles);
     }
 
+    /// The evidence for a crash that the program survives.
+    pub(super) fn evidence_of_crash(&mut self) -> Evidence {
+        let evidence = self.evidence();
+        self.log.stack = None;
+        evidence
+    }
+
+    pub(super) const fn machine(&self) -> Option<&Machine> {
+        self.machine.as_ref()
+    }
+
+    pub(super) const fn machine_mut(&mut self) -> Option<&mut Machine> {
+        self.machine.as_mut()
+    }
+
     pub(super) fn listening_ports(&self) -> Vec<u16> {
         self.machine.as_ref().map(Machine::listening_ports).unwrap_or_default()
     }
@@ -225,7 +244,8 @@ impl Computer {
     ) {
         match notice {
             Notice::Send(to, packet) => send(to, packet, member, cx),
-            _ if self.has_failed => {}
+            _ if self.has_failed || self.visit.as_mut().is_some_and(|visit| visit.takes(&notice)) => {}
+            Notice::Stack(stack) => self.log.stack = Some(stack),
             Notice::Output(job, stream, bytes) => {
                 self.add_output(Writer::Job(job, stream), &bytes, (member, launch), cx, out);
             }

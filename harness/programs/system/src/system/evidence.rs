@@ -33,6 +33,9 @@ const PROBED: [&str; 14] = [
 pub(super) struct Evidence {
     lines: Vec<String>,
     hints: Vec<String>,
+    /// It is no part of the digest, because it depends on the symbols of files.
+    #[serde(skip)]
+    stack: Option<String>,
 }
 
 /// The end of a log.
@@ -40,6 +43,8 @@ pub(super) struct Evidence {
 pub(super) struct Log {
     last: VecDeque<String>,
     errors: VecDeque<String>,
+    /// The stack of a thread that has just crashed.
+    pub(super) stack: Option<String>,
 }
 
 /// Where the user changes settings.
@@ -53,7 +58,8 @@ impl Evidence {
     pub(super) fn quoted(&self) -> Vec<String> {
         let heading = if self.lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
         let lines = self.lines.iter().map(|line| format!("  {line}"));
-        [heading.to_owned()].into_iter().chain(lines).chain(self.hints.iter().cloned()).collect()
+        let stack = self.stack.iter().flat_map(|stack| stack.lines()).map(str::to_owned);
+        [heading.to_owned()].into_iter().chain(lines).chain(stack).chain(self.hints.iter().cloned()).collect()
     }
 
     pub(super) fn text(&self) -> String {
@@ -77,7 +83,7 @@ impl Log {
     pub(super) fn evidence(&self, obstacles: Vec<&Obstacle>) -> Evidence {
         let gap = (!self.errors.is_empty()).then(|| "…".to_owned());
         let lines = self.errors.iter().cloned().chain(gap).chain(self.last.iter().cloned()).collect();
-        Evidence { lines, hints: self.hints(obstacles, Cures::Scenario) }
+        Evidence { lines, hints: self.hints(obstacles, Cures::Scenario), stack: self.stack.clone() }
     }
 
     /// A line for each kind of obstacle, with its cure. Those that the log mentions come first, and then the latest ones.

@@ -18,8 +18,9 @@ use super::lookup::PROJECT;
 use super::programs::Programs;
 use crate::ending::{Ending, Surroundings};
 
-/// A report names at most this many threads that wait.
+/// A report names at most this many threads that wait, and this many functions of each.
 const THREADS_MAX: usize = 10;
+const FUNCTIONS_MAX: usize = 12;
 
 /// One command that runs without a scenario.
 pub struct Execution {
@@ -91,6 +92,7 @@ impl Execution {
                         machine.close_input(job);
                     }
                     Notice::Refused(what) => refused.push(what),
+                    Notice::Stack(stack) => log.stack = Some(stack),
                     Notice::Call(call) => outside.print(true, format!("{call}\n").as_bytes()),
                     _ => {}
                 }
@@ -98,8 +100,7 @@ impl Execution {
             !outside.is_cancelled()
         });
         alone.with(|machine, _| {
-            let mut threads = machine.describe_threads();
-            threads.truncate(THREADS_MAX);
+            let threads = || Vec::from_iter(machine.describe_threads(FUNCTIONS_MAX).take(THREADS_MAX));
             let status = match result {
                 Ok(Exit::Status(status)) => Ok(status),
                 Ok(Exit::Signal(signal)) => Ok(128 + signal),
@@ -107,11 +108,13 @@ impl Execution {
                     Some(limit) => format!("{failure}; to allow more, use `--limit {limit}=…`"),
                     None => failure.message,
                 }),
-                Err(Stuck::Forever) => Err(format!("all threads wait for ever:\n  {}", threads.join("\n  "))),
+                Err(Stuck::Forever) => {
+                    Err(format!("all threads wait for ever:\n  {}", threads().join("\n  ")))
+                }
                 Err(Stuck::TooLong) => Err(format!(
                     "the command still runs after {}; `--for` allows more:\n  {}",
                     self.most,
-                    threads.join("\n  ")
+                    threads().join("\n  ")
                 )),
                 Err(Stuck::Cancelled) => Err("the command was stopped".to_owned()),
             };
@@ -119,7 +122,12 @@ impl Execution {
             Ending {
                 status,
                 refused,
-                hints: log.hints(obstacles.collect(), Cures::Options),
+                hints: log
+                    .stack
+                    .iter()
+                    .cloned()
+                    .chain(log.hints(obstacles.collect(), Cures::Options))
+                    .collect(),
                 digest: machine.digest(),
             }
         })

@@ -6,13 +6,13 @@ use std::sync::{Mutex, PoisonError};
 
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
+use stormglass_explore::Pattern;
 use stormglass_files::programs::{self, FileSystem, Nodes, Program};
 use stormglass_plan::problem::Problem;
 
 use super::changes::{Change, Step};
 use super::given_files::{absolute, is_on_disk};
 use super::launch::{CommandLine, Launch, Written};
-use super::pattern::Pattern;
 use super::template::{List, Scope, Template};
 
 /// The name of the version that has the settings of the group itself.

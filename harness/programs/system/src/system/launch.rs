@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use stormglass_core::behaviours::Behaviours;
+use stormglass_explore::Pattern;
 use stormglass_files::programs::{File, Limits, MayExit, TextOr};
 use stormglass_linux::{Command, Config, Exit, User};
 use stormglass_plan::problem::{Part, Problem};
@@ -14,7 +15,6 @@ use super::layout::{Member, ip_of};
 use super::lookup::{Mounts, is_executable};
 use super::maelstrom::Maelstrom;
 use super::packages::{self, CONFIGURED, facts};
-use super::pattern::Pattern;
 use super::programs::RealFiles;
 use super::template::{Scope, Template};
 

@@ -15,7 +15,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::{Exit, Stream};
+use stormglass_linux::{Command, Exit, Machine, Stream};
 
 use super::computer::{Computer, Happening, Input, printable};
 use super::event::{Event, Explanation, Message, Timer};
@@ -48,7 +48,7 @@ pub(super) struct ProgramNode {
     operator: Operator,
     /// Only for the protocol of Maelstrom.
     port: Option<Port>,
-    computer: Computer,
+    pub(super) computer: Computer,
     service: Service,
     /// The clients that wait until the program is ready.
     waiting: Vec<Address>,
@@ -85,6 +85,15 @@ impl ProgramNode {
     /// The event for output that matches `never`, and that no newline has followed yet.
     pub(super) fn unfinished_forbidden_line(&self) -> Option<Event> {
         self.computer.unfinished_lines().find_map(|line| self.service.life.forbidden(&line, self.group()))
+    }
+
+    pub(super) fn stuck_threads(&self) -> Vec<String> {
+        self.computer.machine().map(Machine::stuck_threads).unwrap_or_default()
+    }
+
+    /// The command of its group, with the environment of this node.
+    pub(super) fn command(&self) -> Command {
+        self.launch().command_for(&self.launch().command, &self.member)
     }
 
     pub(super) fn group_name(&self) -> &'static str {
@@ -155,7 +164,7 @@ impl ProgramNode {
                 (Happening::DiskFailed, _) => self.service.life.note_disk_error(cx),
                 (Happening::Crashed(what, exit), _) => {
                     let explanation = self.service.life.explanation(Some(exit), self.group());
-                    cx.emit(Event::Exited { what, explanation, evidence: self.computer.evidence() });
+                    cx.emit(Event::Exited { what, explanation, evidence: self.computer.evidence_of_crash() });
                 }
                 (Happening::Listening, Stage::Running(_)) if !self.has_ready_pattern() => {
                     self.become_ready(cx);

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::clock::EPOCH;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
+use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
@@ -132,6 +133,8 @@ impl System for Programs {
     const NAME: &'static str = SYSTEM;
     const OPERATING_SYSTEM: bool = true;
     const COSTLY: bool = true;
+    const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
+    const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
 
     type Node = ProgramNode;
     type Client = AnyClient;

@@ -119,5 +119,9 @@ pub(crate) fn extended_state(thread: Pid) -> Result<Vec<u8>, Errno> {
 }
 
 pub(crate) fn copy_extended_state(from: Pid, to: Pid) -> Result<(), Errno> {
-    transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, to, &mut extended_state(from)?).map(drop)
+    set_extended_state(to, &mut extended_state(from)?)
+}
+
+pub(super) fn set_extended_state(thread: Pid, state: &mut [u8]) -> Result<(), Errno> {
+    transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, thread, state).map(drop)
 }

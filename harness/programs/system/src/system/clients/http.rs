@@ -7,13 +7,13 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::Value;
 use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_explore::Pattern;
 use stormglass_files::programs::{self, Meaning};
 use stormglass_plan::problem::Problem;
 
 use super::http_answer::{self, Answer};
 use super::protocol::{NOT_A_NUMBER, Parsed, Purpose, Reply, Request, excerpt, resolve, value};
 use crate::system::layout::Member;
-use crate::system::pattern::Pattern;
 use crate::system::template::{Operand, Scope, Template};
 
 /// These statuses say that the request was not executed, and belongs elsewhere.

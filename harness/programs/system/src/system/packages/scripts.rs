@@ -114,7 +114,7 @@ fn install(alone: &mut Alone, package: &str) -> Result<(), String> {
             }));
             true
         });
-    let threads = alone.with(|machine, _| machine.describe_threads());
+    let threads = alone.with(|machine, _| Vec::from_iter(machine.describe_threads(0)));
     alone.with(|machine, host| machine.kill(None, host));
     let last = printable(output.trim_ascii_end().rsplit(|&byte| byte == b'\n').next().unwrap_or_default());
     match result {

@@ -13,14 +13,14 @@ use stormglass_plan::problem::Problem;
 const SIZE_MAX: usize = 1 << 20;
 
 /// A regular expression that matches anywhere in a text. Its classes, such as `\d`, contain only ASCII.
-pub(super) struct Pattern {
+pub struct Pattern {
     text: String,
     automaton: dense::DFA<Vec<u32>>,
 }
 
 impl Pattern {
     /// Compiles the pattern that a scenario has at `path`.
-    pub(super) fn new(text: &str, path: &str) -> Result<Pattern, Problem> {
+    pub fn new(text: &str, path: &str) -> Result<Pattern, Problem> {
         let limits =
             dense::Config::new().dfa_size_limit(Some(SIZE_MAX)).determinize_size_limit(Some(SIZE_MAX));
         let built = dense::Builder::new()
@@ -39,7 +39,7 @@ impl Pattern {
     }
 
     /// Compiles the list of patterns at `path`.
-    pub(super) fn all(texts: &[String], path: &str) -> Result<Vec<Pattern>, Problem> {
+    pub fn all(texts: &[String], path: &str) -> Result<Vec<Pattern>, Problem> {
         texts
             .iter()
             .enumerate()
@@ -47,7 +47,7 @@ impl Pattern {
             .collect()
     }
 
-    pub(super) fn matches(&self, text: impl AsRef<[u8]>) -> bool {
+    pub fn matches(&self, text: impl AsRef<[u8]>) -> bool {
         matches!(self.automaton.try_search_fwd(&Input::new(text.as_ref()).earliest(true)), Ok(Some(_)))
     }
 }

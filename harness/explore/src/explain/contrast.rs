@@ -1,0 +1,57 @@
+//! Runs the nearest plans that pass. What they also show explains nothing, so a timeline prefers the rest.
+
+use std::sync::Arc;
+
+use stormglass_core::sorted::SortedSet;
+use stormglass_core::time::Time;
+use stormglass_core::trace::Kind;
+use stormglass_core::verdict::Violation;
+use stormglass_plan::plan::OpenPlan;
+
+use super::single_check::continue_single_check;
+use super::timeline::kind_of;
+use crate::prepare::{Contrast, Trial};
+use crate::run::copies::{Copies, at, first_planned, on_fitting_thread};
+
+/// How often the same plan is tried with other random choices, and how often if its system is costly.
+const FORKS: u64 = 8;
+const COSTLY_FORKS: u64 = 2;
+
+pub(crate) fn of(trial: &Trial, violation: &Violation, copies: &mut Copies) -> Contrast {
+    if trial.setup.engine.is_some() {
+        return Contrast::default();
+    }
+    let (check, faults) = (&violation.check[..], &trial.plan.faults);
+    let start = Time::from_nanos(first_planned(&trial.plan).as_nanos().saturating_sub(1));
+    let mut passing = |trial: &Trial, salt: Option<u64>| {
+        on_fitting_thread(trial, copies, |copies| kinds_if_passing(trial, check, (start, salt), copies))
+    };
+    let forks = if trial.system.facts().is_costly { COSTLY_FORKS } else { FORKS };
+    let with_faults = (1..=forks).find_map(|salt| passing(trial, Some(salt)));
+    let begun = faults.iter().filter(|fault| violation.at.is_none_or(|at| fault.at <= at)).count();
+    let mut kept = vec![begun.saturating_sub(1), 0];
+    kept.dedup();
+    let without_faults = kept.into_iter().filter(|_| begun > 0).find_map(|count| {
+        let mut plan = OpenPlan::clone(&trial.plan);
+        plan.faults.truncate(count);
+        passing(&trial.with_plan(Arc::new(plan)).ok()?, None)
+    });
+    Contrast { with_faults, without_faults }
+}
+
+/// The kinds of the events after `start`, from which the run has other random choices if there is a `salt`.
+fn kinds_if_passing(
+    trial: &Trial,
+    check: &str,
+    (start, salt): (Time, Option<u64>),
+    copies: &mut Copies,
+) -> Option<SortedSet<String>> {
+    let run = continue_single_check(trial, check, || {
+        let mut run = at(trial, start, copies);
+        salt.into_iter().for_each(|salt| run.fork(salt));
+        run.start_trace();
+        run
+    });
+    let records = run.judged.ok().filter(|it| it.violation(check).is_none())?.run.trace?.records;
+    Some(records.iter().filter(|record| record.kind == Kind::Event).map(kind_of).collect())
+}

@@ -1,0 +1,69 @@
+//! What losses of power have taken, and what their nodes had answered while that was not durable.
+
+use std::cmp::Reverse;
+
+use stormglass_core::history::OperationId;
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::trace::{Kind, LOSS, Record};
+
+use super::item::{Importance, Item};
+use super::{TracedRun, wording};
+
+/// The number of losses of one crash, and of all.
+const OF_EACH: usize = 2;
+const SHOWN: usize = 4;
+
+/// `records` end at the violation. Losses that follow an answer to one of the `shown` operations come first, and then the latest ones.
+pub(super) fn items(
+    records: &[Record],
+    parents: &[Option<usize>],
+    run: &TracedRun<'_>,
+    shown: &[OperationId],
+) -> Vec<Item> {
+    let is_loss = |record: &Record| record.kind == Kind::Log && record.text.starts_with(LOSS);
+    let mut losses = Vec::new();
+    for (index, record) in records.iter().enumerate().filter(|(_, it)| is_loss(it)).rev().take(100) {
+        let meanwhile = parents[index].map_or(&[][..], |write| &records[write..index]);
+        let (relevance, answer) = answer(meanwhile, record, run, shown).unwrap_or_default();
+        let is_log = record.text.contains(" /var/log/");
+        let has_sync = !record.text.contains("no sync was") && !record.text.contains("not synced");
+        let rank = (is_log, Reverse((relevance, has_sync, record.at)), index);
+        let text = format!("{}{answer}", &record.text[LOSS.len()..]);
+        losses.extend(
+            record.address.map(|node| (rank, Item::needed(Importance::Turn, record.at, &node, text))),
+        );
+    }
+    sort_by_key(&mut losses, |(rank, _)| *rank);
+    let mut items: Vec<Item> = Vec::new();
+    for (_, loss) in losses {
+        let of_crash = items.iter().filter(|it| (it.at, &it.subject) == (loss.at, &loss.subject)).count();
+        items.extend((of_crash < OF_EACH && items.len() < SHOWN).then_some(loss));
+    }
+    items
+}
+
+/// What the node has sent since the step that made the lost change, and how much that explains.
+fn answer(
+    meanwhile: &[Record],
+    loss: &Record,
+    run: &TracedRun<'_>,
+    shown: &[OperationId],
+) -> Option<(u8, String)> {
+    let sent = || meanwhile.iter().filter(|it| it.kind == Kind::Send && it.address == loss.address);
+    let answered = |&id: &OperationId| {
+        let operation = run.outline.operation(id);
+        let span = operation.invoked.at..operation.outcome.ok().and(operation.completed)?.at;
+        let last = sent().rfind(|it| it.peer == Some(operation.client.into()) && span.contains(&it.at))?;
+        Some(format!("; at {} it answered {} of {}", last.at, run.history.op(id), operation.client))
+    };
+    let to_writer = || {
+        let writer = meanwhile
+            .first()
+            .filter(|step| step.kind == Kind::Deliver)?
+            .peer
+            .filter(|it| it.node().is_some())?;
+        let reply = sent().find(|it| it.peer == Some(writer)).filter(|it| wording::is_readable(&it.text))?;
+        Some(format!("; at {} it sent {writer} {}", reply.at, wording::brief(&reply.text)))
+    };
+    shown.iter().find_map(answered).map(|text| (2, text)).or_else(|| to_writer().map(|text| (1, text)))
+}

@@ -1,0 +1,68 @@
+//! The known failures of a scenario, with their patterns compiled.
+
+use std::sync::Arc;
+
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{Expect, KnownFailure, OpenScenario};
+use stormglass_subject::CheckInfo;
+
+use crate::names::PANIC;
+
+pub(crate) struct Known {
+    pub(crate) check: String,
+    /// How reports name it.
+    pub(crate) label: String,
+    pub(crate) matches: Box<dyn Fn(&str) -> bool + Send + Sync>,
+}
+
+pub(super) fn read(scenario: &OpenScenario, checks: &[CheckInfo]) -> Result<Arc<[Known]>, Problem> {
+    if !scenario.known.is_empty() && scenario.expect != Expect::Ok {
+        let problem =
+            Problem::new("known", "this scenario expects a violation, which a known failure could hide");
+        return Err(problem.help("remove `known` or `expect`"));
+    }
+    let read = |(index, KnownFailure { check, pattern, link, .. }): (usize, &KnownFailure)| {
+        let problem = |key: &str, what: String| Problem::new(format!("known[{index}].{key}"), what);
+        if checks.iter().all(|it| it.name != check) {
+            let names: Vec<&str> = checks.iter().map(|it| it.name).collect();
+            let what = match check == PANIC {
+                true => "a panic ends its run, so it cannot be a known failure".to_owned(),
+                false => format!("{} has no check `{check}`", scenario.system),
+            };
+            return Err(problem("check", what).expected(format!("one of {}", names.join(", "))));
+        }
+        if link.trim().is_empty() || link.contains(char::is_control) {
+            return Err(problem(
+                "link",
+                "this must be one line that says where the bug is described".to_owned(),
+            ));
+        }
+        let matches = compile(pattern, &format!("known[{index}].pattern"))?;
+        if ["", "x", "0"].into_iter().all(&matches) {
+            let problem = problem(
+                "pattern",
+                format!("this matches any line, so it would hide every violation of `{check}`"),
+            );
+            return Err(
+                problem.help("take words that only this bug causes, or turn the check off in `checks`")
+            );
+        }
+        Ok(Known {
+            check: check.clone(),
+            label: format!("known failure {} ({check}, {link})", index + 1),
+            matches,
+        })
+    };
+    scenario.known.iter().enumerate().map(read).collect()
+}
+
+#[cfg(feature = "command")]
+fn compile(pattern: &str, path: &str) -> Result<Box<dyn Fn(&str) -> bool + Send + Sync>, Problem> {
+    let pattern = crate::pattern::Pattern::new(pattern, path)?;
+    Ok(Box::new(move |line| pattern.matches(line)))
+}
+
+#[cfg(not(feature = "command"))]
+fn compile(_: &str, path: &str) -> Result<Box<dyn Fn(&str) -> bool + Send + Sync>, Problem> {
+    Err(Problem::new(path, "only the crate `stormglass` has regular expressions"))
+}

@@ -1,0 +1,68 @@
+//! Breakpoints, single steps and registers for a debugger.
+//!
+//! Breakpoints are in the memory only while a thread runs. So children, copies and the debugger itself never see them.
+
+use std::collections::BTreeSet;
+
+use nix::errno::Errno;
+
+use crate::arch;
+use crate::error::Error;
+use crate::memory::Memory;
+use crate::page::Tracer;
+use crate::thread::{Stop, Thread};
+
+impl Thread {
+    /// As [`Thread::resume`]. `None` if it has reached a breakpoint first.
+    #[doc(hidden)]
+    pub fn resume_until(
+        &mut self,
+        breakpoints: &BTreeSet<u64>,
+        tracer: &Tracer,
+    ) -> Result<Option<Stop>, Error> {
+        let memory = self.memory();
+        let set = |&address: &u64| Some((address, memory.patch(address, &[arch::BREAK]).ok()? as u8));
+        let replaced: Vec<(u64, u8)> = breakpoints.iter().filter_map(set).collect();
+        let stop = self.resume(tracer);
+        replaced.into_iter().for_each(|(address, byte)| _ = memory.patch(address, &[byte]));
+        let before = self.registers().instruction_pointer().wrapping_sub(1);
+        Ok(match stop? {
+            Stop::Fault(fault) if fault.signal == libc::SIGTRAP && breakpoints.contains(&before) => {
+                self.registers_mut().jump(before);
+                None
+            }
+            stop => Some(stop),
+        })
+    }
+
+    /// Executes one instruction. `None` unless that stops the thread.
+    #[doc(hidden)]
+    pub fn resume_once(&mut self, tracer: &Tracer) -> Result<Option<Stop>, Error> {
+        let after = arch::after_special(self.registers(), self.memory());
+        if after.is_none() && arch::can_step(self.registers(), self.memory()) && self.step()? {
+            return Ok(None);
+        }
+        self.resume_until(&after.into_iter().collect(), tracer)
+    }
+
+    /// Its registers in the format of gdb.
+    #[doc(hidden)]
+    pub fn gdb_registers(&self) -> Result<Vec<u8>, Errno> {
+        arch::to_gdb(*self.registers(), self.memory().0)
+    }
+
+    #[doc(hidden)]
+    pub fn set_gdb_registers(&mut self, bytes: &[u8]) -> Result<(), Errno> {
+        let id = self.memory().0;
+        arch::from_gdb(bytes, self.registers_mut(), id)
+    }
+}
+
+impl Memory {
+    /// Writes bytes, also where the program could not.
+    #[doc(hidden)]
+    pub fn overwrite(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
+        let one_by_one = |_| (address..).zip(bytes).try_for_each(|(at, &it)| self.patch(at, &[it]).map(drop));
+        self.write(address, bytes).or_else(one_by_one)
+    }
+}
