@@ -87,8 +87,13 @@ alerts-test:
 # Runs some scenarios of each real server, and expects their known results. Unpacks the servers under target, and starts no service.
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools servers npm
+    .ci/tools servers npm gdb tshark
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers::
+
+# Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.
+[group('test')]
+server-plans $STORMGLASS_PACKAGES=packages:
+    cargo test -q --workspace --test suite -- --ignored kept_failures::
 
 # Copies each real server this often during one run, and the probes of the model at as many seeds. The copies must end like the originals.
 [group('test')]
@@ -120,6 +125,9 @@ programs-repeat repeats="50":
 [group('test')]
 page-test *arguments:
     .ci/tools chromium npm promtool
+    STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- unpack etcd/known-lost-write redis-sentinel/bug-default-limits
+    STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- replay snapshots/servers/etcd/known-lost-write.toml --shrink --format html --output target/pages/etcd.html || test $? = 1
+    STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- replay snapshots/servers/redis-sentinel/bug-default-limits.toml --format html --output target/pages/redis.html || test $? = 1
     cargo run -q -p stormglass-report --example pages -- target/pages
     cargo run -q -- replay deployment/burn-rate --seed 1 --format html --output target/pages/drill.html
     cargo run -q -- replay raft/bug-read-local-leader --seed 96 --shrink --format html --output target/pages/minimized.html || test $? = 1

@@ -68,6 +68,7 @@ nav:
       - alerts.md
   - For everyone:
       - debugging.md
+      - inside.md
       - page.md
       - faults.md
       - storms.md

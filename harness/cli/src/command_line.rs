@@ -79,8 +79,10 @@ impl App {
             None => self,
         };
         let command = parsed.command.unwrap_or_default();
-        // It passes on the bytes of another program.
-        if let Command::Exec(_) = command {
+        // These pass on the bytes of another program.
+        if matches!(&command, Command::Exec(_))
+            || matches!(&command, Command::Replay(it) if it.passes_bytes())
+        {
             return command.execute(&app, out);
         }
         let mut out = Output::new(out);

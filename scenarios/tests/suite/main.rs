@@ -28,7 +28,13 @@ mod formulas;
 mod generated_drills;
 mod incident;
 mod inputs;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod inside;
 mod installed;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod kept_failures;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod known;
 mod looking;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod maelstrom;

@@ -2,6 +2,7 @@
 
 mod copies;
 mod hosts;
+mod inside;
 
 use std::env;
 use std::path::PathBuf;
@@ -109,6 +110,12 @@ fn the_ready_scenarios_have_their_expected_results() {
 #[ignore = "downloads etcd: just servers-test"]
 fn the_guide_to_real_servers_works() {
     crate::docs::follow("servers.md");
+}
+
+#[test]
+#[ignore = "needs Python: just servers-test"]
+fn the_guide_to_looking_inside_works() {
+    crate::docs::follow("inside.md");
 }
 
 #[test]

@@ -16,7 +16,6 @@ use crate::app::App;
 use crate::args::{Jobs, number, seeds};
 use crate::exit::{ExitStatus, PASSED_ON, UsageError};
 use crate::output::{not_printed, notice};
-use crate::reserved_stdout;
 use crate::stop::{self, Stoppable};
 
 /// Test suites need more than the nodes of a scenario.
@@ -248,11 +247,7 @@ impl Exec {
 }
 
 pub(super) fn print(out: &mut dyn Write, is_error: bool, bytes: &[u8]) -> io::Result<()> {
-    match reserved_stdout::pipe() {
-        _ if is_error => io::stderr().write_all(bytes),
-        Some(mut pipe) => pipe.write_all(bytes),
-        None => out.write_all(bytes).and_then(|()| out.flush()),
-    }
+    if is_error { io::stderr().write_all(bytes) } else { out.write_all(bytes).and_then(|()| out.flush()) }
 }
 
 /// Says what the simulation has lacked, and what else may explain a failure.

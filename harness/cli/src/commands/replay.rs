@@ -165,6 +165,10 @@ impl Replay {
         }
     }
 
+    pub(crate) fn passes_bytes(&self) -> bool {
+        matches!(self.inside.option(), Some("--exec" | "--gdb"))
+    }
+
     /// Rejects options that would have no effect, and a file that must not be overwritten.
     fn check_options(&self) -> Result<(), UsageError> {
         self.save_files.as_deref().map_or(Ok(()), saved_files::check_target)?;

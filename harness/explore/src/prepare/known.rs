@@ -15,11 +15,16 @@ pub(crate) struct Known {
     pub(crate) matches: Box<dyn Fn(&str) -> bool + Send + Sync>,
 }
 
-pub(super) fn read(scenario: &OpenScenario, checks: &[CheckInfo]) -> Result<Arc<[Known]>, Problem> {
+pub(super) fn read(
+    scenario: &OpenScenario,
+    checks: &[CheckInfo],
+    warnings: &mut Vec<String>,
+) -> Result<Arc<[Known]>, Problem> {
     if !scenario.known.is_empty() && scenario.expect != Expect::Ok {
-        let problem =
-            Problem::new("known", "this scenario expects a violation, which a known failure could hide");
-        return Err(problem.help("remove `known` or `expect`"));
+        warnings.push(
+            "`known` has no effect, because it could hide the violation that the scenario expects".to_owned(),
+        );
+        return Ok(Arc::default());
     }
     let read = |(index, KnownFailure { check, pattern, link, .. }): (usize, &KnownFailure)| {
         let problem = |key: &str, what: String| Problem::new(format!("known[{index}].{key}"), what);

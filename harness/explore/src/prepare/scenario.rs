@@ -72,7 +72,7 @@ impl Prepared {
             engine: subject.engines().choose(scenario.engine.as_deref())?,
             checks: scenario.checks.clone(),
             is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
-            known: known::read(&scenario, &checks)?,
+            known: known::read(&scenario, &checks, &mut warnings)?,
             measures: false,
             #[cfg(feature = "command")]
             logs: None,

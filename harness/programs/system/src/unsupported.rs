@@ -93,10 +93,10 @@ impl Inspection<'_> {
         Err(problem().message)
     }
 
-    pub fn debug(
+    pub fn debug<'o>(
         &self,
         _: (NodeId, Option<&str>),
-        _: &mut dyn FnMut() -> Result<(Box<dyn io::Read + Send>, Box<dyn io::Write>), String>,
+        _: &mut dyn FnMut() -> Result<(Box<dyn io::Read + Send>, Box<dyn io::Write + 'o>), String>,
         _: &dyn Fn(&str),
     ) -> Result<(), String> {
         Err(problem().message)

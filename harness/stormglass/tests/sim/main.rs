@@ -4,6 +4,7 @@
 
 mod first_test;
 mod answers;
+mod causes;
 mod debugging;
 mod expecting;
 mod final_reads;

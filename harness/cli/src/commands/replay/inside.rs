@@ -85,7 +85,7 @@ impl Inside {
 
 #[cfg(feature = "programs")]
 mod programs {
-    use std::io::{self, BufRead, Read};
+    use std::io::{self, BufRead, IsTerminal, Read};
     use std::net::{Ipv4Addr, TcpListener};
 
     use stormglass_core::id::NodeId;
@@ -94,8 +94,8 @@ mod programs {
 
     use super::*;
     use crate::commands::exec;
+    use crate::files;
     use crate::output::{notice, print};
-    use crate::{files, reserved_stdout};
 
     impl Inside {
         pub(in super::super) fn execute(
@@ -113,7 +113,7 @@ mod programs {
                         inspection.execute(nodes[0], script, &mut Terminal { out, is_closed: false });
                     return Ok(exec::conclude(&ending.map_err(UsageError::new)?));
                 }
-                Look { gdb: Some(port), .. } => self.debug(inspection, nodes[0], *port)?,
+                Look { gdb: Some(port), .. } => self.debug(inspection, nodes[0], *port, out)?,
                 Look { pcap: Some(file), .. } => {
                     let mut count = 0;
                     files::replace_binary(file, &mut |to| {
@@ -141,23 +141,21 @@ mod programs {
             inspection: Inspection<'_>,
             node: NodeId,
             port: Option<u16>,
+            out: &mut dyn Write,
         ) -> Result<(), UsageError> {
             let listen = |port| {
                 TcpListener::bind((Ipv4Addr::LOCALHOST, port))
                     .map_err(|error| UsageError::new(format!("cannot listen on 127.0.0.1:{port}: {error}")))
             };
-            let (listener, pipe) = (port.map(listen).transpose()?, reserved_stdout::pipe());
-            if listener.is_none() && pipe.is_none() {
+            let (listener, mut out) = (port.map(listen).transpose()?, Some(out));
+            if listener.is_none() && io::stdin().is_terminal() {
                 return Err(UsageError::new(
-                    "without a port, --gdb talks on its standard output; in gdb, type `target remote | ` and this command",
+                    "--gdb needs a port, unless gdb starts this command: type `target remote | ` before it",
                 ));
             }
-            let connect = || -> io::Result<(Box<dyn Read + Send>, Box<dyn Write>)> {
+            let mut connect = || -> io::Result<(Box<dyn Read + Send>, Box<dyn Write + '_>)> {
                 let Some(listener) = &listener else {
-                    return Ok((
-                        Box::new(io::stdin()),
-                        Box::new(pipe.clone().ok_or(io::ErrorKind::NotFound)?),
-                    ));
+                    return Ok((Box::new(io::stdin()), Box::new(out.take().expect("gdb connects once"))));
                 };
                 notice(&format!("{node} is halted; in gdb, type `target remote {}`", listener.local_addr()?));
                 let (stream, _) = listener.accept()?;

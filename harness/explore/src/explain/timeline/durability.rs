@@ -4,6 +4,8 @@ use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::numbered::sort_by_key;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, LOSS, Record};
 
 use super::item::{Importance, Item};
@@ -35,9 +37,13 @@ pub(super) fn items(
     }
     sort_by_key(&mut losses, |(rank, _)| *rank);
     let mut items: Vec<Item> = Vec::new();
-    for (_, loss) in losses {
-        let of_crash = items.iter().filter(|it| (it.at, &it.subject) == (loss.at, &loss.subject)).count();
-        items.extend((of_crash < OF_EACH && items.len() < SHOWN).then_some(loss));
+    let mut best = SortedMap::new();
+    for ((_, Reverse((_, has_sync, _)), _), loss) in losses {
+        // Beside a sync that was pending or has failed, other losses explain little.
+        let (count, has_best_sync) = best.entry((loss.at, loss.subject.clone())).or_insert((0, has_sync));
+        *count += 1;
+        items
+            .extend((*count <= OF_EACH && *has_best_sync == has_sync && items.len() < SHOWN).then_some(loss));
     }
     items
 }
@@ -50,11 +56,19 @@ fn answer(
     shown: &[OperationId],
 ) -> Option<(u8, String)> {
     let sent = || meanwhile.iter().filter(|it| it.kind == Kind::Send && it.address == loss.address);
+    // The text has the time of the last lost change, in milliseconds.
+    let last_change =
+        loss.text.rsplit_once("; ").and_then(|(what, _)| what.rsplit(' ').next()?.parse::<Duration>().ok());
     let answered = |&id: &OperationId| {
         let operation = run.outline.operation(id);
         let span = operation.invoked.at..operation.outcome.ok().and(operation.completed)?.at;
         let last = sent().rfind(|it| it.peer == Some(operation.client.into()) && span.contains(&it.at))?;
-        Some(format!("; at {} it answered {} of {}", last.at, run.history.op(id), operation.client))
+        let may_have_it = Time::ZERO + last_change? + Duration::from_millis(1) >= span.start;
+        let relevance = if may_have_it { 3 } else { loss.text.contains(", made at").then_some(2)? };
+        Some((
+            relevance,
+            format!("; at {} it answered {} of {}", last.at, run.history.op(id), operation.client),
+        ))
     };
     let to_writer = || {
         let writer = meanwhile
@@ -65,5 +79,9 @@ fn answer(
         let reply = sent().find(|it| it.peer == Some(writer)).filter(|it| wording::is_readable(&it.text))?;
         Some(format!("; at {} it sent {writer} {}", reply.at, wording::brief(&reply.text)))
     };
-    shown.iter().find_map(answered).map(|text| (2, text)).or_else(|| to_writer().map(|text| (1, text)))
+    shown
+        .iter()
+        .filter_map(answered)
+        .min_by_key(|(relevance, _)| Reverse(*relevance))
+        .or_else(|| to_writer().map(|text| (1, text)))
 }

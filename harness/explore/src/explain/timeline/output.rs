@@ -76,22 +76,24 @@ pub(super) fn add_to(
         .map(|is| timeline.iter().find(is));
     let from =
         firsts.into_iter().flatten().map(|line| line.at).filter(|&at| at < until).min().unwrap_or(Time::ZERO);
+    let calm_until = firsts[0].map_or(from, |fault| fault.at);
     let earlier = output
         .iter()
         .take_while(|(record, _)| record.at <= until)
         .filter(|(_, text)| !text.trim().is_empty());
     let mut candidates: Vec<Candidate<'_>> =
         earlier.map(|&(record, text)| Candidate { record, text, kind: kind_of(record), weight: 0 }).collect();
-    let mut counts = SortedMap::<String, (u32, bool)>::new();
+    let mut counts = SortedMap::<(Option<Address>, String), (u32, bool)>::new();
     for candidate in &candidates {
-        let (count, is_old) = counts.entry(candidate.kind.clone()).or_default();
-        (*count, *is_old) = (*count + 1, *is_old || candidate.record.at < from);
+        let (count, is_old) = counts.entry((candidate.record.address, candidate.kind.clone())).or_default();
+        (*count, *is_old) = (*count + 1, *is_old || candidate.record.at < calm_until);
     }
     candidates.retain(|candidate| candidate.record.at >= from);
     let involved = involved(timeline, violation);
     for candidate in &mut candidates {
         let is_involved = candidate.record.address.is_some_and(|host| mentions(&involved, &host.to_string()));
-        let ((count, is_old), rarity) = (counts[&candidate.kind], run.rarity(candidate.record));
+        let ((count, is_old), rarity) =
+            (counts[&(candidate.record.address, candidate.kind.clone())], run.rarity(candidate.record));
         let rarity = match rarity {
             [_, true] if !is_old => 5,
             _ if is_old || run.contrast.with_faults.is_some() => -4,
@@ -102,7 +104,8 @@ pub(super) fn add_to(
     }
     let chosen = choose(candidates, most.saturating_sub(timeline.len()).min(LINES));
     let lines = chosen.iter().filter_map(|Candidate { record, text, kind, .. }| {
-        let mark = if run.rarity(record)[1] && !counts[kind].1 { UNEQUALLED } else { "" };
+        let mark =
+            if run.rarity(record)[1] && !counts[&(record.address, kind.clone())].1 { UNEQUALLED } else { "" };
         Some(Line {
             at: record.at,
             text: format!("{}  | {}{mark}", record.address?, shortened(text)),
@@ -140,7 +143,7 @@ fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>
     let mut order: Vec<usize> = (0..candidates.len()).collect();
     while chosen.len() < count
         && let Some(best) = (0..candidates.len()).rev().max_by_key(|&index| candidates[index].weight)
-        && candidates[best].weight > 0
+        && candidates[best].weight > 1
     {
         let (line, position) = (candidates.remove(best), order.remove(best));
         for other in &mut candidates {

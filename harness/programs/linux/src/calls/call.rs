@@ -91,6 +91,10 @@ impl Call<'_> {
 
     pub(super) fn show_data(&mut self, bytes: &[u8]) {
         self.has_transferred |= !bytes.is_empty();
+        self.show(bytes);
+    }
+
+    pub(super) fn show(&mut self, bytes: &[u8]) {
         if self.os.config.traces_calls && self.shown.is_none() {
             self.shown = Some(super::describe::quoted(bytes, SHOWN));
         }

@@ -93,7 +93,7 @@ impl Arguments<'_> {
             "fd" => Some(descriptor(self.os, self.process, value as i32)),
             "i" => Some((value as i32).to_string()),
             "n" => Some((value as i64).to_string()),
-            "mode" => Some(format!("0{:o}", value as u16)),
+            "mode" => Some(format!("{:04o}", value as u16)),
             "s" => string(value),
             "strings" => {
                 let pointers =

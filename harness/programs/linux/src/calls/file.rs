@@ -91,6 +91,7 @@ pub(super) fn read(call: &mut Call<'_>, id: FileId, buffers: &Buffers, offset: O
     let read = if is_direct { FileSystem::read_direct } else { FileSystem::read };
     while done < buffers.len() {
         let read = read(&mut call.os.fs, inode, start + done as u64, CHUNK.min(buffers.len() - done));
+        read.iter().for_each(|bytes| call.show(bytes));
         match read.and_then(|bytes| buffers.write(call.memory, done, &bytes).map(|()| bytes.len())) {
             Err(errno) if done == 0 => return Err(errno.into()),
             Ok(0) | Err(_) => break,

@@ -1,7 +1,8 @@
 //! Packets as frames of Ethernet, for tools such as Wireshark. The simulation never reads them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::ops::Range;
 
 use super::as_ipv6;
 use super::packet::{Body, Header, Kind, Packet, Segment};
@@ -16,19 +17,34 @@ const LONGEST: usize = 65_000;
 const WINDOW_SCALE: u8 = 7;
 
 impl Packet {
-    /// The frames that carry it from the host with the address `from` to that with `to`. `sent` keeps how far each end of a
-    /// connection has come, which an acknowledgement of the model does not say.
+    /// The frames that carry it from the host with the address `from` to that with `to`. `sent` keeps where the segments of each end of a
+    /// connection have ended. An acknowledgement of the model lacks that, and Wireshark cannot join repeated bytes that are cut differently.
     #[doc(hidden)]
     #[must_use]
-    pub fn frames(&self, from: Ipv4Addr, to: Ipv4Addr, sent: &mut BTreeMap<u64, u64>) -> Vec<Vec<u8>> {
+    pub fn frames(
+        &self,
+        from: Ipv4Addr,
+        to: Ipv4Addr,
+        sent: &mut BTreeMap<u64, BTreeSet<u64>>,
+    ) -> Vec<Vec<u8>> {
         let usual = Header { from: from.into(), to: to.into(), marks: [64, 0] };
         let (header, ports) = (self.header.as_deref().copied().unwrap_or(usual), [self.from, self.to]);
         let packets = match self.body {
             Body::Segment(ref segment) => {
-                let (end, len) = (sent.entry(segment.sender).or_default(), segment.bytes.len() as u64);
-                *end = (*end).max(segment.position + len + u64::from(segment.kind == Kind::Fin));
-                let parts = (0..segment.bytes.len().max(1)).step_by(LONGEST);
-                parts.map(|start| checked(header, TCP, tcp(ports, segment, start, *end), 16)).collect()
+                let (ends, start) = (sent.entry(segment.sender).or_default(), segment.position);
+                let end = start + segment.bytes.len() as u64;
+                ends.extend(
+                    (start..end).step_by(LONGEST).chain([end + u64::from(segment.kind == Kind::Fin)]),
+                );
+                let cuts = ends
+                    .range(start..=end)
+                    .map(|&cut| (cut - start) as usize)
+                    .filter(|&cut| 0 < cut && cut < segment.bytes.len());
+                let cuts: Vec<usize> = [0].into_iter().chain(cuts).chain([segment.bytes.len()]).collect();
+                let sent = ends.last().copied().unwrap_or_default();
+                cuts.windows(2)
+                    .map(|cut| checked(header, TCP, tcp(ports, segment, cut[0]..cut[1], sent), 16))
+                    .collect()
             }
             Body::Datagram(ref bytes) => vec![udp(header, ports, bytes)],
             Body::Raw(protocol, ref bytes) => vec![ip(header, protocol, bytes)],
@@ -61,7 +77,7 @@ const fn hardware(host: Ipv4Addr) -> [u8; 6] {
 }
 
 /// The id of each end is its first sequence number.
-fn tcp(ports: [u16; 2], segment: &Segment, start: usize, sent: u64) -> Vec<u8> {
+fn tcp(ports: [u16; 2], segment: &Segment, part: Range<usize>, sent: u64) -> Vec<u8> {
     let Segment { kind, sender, receiver, position, received, window_end, ref bytes } = *segment;
     let (flags, position) = match kind {
         Kind::Syn => (0x02, 0),
@@ -73,11 +89,12 @@ fn tcp(ports: [u16; 2], segment: &Segment, start: usize, sent: u64) -> Vec<u8> {
         Kind::Reset => (0x14, sent + 1),
     };
     let is_first = matches!(kind, Kind::Syn | Kind::SynAck);
-    let options: &[u8] = if is_first { &[1, 3, 3, WINDOW_SCALE] } else { &[] };
+    let options: &[u8] =
+        if is_first { &[2, 4, (LONGEST >> 8) as u8, LONGEST as u8, 1, 3, 3, WINDOW_SCALE] } else { &[] };
     let window = window_end.saturating_sub(received).div_ceil(if is_first { 1 } else { 1 << WINDOW_SCALE });
     let acknowledged = if kind == Kind::Syn { 0 } else { receiver.wrapping_add(received + 1) };
     let numbers =
-        [sender.wrapping_add(position + start as u64), acknowledged].map(|it| (it as u32).to_be_bytes());
+        [sender.wrapping_add(position + part.start as u64), acknowledged].map(|it| (it as u32).to_be_bytes());
     [
         ports.map(u16::to_be_bytes).as_flattened(),
         numbers.as_flattened(),
@@ -85,7 +102,7 @@ fn tcp(ports: [u16; 2], segment: &Segment, start: usize, sent: u64) -> Vec<u8> {
         &(window.min(0xffff) as u16).to_be_bytes(),
         &[0; 4],
         options,
-        &bytes[start..bytes.len().min(start + LONGEST)],
+        &bytes[part],
     ]
     .concat()
 }

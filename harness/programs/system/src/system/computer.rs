@@ -375,7 +375,13 @@ pub(super) fn with_cure(failure: &Failure, launch: &Launch) -> String {
 }
 
 fn beyond(limit: &str, message: &str, launch: &Launch) -> String {
-    format!("{message}; to allow more, raise `limits.{limit}` in [{}]", launch.table)
+    with_advice(message, &format!("raise `limits.{limit}` in [{}]", launch.table))
+}
+
+/// The advice follows the first line of the message about a limit. The other lines are a stack.
+pub(super) fn with_advice(message: &str, advice: &str) -> String {
+    let (what, stack) = message.split_at(message.find('\n').unwrap_or(message.len()));
+    format!("{what}; to allow more, {advice}{stack}")
 }
 
 /// The text of a line without colours and other control characters, which would act on the user's terminal.

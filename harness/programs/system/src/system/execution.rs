@@ -12,6 +12,7 @@ use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream
 use stormglass_plan::problem::Problem;
 
 use super::alone::{Alone, Stuck};
+use super::computer::with_advice;
 use super::evidence::{Cures, Log};
 use super::layout::Member;
 use super::lookup::PROJECT;
@@ -105,7 +106,7 @@ impl Execution {
                 Ok(Exit::Status(status)) => Ok(status),
                 Ok(Exit::Signal(signal)) => Ok(128 + signal),
                 Err(Stuck::Failed(failure)) => Err(match failure.limit {
-                    Some(limit) => format!("{failure}; to allow more, use `--limit {limit}=…`"),
+                    Some(limit) => with_advice(&failure.message, &format!("use `--limit {limit}=…`")),
                     None => failure.message,
                 }),
                 Err(Stuck::Forever) => {

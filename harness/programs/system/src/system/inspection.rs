@@ -72,10 +72,10 @@ impl Inspection<'_> {
 
     /// Serves the remote protocol of gdb for a process of a node: that with this id or name, or else the oldest one that is no shell.
     /// `connect` is called when the moment is reached. `tell` gets what the user should know.
-    pub fn debug(
+    pub fn debug<'o>(
         &self,
         (node, process): (NodeId, Option<&str>),
-        connect: &mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write>), String>,
+        connect: &mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write + 'o>), String>,
         tell: &dyn Fn(&str),
     ) -> Result<(), String> {
         gdb::serve(self, (node, process), connect, tell)

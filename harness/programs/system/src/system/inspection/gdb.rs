@@ -44,12 +44,12 @@ struct Flags {
     must_end: AtomicBool,
 }
 
-type Connect<'c> = &'c mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write>), String>;
+type Connect<'c, 'o> = &'c mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write + 'o>), String>;
 
 pub(super) fn serve(
     inspection: &Inspection<'_>,
     place: (NodeId, Option<&str>),
-    connect: Connect<'_>,
+    connect: Connect<'_, '_>,
     tell: &dyn Fn(&str),
 ) -> Result<(), String> {
     let ((sender, events), (orders, ordered), flags) = (channel(), channel(), Arc::new(Flags::default()));
@@ -133,7 +133,7 @@ fn choose(processes: &[(i32, String)], wanted: Option<&str>) -> Result<i32, Stri
 
 fn talk(
     target: &mut Target,
-    output: Output,
+    output: Output<'_>,
     (events, flags): (&Receiver<Event>, &Flags),
     tell: &dyn Fn(&str),
 ) -> Result<(), String> {
@@ -168,9 +168,9 @@ fn talk(
     }
 }
 
-struct Output(io::BufWriter<Box<dyn Write>>);
+struct Output<'o>(io::BufWriter<Box<dyn Write + 'o>>);
 
-impl Connection for Output {
+impl Connection for Output<'_> {
     type Error = io::Error;
 
     fn write(&mut self, byte: u8) -> io::Result<()> {

@@ -1,0 +1,66 @@
+//! The minimized failures of real servers in `snapshots/servers`.
+
+use std::fs;
+
+use tempfile::tempdir;
+
+use crate::installed::{read, run};
+
+pub(crate) const PLANS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/servers");
+
+/// Replays a plan, which must violate its check. Returns its story, which must be short.
+#[track_caller]
+pub(crate) fn story(name: &str) -> Vec<String> {
+    let (folder, plan) = (tempdir().unwrap(), read(PLANS, &format!("{name}.toml")));
+    fs::write(folder.path().join("plan.toml"), &plan).unwrap();
+    run(&folder, "unpack plan.toml", 0);
+    let page = run(&folder, "replay plan.toml", 1);
+    let plan: toml::Table = plan.parse().unwrap();
+    let head = page.lines().find(|line| line.starts_with("VIOLATED")).unwrap();
+    assert!(head.contains(plan["checks"][0].as_str().unwrap()), "{page}");
+    let is_timed =
+        |line: &&str| line.trim_start().split_once("s  ").is_some_and(|it| it.0.parse::<f64>().is_ok());
+    let story: Vec<String> =
+        page.lines().skip_while(|it| !is_timed(it)).take_while(is_timed).map(str::to_owned).collect();
+    assert!(story.len() <= 30, "{page}");
+    story
+}
+
+/// Each entry has the parts of one line.
+#[track_caller]
+pub(crate) fn assert_in_order(story: &[String], expected: &[&[&str]]) {
+    let mut lines = story.iter();
+    for parts in expected {
+        let is_meant = |line: &String| parts.iter().all(|part| line.contains(part));
+        assert!(lines.any(is_meant), "{parts:?} is missing or too early in:\n{}", story.join("\n"));
+    }
+}
+
+#[test]
+#[ignore = "downloads the servers: just server-plans"]
+fn every_plan_still_shows_its_failure() {
+    let names = |path: &str| {
+        let entries = fs::read_dir(format!("{PLANS}/{path}")).unwrap();
+        entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect::<Vec<_>>()
+    };
+    for server in names("") {
+        names(&server)
+            .iter()
+            .for_each(|plan| drop(story(&format!("{server}/{}", plan.trim_end_matches(".toml")))));
+    }
+}
+
+#[test]
+#[ignore = "downloads SeaweedFS: just server-plans"]
+fn the_story_of_seaweedfs_has_its_crash_and_the_file_that_it_lost() {
+    assert_in_order(
+        &story("seaweedfs/filer-not-synced"),
+        &[
+            &["• c", "ok write"],
+            &["fault crash"],
+            &["n1  crashed and lost"],
+            &["n1  lost bytes", "/data/filerldb2/", "it answered write"],
+            &["• c", "ok read"],
+        ],
+    );
+}

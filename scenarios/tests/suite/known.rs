@@ -1,0 +1,77 @@
+//! Failures that a scenario lists as known.
+
+use std::fs;
+
+use tempfile::{TempDir, tempdir};
+
+use crate::installed::run;
+
+const STALE: &str = "check = 'linearizable'\npattern = 'had been overwritten|had been written'\nlink = 'https://example.com/1'";
+
+/// A scenario whose seed 96 reads a stale value.
+fn with_known(entry: &str) -> TempDir {
+    let folder = tempdir().unwrap();
+    let scenario = "name = 'mine'\nabout = 'Reads are stale.'\nextends = 'raft/bug-read-local-leader'";
+    fs::write(folder.path().join("mine.toml"), format!("{scenario}\n[[known]]\n{entry}")).unwrap();
+    folder
+}
+
+#[test]
+fn a_known_failure_is_counted_apart_and_never_called_ok() {
+    let folder = with_known(STALE);
+    let report = run(&folder, "run mine.toml --seeds 95..97", 0);
+    assert!(
+        report.contains("known failure 1 (linearizable, https://example.com/1) occurred in 1 of 2 runs"),
+        "{report}"
+    );
+    let page = run(&folder, "replay mine.toml --seed 96", 0);
+    assert!(
+        page.contains("KNOWN     mine") && page.contains("https://example.com/1") && !page.contains("OK  "),
+        "{page}"
+    );
+    run(&folder, "replay mine.toml --seed 96 --set known=[]", 1);
+}
+
+#[test]
+fn an_entry_that_does_not_match_hides_nothing_and_is_reported() {
+    for entry in [STALE.replace("had been", "never"), STALE.replace("linearizable", "recovers")] {
+        let report = run(&with_known(&entry), "run mine.toml --seeds 95..97 --no-shrink", 1);
+        assert!(report.contains("matched none of 2 runs"), "{report}");
+    }
+}
+
+#[test]
+fn a_wrong_entry_is_refused_at_its_place() {
+    for (from, to, error) in [
+        ("linearizable", "linearisable", "raft has no check `linearisable`"),
+        ("had been overwritten|", "(", "not a usable regular expression"),
+        ("had been overwritten", "", "matches any line"),
+        ("https://example.com/1", " ", "where the bug is described"),
+    ] {
+        let text = run(&with_known(&STALE.replace(from, to)), "run mine.toml", 2);
+        assert!(text.contains(error) && text.contains("mine.toml:"), "{text}");
+    }
+}
+
+#[test]
+fn a_log_line_tells_the_bug_and_other_violations_of_the_run_still_count() {
+    let folder = tempdir().unwrap();
+    let scenario = r#"
+        name = "mine"
+        about = "It complains, and exits."
+        system = "programs"
+        checks = ["-vacuity"]
+        known = [{ check = "no-forbidden-lines", pattern = "^the cause$", link = "the tracker" }]
+        [program.mine]
+        nodes = 1
+        ready = "up"
+        never = ["oops"]
+        command = ["sh", "-c", "echo up; sleep 1; echo the $WORD; echo oops; sleep $LIFE"]
+        env = { WORD = "cause", LIFE = "1000" }"#;
+    fs::write(folder.path().join("mine.toml"), scenario).unwrap();
+    assert!(run(&folder, "replay mine.toml --seed 0", 0).contains("KNOWN"));
+    let page = run(&folder, "replay mine.toml --seed 0 --set program.mine.env.WORD=other", 1);
+    assert!(page.contains("seed 0   no-forbidden-lines"), "{page}");
+    let page = run(&folder, "replay mine.toml --seed 0 --set program.mine.env.LIFE='1'", 1);
+    assert!(page.contains("seed 0   keeps-running") && page.contains("the tracker"), "{page}");
+}
