@@ -75,6 +75,15 @@ pub struct Record {
     pub text: String,
 }
 
+impl Record {
+    /// Whether the kernel has added it to the log.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_note(&self) -> bool {
+        self.kind == Kind::Log && [ROLE, LOSS, STUCK].iter().any(|start| self.text.starts_with(start))
+    }
+}
+
 /// Captures log messages while the code of a system runs.
 ///
 /// A log message has no virtual time and no node. The engine therefore calls [`Logs::take`] after each step, and adds both.
@@ -162,7 +171,7 @@ impl fmt::Display for Record {
             Kind::Timer => "timer",
             Kind::Sync => "synced",
             Kind::Event => "emits",
-            Kind::Log if [ROLE, LOSS, STUCK].iter().any(|start| self.text.starts_with(start)) => {
+            Kind::Log if self.is_note() => {
                 return f.write_str(&self.text.replace('\n', "\\n"));
             }
             Kind::Log => "logs",

@@ -221,7 +221,9 @@ fn the_log_of_the_disk_shows_every_change() {
         "set the length of a removed file to 3",
         "rename old to new",
     ];
-    assert_eq!(lines[3..7], expected);
+    let (syncs, changes): (Vec<&str>, Vec<&str>) = lines.iter().partition(|line| line.contains("sync"));
+    assert_eq!(changes[3..7], expected);
+    assert!(syncs.contains(&"begin to sync data") && syncs.contains(&"the sync of data ends"), "{syncs:?}");
 }
 
 #[test]

@@ -251,6 +251,7 @@ impl<S: System> World<S> {
     pub fn start_trace(&mut self) {
         self.hosts.reach().take_fired();
         self.trace = TraceBuffer::new(Tracing::On).map(CompiledOnce);
+        self.control().note_present_roles();
     }
 
     /// Adds log lines to the trace, if there is one.

@@ -160,7 +160,7 @@ impl Tally {
     pub fn warnings(&self, scenario: &Scenario) -> Vec<String> {
         let mut warnings = self.checked().warnings();
         warnings.extend(self.checked().known().map(|(name, shown, runs)| match shown {
-            0 => format!("{name} matched none of {runs} runs; if the bug is gone, remove it"),
+            0 => format!("{name} matched none of {runs} runs; remove it when its bug is gone"),
             _ => format!("{name} occurred in {shown} of {runs} runs; with `--set known=[]` they fail"),
         }));
         let spared: Vec<&str> = self.always_spared().map(|(kind, _)| kind.name()).collect();

@@ -73,7 +73,8 @@ fn the_marks_after_a_fault_tell_the_incident_in_order() {
 #[test]
 fn excerpts_have_exactly_the_events_of_their_times() {
     let case = changed_case(DRILL, |scenario| scenario.chaos(Duration::from_secs(60)));
-    let whole = case.run(Seed(1), Tracing::On).unwrap().trace.unwrap().records;
+    let whole =
+        case.logging(&"off".parse().unwrap()).run(Seed(1), Tracing::On).unwrap().trace.unwrap().records;
     let second = |seconds| Time::ZERO + Duration::from_secs(seconds);
     for messages in [Messages::Selected, Messages::Between(second(5), second(6))] {
         let (recording, incident) = case.record_incident(Seed(1), messages).unwrap();

@@ -13,6 +13,7 @@ name = "probe"
 about = "It runs."
 system = "programs"
 workload.kv.rate = 2
+params.recovers-within = "500ms"
 phases = { warm-up = "1s", chaos = "4s", settle = "1s" }
 client = { protocol = "http", wait = "1s", read.request = "GET /{key}", write.request = "PUT /{key}", cas.request = "PUT /{key}" }
 [program.probe]

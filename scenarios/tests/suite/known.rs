@@ -11,7 +11,8 @@ const STALE: &str = "check = 'linearizable'\npattern = 'had been overwritten|had
 /// A scenario whose seed 96 reads a stale value.
 fn with_known(entry: &str) -> TempDir {
     let folder = tempdir().unwrap();
-    let scenario = "name = 'mine'\nabout = 'Reads are stale.'\nextends = 'raft/bug-read-local-leader'";
+    let scenario = include_str!("../../raft/bug-read-local-leader.toml").replace("expect =", "# expect =");
+    let scenario = scenario.replace("raft/bug-read-local-leader", "mine");
     fs::write(folder.path().join("mine.toml"), format!("{scenario}\n[[known]]\n{entry}")).unwrap();
     folder
 }

@@ -8,7 +8,7 @@ use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;
 
-const VALUES: [(&str, &str); 8] = [
+const VALUES: [(&str, &str); 9] = [
     ("clocks", "{ jump-max = '1s' }"),
     ("except", "['only', 'reject', 'loss']"),
     ("faults", "['crash', 'only']"),
@@ -16,6 +16,7 @@ const VALUES: [(&str, &str); 8] = [
     ("keep-rate", "true"),
     ("profile", "'network'"),
     ("shapes", "['dense', 'long']"),
+    ("shares-boots", "false"),
     ("timers", "['1s']"),
 ];
 

@@ -68,6 +68,10 @@ impl Repeatable for Trial {
         {
             violation.evidence.extend(stuck_threads(trace));
         }
+        // Programs that read the log of a report expect only what the system has logged.
+        if !self.setup.shows_logs() {
+            run.trace.iter_mut().for_each(|trace| trace.records.retain(|record| !record.is_note()));
+        }
         for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
             timeline::output_as_log(&*self.setup.subject, record);
         }

@@ -125,7 +125,7 @@ fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) ->
     let most = MOST_LINES - if has_output { OUTPUT_LINES } else { 0 };
     // Without events, only messages tell what nodes know.
     let lines = if news::stand_in(&run.trace.records) { most } else { lines.min(most) };
-    let items = fold::fit(gather::gather(violation, run, lines, has_output), lines, most);
+    let items = fold::fit(gather::gather(violation, run, lines), lines, most);
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_core::random::Seed;
+use stormglass_plan::boot::are_shared;
 use stormglass_plan::configure::known_roles;
 use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
@@ -65,6 +66,11 @@ impl Prepared {
             warnings.push(format!(
                 "the profile `{profile}` has no effect, because `nemesis.faults` names the kinds"
             ));
+        }
+
+        if scenario.nemesis.iter().any(|it| it.shares_boots.is_some()) && !are_shared(system.facts()) {
+            warnings
+                .push("`nemesis.shares-boots` has no effect, because only real programs share boots".into());
         }
 
         let setup = Setup {

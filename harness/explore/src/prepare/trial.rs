@@ -121,6 +121,13 @@ impl Setup {
         }
     }
 
+    pub(crate) const fn shows_logs(&self) -> bool {
+        #[cfg(feature = "command")]
+        return self.logs.is_some();
+        #[cfg(not(feature = "command"))]
+        false
+    }
+
     pub(crate) fn engine_name(&self) -> &'static str {
         self.engine.as_ref().map_or(Kernel::NAME, |engine| engine.name)
     }

@@ -12,6 +12,15 @@ use crate::disk_notes::{self, DiskNotes};
 const NOTES: u64 = 1 << 52;
 
 impl dyn Control + '_ {
+    /// A trace begins in the middle of a run.
+    pub(super) fn note_present_roles(&mut self) {
+        for host in 0..self.plan().cluster.nodes().len() {
+            if let Some((role, trace)) = self.role(host).zip(self.parts().trace) {
+                trace.roles.insert(host as u32, role);
+            }
+        }
+    }
+
     /// A node has taken a step, or has started. Not every node emits an event when its role changes.
     pub(super) fn note_role(&mut self, host: u32, step: CausalId) {
         let Some((role, trace)) = self.role(host as usize).zip(self.parts().trace) else { return };

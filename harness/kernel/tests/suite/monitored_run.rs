@@ -52,7 +52,7 @@ fn a_story_is_a_part_of_the_trace() {
     let plan = Arc::new(storm(4));
     let [all, overview] =
         [Tracing::On, Tracing::Overview].map(|tracing| Kernel.run(&probe(), &plan, tracing).trace.unwrap());
-    let kinds = [Kind::Start, Kind::Crash, Kind::Fault, Kind::Phase, Kind::Event];
+    let kinds = [Kind::Start, Kind::Crash, Kind::Fault, Kind::Phase, Kind::Event, Kind::Log];
     let part: Vec<_> = all.records.iter().filter(|record| kinds.contains(&record.kind)).cloned().collect();
     assert!(part.len() > 10 && part.len() < all.records.len() / 2);
     assert_eq!(overview.records, part);

@@ -16,8 +16,9 @@ const TOGETHER: Duration = Duration::from_millis(20);
 /// Returns at most `lines` items in order of time, or `most` if more are needed. All that are part of the violation stay.
 pub(super) fn fit(items: Vec<Item>, lines: usize, most: usize) -> Vec<Item> {
     let items = joined(items);
-    // Needed items never crowd out all other events.
-    let lines = lines.max((items.iter().filter(|item| item.needed).count() + lines / 4).min(most));
+    // Needed items never crowd out all other events, and lost messages crowd out none.
+    let count = |is: fn(&Item) -> bool| items.iter().filter(|item| item.needed && is(item)).count();
+    let lines = (lines + count(|it| it.text.contains(", lost"))).max(count(|_| true) + lines / 4).min(most);
     let repeated = counted(&items, |item| item.text.clone());
     let mut items = folded(items, &|item| repeated[&item.text] >= OFTEN, &|item| &item.text);
     // Fold the most frequent events first, and those about the subject of the violation last.

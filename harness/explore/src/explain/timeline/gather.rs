@@ -2,6 +2,7 @@
 //! violation.
 
 use stormglass_core::history::OperationId;
+use stormglass_core::id::NodeId;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::reach::FIRED;
 use stormglass_core::sorted::SortedSet;
@@ -35,17 +36,8 @@ const UNUSUAL: usize = 3;
 const FEW_OPERATIONS: usize = 8;
 
 /// Everything that the timeline of this violation can show, in order of time. It will have about this many lines.
-pub(super) fn gather(
-    violation: &Violation,
-    run: &TracedRun<'_>,
-    lines: usize,
-    has_output: bool,
-) -> Vec<Item> {
+pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -> Vec<Item> {
     let mut context = ViolationContext::new(violation, run);
-    if has_output {
-        // The logs of programs say more than their packets.
-        context.details.clear();
-    }
     let records = &run.trace.records;
     let until = records.partition_point(|record| record.at <= context.violated_at);
     let mut items: Vec<Item> = (0..until).filter_map(|index| context.item(index)).collect();
@@ -133,8 +125,9 @@ struct ViolationContext<'g> {
     /// The records that tell changes of roles and crashes, and the events that no passing run with the same faults has.
     turns: SortedSet<usize>,
     unusual: SortedSet<usize>,
-    /// The messages that have led to roles and to earlier answers, those that have carried values, and those that stand in for events.
+    /// Without events, the messages that have led to roles and to earlier answers.
     details: SortedSet<usize>,
+    /// The messages that have carried values, and those that stand in for events.
     carriers: SortedSet<usize>,
     news: SortedSet<usize>,
     /// When the violation was complete.
@@ -160,9 +153,11 @@ impl<'g> ViolationContext<'g> {
         let words = Named::of(violation, run, violated_at);
         let operations = operations(violation, run, &words.operations);
         let earlier = &records[..records.partition_point(|record| record.at <= violated_at)];
-        let (roles, mut details) = (roles::changes(earlier), SortedSet::new());
+        let (mut roles, mut details, has_no_events) =
+            (roles::changes(earlier), SortedSet::new(), news::stand_in(records));
+        roles.retain(|&index| words.since.is_none_or(|since| since <= records[index].at));
         let answers = violation.operations.iter().rev().take(3).filter_map(|&id| path::answer(id, run));
-        for start in roles.iter().rev().take(2).copied().chain(answers) {
+        for start in roles.iter().rev().take(2).copied().chain(answers).filter(|_| has_no_events) {
             details.extend(path::chain(start, 1, records, &parents));
         }
         let crashes = (0..earlier.len())
@@ -175,8 +170,10 @@ impl<'g> ViolationContext<'g> {
             turns: roles.into_iter().chain(crashes.take(CRASHES)).collect(),
             unusual: (0..earlier.len()).filter(is_unusual).take(UNUSUAL).collect(),
             details,
-            carriers: values::carriers(earlier, &parents, run, &operations).into_iter().collect(),
-            news: if news::stand_in(records) { news::of(earlier, &parents) } else { SortedSet::new() },
+            carriers: values::carriers(earlier, &parents, run, &operations, has_no_events)
+                .into_iter()
+                .collect(),
+            news: if has_no_events { news::of(earlier, &parents) } else { SortedSet::new() },
             operations,
             words,
             violation,
@@ -263,6 +260,7 @@ impl<'g> ViolationContext<'g> {
         };
         let conflicting = self.path.shown.contains(&index);
         let about = self.violation.subject.as_ref().is_some_and(|subject| mentions(&text, subject))
+            || record.kind == Kind::Fault && self.is_about_accused(&text)
             || record.kind == Kind::Event && (self.is_named(record) || self.run.rarity(record)[1]);
         let importance = match record.kind {
             Kind::Fault if !record.text.ends_with(" ends") => Importance::Turn,
@@ -351,6 +349,11 @@ impl<'g> ViolationContext<'g> {
     fn is_named(&self, record: &Record) -> bool {
         let tokens = path::tokens(&path::words(record));
         tokens.len() >= NAMED && tokens.is_subset(&self.named)
+    }
+
+    /// Whether a text names a node that the summary of the violation names.
+    fn is_about_accused(&self, text: &str) -> bool {
+        self.named.iter().any(|name| name.parse::<NodeId>().is_ok() && mentions(text, name))
     }
 
     fn at(&self, at: Time) -> impl Iterator<Item = &Record> {

@@ -16,6 +16,10 @@ use crate::report::Line;
 
 /// The largest number of lines.
 const LINES: usize = 10;
+/// So many lines are shown even if all are routine.
+const FEWEST: usize = 2;
+/// The weight of a line that is never shown.
+const NEVER: i32 = -100;
 /// A longer line keeps its start and its end, where errors often have their reason.
 const WIDTH: usize = 160;
 const START: usize = 110;
@@ -134,7 +138,7 @@ fn weight_of_words(text: &str) -> i32 {
         && (text.contains(".go:") || text.trim_start().starts_with("at "))
         || text.contains("(0x")
         || text.ends_with("()");
-    if is_frame { -20 } else { (4 * has(&LOSSES)).max(2 * has(&ERRORS)).max(2 * has(&TURNS)) }
+    if is_frame { NEVER } else { (4 * has(&LOSSES)).max(2 * has(&ERRORS)).max(2 * has(&TURNS)) }
 }
 
 /// The heaviest lines in order of time, one of each kind. Of equally heavy ones, the first is taken, which may have caused the others.
@@ -143,13 +147,13 @@ fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>
     let mut order: Vec<usize> = (0..candidates.len()).collect();
     while chosen.len() < count
         && let Some(best) = (0..candidates.len()).rev().max_by_key(|&index| candidates[index].weight)
-        && candidates[best].weight > 1
+        && candidates[best].weight > if chosen.len() < FEWEST { NEVER / 2 } else { 1 }
     {
         let (line, position) = (candidates.remove(best), order.remove(best));
         for other in &mut candidates {
             let distance = other.record.at.since(line.record.at).max(line.record.at.since(other.record.at));
             match other.kind == line.kind {
-                true => other.weight = 0,
+                true => other.weight = NEVER,
                 false => {
                     other.weight -=
                         i32::from(other.record.address == line.record.address && distance <= BURST)

@@ -12,14 +12,14 @@ use super::wording::mentions;
 const FOLLOWED: usize = 2;
 const STALE: Duration = Duration::from_millis(100);
 
-/// For operations that change something, the index of the first message between nodes that brings it to each node. For a node that it
-/// never reaches, that of the first loss of such a message. A message that arrives after a much later one counts too: it may undo
-/// something.
+/// The indexes of the records that tell the way of operations that change something: the first loss before a node that it never reaches,
+/// and an arrival after a much later message, which may undo something. If no events tell it, also the first arrival at each node.
 pub(super) fn carriers(
     records: &[Record],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
     shown: &[OperationId],
+    has_no_events: bool,
 ) -> Vec<usize> {
     let changes = shown.iter().filter(|&&id| !["read", "get"].contains(&run.outline.operation(id).op));
     let mut carriers = Vec::new();
@@ -40,9 +40,11 @@ pub(super) fn carriers(
                 let latest = latest.entry(to).or_insert(send.at);
                 *latest = send.at.max(*latest);
                 let is_stale = kind == Kind::Deliver && latest.since(send.at) >= STALE;
-                if mentions(&send.text, &request) && (reached.insert(to) || is_stale && overtaken.insert(to))
-                {
-                    carriers.push(index);
+                // The line of a fault already tells what a cut link loses.
+                let is_lost_by_chance = kind == Kind::Drop && records[index].text.starts_with("lost");
+                if mentions(&send.text, &request) {
+                    let is_first = reached.insert(to) && (has_no_events || is_lost_by_chance);
+                    carriers.extend((is_first || is_stale && overtaken.insert(to)).then_some(index));
                 }
             }
         }

@@ -7,7 +7,7 @@ const WORDS: usize = 12;
 
 /// `None` for other protocols. A command of Redis is written as one would type it.
 pub(super) fn of(mut bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
-    let first = line(&mut bytes)?;
+    let first = line(&mut bytes).filter(|first| !first.is_empty())?;
     if first.starts_with(b"HTTP/1.") || first.ends_with(b" HTTP/1.1") || first.ends_with(b" HTTP/1.0") {
         return Some(first.into());
     }

@@ -62,6 +62,11 @@ impl Evidence {
         [heading.to_owned()].into_iter().chain(lines).chain(stack).chain(self.hints.iter().cloned()).collect()
     }
 
+    pub(super) fn with_stacks(self, threads: &[String]) -> Evidence {
+        let stack = Some(threads[..threads.len().min(OF_EACH_KIND)].join("\n")).filter(|it| !it.is_empty());
+        Evidence { stack: stack.or(self.stack), ..self }
+    }
+
     pub(super) fn text(&self) -> String {
         self.quoted().join("\n")
     }

@@ -78,8 +78,9 @@ impl ProgramNode {
         self.group().ready.is_some() || self.port.is_some()
     }
 
+    /// Why it may not be ready.
     pub(super) fn evidence(&self) -> Evidence {
-        self.computer.evidence()
+        self.computer.evidence().with_stacks(&self.stuck_threads())
     }
 
     /// The event for output that matches `never`, and that no newline has followed yet.

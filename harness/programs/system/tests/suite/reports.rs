@@ -34,7 +34,10 @@ fn the_page_has_the_whole_log_and_whole_chains_of_causes() {
     let (records, parents) = (&recording.trace.records, recording.trace.parents());
     let has_routine = |records: &[Record]| records.iter().any(|record| is_routine(&record.text));
     assert!(has_routine(&report.trace.as_ref().unwrap().records) && !has_routine(records));
-    assert_eq!(records.iter().filter(|record| record.kind == Kind::Log).count(), log(&report).len());
+    assert_eq!(
+        records.iter().filter(|record| record.kind == Kind::Log && !record.is_note()).count(),
+        log(&report).len()
+    );
     let needs_cause = |record: &Record| matches!(record.kind, Kind::Send | Kind::Deliver | Kind::Complete);
     assert_eq!(
         records.iter().zip(parents).find(|(record, parent)| needs_cause(record) && parent.is_none()),
