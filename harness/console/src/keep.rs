@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
+use stormglass_story::coverage::Checked;
 use stormglass_story::failure::{Failure, failure_page};
 
 use crate::exit::{ExitStatus, UsageError};
@@ -75,8 +76,10 @@ impl Keeping<'_> {
         }
         let passes = || {
             let verdict = &report.verdict;
+            let is_known = !Checked::in_run(&report.figures).known_shown().is_empty();
+            let known = if is_known { "; `--set known=[]` makes its known failure count" } else { "" };
             UsageError::new(format!(
-                "`{name}` seed {seed} does not fail ({verdict}): only failures can be kept"
+                "`{name}` seed {seed} does not fail ({verdict}): only failures can be kept{known}"
             ))
         };
         let Some(check) = self.check else {

@@ -100,13 +100,18 @@ pub fn judge_with_page(
     }
 }
 
-/// A warning for each check that excused all cases of a kept plan. This happens if the recovery time now outlasts the plan.
+/// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
+/// only the check that failed, so a dead system gets one too.
 fn unchecked(report: &Report) -> Vec<String> {
     let checked = Checked::in_run(&report.figures);
     let (idle, excused) = (checked.idle(), checked.all_excused());
+    let is_dead = report.invoked > 0 && report.succeeded == 0 && !idle.is_empty();
+    let dead = is_dead
+        .then(|| format!("{} was NOT CHECKED: no operation of this kept plan succeeded", idle.join(", ")));
     let unchecked = excused.iter().filter(|check| idle.contains(check));
     unchecked
         .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this kept plan"))
+        .chain(dead)
         .collect()
 }
 

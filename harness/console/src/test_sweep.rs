@@ -69,7 +69,8 @@ impl TestSweep<'_> {
                     .all_excused()
                     .into_iter()
                     .map(|check| format!("{check} was NOT CHECKED: it excused all of its cases"));
-                warn_about(scenario, &excused.chain(checked.warnings()).collect::<Vec<_>>());
+                let known = checked.known_shown().into_iter().map(|name| format!("{name} has OCCURRED"));
+                warn_about(scenario, &excused.chain(known).chain(checked.warnings()).collect::<Vec<_>>());
                 Ok(None)
             }
             Outcome::Unknown if tally.first_unknown.is_none() => {

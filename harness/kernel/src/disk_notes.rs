@@ -70,8 +70,8 @@ impl DiskNotes {
             (Some((_, since)), false) => format!("its sync was pending since {since}"),
             (Some((_, since)), true) => format!("the sync of its folder was pending since {since}"),
             (None, false) if changes.is_empty() => "a failed sync had left them out".to_owned(),
-            (None, false) => "no sync was pending".to_owned(),
-            (None, true) => "its folder was not synced".to_owned(),
+            (None, false) => "no sync had stored that".to_owned(),
+            (None, true) => "no sync of its folder had stored that".to_owned(),
         };
         format!("lost {what}{when}; {why}")
     }

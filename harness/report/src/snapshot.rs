@@ -66,6 +66,7 @@ fn timed((at, what): &(Time, String)) -> String {
 
 fn file(file: &FileSnapshot) -> String {
     let FileSnapshot { name, cached, durable } = file;
+    let name = name.replace('\n', "\\n");
     match durable {
         Some(durable) if durable == cached => format!("{name}: {cached} bytes, all durable"),
         Some(durable) => {

@@ -48,9 +48,11 @@ pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
                 tally.runs
             );
         }
-        for (words, names) in
-            [("NOT CHECKED", checked.all_excused()), ("NOT INJECTED", checked.not_injected())]
-        {
+        for (words, names) in [
+            ("NOT CHECKED", checked.all_excused()),
+            ("NOT INJECTED", checked.not_injected()),
+            ("OCCURRED", checked.known_shown()),
+        ] {
             if !names.is_empty() {
                 result += &format!("; {words}: {}", names.join(", "));
             }

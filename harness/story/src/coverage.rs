@@ -156,8 +156,16 @@ impl Checked {
     }
 
     /// Each known failure of the scenario, with the number of runs that have shown it and of all runs.
-    pub(crate) fn known(&self) -> impl Iterator<Item = (&str, u64, u64)> {
+    #[doc(hidden)]
+    pub fn known(&self) -> impl Iterator<Item = (&str, u64, u64)> {
         self.known.iter().map(|(name, runs)| (&name[..], runs.excused, runs.judged + runs.excused))
+    }
+
+    /// The known failures that have occurred.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn known_shown(&self) -> Vec<&str> {
+        self.known().filter(|(_, runs, _)| *runs > 0).map(|(name, ..)| name).collect()
     }
 
     /// The number of runs that passed although a figure was beyond its bound.
@@ -177,7 +185,8 @@ impl Checked {
         self.faults.iter().filter(|(_, targets)| targets.judged == 0).map(|(fault, _)| &fault[..]).collect()
     }
 
-    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, and the faults that never happened.
+    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, the faults that never happened,
+    /// and the known failures that did.
     #[must_use]
     pub fn omissions(&self) -> Vec<(&str, &'static str)> {
         let checks = self
@@ -189,6 +198,11 @@ impl Checked {
                 self.not_injected()
                     .into_iter()
                     .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
+            )
+            .chain(
+                self.known_shown()
+                    .into_iter()
+                    .map(|name| (name, "has OCCURRED: its check judged nothing after it")),
             )
             .collect()
     }

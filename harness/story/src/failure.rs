@@ -69,7 +69,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
     let checked = Checked::in_run(&report.figures);
-    let known: Vec<&str> = checked.known().filter(|(_, runs, _)| *runs > 0).map(|(name, ..)| name).collect();
+    let known = checked.known_shown();
     match &shown.verdict {
         Verdict::Ok if !known.is_empty() => {
             page.push_str(&head("KNOWN", "no other check is violated", None));
@@ -78,7 +78,8 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         Verdict::Ok => {
             let checked = Checked::in_run(&shown.figures);
             let idle = checked.idle();
-            let passed = if idle.is_empty() { "every check" } else { "each check that judged something" };
+            let all = if scenario.checks.is_some() { "every check that is turned on" } else { "every check" };
+            let passed = if idle.is_empty() { all } else { "each check that judged something" };
             let except =
                 if scenario.alerts.is_some() && !report.alerts_checked { " except alerts" } else { "" };
             page.push_str(&head("OK", &format!("{passed}{except}"), None));

@@ -25,6 +25,12 @@ fn a_known_failure_is_counted_apart_and_never_called_ok() {
         report.contains("known failure 1 (linearizable, https://example.com/1) occurred in 1 of 2 runs"),
         "{report}"
     );
+    assert!(report.contains("OCCURRED") && !report.contains("everything as expected"), "{report}");
+    for (format, part) in [("json", r#"/1)":1}"#), ("junit", "<skipped"), ("github", "has OCCURRED")] {
+        let text = run(&folder, &format!("run mine.toml --seeds 95..97 --format {format}"), 0);
+        assert!(text.contains(part), "{text}");
+    }
+    assert!(run(&folder, "replay mine.toml --seed 96 --format html", 0).contains("<title>KNOWN"));
     let page = run(&folder, "replay mine.toml --seed 96", 0);
     assert!(
         page.contains("KNOWN     mine") && page.contains("https://example.com/1") && !page.contains("OK  "),
@@ -47,6 +53,7 @@ fn a_wrong_entry_is_refused_at_its_place() {
         ("linearizable", "linearisable", "raft has no check `linearisable`"),
         ("had been overwritten|", "(", "not a usable regular expression"),
         ("had been overwritten", "", "matches any line"),
+        ("had been overwritten", ".", "matches any line"),
         ("https://example.com/1", " ", "where the bug is described"),
     ] {
         let text = run(&with_known(&STALE.replace(from, to)), "run mine.toml", 2);
@@ -73,6 +80,17 @@ fn a_log_line_tells_the_bug_and_other_violations_of_the_run_still_count() {
     assert!(run(&folder, "replay mine.toml --seed 0", 0).contains("KNOWN"));
     let page = run(&folder, "replay mine.toml --seed 0 --set program.mine.env.WORD=other", 1);
     assert!(page.contains("seed 0   no-forbidden-lines"), "{page}");
+    // A line of n1 explains nothing that n2 does.
+    let two = scenario
+        .replace("nodes = 1", "nodes = 2")
+        .replace("the cause", "the n1")
+        .replace("\"cause\"", "\"{name}\"");
+    fs::write(
+        folder.path().join("two.toml"),
+        two.replace("echo oops;", "sleep 1; test $WORD = n1 || echo oops;"),
+    )
+    .unwrap();
+    assert!(run(&folder, "replay two.toml --seed 0", 1).contains("n2 logged a line"));
     let page = run(&folder, "replay mine.toml --seed 0 --set program.mine.env.LIFE='1'", 1);
     assert!(page.contains("seed 0   keeps-running") && page.contains("the tracker"), "{page}");
 }

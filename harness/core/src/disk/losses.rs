@@ -101,13 +101,19 @@ impl Disk {
             bytes.truncate(len);
             bytes
         };
-        let is_lost = |range: &Range<usize>| read(self, range) != read(after, range);
-        let failed: Vec<_> = file.failed.iter().flat_map(|pages| pages.ranges()).filter(is_lost).collect();
-        let (mut ranges, mut changes): (Vec<_>, Vec<_>) = match failed.is_empty() {
-            true => file.pending.iter().map(|it| (it.range(), it.mark)).filter(|(it, _)| is_lost(it)).unzip(),
+        // A write can repeat bytes that are durable.
+        let lost_part = |range: Range<usize>| {
+            let (old, new) = (read(self, &range), read(after, &range));
+            let mut differing = (0..old.len()).filter(|&index| old.get(index) != new.get(index));
+            let first = differing.next()?;
+            Some(range.start + first..range.start + differing.next_back().unwrap_or(first) + 1)
+        };
+        let failed: Vec<_> =
+            file.failed.iter().flat_map(|pages| pages.ranges()).filter_map(lost_part).collect();
+        let (ranges, mut changes): (Vec<_>, Vec<_>) = match failed.is_empty() {
+            true => file.pending.iter().filter_map(|it| Some((lost_part(it.range())?, it.mark))).unzip(),
             false => (failed, Vec::new()),
         };
-        ranges.iter_mut().for_each(|range| range.end = range.end.min(file.cached.len()));
         let what = match ranges.iter().map(|it| it.start).min().zip(ranges.iter().map(|it| it.end).max()) {
             Some((start, end)) => format!("bytes {start}..{end} of {path}"),
             None if self.len(id) == after.len(id) => return None,
@@ -166,7 +172,7 @@ mod tests {
         disk.write(files[4], 3, b"a").unwrap();
         disk.write(files[4], 4, b"b").unwrap();
         let expected = [
-            ("bytes 0..6 of failed", 0, false),
+            ("bytes 3..6 of failed", 0, false),
             ("bytes 3..6 of pending", 1, true),
             ("the length 1 of short", 1, false),
             ("bytes 3..5 of unsynced", 2, false),

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Kind, STUCK, Trace};
+use stormglass_core::trace::{STUCK, Trace};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::{Effects, to_closed};
 use stormglass_plan::engine::{Effect, Tracing};
@@ -124,11 +125,16 @@ fn is_about_liveness(verdict: &Verdict) -> bool {
     verdict.violation().is_some_and(|violation| is_late(&violation.check) && !is_loss(violation))
 }
 
-fn stuck_threads(trace: &Trace) -> impl Iterator<Item = String> {
-    let logs = trace.records.iter().filter(|record| record.kind == Kind::Log);
-    let lines = logs
-        .filter_map(|it| Some(format!("on {} at the end, {}", it.address?, it.text.strip_prefix(STUCK)?)));
-    lines.take(STUCK_THREADS)
+/// Of threads with the same stack, only the first is shown.
+fn stuck_threads(trace: &Trace) -> Vec<String> {
+    let mut stacks = SortedSet::new();
+    let threads = trace
+        .records
+        .iter()
+        .filter(|it| it.is_note())
+        .filter_map(|it| it.address.zip(it.text.strip_prefix(STUCK)));
+    let threads = threads.filter(|(_, text)| stacks.insert(text.split_once('\n').map(|(_, stack)| stack)));
+    threads.take(STUCK_THREADS).map(|(node, text)| format!("on {node} at the end, {text}")).collect()
 }
 
 /// The total effect of each kind of fault, with the number of operations that were in progress during these faults.

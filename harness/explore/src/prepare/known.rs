@@ -43,7 +43,7 @@ pub(super) fn read(
             ));
         }
         let matches = compile(pattern, &format!("known[{index}].pattern"))?;
-        if ["", "x", "0"].into_iter().all(&matches) {
+        if ["x", "0"].into_iter().all(&matches) {
             let problem = problem(
                 "pattern",
                 format!("this matches any line, so it would hide every violation of `{check}`"),

@@ -11,7 +11,7 @@ use crate::fs::ROOT;
 use crate::interface::{Exit, Failure};
 use crate::os::Os;
 use crate::paths::{self, Follow};
-use crate::tasks::{Id, stacks};
+use crate::tasks::{Id, State, stacks};
 
 /// Why the debugger is called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -115,6 +115,10 @@ impl Debuggee<'_> {
 
     pub fn set_registers(&mut self, thread: i32, bytes: &[u8]) -> Result<(), Errno> {
         let id = self.own(thread)?;
+        // Its call will still return, and change them again.
+        if matches!(self.os.tasks.thread(id).state, State::Calling(_)) {
+            return Err(Errno::EBUSY);
+        }
         self.os.tasks.thread_mut(id).real.set_gdb_registers(bytes)
     }
 

@@ -1,5 +1,7 @@
 //! JSON lines, one object for each scenario: for scripts and dashboards.
 
+use std::collections::BTreeMap;
+
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
@@ -41,6 +43,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             checks: &checks,
             judged_nothing: checks.idle(),
             not_injected: checks.not_injected(),
+            known_failures: checks.known().map(|(name, runs, _)| (name, runs)).collect(),
             never_reached: reached.never(),
             reached,
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
@@ -81,6 +84,9 @@ struct Line<'r> {
     /// The written faults that never hit anything.
     #[serde(rename = "not-injected")]
     not_injected: Vec<&'r str>,
+    /// For each known failure of the scenario, the number of runs that have shown it. They are among those that are ok.
+    #[serde(rename = "known-failures", skip_serializing_if = "BTreeMap::is_empty")]
+    known_failures: BTreeMap<&'r str, u64>,
     /// For each condition and `buggify` point, the number of runs that reached it.
     reached: Reached,
     #[serde(rename = "never-reached")]

@@ -44,6 +44,7 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
     let badge = match shown.verdict.is_ok() && (lacks_alerts || !checked.omissions().is_empty()) {
+        true if word == "KNOWN" => html!(r#"<span class="badge partial">KNOWN</span>"#),
         true => html!(r#"<span class="badge partial">OK, NOT FULLY CHECKED</span>"#),
         false => html!(r#"<span class="badge {}">{}</span>"#, word.to_lowercase(), word),
     };
@@ -95,6 +96,9 @@ fn verdict<'r>(shown: &'r Report, checked: &Checked, lacks_alerts: bool) -> (&'s
     let passed = match &shown.verdict {
         Verdict::Unknown(Undecided { reason, .. }) => return ("UNKNOWN", reason),
         Verdict::Violated(violation) => return ("VIOLATED", &violation.summary),
+        Verdict::Ok if !checked.known_shown().is_empty() => {
+            return ("KNOWN", "A known failure has occurred. No other check failed.");
+        }
         Verdict::Ok if lacks_alerts => "Alerts were not checked. All other checks passed.",
         Verdict::Ok if shown.expected_loss.is_some() => {
             "Faults exceeded the budget, so the loss of data was expected."
@@ -146,7 +150,10 @@ fn facts(failure: &Failure<'_>) -> Html {
         copy(failure.replay)
     );
     let keep = each(failure.keep, |keep| html!("<dt>keep</dt><dd><code>{}</code> {}</dd>", keep, copy(keep)));
-    html!("{}{}{}{}", minimized, similar, replay, keep)
+    let known = each(Checked::in_run(&failure.report.figures).known_shown(), |name| {
+        html!("<dt>listed as</dt><dd>{}</dd>", name)
+    });
+    html!("{}{}{}{}{}", known, minimized, similar, replay, keep)
 }
 
 fn timeline(shown: &Report) -> Html {

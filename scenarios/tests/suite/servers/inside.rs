@@ -105,7 +105,14 @@ fn tshark_decodes_the_packets() {
             std::fs::read(folder.path().join(file)).unwrap()
         };
         assert!(write("packets") == write("again"));
-        let checks = ["-o", "ip.check_checksum:TRUE", "-o", "tcp.check_checksum:TRUE"];
+        let checks = [
+            "-o",
+            "ip.check_checksum:TRUE",
+            "-o",
+            "tcp.check_checksum:TRUE",
+            "-o",
+            "tcp.reassemble_out_of_order:TRUE",
+        ];
         let shown = |filter| {
             output_of(&folder, "tshark", &[&checks[..], &["-r", "packets", "-N", "n", "-Y", filter]].concat())
         };
@@ -118,12 +125,20 @@ fn tshark_decodes_the_packets() {
 #[test]
 #[ignore = "needs gdb: just servers-test"]
 fn gdb_stops_in_the_store_and_prints_a_variable() {
-    let commands =
-        ["break stormglass_store::raft::Raft::on_operation", "continue", "print self.term", "backtrace 1"];
-    let text = gdb(&tempdir().unwrap(), "programs/storm --seed 1 --at 900ms --node n1", &commands);
+    let commands = [
+        "break stormglass_store::raft::Raft::on_operation",
+        "continue",
+        "print self.replica.nodes",
+        "backtrace 1",
+    ];
+    let text = gdb(
+        &tempdir().unwrap(),
+        "programs/storm --seed 1 --set cluster.nodes=3 --at 900ms --node n1",
+        &commands,
+    );
     assert!(
         text.contains("Breakpoint 1, stormglass_store::raft::Raft::on_operation")
-            && text.contains("$1 = 1\n"),
+            && text.contains("$1 = 3\n"),
         "{text}"
     );
 }
@@ -133,6 +148,8 @@ fn gdb_stops_in_the_store_and_prints_a_variable() {
 fn gdb_steps_changes_memory_and_sees_the_end() {
     let commands = [
         "info threads",
+        // A thread that waits in a call refuses this.
+        "print add(5)",
         "break add if number == 12",
         "continue",
         "next",

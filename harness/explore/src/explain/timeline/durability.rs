@@ -28,7 +28,7 @@ pub(super) fn items(
         let meanwhile = parents[index].map_or(&[][..], |write| &records[write..index]);
         let (relevance, answer) = answer(meanwhile, record, run, shown).unwrap_or_default();
         let is_log = record.text.contains(" /var/log/");
-        let has_sync = !record.text.contains("no sync was") && !record.text.contains("not synced");
+        let has_sync = !record.text.ends_with("had stored that");
         let rank = (is_log, Reverse((relevance, has_sync, record.at)), index);
         let text = format!("{}{answer}", &record.text[LOSS.len()..]);
         losses.extend(

@@ -1,6 +1,6 @@
 //! Packets as frames of Ethernet, for tools such as Wireshark. The simulation never reads them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::ops::Range;
 
@@ -17,34 +17,19 @@ const LONGEST: usize = 65_000;
 const WINDOW_SCALE: u8 = 7;
 
 impl Packet {
-    /// The frames that carry it from the host with the address `from` to that with `to`. `sent` keeps where the segments of each end of a
-    /// connection have ended. An acknowledgement of the model lacks that, and Wireshark cannot join repeated bytes that are cut differently.
+    /// The frames that carry it from the host with the address `from` to that with `to`. `sent` keeps how far each end of a
+    /// connection has come, which an acknowledgement of the model does not say.
     #[doc(hidden)]
     #[must_use]
-    pub fn frames(
-        &self,
-        from: Ipv4Addr,
-        to: Ipv4Addr,
-        sent: &mut BTreeMap<u64, BTreeSet<u64>>,
-    ) -> Vec<Vec<u8>> {
+    pub fn frames(&self, from: Ipv4Addr, to: Ipv4Addr, sent: &mut BTreeMap<u64, u64>) -> Vec<Vec<u8>> {
         let usual = Header { from: from.into(), to: to.into(), marks: [64, 0] };
         let (header, ports) = (self.header.as_deref().copied().unwrap_or(usual), [self.from, self.to]);
         let packets = match self.body {
             Body::Segment(ref segment) => {
-                let (ends, start) = (sent.entry(segment.sender).or_default(), segment.position);
-                let end = start + segment.bytes.len() as u64;
-                ends.extend(
-                    (start..end).step_by(LONGEST).chain([end + u64::from(segment.kind == Kind::Fin)]),
-                );
-                let cuts = ends
-                    .range(start..=end)
-                    .map(|&cut| (cut - start) as usize)
-                    .filter(|&cut| 0 < cut && cut < segment.bytes.len());
-                let cuts: Vec<usize> = [0].into_iter().chain(cuts).chain([segment.bytes.len()]).collect();
-                let sent = ends.last().copied().unwrap_or_default();
-                cuts.windows(2)
-                    .map(|cut| checked(header, TCP, tcp(ports, segment, cut[0]..cut[1], sent), 16))
-                    .collect()
+                let (end, len) = (sent.entry(segment.sender).or_default(), segment.bytes.len());
+                *end = (*end).max(segment.position + len as u64 + u64::from(segment.kind == Kind::Fin));
+                let parts = (0..len.max(1)).step_by(LONGEST).map(|start| start..len.min(start + LONGEST));
+                parts.map(|part| checked(header, TCP, tcp(ports, segment, part, *end), 16)).collect()
             }
             Body::Datagram(ref bytes) => vec![udp(header, ports, bytes)],
             Body::Raw(protocol, ref bytes) => vec![ip(header, protocol, bytes)],

@@ -11,7 +11,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
-use stormglass_linux::net::Packet;
+use stormglass_linux::net::{self, Packet};
 
 use super::Run;
 use crate::system::event::Message;
@@ -24,6 +24,7 @@ const PACKET: u32 = 6;
 const ETHERNET: u32 = 1;
 const COMMENT: u16 = 1;
 const IPV4_NAMES: u16 = 1;
+const IPV6_NAMES: u16 = 2;
 /// The option of an interface that has the power of ten of its unit of time.
 const RESOLUTION: u16 = 9;
 
@@ -87,8 +88,10 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
     let words = |words: &[u32]| words.iter().flat_map(|word| word.to_le_bytes()).collect::<Vec<u8>>();
     block(SECTION, &[&words(&[0x1a2b_3c4d, 1, u32::MAX, u32::MAX])])?;
     block(INTERFACE, &[&words(&[ETHERNET, 0]), &field(RESOLUTION, &[9]), &[0; 4]])?;
-    let name =
-        |(ip, name): &(Ipv4Addr, String)| field(IPV4_NAMES, &[&ip.octets(), name.as_bytes(), &[0]].concat());
+    let name = |(ip, name): &(Ipv4Addr, String)| {
+        let record = |kind, address: &[u8]| field(kind, &[address, name.as_bytes(), &[0]].concat());
+        [record(IPV4_NAMES, &ip.octets()), record(IPV6_NAMES, &net::ipv6_of(*ip).octets())].concat()
+    };
     block(NAMES, &[&names.iter().flat_map(name).collect::<Vec<u8>>(), &[0; 4]])?;
     let (mut count, mut sent) = (0, BTreeMap::new());
     for Captured { at, ends: [from, to], packet, loss } in &locked().packets {
