@@ -10,7 +10,7 @@ test("the page of etcd opens on the write that the crash has lost", async ({ pag
   await expect(page.locator(".timeline li", { hasText: "its sync was pending" })).toBeInViewport();
   expect(await pixels(page, "#diagram", "violation")).toBeGreaterThan(400);
   await page.locator("#to-incident").click();
-  await expect(marks(page, "power loss").first()).toContainText(".wal");
+  await expect(marks(page, "power loss").filter({ hasText: ".wal" })).toContainText(["it answered write 0 ← 2"]);
   await expect(marks(page, "lost write")).toContainText(["write 0 ← 2"]);
   await expect(marks(page, "decided")).toHaveCount(1);
   expect(problems).toEqual([]);
