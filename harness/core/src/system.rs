@@ -62,7 +62,11 @@ pub trait System: Clone + Send + Sync + 'static {
 
     /// Describes the threads of a node that wait for a lock.
     #[doc(hidden)]
-    const STUCK_THREADS: Option<fn(&Self::Node) -> Vec<String>> = None;
+    const STUCK_THREADS: Option<ThreadsOf<Self::Node>> = None;
+
+    /// The checks whose monitors judge each event alone. They continue after a violation, so that a known failure hides no other one.
+    #[doc(hidden)]
+    const CONTINUING_CHECKS: &'static [&'static str] = &[];
 
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
@@ -316,6 +320,8 @@ pub trait Client<S: System> {
         0
     }
 }
+
+type ThreadsOf<N> = fn(&N) -> Vec<String>;
 
 /// What a fault has done to a host that has an [operating system](System::OPERATING_SYSTEM).
 #[derive(Clone, Debug, PartialEq, Eq)]

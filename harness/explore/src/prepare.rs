@@ -18,7 +18,6 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::ConfiguredSystem;
 
-pub(crate) use known::Known;
 pub(crate) use saved::Saved;
 pub(crate) use trial::{Contrast, Setup, Trial};
 

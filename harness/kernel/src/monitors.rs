@@ -14,6 +14,9 @@ use crate::user_values::UserValues;
 /// The check of the verdict that a run has reached a limit.
 pub(crate) const LIMITS: &str = "limits";
 
+/// With this many verdicts, also the monitors of continuing checks stop at their next one.
+const MAX_VERDICTS: usize = 1000;
+
 #[derive(Clone)]
 pub(crate) struct Monitors<S: System> {
     /// Those that are still called.
@@ -134,6 +137,13 @@ impl<S: System> Monitors<S> {
         let is_limit = matches!(&verdict, Verdict::Unknown(undecided) if undecided.check == LIMITS);
         self.findings.is_at_limit |= is_limit;
         let only_watches_limits = S::OPERATING_SYSTEM && self.findings.muted.contains(&name);
+        if S::CONTINUING_CHECKS.contains(&name)
+            && !only_watches_limits
+            && self.findings.verdicts.len() < MAX_VERDICTS
+        {
+            self.findings.verdicts.push(verdict);
+            return true;
+        }
         if is_limit || (!only_watches_limits && self.running[index].retractions().is_none()) {
             self.findings.verdicts.push(verdict);
             self.stopped.push(self.running.remove(index));

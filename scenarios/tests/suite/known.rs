@@ -94,3 +94,29 @@ fn a_log_line_tells_the_bug_and_other_violations_of_the_run_still_count() {
     let page = run(&folder, "replay mine.toml --seed 0 --set program.mine.env.LIFE='1'", 1);
     assert!(page.contains("seed 0   keeps-running") && page.contains("the tracker"), "{page}");
 }
+
+#[test]
+fn a_later_violation_of_the_same_check_still_counts_and_is_the_one_that_is_minimized() {
+    let folder = tempdir().unwrap();
+    let scenario = r#"
+        name = "mine"
+        about = "It complains three times."
+        system = "programs"
+        checks = ["-vacuity"]
+        known = [{ check = "no-forbidden-lines", pattern = "^oops: old$", link = "the tracker" }]
+        [program.mine]
+        nodes = 1
+        ready = "up"
+        never = ["oops"]
+        command = ["sh", "-c", "echo up; for it in old old $LAST; do sleep 1; echo oops: $it; done; sleep 1000"]
+        env = { LAST = "new" }"#;
+    fs::write(folder.path().join("mine.toml"), scenario).unwrap();
+    assert!(run(&folder, "replay mine.toml --seed 0 --set program.mine.env.LAST=old", 0).contains("KNOWN"));
+    for command in ["replay mine.toml --seed 0", "replay mine.toml --seed 0 --shrink"] {
+        let page = run(&folder, command, 1);
+        let verdict = page.split("logged a line that matches").last().unwrap();
+        assert!(verdict.contains("oops: new") && verdict.contains("violated this check before"), "{page}");
+    }
+    let report = run(&folder, "replay mine.toml --seed 0 --set known=[] --format json", 1);
+    assert!(!report.contains("  oops: new"), "{report}");
+}

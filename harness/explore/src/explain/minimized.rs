@@ -26,6 +26,7 @@ use super::shrink::effort::slowness;
 use super::shrink::{
     Attempt, Change, EndReason, Options, Progress, Signature, Size, Smallest, costly, shrink_open,
 };
+use crate::judging::known;
 use crate::names::PANIC;
 use crate::prepare::Trial;
 use crate::report::Report;
@@ -66,7 +67,7 @@ pub(crate) fn minimize(
     options: &Options<'_>,
     save: Option<&(dyn Fn(&str) + Sync)>,
 ) -> Result<Option<Minimized>, Problem> {
-    let trial = trial.checked_by(Some(vec![check.to_owned()]));
+    let trial = only_for(trial, check);
     on_fresh_thread(options, |options| {
         let minimizing = Minimizing { trial: &trial, check, options, save };
         match trial.system.facts().is_costly {
@@ -78,6 +79,16 @@ pub(crate) fn minimize(
             )),
         }
     })
+}
+
+/// The trial in which only this check counts. Telling known failures apart can cost a further run each time, so they remain listed only
+/// if one comes before the violation.
+fn only_for(trial: Trial, check: &str) -> Trial {
+    let mut trial = trial.checked_by(Some(vec![check.to_owned()]));
+    if !known::comes_first(&trial, check) {
+        trial.setup.known = Arc::default();
+    }
+    trial
 }
 
 /// A failing trial, in which only the violated check counts.
@@ -222,7 +233,7 @@ fn for_one_check(trial: &Trial, check: &str) -> OpenPlan {
 
 /// Finds out when the violation of this check became inevitable, and which faults it needs.
 pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blame> {
-    let trial = trial.checked_by(Some(vec![check.to_owned()]));
+    let trial = only_for(trial, check);
     fresh_thread::run(&*trial.system, || {
         if cfg!(feature = "command") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
             let mut checkpoints = Checkpoints::of_hosts();

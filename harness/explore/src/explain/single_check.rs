@@ -9,7 +9,7 @@ use stormglass_plan::probe::Probe;
 use stormglass_subject::Simulation;
 
 use crate::explain::shrink::effort::RUN_COST;
-use crate::judging::JudgedRun;
+use crate::judging::{JudgedRun, known};
 use crate::names::PANIC;
 use crate::prepare::Trial;
 use crate::run::panics::{Panic, catch_panic};
@@ -77,7 +77,9 @@ pub(crate) fn continue_single_check(
         let watched = watchdog::watch(&trial.system, &trial.closed, Kernel::NAME);
         let simulation = running.insert(begin());
         before = simulation.stats().events;
-        let is_wanted = |verdict: &Verdict| verdict.violation().is_some_and(|it| it.check == check);
+        let can_stop = !known::is_listed(trial, check);
+        let is_wanted =
+            |verdict: &Verdict| can_stop && verdict.violation().is_some_and(|it| it.check == check);
         let mut violated = simulation.verdicts().iter().any(is_wanted);
         while !violated && let Some(verdict) = simulation.run_to_verdict() {
             violated = is_wanted(&verdict);
@@ -87,7 +89,11 @@ pub(crate) fn continue_single_check(
         let simulation = running.take().expect("the simulation was stored above");
         let run = if violated { simulation.stop() } else { simulation.finish() };
         drop(watched);
-        trial.judge(run)
+        let mut judged = trial.judge(run);
+        if !can_stop {
+            known::remove(trial, &mut judged.verdicts, &mut Vec::new());
+        }
+        judged
     });
     // After a panic the simulation is still here.
     let after = running.map_or(after, |simulation| simulation.stats().events);

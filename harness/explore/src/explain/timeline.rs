@@ -15,6 +15,7 @@ mod exchange;
 mod fault;
 mod fold;
 mod gather;
+mod involved;
 mod item;
 mod loss;
 mod named;

@@ -1,12 +1,14 @@
 //! Takes the violations that a scenario lists as known out of the verdicts of a run, and counts them.
 //!
-//! A check reports only its first violation. So a known failure can hide a later one of the same check, and such a run is never called ok.
+//! Most checks report only their first violation. A known failure can then hide a later one of the same check, so such a run is never
+//! called ok. Exits, forbidden lines and unreadable answers of programs are judged one by one.
 
 use std::cell::LazyCell;
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::{Verdict, Violation};
@@ -14,44 +16,86 @@ use stormglass_plan::engine::Tracing;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::Detail;
 
-use crate::prepare::{Known, Trial};
+use crate::prepare::Trial;
 use crate::report::KNOWN;
 use crate::run;
+use crate::run::panics::catch_panic;
 
 /// A log line can explain a violation for this long.
 const RECENT: Duration = Duration::from_secs(60);
 
 type Line = (Time, Option<Address>, String);
 
+const AFTER_A_KNOWN_ONE: &str =
+    "A known failure has violated this check before. A saved plan lists none, so it shows that one first.";
+
+/// Removes the known violations, and counts them in `figures`. Of the others, a check of programs keeps only its first.
 pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut Vec<Figure>) {
-    let log = LazyCell::new(|| log_of(trial));
-    let explains = |known: &Known, violation: &Violation| {
-        let mut message =
-            [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
-        let is_recent = |at: Time| violation.at.is_none_or(|end| at <= end && end <= at + RECENT);
-        let accused: Vec<Address> = violation
-            .summary
-            .split([' ', ','])
-            .filter_map(|word| word.parse().ok())
-            .filter(is_node)
-            .collect();
-        let counts = |&&(at, host, _): &&Line| {
-            is_recent(at) && (accused.is_empty() || host.is_some_and(|it| accused.contains(&it)))
-        };
-        known.check == violation.check
-            && (message.any(&known.matches)
-                || log.iter().filter(counts).any(|(.., line)| (known.matches)(line)))
-    };
-    for known in trial.setup.known.iter() {
-        let before = verdicts.len();
-        verdicts.retain(|verdict| !verdict.violation().is_some_and(|violation| explains(known, violation)));
-        let is_shown = verdicts.len() < before;
-        Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&known.label, figures);
+    let known = explanations(trial, verdicts);
+    for (index, entry) in trial.setup.known.iter().enumerate() {
+        let is_shown = known.contains(&Some(index));
+        Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, figures);
     }
+    let (mut excused, mut violated) = (SortedSet::new(), SortedSet::new());
+    let mut known = known.into_iter();
+    verdicts.retain_mut(|verdict| match (known.next().flatten(), verdict) {
+        (Some(index), _) => {
+            excused.insert(trial.setup.known[index].check.clone());
+            false
+        }
+        (None, Verdict::Violated(violation)) => {
+            violation
+                .evidence
+                .extend(excused.contains(&violation.check).then(|| AFTER_A_KNOWN_ONE.to_owned()));
+            violated.insert(violation.check.clone()) || !trial.system.facts().has_operating_system
+        }
+        (None, _) => true,
+    });
 }
 
-fn is_node(address: &Address) -> bool {
-    address.node().is_some()
+/// Whether the first violation of this check is a known one.
+pub(crate) fn comes_first(trial: &Trial, check: &str) -> bool {
+    is_listed(trial, check)
+        && catch_panic(|| {
+            let mut verdicts = trial.run_and_judge(Tracing::Off, Probe::default()).verdicts;
+            verdicts.retain(|verdict| verdict.violation().is_some_and(|it| it.check == check));
+            explanations(trial, &verdicts).first().is_some_and(Option::is_some)
+        })
+        .unwrap_or(false)
+}
+
+pub(crate) fn is_listed(trial: &Trial, check: &str) -> bool {
+    trial.setup.known.iter().any(|known| known.check == check)
+}
+
+/// For each verdict, the index of the first known failure that matches it. A log line explains only the next violation of a check on its node.
+fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
+    let log = LazyCell::new(|| log_of(trial));
+    let explanation = |(index, verdict): (usize, &Verdict)| {
+        let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
+        let nodes = accused(violation);
+        let mut earlier = verdicts[..index].iter().filter_map(Verdict::violation);
+        let previous = earlier.rfind(|it| it.check == violation.check && accused(it) == nodes);
+        let counts = |&&(at, host, _): &&Line| {
+            violation.at.is_none_or(|end| at <= end && end <= at + RECENT)
+                && previous.and_then(|it| it.at).is_none_or(|used| used < at)
+                && (nodes.is_empty() || host.is_some_and(|it| nodes.contains(&it)))
+        };
+        let message =
+            || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
+        trial.setup.known.iter().position(|known| {
+            known.check == violation.check
+                && (message().any(&known.matches)
+                    || log.iter().filter(counts).any(|(.., line)| (known.matches)(line)))
+        })
+    };
+    verdicts.iter().enumerate().map(explanation).collect()
+}
+
+/// The nodes that the summary names.
+fn accused(violation: &Violation) -> Vec<Address> {
+    let names = violation.summary.split([' ', ',']).filter_map(|word| word.parse::<Address>().ok());
+    names.filter(|address| address.node().is_some()).collect()
 }
 
 fn log_of(trial: &Trial) -> Vec<Line> {

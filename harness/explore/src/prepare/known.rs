@@ -8,11 +8,13 @@ use stormglass_subject::CheckInfo;
 
 use crate::names::PANIC;
 
+type Matcher = Box<dyn Fn(&str) -> bool + Send + Sync>;
+
 pub(crate) struct Known {
     pub(crate) check: String,
     /// How reports name it.
     pub(crate) label: String,
-    pub(crate) matches: Box<dyn Fn(&str) -> bool + Send + Sync>,
+    pub(crate) matches: Matcher,
 }
 
 pub(super) fn read(
@@ -62,12 +64,12 @@ pub(super) fn read(
 }
 
 #[cfg(feature = "command")]
-fn compile(pattern: &str, path: &str) -> Result<Box<dyn Fn(&str) -> bool + Send + Sync>, Problem> {
+fn compile(pattern: &str, path: &str) -> Result<Matcher, Problem> {
     let pattern = crate::pattern::Pattern::new(pattern, path)?;
     Ok(Box::new(move |line| pattern.matches(line)))
 }
 
 #[cfg(not(feature = "command"))]
-fn compile(_: &str, path: &str) -> Result<Box<dyn Fn(&str) -> bool + Send + Sync>, Problem> {
+fn compile(_: &str, path: &str) -> Result<Matcher, Problem> {
     Err(Problem::new(path, "only the crate `stormglass` has regular expressions"))
 }

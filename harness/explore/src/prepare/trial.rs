@@ -81,9 +81,9 @@ impl Trial {
         plan.bug.take().map(|_| self.with_plan(Arc::new(plan))).transpose()
     }
 
-    /// The same trial, in which only these checks count, and no failure is known.
+    /// The same trial, in which only these checks count.
     pub(crate) fn checked_by(mut self, checks: Option<Vec<String>>) -> Trial {
-        (self.setup.checks, self.setup.known) = (checks, Arc::default());
+        self.setup.checks = checks;
         self
     }
 

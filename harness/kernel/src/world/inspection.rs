@@ -24,6 +24,8 @@ impl<S: System> World<S> {
     #[doc(hidden)]
     pub fn tap_messages(&mut self, tap: Tap) {
         self.start_trace();
-        self.trace.iter_mut().for_each(|trace| trace.tap = Some(tap.clone()));
+        if let Some(trace) = &mut self.trace {
+            trace.tap = Some(tap);
+        }
     }
 }

@@ -156,7 +156,7 @@ fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>
                 true => other.weight = NEVER,
                 false => {
                     other.weight -=
-                        i32::from(other.record.address == line.record.address && distance <= BURST)
+                        i32::from(other.record.address == line.record.address && distance <= BURST);
                 }
             }
         }

@@ -20,7 +20,7 @@ pub fn paths_on(disk: &Disk) -> Paths {
         let mut key = key.splitn(3, |&byte| byte == b' ');
         match (key.next(), number(key.next()), key.next()) {
             (Some(b"folder"), Some(ino), None) => {
-                _ = folders.insert(ino, text(value).trim_end_matches('/').into())
+                _ = folders.insert(ino, text(value).trim_end_matches('/').into());
             }
             (Some(b"inode"), Some(ino), None) => {
                 let file = decode(value).filter(|(file_type, ..)| *file_type == libc::S_IFREG);

@@ -28,9 +28,14 @@ pub struct Inspection<'i> {
     pub at: Time,
 }
 
+/// The threads of a node, or the reason why it has none.
+type Threads = Result<Vec<String>, String>;
+/// Both directions of a connection to gdb.
+type Connection<'o> = (Box<dyn Read + Send>, Box<dyn Write + 'o>);
+
 impl Inspection<'_> {
     /// For each of these nodes, or for all, its threads with their calls and stacks. The error says why there are none.
-    pub fn stacks(&self, nodes: &[NodeId]) -> Result<Vec<(NodeId, Result<Vec<String>, String>)>, String> {
+    pub fn stacks(&self, nodes: &[NodeId]) -> Result<Vec<(NodeId, Threads)>, String> {
         let mut run = self.run(nodes)?;
         let nodes = if nodes.is_empty() { run.plan.cluster.nodes().to_vec() } else { nodes.to_vec() };
         let threads = |node| (node, run.machine(node).map(|it| it.describe_threads(usize::MAX).collect()));
@@ -75,7 +80,7 @@ impl Inspection<'_> {
     pub fn debug<'o>(
         &self,
         (node, process): (NodeId, Option<&str>),
-        connect: &mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write + 'o>), String>,
+        connect: &mut dyn FnMut() -> Result<Connection<'o>, String>,
         tell: &dyn Fn(&str),
     ) -> Result<(), String> {
         gdb::serve(self, (node, process), connect, tell)

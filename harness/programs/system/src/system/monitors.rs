@@ -31,6 +31,12 @@ use super::remarks::Remarks;
 /// An undecided verdict of this check stops the run.
 pub(super) const LIMITS: &str = "limits";
 
+const KEEPS_RUNNING: &str = "keeps-running";
+const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
+const READABLE_ANSWERS: &str = "readable-answers";
+/// The checks that judge each event alone.
+pub(super) const CONTINUING: &[&str] = &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS];
+
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
     let mut monitors: Vec<Box<dyn Monitor<Programs>>> = vec![
@@ -61,7 +67,7 @@ struct KeepsRunning(Excuses);
 
 impl Monitor<Programs> for KeepsRunning {
     fn name(&self) -> &'static str {
-        "keeps-running"
+        KEEPS_RUNNING
     }
 
     fn about(&self) -> &'static str {
@@ -91,7 +97,7 @@ struct NoForbiddenLines(Excuses);
 
 impl Monitor<Programs> for NoForbiddenLines {
     fn name(&self) -> &'static str {
-        "no-forbidden-lines"
+        NO_FORBIDDEN_LINES
     }
 
     fn about(&self) -> &'static str {
@@ -125,7 +131,7 @@ struct ReadableAnswers;
 
 impl Monitor<Programs> for ReadableAnswers {
     fn name(&self) -> &'static str {
-        "readable-answers"
+        READABLE_ANSWERS
     }
 
     fn about(&self) -> &'static str {

@@ -133,6 +133,7 @@ impl System for Programs {
     const NAME: &'static str = SYSTEM;
     const OPERATING_SYSTEM: bool = true;
     const COSTLY: bool = true;
+    const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
     const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
     const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
 

@@ -155,7 +155,7 @@ async fn replica(cx: Cx) {
                 }
             }
             Ok((_, Message::Copied { view, len })) if leading.is_some_and(|it| it.number == view) => {
-                copied = copied.max(Some(len))
+                copied = copied.max(Some(len));
             }
             Ok((client, Message::Request(id, op))) if leading.is_some() => {
                 let index = log.iter().position(|it| it.0 == id).unwrap_or(log.len());
