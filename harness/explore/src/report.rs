@@ -113,3 +113,7 @@ pub const WARNED: &str = "runs with this warning";
 /// The cases of a known failure, whose name takes the place of the check. The runs that show it count as excused.
 #[doc(hidden)]
 pub const KNOWN: &str = "runs with a known failure";
+
+/// The figure of a run in which one kind of operation was not served within the bound on the RTO, while others were.
+#[doc(hidden)]
+pub const OUTAGE_OF_ONE_KIND: &str = "outage of one kind";

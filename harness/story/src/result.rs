@@ -8,7 +8,7 @@ use stormglass_core::figure::Unit;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::FailureGroups;
-use stormglass_explore::report::Report;
+use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, Report};
 use stormglass_plan::effect::{Effect, Effects, from_closed};
 use stormglass_plan::kind::{Family, Kind, OpenKind};
 use stormglass_plan::outages::Outages;
@@ -162,6 +162,12 @@ impl Tally {
         warnings.extend(self.checked().known().map(|(name, shown, runs)| match shown {
             0 => format!("{name} matched none of {runs} runs; remove it when its bug is gone"),
             _ => format!("{name} occurred in {shown} of {runs} runs; with `--set known=[]` they fail"),
+        }));
+        warnings.extend(self.figures.0.get(OUTAGE_OF_ONE_KIND).map(|outage| {
+            format!(
+                "one kind of operation failed for {}, longer than `rto`, while others succeeded; `unavailable-at-most` with `of = \"each-kind\"` bounds that",
+                with_unit(outage.max, Unit::Seconds)
+            )
         }));
         let spared: Vec<&str> = self.always_spared().map(|(kind, _)| kind.name()).collect();
         if !spared.is_empty() {

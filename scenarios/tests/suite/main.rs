@@ -65,6 +65,8 @@ mod shrinking;
 mod side_failures;
 mod skipped;
 mod stories;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod thin_workloads;
 mod timelines;
 mod upgrading;
 mod verdicts;

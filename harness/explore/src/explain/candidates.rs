@@ -46,10 +46,12 @@ pub(super) struct CheckResult {
 
 impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
-    /// settings are invalid.
+    /// settings are invalid, or which lacks the workload that the measure needs.
     pub(super) fn run(&self, plan: &Arc<OpenPlan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
         let check = &self.original.check;
-        let Ok(trial) = self.trial.with_plan(plan.clone()) else {
+        let has_workload = !self.cause.needs_workload
+            || plan.cluster == self.trial.plan.cluster && plan.operations == self.trial.plan.operations;
+        let Some(Ok(trial)) = has_workload.then(|| self.trial.with_plan(plan.clone())) else {
             return (Attempt { finding: None, work: RUN_COST }, None);
         };
         if self.trial.system.check_cluster(&trial.closed).is_err() {

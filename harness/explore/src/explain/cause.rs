@@ -3,8 +3,11 @@
 //! Without this, a cluster that elects no leader although four of five nodes are connected would shrink to two nodes,
 //! one of them cut off. Or it would shrink to one lost request, which the client retries a second later. Clients wait
 //! in these plans too, but they show no bug.
+//!
+//! Some measures also need their workload. A correct system fails one request of two, and a client that sends nothing for ten seconds is
+//! not served for ten seconds. Plans with such a violation keep their operations, clients and nodes.
 
-use stormglass_availability::Down;
+use stormglass_availability::{Bounds, Down};
 use stormglass_core::random::Ratio;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
@@ -28,6 +31,8 @@ pub(crate) struct OutageCause {
     connectivity: Connectivity,
     /// What nodes were waiting for when the system should have recovered, without names and numbers.
     awaited: SortedSet<String>,
+    /// Whether a smaller plan must have the same operations and the same cluster.
+    pub(super) needs_workload: bool,
 }
 
 /// How much of the cluster was connected while clients waited, for longer than the allowed outage.
@@ -50,7 +55,9 @@ impl OutageCause {
                 outage(plan, judged, violation).map_or(Connectivity::All, |(from, until, bound)| {
                     connectivity_during(plan, &judged.run, &waiting(judged, from, until), bound)
                 });
-            return OutageCause { connectivity, ..OutageCause::default() };
+            // A plan with a planted bug is compared with the correct system instead.
+            let needs_workload = plan.bug.is_none() && needs_workload(plan, judged, violation);
+            return OutageCause { connectivity, needs_workload, ..OutageCause::default() };
         }
         let recovery = judged.run.recovery.as_ref().filter(|_| violation.check == RECOVERS.name);
         let awaited = recovery.iter().flat_map(|recovery| &recovery.awaited);
@@ -67,6 +74,21 @@ impl OutageCause {
             && self.awaited.is_subset(&original.awaited)
             && self.awaited.is_empty() == original.awaited.is_empty()
     }
+}
+
+/// Whether the violation is one of a share or a percentile, or an outage in which clients have not waited for that long.
+fn needs_workload(plan: &OpenPlan, judged: &JudgedRun, violation: &Violation) -> bool {
+    let (Some(bounds), Some(Ok(measures))) = (&plan.availability, &judged.measures) else { return false };
+    let is_by = |bounds: &Bounds| {
+        bounds.judge_run(measures).violation().is_some_and(|it| it.summary == violation.summary)
+    };
+    let of_service = Bounds { rpo: None, lost_writes: None, detection: None, ..bounds.clone() };
+    let has_waited = |(from, until, bound)| {
+        let spans = waiting(judged, from, until);
+        spans.iter().fold(Duration::ZERO, |sum, (from, until)| sum + until.since(*from)) > bound
+    };
+    is_by(&Bounds { rto: None, unavailable_at_most: None, ..of_service.clone() })
+        || is_by(&of_service) && !outage(plan, judged, violation).is_some_and(has_waited)
 }
 
 /// The time of the outage that the violation reports, and how long it was allowed to last.
@@ -305,6 +327,7 @@ mod tests {
         let cause = |connectivity, awaited: &[&str]| OutageCause {
             connectivity,
             awaited: awaited.iter().map(|what| without_names(what)).collect(),
+            needs_workload: false,
         };
         let original = cause(Connectivity::Majority, &["votes of n2, n3 and n4 in term 7", "a leader"]);
         assert!(cause(Connectivity::All, &["votes of n2 in term 3"]).preserves(&original));

@@ -1,13 +1,14 @@
 //! Turns the measures of a run into the figures of its report.
 
-use stormglass_availability::{Bounds, Measures};
+use stormglass_availability::{BoundScope, Bounds, Measures, Scope};
 use stormglass_core::figure::Figure;
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
+use stormglass_subject::history::Outline;
 use stormglass_subject::judge::WITHIN_BOUNDS;
 
-use stormglass_subject::history::Outline;
+use crate::report::OUTAGE_OF_ONE_KIND;
 
 /// The figures that every system has: what its clients saw, and how many machines it ran on.
 pub(crate) fn common(
@@ -58,6 +59,7 @@ pub(crate) fn add_measured(
     }
     figures.append(&mut judged);
     figures.append(&mut others);
+    figures.extend(outage_of_one_kind(bounds, measures));
     for late in figures.iter_mut().filter(|figure| figure.name.starts_with(Measures::RTO_OF)) {
         late.at_most = late.at_most.or(bounds.rto.map(Duration::as_secs_f64));
     }
@@ -68,5 +70,21 @@ pub(crate) fn add_measured(
     }
     is_old.then(|| {
         Verdict::unknown(WITHIN_BOUNDS.name, "no failover happened then, which would have lost these writes")
+    })
+}
+
+/// Any success ends a recovery time, so reads can hide that no write has succeeded for longer.
+fn outage_of_one_kind(bounds: &Bounds, measures: &Measures) -> Option<Figure> {
+    let is_bounded = bounds.of == BoundScope::EachKind && bounds.unavailable_at_most.is_some();
+    let rto = bounds.rto.filter(|_| !is_bounded)?;
+    let kinds = measures.measured().services.iter().filter(|it| matches!(it.scope, Scope::Kind(_)));
+    let (scope, gap) =
+        kinds.filter_map(|it| Some((&it.scope, it.longest.as_ref()?))).max_by_key(|it| it.1.length())?;
+    let is_noticed = measures.interruptions().iter().any(|it| it.length() > rto);
+    (gap.length() > rto && !is_noticed).then(|| {
+        Figure::time(OUTAGE_OF_ONE_KIND, gap.length()).about(format!(
+            "no {scope} succeeded from {}; that is longer than `rto`, which any success meets",
+            gap.from
+        ))
     })
 }

@@ -46,6 +46,7 @@ use stormglass_subject::AnySystem;
 
 pub(crate) use observed::Observed;
 
+use super::effort::RUN_COST;
 use super::pass::ending;
 use super::runners::with_runners;
 use super::search::{OnBest, Search};
@@ -137,7 +138,9 @@ impl ObservingTrial<'_> {
         let (Attempt { finding, work }, observed) = (self.observe)(plan, checkpoints);
         let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.extend(observed.map(|observed| (plan.clone(), observed)));
-        Attempt { finding, work: (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN) }
+        let share = (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN);
+        // A candidate that was refused has not run.
+        Attempt { finding, work: if work > RUN_COST { share } else { 1 } }
     }
 
     /// Ask only for plans that the search has counted. Whether another one has run depends on the number of jobs.

@@ -44,7 +44,7 @@ struct Flags {
     must_end: AtomicBool,
 }
 
-type Connect<'c, 'o> = &'c mut dyn FnMut() -> Result<(Box<dyn Read + Send>, Box<dyn Write + 'o>), String>;
+type Connect<'c, 'o> = &'c mut dyn FnMut() -> Result<super::Connection<'o>, String>;
 
 pub(super) fn serve(
     inspection: &Inspection<'_>,
