@@ -69,8 +69,7 @@ impl Prepared {
         }
 
         if scenario.nemesis.iter().any(|it| it.shares_boots.is_some()) && !are_shared(system.facts()) {
-            warnings
-                .push("`nemesis.shares-boots` has no effect, because only real programs share boots".into());
+            warnings.push("`nemesis.shares-boots` has no effect, because this system shares no boots".into());
         }
 
         let setup = Setup {
