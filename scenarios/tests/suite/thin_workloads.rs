@@ -49,7 +49,7 @@ fn reads_do_not_hide_that_writes_were_away_for_longer_than_the_rto() {
         env.UNTIL = "5""#;
     fs::write(folder.path().join("mine.toml"), scenario).unwrap();
     let warns = |more: &str| {
-        run(&folder, &format!("run mine.toml --seeds 1 {more}"), 0).contains("longer than `rto`")
+        run(&folder, format!("run mine.toml --seeds 1 {more}").trim_end(), 0).contains("longer than `rto`")
     };
     assert!(warns("") && !warns("--set client.env.UNTIL='2'"));
 }

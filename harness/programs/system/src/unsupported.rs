@@ -45,11 +45,7 @@ pub fn save_files(_: &Disk, _: &Path) -> io::Result<()> {
 ///
 /// # Errors
 /// Always, on this platform.
-pub fn unpack(
-    _: &[String],
-    _: std::collections::BTreeMap<String, String>,
-    _: &mut dyn io::Write,
-) -> io::Result<()> {
+pub fn unpack(_: &[String], _: &mut dyn io::Write) -> io::Result<()> {
     Err(io::Error::other(problem().message))
 }
 
