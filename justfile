@@ -6,7 +6,7 @@ export PATH := justfile_directory() / "target/tools/bin" + (if os_family() == "w
 services := "-p stormglass-services -p stormglass-engines --features stormglass-services/etcd,stormglass-services/s3,stormglass-engines/services"
 
 # The real servers that have scenarios, and where tests keep their packages.
-servers := "etcd zookeeper consul redis-sentinel postgres haproxy nginx keepalived dns stack"
+servers := "etcd zookeeper consul redis-sentinel postgres nats haproxy nginx keepalived dns stack"
 packages := env("STORMGLASS_PACKAGES", justfile_directory() / "target/tools/packages")
 
 # Lists the recipes.
@@ -63,10 +63,10 @@ lint:
     .ci/tools python
     shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check .ci/releases .ci/mutants.py .ci/dist .ci/light.py
-    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py .ci/dist .ci/light.py harness/fleet/tests/slurm harness/programs systems-under-test/servers scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py .ci/dist .ci/light.py harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py .ci/dist .ci/light.py
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
-    for file in systems-under-test/servers/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
+    for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
     rustfmt --check --edition 2024 harness/plan/src/fault/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
@@ -84,11 +84,11 @@ alerts-test:
     .ci/tools promtool
     cargo test --workspace --test suite -- --ignored alerts::
 
-# Runs some scenarios of each real server, and expects their known results. Unpacks the servers under target, and starts no service.
+# Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers under target, and starts no service.
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools servers npm gdb tshark
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers::
+    .ci/tools servers npm gdb tshark registry
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
 
 # Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.
 [group('test')]

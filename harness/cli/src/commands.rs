@@ -18,6 +18,8 @@ mod check;
 mod compare;
 #[cfg(feature = "setup")]
 mod completions;
+#[cfg(feature = "programs")]
+mod compose;
 mod copy;
 #[cfg(feature = "programs")]
 mod doctor;
@@ -122,6 +124,7 @@ commands! {
     copy::Copy,
     schema::Schema,
     list::List,
+    compose::Compose if "programs",
     unpack::Unpack if "programs",
     doctor::Doctor if "programs",
     completions::Completions if "setup",

@@ -33,6 +33,7 @@ mod side_failure;
 pub mod kept;
 mod sweep_report;
 mod sweeps;
+mod containers;
 mod correct_version;
 mod slow_build;
 #[cfg(feature = "formats")]

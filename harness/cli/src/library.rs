@@ -7,6 +7,7 @@ mod loaded;
 mod neighbors;
 mod shipped;
 
+use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
 use stormglass_core::numbered::sort_by;
@@ -16,6 +17,7 @@ use stormglass_files::composed::Composed;
 use stormglass_plan::problem::{Problem, nearest};
 use stormglass_plan::scenario::Scenario;
 
+use crate::containers::{self, Use};
 use crate::exit::UsageError;
 use crate::invocation::quoted;
 pub(crate) use crate::plan_file::{is_plan, is_toml};
@@ -262,7 +264,7 @@ impl Library {
             None if is_toml(name) || Path::new(name).is_file() => (PathBuf::from(name), None),
             None => return Err(no_scenario(name, &self.names_with_shipped()?, registry)),
         };
-        let source = Source::open(&path)?;
+        let source = containers::translated(&path, Use::Alone).unwrap_or_else(|| Ok(Source::open(&path)?))?;
         if is_plan(&source) {
             let file = path.display();
             return Err(UsageError::new(format!(
@@ -270,7 +272,11 @@ impl Library {
             )));
         }
         let neighbors = Neighbors::of(&path);
-        let source = Composed::new(source, &|path| neighbors.read(path))?;
+        // The error in a Compose file has its own place.
+        let in_base = Cell::new(None);
+        let read_base = |path: &str| neighbors.read_base(path, Use::Base, &|error| in_base.set(Some(error)));
+        let source = Composed::with_bases(source, &read_base, &|path| neighbors.read(path))
+            .map_err(|errors| in_base.take().unwrap_or_else(|| errors.into()))?;
         let scenario = source.scenario(&registry.names())?;
         if let Some(name) = expected.filter(|&name| name != scenario.name) {
             let problem = Problem::new("name", "the name of the scenario differs from the name of its file")

@@ -11,6 +11,7 @@ pub use owned::OwnedContext;
 mod owned;
 
 use crate::clock::LocalClock;
+use crate::commons::Commons;
 use crate::disk::{Action, Disk, DiskError, FileId, SyncId, SyncTarget, WriteMark};
 use crate::history::Outcome;
 use crate::id::Address;
@@ -68,6 +69,7 @@ pub struct Context<'a, S: System> {
     effects: &'a mut Vec<Effect<S>>,
     work: Duration,
     reach: Option<&'a mut Reach>,
+    commons: Option<&'a mut Commons>,
 }
 
 impl<'a, S: System> Context<'a, S> {
@@ -80,7 +82,7 @@ impl<'a, S: System> Context<'a, S> {
         disk: &'a mut Disk,
         effects: &'a mut Vec<Effect<S>>,
     ) -> Self {
-        Context { now, clock, draws, disk, effects, work: Duration::ZERO, reach: None }
+        Context { now, clock, draws, disk, effects, work: Duration::ZERO, reach: None, commons: None }
     }
 
     /// Lets the step record its conditions in `reach`, and fire the points that are turned on there. Only engines call this.
@@ -88,6 +90,19 @@ impl<'a, S: System> Context<'a, S> {
     #[must_use]
     pub fn with_reach(self, reach: &'a mut Reach) -> Self {
         Context { reach: Some(reach), ..self }
+    }
+
+    /// Gives the step the commons of its run. Only the kernel calls this.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_commons(self, commons: &'a mut Commons) -> Self {
+        Context { commons: Some(commons), ..self }
+    }
+
+    /// What all hosts of the run have in common.
+    #[doc(hidden)]
+    pub fn commons(&mut self) -> &mut Commons {
+        self.commons.as_deref_mut().expect("the system has an operating system")
     }
 
     /// The local wall clock, in nanoseconds since 1970. It can be wrong, and it can jump forward and backward.
@@ -229,6 +244,7 @@ impl<'a, S: System> Context<'a, S> {
     ) {
         let mut inner = Context::new(self.now, self.clock, self.draws.clone(), disk, effects);
         inner.reach = self.reach.as_deref_mut();
+        inner.commons = self.commons.as_deref_mut();
         step(&mut inner);
         self.work += inner.work;
         self.draws = inner.draws;
@@ -245,6 +261,7 @@ impl<'a, S: System> Context<'a, S> {
         let mut effects = Vec::new();
         let mut inner = Context::new(self.now, self.clock, self.draws.clone(), self.disk, &mut effects);
         inner.reach = self.reach.as_deref_mut();
+        inner.commons = self.commons.as_deref_mut();
         let result = step(&mut inner);
         self.work += inner.work;
         self.draws = inner.draws;

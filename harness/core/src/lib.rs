@@ -123,6 +123,8 @@ pub mod facts;
 #[doc(hidden)]
 pub mod behaviours;
 pub mod context;
+#[doc(hidden)]
+pub mod commons;
 pub mod change;
 pub mod cost;
 pub mod clock;

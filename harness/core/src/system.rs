@@ -344,6 +344,9 @@ pub enum HostEvent {
         /// The share of waits that are interrupted.
         interrupted: Ratio,
     },
+    /// Another host has changed the commons.
+    #[doc(hidden)]
+    Woken,
 }
 
 /// What a node waits for.

@@ -36,7 +36,13 @@ impl Composed {
     /// # Errors
     /// If one of them cannot be read, a file extends itself, or `without` names a key that the base lacks.
     pub fn new(own: Source, read: Reader<'_>) -> Result<Composed, Diagnostics> {
-        let mut composed = Composed::merge(own, read)?;
+        Composed::with_bases(own, read, read)
+    }
+
+    /// The same, but `read_base` reads the files in `extends`. It may translate them from another format.
+    #[doc(hidden)]
+    pub fn with_bases(own: Source, read_base: Reader<'_>, read: Reader<'_>) -> Result<Composed, Diagnostics> {
+        let mut composed = Composed::merge(own, read_base)?;
         composed.add_files_beside(read)?;
         Ok(composed)
     }

@@ -21,19 +21,23 @@
 //! A group can leave out its own name: `{ips}`, `{peers}`, `{0.ip}`. Only lower-case words in braces are placeholders, so JSON and `${HOME}`
 //! need no escapes. `{{name}}` is the text `{name}`.
 
+#[doc(hidden)]
+pub mod braces;
 mod change;
 mod client;
+mod containers;
 mod date;
 mod forms;
 mod hosts;
 #[doc(hidden)]
 pub mod inputs;
+mod judging;
 mod outline;
 mod tables;
 mod workload;
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -44,13 +48,19 @@ use stormglass_plan::problem::Problem;
 
 pub use change::{Change, Version, last_change};
 pub use client::{Answer, Choice, Client, Meaning, Neighbors, Protocol, Request, Sentinel};
+pub use containers::{Build, Dependency, Health, Restart, Volume};
 pub use date::Date;
 pub use forms::{Nodes, TextOr};
 pub use hosts::{FileSystem, Lookups};
+#[doc(hidden)]
+pub use judging::SetUp;
+pub use judging::{Checker, RoleBounds};
 pub use outline::outline;
 pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
-pub use workload::{AddsAndReads, Calls, ListAppend, ProgramWorkload, workload_name};
+pub use workload::{
+    AddsAndReads, Calls, Commands, ListAppend, Logs, ProgramWorkload, Queue, Registers, workload_name,
+};
 
 pub use crate::program_tables::SYSTEM;
 pub(crate) use crate::program_tables::{TABLES, is_named};
@@ -69,12 +79,27 @@ pub struct Settings {
     /// What an operator does during the run.
     #[schemars(skip)]
     pub change: Vec<Change>,
-    /// With the workload `list-append`: the level that transactions keep. Default: `strict-serializable`.
+    /// With the workloads `list-append` and `rw-register`: the level that transactions keep. Default: `strict-serializable`.
     pub isolation: Option<String>,
     /// With the workloads `set` and `counter`: reads may be stale until the last phase, in which clients then only read.
     pub eventual: bool,
     /// With the workload `lock`: a client keeps a lock at least this long after it has asked for it, unless it releases it.
     pub lease: Option<Duration>,
+    /// With the workload `queue`: a message is never delivered again after its acknowledgement has succeeded.
+    pub exactly_once: bool,
+    /// With the workload `queue`: messages are first delivered in the order in which they were enqueued.
+    pub ordered: bool,
+    /// Bounds on the number of nodes that have a role: `roles.leader = { most = 1, least = 1 }`.
+    pub roles: BTreeMap<String, RoleBounds>,
+    /// Your own judge of the history.
+    pub checker: Option<Checker>,
+    /// In a saved plan of the workload `bank`: the number of accounts.
+    #[schemars(skip)]
+    pub accounts: u64,
+    /// In a saved plan: how its nodes start.
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub set_up: SetUp,
     /// The share of the operations that each node serves while no fault is active. The client names the node in its answer.
     #[schemars(with = "BTreeMap<String, u32>")]
     pub weights: BTreeMap<NodeId, u32>,
@@ -104,6 +129,7 @@ impl Settings {
         let read: Settings = system_settings(params)?;
         tables::check_groups(&read.program)?;
         hosts::check(&read.program)?;
+        containers::check(&read.program)?;
         if let Some((client, written)) = read.client.as_ref().zip(params.get("client")) {
             client.check(written, &read.program)?;
         }
@@ -120,8 +146,46 @@ pub struct Program {
     /// this out, and gets the remaining nodes.
     pub nodes: Option<Nodes>,
     /// The program and its arguments. It starts in `/data`. A name without `/` is looked up next to the running executable, then in `PATH`.
-    /// A relative path begins in the working directory, which programs see as `/project`.
+    /// A relative path begins in the working directory, which programs see as `/project`. With an `image`, it follows the entry point, and
+    /// replaces the command of the image.
+    #[serde(default)]
     pub command: Vec<String>,
+    /// The image that has all files of the nodes, and their default command, user, environment and folder: a name such as `redis:7`,
+    /// `oci:FOLDER` or `docker-archive:FILE`. The commands `run` and `unpack` get it.
+    pub image: Option<String>,
+    /// How that image is built.
+    pub build: Option<Build>,
+    /// Replaces the entry point of the image, and with it the command of the image.
+    pub entrypoint: Option<Vec<String>>,
+    /// The folder in which commands start. Default: that of the image, or `/data`.
+    pub folder: Option<String>,
+    /// What is mounted at each path. The path `/` can only be `read-only`.
+    #[serde(default)]
+    pub volumes: BTreeMap<String, Volume>,
+    /// Further lines of `/etc/hosts`: names with their addresses.
+    #[serde(default)]
+    #[schemars(with = "BTreeMap<String, String>")]
+    pub hosts: BTreeMap<String, IpAddr>,
+    /// Whether the standard input of the program stays open, so that a shell keeps waiting for it.
+    #[serde(default)]
+    pub open_input: bool,
+    /// A command that runs again and again. The node is ready while it passes, and must be so at the end of the run.
+    pub health: Option<Health>,
+    /// The groups for which the first start waits: `db = "ready"`.
+    #[serde(default)]
+    pub depends_on: BTreeMap<String, Dependency>,
+    /// What happens after an exit. Default: `no` for an image; otherwise the program is started again, and only `may-exit` allows the exit.
+    pub restart: Option<Restart>,
+    /// How many times in a row `restart` starts it again. Default: without end.
+    pub max_restarts: Option<u32>,
+    /// Commands that run in order on the group's first node, once, when all nodes are ready. Clients wait for them.
+    #[serde(default)]
+    pub once_ready: Vec<Vec<String>>,
+    /// Whether its programs can report assertions and have test commands, as under Antithesis. Default: only with an `image`.
+    pub assertions: Option<bool>,
+    /// Whether crashes, pauses and the faults of disks and clocks leave its nodes alone. Default: only if it has test commands, and another
+    /// group has none.
+    pub spared: Option<bool>,
     /// Packages whose files the programs see as if they were installed: `debian:etcd-server`, `conda:etcd=3.4.16`. The command `unpack`
     /// gets them.
     #[serde(default)]

@@ -105,7 +105,9 @@ impl Source {
     }
 
     /// Shows a problem at a place in bytes.
-    pub(crate) fn at(&self, span: Range<usize>, problem: &Problem) -> Diagnostic {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at(&self, span: Range<usize>, problem: &Problem) -> Diagnostic {
         let start = self.text.floor_char_boundary(span.start);
         let end = self.text.floor_char_boundary(span.end).max(start);
         Diagnostic {

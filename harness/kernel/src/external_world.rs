@@ -334,6 +334,7 @@ impl<S: System> ExternalWorld<S> {
                 | ControlEvent::Restart { host }
                 | ControlEvent::EndSync { host, .. }
                 | ControlEvent::Wake { host }
+                | ControlEvent::Woken { host }
                 | ControlEvent::NextOperation { host } => host as usize,
                 ControlEvent::Operation { index } => {
                     self.index_of(self.run.world().plan().operations[index as usize].client.into())
@@ -347,6 +348,7 @@ impl<S: System> ExternalWorld<S> {
                 | ControlEvent::Removed
                 | ControlEvent::Change { .. }
                 | ControlEvent::EndBoot
+                | ControlEvent::Quiet
                 | ControlEvent::Heal => self.nemesis(),
             },
         }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::LocalClock;
+use stormglass_core::commons::Commons;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose};
@@ -71,6 +72,7 @@ pub(crate) struct Machines {
     applications: bool,
     /// The conditions and points of all hosts.
     reach: Reach,
+    pub(crate) commons: Commons,
     confinement: Confinement,
 }
 
@@ -185,6 +187,9 @@ impl<S: System> Hosts<S> {
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.common.0.reach);
+            if S::OPERATING_SYSTEM {
+                cx = cx.with_commons(&mut self.common.0.commons);
+            }
             step(node, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -206,6 +211,9 @@ impl<S: System> Hosts<S> {
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.common.0.reach);
+            if S::OPERATING_SYSTEM {
+                cx = cx.with_commons(&mut self.common.0.commons);
+            }
             step(&mut state.client, &mut cx);
             let work = cx.worked();
             self.occupy(host, now, work);
@@ -335,6 +343,7 @@ impl Machines {
             watchers: u32::from(has_triggers),
             applications: false,
             reach: nothing_reached(conditions, points, plan),
+            commons: Commons::default(),
             confinement: Confinement::new(plan, allows),
         }
     }

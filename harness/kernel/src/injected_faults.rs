@@ -21,6 +21,8 @@ pub(crate) struct InjectedFaults {
     waiting: Vec<(u32, CausalId)>,
     /// Whether faults that have not begun yet are cancelled.
     cancelled: bool,
+    /// No fault begins before this time, because a host has asked for that.
+    pub(crate) quiet_until: Time,
     /// The nodes whose data a fault may have destroyed.
     damaged: SortedSet<usize>,
     budget_exceeded: Option<BudgetExceeded>,
@@ -34,6 +36,7 @@ impl InjectedFaults {
             injected: Vec::new(),
             waiting: Vec::new(),
             cancelled: false,
+            quiet_until: Time::ZERO,
             damaged: SortedSet::new(),
             budget_exceeded: None,
         }

@@ -166,6 +166,9 @@ impl<S: System> MonitoredRun<S> {
             );
             self.monitors.report(Verdict::unknown(LIMITS, reason));
         }
+        // Without clients, the last event can come long before the end.
+        let is_idle = !self.stopped && self.world.plan().operations.is_empty();
+        let now = if is_idle { now.max(self.end_time()) } else { now };
         self.monitors.check(|monitor| match monitor.on_end(now, &self.world) {
             // The system is not to blame for the missing rest of the run.
             _ if is_at_limit => Verdict::Ok,

@@ -48,6 +48,10 @@ pub(crate) enum ControlEvent {
     EndDowntime { fault: u32, host: u32 },
     /// The next step of the change with this index is due.
     Change { change: u32 },
+    /// A host is told that the commons have changed.
+    Woken { host: u32 },
+    /// A host has asked for a time without faults.
+    Quiet,
     /// A reset has removed the message that was here.
     Removed,
     /// The boot ends: the seed, the network and the disks of the plan apply.

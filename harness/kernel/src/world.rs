@@ -18,7 +18,7 @@ use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
-use stormglass_core::system::System;
+use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
@@ -224,7 +224,9 @@ impl<S: System> World<S> {
                 self.control().restart_early(fault as usize, host, id);
             }
             ControlEvent::Change { change } => self.control().change_due(change, id),
-            ControlEvent::Removed => {}
+            ControlEvent::Woken { host } if S::OPERATING_SYSTEM => self.notify(host, id, HostEvent::Woken),
+            ControlEvent::Quiet => self.control().begin_quiet(id),
+            ControlEvent::Woken { .. } | ControlEvent::Removed => {}
             ControlEvent::EndBoot => {
                 self.schedule.end_boot(self.plan.seed);
                 self.network.set_links(&self.plan.network, &self.plan.cluster);

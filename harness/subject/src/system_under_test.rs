@@ -78,6 +78,15 @@ impl<S: System> SystemUnderTest<S> {
         )
     }
 
+    /// Removes the vacuity check, for a system that has its own way to tell that a run has tested something.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn without_vacuity(mut self) -> SystemUnderTest<S> {
+        self.judge_names.retain(|&name| name != "vacuity");
+        self.judges.retain(|judge| judge.name != "vacuity");
+        self
+    }
+
     /// Adds a judge. Its verdicts must have the same name.
     #[must_use]
     pub fn judged_by(

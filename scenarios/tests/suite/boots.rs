@@ -62,6 +62,7 @@ fn digests(case: &dyn Case, seeds: Range<u64>, jobs: usize) -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn the_result_of_a_seed_depends_neither_on_the_jobs_nor_on_the_seeds_beside_it() {
     let case = case(SCENARIO);
     let alone: Vec<u64> = (8..20).map(|seed| case.run(Seed(seed), Tracing::Off).unwrap().digest.0).collect();
@@ -123,6 +124,7 @@ fn faults_meet_the_first_start_unless_the_scenario_has_its_own_warm_up() {
 }
 
 #[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn a_minimized_failure_keeps_only_what_it_needs_and_names_its_fault() {
     let change = "[[change]]\nat = \"1500ms\"\non = \"node\"\nrun = [\"true\"]\n";
     let folder = folder_with(&(SCENARIO.replace("ready =", "never = [\"again\"]\nready =") + change));

@@ -249,13 +249,16 @@ fn the_examples_of_elections_and_regions_work() {
 
 #[test]
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[ignore = "runs many real processes: just servers-test"]
 fn the_guide_to_programs_works() {
     follow("programs.md");
     follow("exec.md");
+    follow("assertions.md");
 }
 
 #[test]
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[ignore = "runs many real processes: just servers-test"]
 fn the_guide_to_maelstrom_works() {
     follow("maelstrom.md");
 }
@@ -271,7 +274,8 @@ fn the_slow_commands_work() {
 /// The gate itself runs the two commands of the README.
 #[test]
 fn every_page_with_commands_is_followed() {
-    let tests = [include_str!("docs.rs"), include_str!("servers.rs")].concat();
+    let tests =
+        [include_str!("docs.rs"), include_str!("servers.rs"), include_str!("images/outside.rs")].concat();
     for page in pages().iter().filter(|page| !page.ends_with("../README.md")) {
         let (text, name) = (text_of(page), page.file_name().unwrap().to_str().unwrap());
         let has_commands = text.contains("```sh\n") || text.contains("\n$ stormglass ");

@@ -33,11 +33,25 @@ fn each_workload_accepts_the_correct_node_and_rejects_the_wrong_one() {
         ("pn-counter --nemesis partition -- sums", "converges"),
         ("lin-kv --concurrency 2n --key-count 1 --nemesis partition --", "linearizable"),
         ("txn-list-append --key-count 2 --max-txn-length 2 --max-writes-per-key 8 --", "isolation"),
+        ("txn-rw-register --key-count 2 --max-txn-length 2 --", "isolation"),
+        ("kafka --key-count 2 --", "sends-are-kept"),
     ] {
         run(&folder, &format!("{COMMAND} -w {options}"), 0);
         let report = run(&folder, &format!("{COMMAND} --no-shrink -w {options} wrong"), 1);
         assert!(report.contains(&format!("{check} at seed 0")), "{report}");
     }
+}
+
+#[test]
+fn a_node_that_forgets_does_not_pass() {
+    let folder = with_node();
+    let line = format!("{COMMAND} --no-shrink --key-count 2 --node-count 1");
+    let line = line.replace(" --node-count 2", "");
+    assert!(
+        run(&folder, &format!("{line} -w kafka -- forgets"), 1).contains("and then finds an earlier one")
+    );
+    let weak = "-w txn-rw-register --consistency-models read-committed -- forgets";
+    assert!(run(&folder, &format!("{line} {weak}"), 3).contains("no transaction has read what another"));
 }
 
 #[test]
@@ -53,6 +67,7 @@ fn each_consistency_model_has_its_verdict() {
 }
 
 #[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn the_printed_command_replays_a_minimized_failure() {
     let folder = with_node();
     let report = run(&folder, &format!("{COMMAND} -w unique-ids -- wrong"), 1);
@@ -131,7 +146,7 @@ fn an_option_without_effect_is_rejected() {
         ("--nemesis-interval 3", "--nemesis <FAULT>"),
         ("--concurrency many", "2n for two per node"),
         ("-w txn-list-append --consistency-models serialisable", "did you mean `serializable`?"),
-        ("-w kafka", "possible values"),
+        ("-w queue", "possible values"),
     ] {
         let error = run(&folder, &format!("{COMMAND} {options}"), 2);
         assert!(error.contains(expected), "{error}");

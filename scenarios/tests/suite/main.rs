@@ -26,6 +26,8 @@ mod fleet;
 mod former_names;
 mod formulas;
 mod generated_drills;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod images;
 mod incident;
 mod inputs;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

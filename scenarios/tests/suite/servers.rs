@@ -96,6 +96,8 @@ fn the_ready_scenarios_have_their_expected_results() {
         "consul/bug-stale-reads",
         "redis-sentinel/bug-default-limits",
         "postgres/bug-fsync-off",
+        "nats/bug-default-sync",
+        "nats/power-loss --seeds 2",
         "haproxy/failover --seeds 1..2",
         "nginx/failover --seeds 1..2",
         "keepalived/failover --seeds 1..2",

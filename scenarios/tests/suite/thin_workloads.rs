@@ -8,6 +8,7 @@ use crate::installed::run;
 
 /// One failed request of two would miss this bound in any system.
 #[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn a_missed_share_is_minimized_with_its_whole_workload() {
     let folder = tempdir().unwrap();
     let scenario = r#"

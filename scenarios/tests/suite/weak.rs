@@ -29,6 +29,7 @@ fn an_outage_that_ends_within_the_rto_and_a_workload_without_writes_get_warnings
 
 #[test]
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[ignore = "runs many real processes: just servers-test"]
 fn a_program_that_keeps_failing_one_key_or_is_never_read_gets_a_warning() {
     let folder = tempdir().unwrap();
     run(&folder, "new programs/mine", 0);

@@ -19,12 +19,12 @@ use crate::output::{Output, count, notice, print};
 use crate::side_failure::SideFailure;
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
 use crate::sweeps::{PreparedSweep, Until, exit_status, run_announcing};
-use crate::{correct_version, kept, slow_build, stop};
+use crate::{containers, correct_version, kept, slow_build, stop};
 
 /// Run scenarios over many seeds. Without names, run all scenarios and summarize them by system
 #[derive(Debug, Default, Args)]
 pub(crate) struct Run {
-    /// Names from `list scenarios`, systems or folders (raft), patterns ('raft/bug-*'), or paths of files
+    /// Names from `list scenarios`, systems or folders (raft), patterns ('raft/bug-*'), or paths of scenarios or Compose files
     #[arg(value_name = "SCENARIO")]
     scenarios: Vec<String>,
     /// Without names: run all seeds of every scenario, and print a row for each
@@ -152,6 +152,7 @@ impl Run {
         let mut sweeps = Vec::new();
         for name in app.scenarios(&self.scenarios)? {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
+            containers::unpack_images(&loaded.scenario.params, &mut io::stderr())?;
             let engines = match self.engine.as_deref() {
                 Some("all") => loaded.case(&app.registry)?.engines().into_iter().map(Some).collect(),
                 engine => vec![engine],

@@ -1,4 +1,4 @@
-//! `unpack`: gets the packages whose programs scenarios run.
+//! `unpack`: gets the packages and images whose programs scenarios run.
 
 use std::io::{ErrorKind, Write};
 
@@ -9,15 +9,16 @@ use toml::{Table, Value};
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
 use crate::output::{not_printed, print};
-use crate::plan_file;
+use crate::{containers, plan_file};
 
-/// Download the packages that scenarios name, and unpack them into a cache without installing anything
+/// Download the packages and images that scenarios name, and unpack them into a cache without installing anything
 ///
 /// The cache is $STORMGLASS_PACKAGES, or stormglass/packages in $XDG_CACHE_HOME or ~/.cache. Packages of Debian need apt-get, and those of
-/// conda-forge need micromamba. No root is needed: the scripts of a package run in the simulation, and change nothing real.
+/// conda-forge need micromamba. No root is needed: the scripts of a package run in the simulation, and change nothing real. Images come from Docker, Podman or Buildah if one
+/// has them, and else from their registry, which needs one of these or Skopeo. `image:NAME` pulls an image again.
 #[derive(Debug, Args)]
 pub(crate) struct Unpack {
-    /// Scenarios, folders, patterns ('etcd/bug-*'), saved plans, or packages (debian:etcd-server, conda:consul=1.7.3)
+    /// Scenarios, folders, patterns ('etcd/bug-*'), saved plans, Compose files, packages (debian:etcd-server, conda:consul=1.7.3), or images (image:redis:7, oci:FOLDER, docker-archive:FILE)
     #[arg(required = true, value_name = "NAME")]
     names: Vec<String>,
     /// Change a value of the named scenarios: program.etcd.packages=["conda:etcd"]
@@ -27,13 +28,28 @@ pub(crate) struct Unpack {
 
 impl Unpack {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let (mut packages, mut words) = (Vec::new(), Vec::new());
+        let (mut packages, mut words, mut images) = (Vec::new(), Vec::new(), 0);
         for name in &self.names {
             if let Some(source) = plan_file::open(name)? {
                 source.plan_head(&app.registry.names())?;
                 let plan: Table =
                     source.text.parse().map_err(|error| UsageError::new(format!("{name}: {error}")))?;
-                packages.extend(plan.get("params").and_then(Value::as_table).into_iter().flat_map(named_in));
+                if let Some(params) = plan.get("params").and_then(Value::as_table) {
+                    packages.extend(named_in(params));
+                    images += containers::unpack_images(params, out)?;
+                }
+            } else if ["image:", "oci:", "oci-archive:", "docker-archive:"]
+                .iter()
+                .any(|prefix| name.starts_with(prefix))
+            {
+                stormglass_programs::unpack_image(
+                    name.strip_prefix("image:").unwrap_or(name),
+                    None,
+                    true,
+                    out,
+                )
+                .map_err(|error| UsageError::new(error.to_string()))?;
+                images += 1;
             } else if name.split('/').next().is_some_and(|start| start.contains(':')) {
                 packages.push(name.clone());
             } else {
@@ -46,11 +62,14 @@ impl Unpack {
         for name in if words.is_empty() { words } else { app.scenarios(&words)? } {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
             packages.extend(named_in(&loaded.scenario.params));
+            images += containers::unpack_images(&loaded.scenario.params, out)?;
         }
         packages.sort();
         packages.dedup();
         if packages.is_empty() {
-            print(out, "There is nothing to unpack: no `packages` are named.")?;
+            if images == 0 {
+                print(out, "There is nothing to unpack: no `packages` are named.")?;
+            }
             return Ok(ExitStatus::Ok);
         }
         stormglass_programs::unpack(&packages, out).map_err(|error| match error.kind() {
@@ -61,9 +80,9 @@ impl Unpack {
     }
 }
 
-/// The packages of all groups and of the client.
+/// The packages of all groups, of the client and of the checker.
 fn named_in(params: &Table) -> Vec<String> {
-    ["program", "client"]
+    ["program", "client", "checker"]
         .into_iter()
         .filter_map(|key| params.get(key)?.as_table())
         .flat_map(lists_in)

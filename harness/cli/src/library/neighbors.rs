@@ -7,6 +7,8 @@ use stormglass_files::composed::{Composed, sibling};
 use stormglass_files::programs;
 
 use super::Shipped;
+use crate::containers::{self, Use};
+use crate::exit::UsageError;
 
 /// The same limit as that of the scenario itself.
 const TEXT_MAX: u64 = 16 << 20;
@@ -36,11 +38,31 @@ impl Neighbors {
         }
     }
 
+    /// The same for a file in `extends`, which can be a Compose file. `fail` gets an error in that.
+    pub(super) fn read_base(
+        &self,
+        path: &str,
+        purpose: Use,
+        fail: &dyn Fn(UsageError),
+    ) -> Result<Source, String> {
+        match self {
+            Neighbors::Folder(folder)
+                if let Some(translated) = containers::translated(&folder.join(path), purpose) =>
+            {
+                translated.map_err(|error| {
+                    fail(error);
+                    "it is invalid".to_owned()
+                })
+            }
+            _ => self.read(path),
+        }
+    }
+
     /// Whether a scenario or its base names the system `programs`.
     pub(super) fn names_programs(&self, scenario: Source) -> bool {
         // Most files need not be parsed.
         [programs::SYSTEM, "extends"].iter().any(|word| scenario.text.contains(word))
-            && Composed::system(scenario, &|path| self.read(path))
+            && Composed::system(scenario, &|path| self.read_base(path, Use::Listed, &drop))
                 .is_some_and(|name| name == programs::SYSTEM)
     }
 }

@@ -72,6 +72,7 @@ impl<S: System> OwnedContext<S> {
     #[inline]
     pub fn with<T>(&mut self, act: impl FnOnce(&mut Context<'_, S>) -> T) -> T {
         let mut cx = Context {
+            commons: None,
             now: self.now,
             clock: &self.clock,
             draws: self.draws.clone(),

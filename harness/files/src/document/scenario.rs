@@ -20,7 +20,9 @@ use stormglass_plan::workload::{Bank, Kv, Lock, Requests, Workload};
 use toml::{Table, Value};
 
 use super::{Written, present};
-use crate::programs::{self, AddsAndReads, Calls, Client, ListAppend, Program};
+use crate::programs::{
+    self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers,
+};
 
 /// A test of one system, from which each seed draws a run.
 #[derive(Deserialize, JsonSchema)]
@@ -131,6 +133,14 @@ enum WorkloadTable {
     Echo(Written<Calls>),
     /// For the system `programs`: the server returns an id that it has never returned before.
     UniqueIds(Written<Calls>),
+    /// For the system `programs`: transactions that read and write registers.
+    RwRegister(Written<Registers>),
+    /// For the system `programs`: messages are enqueued, received and acknowledged.
+    Queue(Written<Queue>),
+    /// For the system `programs`: messages are appended to logs, and polled by their offsets.
+    Log(Written<Logs>),
+    /// For the system `programs`: the test commands that nodes have in `/opt/antithesis/test/v1`. Without a workload, they run by default.
+    Commands(Written<Commands>),
 }
 
 fn default_seeds() -> u64 {
@@ -226,7 +236,6 @@ impl WorkloadTable {
     /// A workload that only programs have becomes the only entry of a custom one.
     fn into_workload(self, has_programs: bool) -> Result<Workload, Problem> {
         let (name, settings): (&str, Value) = match self {
-            WorkloadTable::Bank(_) if has_programs => return Err(programs::unknown_workload("bank")),
             WorkloadTable::Requests(_) if has_programs => return Err(programs::unknown_workload("requests")),
             WorkloadTable::Kv(kv) => return Ok(kv.into()),
             WorkloadTable::Bank(bank) => return Ok(bank.into()),
@@ -238,6 +247,10 @@ impl WorkloadTable {
             WorkloadTable::Counter(it) => ("counter", it.value),
             WorkloadTable::Echo(it) => ("echo", it.value),
             WorkloadTable::UniqueIds(it) => ("unique-ids", it.value),
+            WorkloadTable::RwRegister(it) => ("rw-register", it.value),
+            WorkloadTable::Queue(it) => ("queue", it.value),
+            WorkloadTable::Log(it) => ("log", it.value),
+            WorkloadTable::Commands(it) => ("commands", it.value),
         };
         match has_programs {
             true => Ok(Workload::Custom(present([(name, Some(settings))]))),

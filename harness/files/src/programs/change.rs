@@ -36,6 +36,8 @@ pub struct Version {
     pub command: Option<Vec<String>>,
     /// The packages, instead of those of the group.
     pub packages: Option<Vec<String>>,
+    /// The image, instead of that of the group.
+    pub image: Option<String>,
     /// Environment variables that are added or replaced.
     #[serde(default)]
     pub env: BTreeMap<String, String>,

@@ -11,7 +11,8 @@ use super::{File, Limits, MayExit, Program, TextOr, cores};
 
 /// The keys that every kind of client has, and those of each kind.
 const COMMON: [&str; 2] = ["timeout", "wait"];
-const OF_COMMAND: [&str; 7] = ["command", "packages", "env", "files", "may-exit", "cores", "limits"];
+const OF_COMMAND: [&str; 9] =
+    ["command", "packages", "image", "assertions", "env", "files", "may-exit", "cores", "limits"];
 const OF_BUILT_IN: [&str; 7] = ["protocol", "to", "host", "port", "choose", "retry", "keep-alive"];
 const OF_MAELSTROM: [&str; 4] = ["protocol", "to", "first-id", "topology"];
 const OF_HTTP: [&str; 5] = ["read", "write", "cas", "answers", "redirects"];
@@ -34,6 +35,10 @@ pub struct Client {
     /// With `command`: packages whose files the program sees as if they were installed.
     #[serde(default)]
     pub packages: Vec<String>,
+    /// With `command`: the image in which it runs, instead of packages. Its entry point is not used.
+    pub image: Option<String>,
+    /// With `command`: whether the program can report assertions. Default: only with an `image`.
+    pub assertions: Option<bool>,
     /// With `command`: environment variables.
     #[serde(default)]
     pub env: BTreeMap<String, String>,

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use stormglass_core::id::Address;
 use stormglass_plan::problem::Problem;
 
-use super::Program;
+use super::{Nodes, Program};
 
 /// What a file system guarantees at a power loss.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -36,6 +36,9 @@ pub enum Lookups {
 
 pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
     let (mut hostnames, mut addresses) = (BTreeSet::new(), BTreeSet::new());
+    let counted =
+        |group: &Program| group.nodes.as_ref().filter(|it| matches!(it, Nodes::Count(_))).map(Nodes::count);
+    let nodes = groups.values().try_fold(0_u32, |sum, group| Some(sum.saturating_add(counted(group)?)));
     for (name, group) in groups {
         let at = |key: &str, index: usize| format!("params.program.{name}.{key}[{index}]");
         for (key, len) in [("hostnames", group.hostnames.len()), ("addresses", group.addresses.len())] {
@@ -49,7 +52,7 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
         }
         for (key, names) in [("hostnames", &group.hostnames), ("aliases", &group.aliases)] {
             for (index, name) in names.iter().enumerate() {
-                check_name(name).map_err(|why| Problem::new(at(key, index), why))?;
+                check_name(name, group.image.is_some()).map_err(|why| Problem::new(at(key, index), why))?;
                 if key == "hostnames" && !hostnames.insert(name.to_ascii_lowercase()) {
                     let problem =
                         Problem::new(at(key, index), format!("another node already has the name `{name}`"));
@@ -58,8 +61,17 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
             }
         }
         for (index, address) in group.addresses.iter().enumerate() {
-            let is_own = matches!(address.octets(), [10, 0 | 128, 0, _]);
-            if !address.is_private() || is_own || !addresses.insert(address) {
+            let is_own = match address.octets() {
+                [10, 0, 0, last] => {
+                    group.image.is_none() || nodes.is_none_or(|nodes| u32::from(last) <= nodes)
+                }
+                [10, 128, 0, _] => true,
+                _ => false,
+            };
+            // Compose files use any range.
+            let is_usable = address.is_private()
+                || group.image.is_some() && (1..224).contains(&address.octets()[0]) && !address.is_loopback();
+            if !is_usable || is_own || !addresses.insert(address) {
                 let problem =
                     Problem::new(at("addresses", index), format!("a node cannot get the address {address}"));
                 return Err(problem.expected(
@@ -77,12 +89,14 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
     Ok(())
 }
 
-fn check_name(name: &str) -> Result<(), String> {
+/// The name of a container hides that which Stormglass gives to a host.
+fn check_name(name: &str, is_container: bool) -> Result<(), String> {
     let is_label = |label: &str| {
         (1..64).contains(&label.len())
             && label.chars().all(|it| it.is_ascii_alphanumeric() || "-_".contains(it))
     };
     match name.parse::<Address>() {
+        Ok(_) if is_container => Ok(()),
         Ok(_) => Err(format!("`{name}` is the name that Stormglass gives to a host")),
         Err(_) if name.eq_ignore_ascii_case("localhost") || name.parse::<std::net::IpAddr>().is_ok() => {
             Err(format!("`{name}` already has a meaning on every host"))

@@ -29,7 +29,10 @@ pub(crate) fn add_tables(params: &mut toml::Table, tables: toml::Table) -> Resul
 /// Checks the settings of a scenario, and gives it the nodes of all groups unless it `counts_nodes` itself.
 pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Result<(), Problem> {
     let settings = Settings::read(&scenario.params)?;
-    if let Some(key) = ["inputs", "workload"].into_iter().find(|&key| scenario.params.contains_key(key)) {
+    if let Some(key) = ["inputs", "workload", "accounts", "set-up"]
+        .into_iter()
+        .find(|&key| scenario.params.contains_key(key))
+    {
         return Err(
             Problem::new(format!("params.{key}"), format!("only saved plans have `{key}`")).help("remove it")
         );
@@ -90,6 +93,11 @@ fn check_names(groups: &BTreeMap<String, Program>, size: u32) -> Result<(), Prob
 fn check_workload(scenario: &OpenScenario, settings: &Settings) -> Result<(), Problem> {
     let Some(workload) = &scenario.workload else { return Ok(()) };
     let name = workload_name(workload)?;
+    if name == "commands" {
+        let problem = Problem::new("params.client", "test commands run on the nodes, and need no client")
+            .help("remove it");
+        return if settings.client.is_some() { Err(problem) } else { Ok(()) };
+    }
     let Some(client) = &settings.client else {
         return Err(Problem::new("workload", "no client executes these operations")
             .help("add [client] with a `command` or a `protocol`"));
@@ -98,8 +106,11 @@ fn check_workload(scenario: &OpenScenario, settings: &Settings) -> Result<(), Pr
         let message = format!("`topology` has no effect on the workload `{name}`");
         return Err(Problem::new("params.client.topology", message).help("remove it, or use [workload.set]"));
     }
-    if client.protocol == Some(Protocol::Maelstrom) && name == "lock" {
-        return Err(Problem::new("workload.lock", "the protocol of Maelstrom has no locks"));
+    if client.protocol == Some(Protocol::Maelstrom) && ["lock", "bank", "queue"].contains(&name) {
+        return Err(Problem::new(
+            format!("workload.{name}"),
+            format!("the protocol of Maelstrom has no {name}s"),
+        ));
     }
     let Workload::Kv(kv) = workload else {
         let is_built_in = matches!(client.protocol, Some(Protocol::Http | Protocol::Redis));

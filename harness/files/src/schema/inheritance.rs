@@ -51,14 +51,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_file_without_a_base_needs_a_system_and_commands() {
+    fn only_a_file_without_a_base_needs_a_system() {
         let schema = relax(crate::schema::scenario());
         assert_eq!(schema["else"]["required"], json!(["name", "about", "system"]));
-        assert_eq!(
-            schema["else"]["properties"]["program"]["additionalProperties"]["required"],
-            json!(["command"])
-        );
-        assert!(schema["definitions"]["Program"]["required"].is_null());
         assert_eq!(schema["definitions"]["TimedFault"]["required"], json!(["at", "inject"]));
     }
 }

@@ -72,7 +72,9 @@ fn the_error_for_an_unknown_key_names_every_key_of_the_schema() {
         };
         let wrong = path.iter().chain(&["zzz".to_owned()]).rev().fold(Value::Integer(1), nest);
         let of_programs = path.iter().take(2).any(|key| {
-            ["program", "client", "list-append", "set", "counter", "echo", "unique-ids"].contains(&&key[..])
+            let tables =
+                "program client list-append set counter echo unique-ids rw-register queue log commands";
+            tables.split(' ').any(|table| table == key)
         });
         let mut file: Table =
             format!("name = 'a'\nabout = 'A.'\nsystem = '{}'", if of_programs { "programs" } else { "raft" })

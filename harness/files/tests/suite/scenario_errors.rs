@@ -111,7 +111,7 @@ fn an_unknown_workload_suggests_a_similar_one() {
          --> storm.toml:9:11
           |
         9 | [workload.vk]
-          |           ^^ expected one of `kv`, `bank`, `lock`, `requests`, `custom`, `list-append`, `set`, `counter`, `echo`, `unique-ids`
+          |           ^^ expected one of `kv`, `bank`, `lock`, `requests`, `custom`, `list-append`, `set`, `counter`, `echo`, `unique-ids`, `rw-register`, `queue`, `log`, `commands`
           |
           = help: did you mean `kv`?
         "#);

@@ -87,6 +87,9 @@ impl dyn Control + '_ {
     /// Begins a fault. Its target is chosen now and does not change later.
     fn begin_fault(&mut self, index: usize, id: CausalId) {
         let now = self.now();
+        if now < self.parts().faults.quiet_until || self.parts().hosts.commons.holds_faults {
+            return;
+        }
         self.parts().ledger.add_event(NO_HOST, id, now);
         let plan = self.plan();
         let fault = &plan.faults[index];
@@ -99,6 +102,8 @@ impl dyn Control + '_ {
                 let fields = fault.inject.fields();
                 let (_, target) = fields.first().expect("faults of single hosts have a target");
                 let mut on = self.resolve(target, &mut draws);
+                let spared = &self.parts().hosts.commons.spared;
+                on.retain(|&host| plan.cluster.nodes().get(host).is_none_or(|node| !spared.contains(node)));
                 let selected = on.len();
                 if fault.inject.kind().destroys() {
                     let needed: Vec<_> =
@@ -177,6 +182,21 @@ impl dyn Control + '_ {
         if let Some(events) = self.parts().node_events {
             events.end_waiting();
         }
+        self.end_all_faults(id);
+    }
+
+    /// All active faults end. Later ones happen as planned, unless they are due in the quiet time.
+    pub(super) fn begin_quiet(&mut self, id: CausalId) {
+        let until = self.parts().faults.quiet_until;
+        let text = match until >= self.plan().timeline.heal {
+            true => "no more faults".to_owned(),
+            false => format!("no faults until {until}, as a program has asked"),
+        };
+        self.note(Kind::Phase, id, &mut |_| text.clone());
+        self.end_all_faults(id);
+    }
+
+    fn end_all_faults(&mut self, id: CausalId) {
         for index in 0..self.plan().faults.len() {
             self.end_fault(index, id.child(self.plan().faults[index].id));
         }

@@ -6,13 +6,15 @@
 //!                          └───────── restart ──▶ up, with a new node
 //! ```
 
+use stormglass_core::commons::Commons;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 
-use super::World;
+use super::{World, key_of};
 use crate::hosts::Input;
 use crate::network::Reset;
+use crate::schedule::ControlEvent;
 
 /// Derives the id of a host event from the id of its cause. No step has this many effects.
 const HOST_EVENT: u64 = 1 << 40;
@@ -53,6 +55,28 @@ impl<S: System> World<S> {
                 self.notify(host as u32, id, HostEvent::Reset(peers));
             }
         }
+    }
+
+    /// Schedules what a step has asked for in the commons.
+    pub(super) fn serve_commons(&mut self, step: CausalId) {
+        if !self.hosts.commons.has_requests() {
+            return;
+        }
+        let (now, id) = (self.now(), step.child(HOST_EVENT + 1));
+        for address in std::mem::take(&mut self.hosts.commons.woken) {
+            let event = ControlEvent::Woken { host: self.index_of(address) };
+            self.schedule.push_control(now, id.child(key_of(address)), event);
+        }
+        if let Some(span) = self.hosts.commons.quiet.take() {
+            self.faults.quiet_until = self.faults.quiet_until.max(now + span);
+            self.schedule.push_control(now, id, ControlEvent::Quiet);
+        }
+    }
+
+    /// What all hosts of the run have in common.
+    #[doc(hidden)]
+    pub fn commons(&mut self) -> &mut Commons {
+        &mut self.hosts.commons
     }
 
     /// A node has taken a step. The calls that it has disturbed are an effect of its fault.

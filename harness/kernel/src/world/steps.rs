@@ -171,6 +171,9 @@ impl<S: System> World<S> {
         } else if self.trace.is_some() {
             self.record_quiet_step(host, id);
         }
+        if S::OPERATING_SYSTEM {
+            self.serve_commons(id);
+        }
     }
 
     /// Lets a client execute a step, and then executes its effects.
@@ -190,6 +193,9 @@ impl<S: System> World<S> {
             self.execute_effects(host, id);
         } else if self.trace.is_some() {
             self.record_fired_points(host, id);
+        }
+        if S::OPERATING_SYSTEM {
+            self.serve_commons(id);
         }
     }
 

@@ -3,10 +3,13 @@
 use std::marker::PhantomData;
 use std::mem;
 
+use stormglass_core::id::ClientId;
 use stormglass_core::random::{Draws, Purpose};
+use stormglass_core::time::Time;
 
 use super::{OperationSlot, Operations, Schedule, Timeline, Workload, sort_by_time};
 use crate::problem::Problem;
+use crate::random;
 use crate::scenario::Scenario;
 
 impl<O: Operations> Schedule<'_, O> {
@@ -43,6 +46,26 @@ impl<O: Operations> Schedule<'_, O> {
         }
         sort_by_time(&mut self.operations);
         Ok(())
+    }
+
+    /// Adds one operation. It must not be earlier than the others.
+    #[doc(hidden)]
+    pub fn add(&mut self, at: Time, client: ClientId, op: O) {
+        self.push(at, client, op);
+    }
+
+    /// The phases of the run.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn timeline(&self) -> Timeline {
+        *self.timeline
+    }
+
+    /// Random numbers that follow the seed, also in a shared boot.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn draws(&self, name: &str) -> Draws {
+        random::draws(self.seed, Purpose::Workload, name)
     }
 
     /// Adds operations between the existing ones, like [`Schedule::traffic`]. Surges and hot keys do not affect them.

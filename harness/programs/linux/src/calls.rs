@@ -38,6 +38,7 @@ mod short_io;
 mod signal;
 mod socket;
 mod socket_options;
+mod telling;
 mod terminal;
 mod time;
 mod timer;
@@ -228,12 +229,13 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     // The call may close its descriptor, or replace the memory with its arguments.
     let described = os.config.traces_calls.then(|| describe::Described::new(os, id, number, arguments));
     let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
-    let outcome = dispatch(&mut call, name).unwrap_or_else(|| {
-        call.refuse(
-            name.map_or_else(|| format!("system call {number}"), |name| name.to_string()),
-            Errno::ENOSYS,
-        )
-    });
+    let outcome =
+        dispatch(&mut call, name).or_else(|| telling::execute(&mut call, number)).unwrap_or_else(|| {
+            call.refuse(
+                name.map_or_else(|| format!("system call {number}"), |name| name.to_string()),
+                Errno::ENOSYS,
+            )
+        });
     let only_waits =
         matches!(name, Some(Sysno::futex | Sysno::nanosleep | Sysno::epoll_wait | Sysno::epoll_pwait));
     call.os.activity += u64::from(!only_waits);

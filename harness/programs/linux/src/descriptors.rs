@@ -55,6 +55,7 @@ pub(crate) struct OpenFile {
     /// The failed syncs of that file that it has reported, or that were known when it was opened.
     pub(crate) seen_failures: u64,
     pub(crate) is_log: bool,
+    pub(crate) has_assertions: bool,
     /// Whether it has replaced the content of the file.
     pub(crate) has_truncated: bool,
     pub(crate) holders: u32,
@@ -126,6 +127,7 @@ impl Files {
             inode,
             seen_failures: 0,
             is_log: false,
+            has_assertions: false,
             has_truncated: false,
             holders: 1,
         };

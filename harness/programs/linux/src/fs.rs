@@ -2,7 +2,8 @@
 //!
 //! | place | has | lasts |
 //! |---|---|---|
-//! | memory | `/tmp`, `/run` and `/dev/shm` | until the machine loses power |
+//! | memory | `/dev/shm`, and outside of images `/tmp` and `/run` | until the machine loses power |
+//! | shared volumes | what several hosts have mounted | until the run ends |
 //! | the simulated disk | everything else, as far as programs have created or changed it | as the disk decides |
 //! | installed | the files of the scenario, of layers and of the real computer | until a program changes them, which copies them to the disk |
 //!
@@ -18,8 +19,10 @@ mod names;
 mod records;
 mod paths;
 mod save;
+mod shared;
 mod snapshot;
 mod syncs;
+mod volumes;
 mod watches;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,6 +43,8 @@ pub(crate) use locks::{Lock, Locks, Owner};
 pub(crate) use names::Renaming;
 pub use paths::paths_on;
 pub use save::save_files;
+pub use shared::SharedFiles;
+pub(crate) use shared::is_shared;
 pub use snapshot::Snapshot;
 pub(crate) use syncs::Scope;
 pub(crate) use watches::Watches;
@@ -67,13 +72,14 @@ pub(crate) struct FileSystem {
     /// Who makes the current call.
     pub(crate) actor: Rc<Credentials>,
     config: Rc<HostConfig>,
-    inodes: BTreeMap<Ino, Inode>,
+    inodes: shared::Inodes,
+    mounts: Vec<volumes::Mount>,
     installed: installed::Installed,
     pub(crate) watches: Watches,
     next_on_disk: Ino,
     next_in_memory: Ino,
-    /// The bytes in all files that programs have written.
-    pub(crate) used: u64,
+    /// The bytes that programs have written, apart from shared files.
+    used: u64,
     most_used: u64,
     has_disk: bool,
     pub(crate) locks: Locks,
@@ -188,7 +194,7 @@ impl FileSystem {
         let inode = self.inode(ino);
         let Attributes { permissions, owners, .. } = inode.attributes;
         let is_stored = matches!(inode.kind, Kind::File(_) | Kind::Folder(_));
-        if access & libc::W_OK != 0 && is_stored && inode.place == Place::ReadOnly {
+        if access & libc::W_OK != 0 && is_stored && self.is_read_only(ino) {
             return Err(Errno::EROFS);
         }
         let allowed = match self.actor.has(Capability::OverridePermissions) {
@@ -201,11 +207,11 @@ impl FileSystem {
     }
 
     pub(crate) fn inode(&self, ino: Ino) -> &Inode {
-        self.inodes.get(&ino).unwrap_or_else(|| panic!("file {ino} is in use, but does not exist"))
+        self.inodes.get(ino).unwrap_or_else(|| panic!("file {ino} is in use, but does not exist"))
     }
 
     pub(crate) fn inode_mut(&mut self, ino: Ino) -> &mut Inode {
-        self.inodes.get_mut(&ino).unwrap_or_else(|| panic!("file {ino} is in use, but does not exist"))
+        self.inodes.get_mut(ino).unwrap_or_else(|| panic!("file {ino} is in use, but does not exist"))
     }
 
     /// Keeps a file even if it loses its names.
@@ -224,9 +230,9 @@ impl FileSystem {
 
     fn drop_if_unused(&mut self, ino: Ino) {
         if let Inode { links: 0, users: 0, .. } = self.inode(ino)
-            && let Some(inode) = self.inodes.remove(&ino)
+            && let Some(inode) = self.inodes.around(ino).remove(&ino)
         {
-            self.used -= inode.used;
+            *self.used_with(ino) -= inode.used;
             self.watches.forget(ino);
             if let Kind::File(Content::Disk(file)) = inode.kind {
                 _ = self.disk.remove(&file.name);
@@ -270,7 +276,7 @@ impl FileSystem {
     /// The absolute path that a file had last.
     pub(crate) fn path_of(&self, mut ino: Ino) -> Vec<u8> {
         let mut path = Vec::new();
-        while let Some(inode) = self.inodes.get(&ino).filter(|_| ino != ROOT) {
+        while let Some(inode) = self.inodes.get(ino).filter(|_| ino != ROOT) {
             path.splice(..0, [b'/'].into_iter().chain(inode.name.iter().copied()));
             ino = inode.parent;
         }
@@ -292,7 +298,15 @@ impl FileSystem {
             _ => (0, inode.links, 0),
         };
         // Servers may insist on a drive of their own.
-        let device = if self.top_folder(ino) == layout::DATA { 4 } else { inode.place as u64 };
+        let device = match self
+            .mounts
+            .iter()
+            .position(|mount| mount.root != ROOT && mount.root == self.volume_of(ino))
+        {
+            Some(index) => 5 + index as u64,
+            None if self.config.image.is_none() && self.top_folder(ino) == layout::DATA => 4,
+            None => inode.place as u64,
+        };
         let Attributes { permissions, owners, times, .. } = inode.attributes;
         let mode = inode.file_type() | permissions;
         Stat { device, inode: ino, links, mode, owner: owners.user, special_device, len, times }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
@@ -64,6 +65,43 @@ pub struct HostConfig {
     pub listings: Listings,
     /// What the wall clock shows when the run begins.
     pub date: Time,
+    /// The files of a container. Programs then see neither layers nor the files of the computer.
+    pub image: Option<Arc<ImageFiles>>,
+    /// Outer ones come first.
+    pub volumes: Vec<Volume>,
+    /// Further lines of `/etc/hosts`.
+    pub names: Vec<(IpAddr, String)>,
+    /// The paths of the files to which programs write assertions, like those of `logs`. Without any, they cannot talk to the simulation.
+    pub assertion_files: Vec<String>,
+}
+
+/// A real folder with the files of an image.
+#[doc(hidden)]
+pub struct ImageFiles {
+    pub root: PathBuf,
+    /// The user, the group and the permissions by the path from that folder, unless they are those of root and the usual ones.
+    pub attributes: BTreeMap<PathBuf, [u32; 3]>,
+}
+
+/// The folder has the digest of the image in its name, so it stands for all the rest.
+impl fmt::Debug for ImageFiles {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.root.fmt(f)
+    }
+}
+
+/// Something that is mounted at a path. By default it is a folder on the disk, which begins with what the image has there.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Volume {
+    pub path: String,
+    /// The real file or folder with which it begins instead.
+    pub from: Option<PathBuf>,
+    pub is_empty: bool,
+    pub is_in_memory: bool,
+    pub is_read_only: bool,
+    /// All volumes with this name are one folder, which is on no disk.
+    pub shared: Option<String>,
 }
 
 #[doc(hidden)]
@@ -119,6 +157,10 @@ impl Config {
                 neighbourhood: Neighbourhood::default(),
                 listings: Listings::default(),
                 date: EPOCH,
+                image: None,
+                volumes: Vec::new(),
+                names: Vec::new(),
+                assertion_files: Vec::new(),
             },
         }
     }
@@ -253,6 +295,15 @@ pub enum Notice {
     WantsInput(Job),
     /// The machine cannot continue. All its processes are gone.
     Failed(Failure),
+    /// The process with this id has written these bytes to a file of assertions, or has passed them to the library.
+    #[doc(hidden)]
+    Asserted(i32, Vec<u8>),
+    /// The messenger has run with these arguments.
+    #[doc(hidden)]
+    Told(Vec<String>),
+    /// A program has synced a file in this shared volume, for the first time on this machine.
+    #[doc(hidden)]
+    SyncedShared(String),
 }
 
 /// Standard output or standard error.

@@ -37,10 +37,12 @@ mod requirements;
 
 #[doc(hidden)]
 pub use debugger::{Debuggee, Halt};
-pub use fs::{Listings, Snapshot, is_visible, paths_on, save_files};
+pub use fs::{Listings, SharedFiles, Snapshot, is_visible, paths_on, save_files};
 pub use interface::{Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream};
-pub use interface::{HostConfig, Obstacle, User};
+pub use interface::{HostConfig, ImageFiles, Obstacle, User, Volume};
 pub use machine::Machine;
 pub use requirements::requirements;
 #[doc(hidden)]
-pub use stormglass_tracer::arch::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, real_processor};
+pub use stormglass_tracer::arch::{
+    GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, messenger, real_processor, sdk_library,
+};

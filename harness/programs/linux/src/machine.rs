@@ -17,7 +17,9 @@ use stormglass_tracer::Tracer;
 use crate::clock::{Clock, MILLISECOND, Nanos, SECOND};
 use crate::credentials::Credentials;
 use crate::descriptors::Files;
-use crate::fs::{Content, FileSystem, Folder, Given, Ino, Kind, Place, ROOT, Snapshot, VOLATILE};
+use crate::fs::{
+    Content, FileSystem, Folder, Given, Ino, Kind, Place, ROOT, SharedFiles, Snapshot, VOLATILE,
+};
 use crate::interface::{Command, Config, Failure, Host, Job, Notice, Obstacle, Step};
 use crate::net::{Network, Packet};
 use crate::os::{Os, Report};
@@ -47,8 +49,14 @@ impl Machine {
     /// # Errors
     /// If a mounted file does not exist, or the real computer lacks memory or descriptors.
     pub fn boot(config: Config, host: &mut Host<'_>) -> Result<Machine, Failure> {
+        Machine::boot_with(config, host, SharedFiles::default())
+    }
+
+    /// The same, while it borrows the files of shared volumes.
+    #[doc(hidden)]
+    pub fn boot_with(config: Config, host: &mut Host<'_>, shared: SharedFiles) -> Result<Machine, Failure> {
         let tracer = Rc::new(Tracer::new()?);
-        let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos)?;
+        let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos, shared)?;
         let elapsed = host.elapsed.as_nanos() as Nanos;
         // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.
         let uptime_offset = match (config.host.behaviours.uptime_is_shared, elapsed < MILLISECOND) {
@@ -84,6 +92,35 @@ impl Machine {
             syncing: None,
             credentials,
             _share: None,
+        })
+    }
+
+    /// It needs the files of shared volumes during each step, if it has mounted any.
+    #[doc(hidden)]
+    pub fn borrow_shared(&mut self, shared: SharedFiles) {
+        self.os.fs.borrow_shared(shared, self.os.config.address);
+    }
+
+    /// Gives them back, and tells whether it has released a lock.
+    #[doc(hidden)]
+    pub fn return_shared(&mut self) -> (SharedFiles, bool) {
+        self.os.fs.return_shared(self.os.config.address)
+    }
+
+    /// The names in a folder, each with whether it is a file that anyone may execute.
+    #[doc(hidden)]
+    pub fn list(&mut self, path: &str, host: &mut Host<'_>) -> Vec<(String, bool)> {
+        self.on(host, |Machine { os, .. }| {
+            let find =
+                |os: &mut Os, from, path: &[u8]| paths::walk(os, INIT, from, path, Follow::Yes).ok()?.file;
+            let Some(folder) = find(os, ROOT, path.as_bytes()) else { return Vec::new() };
+            let entries = os.fs.list(folder).into_iter().map(|(name, _)| {
+                let inode = find(os, folder, &name).map(|ino| os.fs.inode(ino));
+                let is_program =
+                    inode.is_some_and(|it| !it.is_folder() && it.attributes.permissions & 0o111 != 0);
+                (String::from_utf8_lossy(&name).into_owned(), is_program)
+            });
+            entries.collect()
         })
     }
 
@@ -128,6 +165,7 @@ impl Machine {
     pub fn is_on_disk(&self, path: &str) -> bool {
         let is_in = |folder: &&str| std::path::Path::new(path).starts_with(folder);
         self.os.config.has_disk
+            && self.os.config.host.image.is_none()
             && ["/data", "/var"].iter().any(is_in)
             && !["/var/run", "/var/lock"].iter().any(is_in)
     }
@@ -139,7 +177,8 @@ impl Machine {
         }
         host.disk.wipe();
         let os = &mut self.os;
-        let Ok(fs) = FileSystem::boot(&os.config, host.disk, os.fs.now) else { return };
+        let (shared, _) = os.fs.return_shared(os.config.address);
+        let Ok(fs) = FileSystem::boot(&os.config, host.disk, os.fs.now, shared) else { return };
         let given = std::mem::replace(&mut os.fs, fs).take_given();
         (os.files, self.syncing) = (Files::default(), None);
         crate::calls::open_log(os);

@@ -56,6 +56,8 @@ pub struct Neighbourhood {
     pub names: Arc<[(String, Ipv4Addr, Ipv4Addr)]>,
     /// Whether the resolver leaves out the hosts that do not answer it.
     pub asks_hosts: bool,
+    /// Whether it probes silent connections, so that it soon learns of a peer that has lost power and returned.
+    pub watches_peers: bool,
     /// Its further addresses.
     pub addresses: Vec<Ipv4Addr>,
 }

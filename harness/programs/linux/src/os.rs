@@ -104,19 +104,21 @@ impl Os {
                 format!("programs have printed more than {}", size(limits.output)),
             ));
         }
-        if self.fs.used > limits.files {
+        if self.fs.used() > limits.files {
             return Err(Failure::beyond(
                 "files",
                 format!("programs have files of more than {}", size(limits.files)),
             ));
         }
-        if self.fs.used > self.report.room.get() + GROWTH {
-            self.report.room.set(self.fs.used);
+        if self.fs.used() > self.report.room.get() + GROWTH {
+            self.report.room.set(self.fs.used());
             // A later allocation that fails would abort the whole process.
             let mut probe = Vec::<u8>::new();
             if probe.try_reserve_exact(4 * GROWTH as usize).is_err() {
-                let message =
-                    format!("this computer has no memory for more than {} MiB of files", self.fs.used >> 20);
+                let message = format!(
+                    "this computer has no memory for more than {} MiB of files",
+                    self.fs.used() >> 20
+                );
                 return Err(Failure::new(message + "; raise `ulimit -v`, or use fewer `--jobs`"));
             }
             std::hint::black_box(probe);

@@ -49,6 +49,16 @@ pub fn unpack(_: &[String], _: &mut dyn io::Write) -> io::Result<()> {
     Err(io::Error::other(problem().message))
 }
 
+/// The same for an image.
+pub fn unpack_image(
+    _: &str,
+    _: Option<&stormglass_files::programs::Build>,
+    _: bool,
+    _: &mut dyn io::Write,
+) -> io::Result<()> {
+    Err(io::Error::other(problem().message))
+}
+
 /// One command that runs without a scenario.
 #[derive(Debug)]
 pub enum Execution {}

@@ -5,6 +5,7 @@ mod debugging;
 mod effects;
 mod instructions;
 mod layouts;
+mod messengers;
 mod processor;
 mod registers;
 mod signal_frame;
@@ -18,6 +19,8 @@ pub(crate) use instructions::{
     CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap,
 };
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
+#[doc(hidden)]
+pub use messengers::{TELL_JSON, TELL_WORDS, messenger, sdk_library};
 pub(crate) use processor::auxiliary_value;
 pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};

@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::os::unix::fs::{FileExt, MetadataExt};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use nix::errno::Errno;
 use nix::unistd::{Whence, lseek};
@@ -36,7 +36,7 @@ const ADVICE: [(&str, i32, i32); 2] =
 #[derive(Debug, Default)]
 pub struct Copier {
     /// By the inode of the original.
-    files: BTreeMap<u64, Rc<File>>,
+    files: BTreeMap<u64, Arc<File>>,
 }
 
 impl Copier {
@@ -44,12 +44,12 @@ impl Copier {
     ///
     /// # Errors
     /// If Linux has no memory or descriptor for it.
-    pub fn file(&mut self, file: &File) -> Result<Rc<File>, Error> {
+    pub fn file(&mut self, file: &File) -> Result<Arc<File>, Error> {
         let about = file.metadata().map_err(Error::io(WHAT))?;
         if let Some(copy) = self.files.get(&about.ino()) {
             return Ok(copy.clone());
         }
-        let (copy, mut buffer, mut end) = (Rc::new(data_file(about.len())?), vec![0; CHUNK as usize], 0);
+        let (copy, mut buffer, mut end) = (Arc::new(data_file(about.len())?), vec![0; CHUNK as usize], 0);
         while let Ok(start) = lseek(file, end, Whence::SeekData) {
             end = lseek(file, start, Whence::SeekHole).map_err(|errno| Error::Other(WHAT, errno))?;
             for at in (start as u64..end as u64).step_by(CHUNK as usize) {

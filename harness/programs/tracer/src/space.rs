@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use crate::memory::Memory;
 
@@ -24,7 +24,7 @@ pub(crate) struct Space {
 
 #[derive(Clone, Debug)]
 pub(crate) struct SharedFile {
-    pub(crate) file: Rc<File>,
+    pub(crate) file: Arc<File>,
     /// Whether the process may write through its mappings.
     pub(crate) is_writable: bool,
 }
@@ -49,7 +49,7 @@ impl Space {
         if self.shared.len() < MOST_FILES
             && let Ok(file) = file.try_clone()
         {
-            self.shared.insert(inode, SharedFile { file: Rc::new(file), is_writable });
+            self.shared.insert(inode, SharedFile { file: Arc::new(file), is_writable });
         }
     }
 }

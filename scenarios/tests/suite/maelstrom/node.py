@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -BS
-"""A node for every workload of Maelstrom. With the argument `wrong`, it has one mistake in each."""
+"""A node for every workload of Maelstrom. With the argument `wrong`, it has one mistake in each. With `forgets`, it drops transactions and commits."""
 
 import json
 import os
@@ -13,7 +13,34 @@ Json = dict[str, Any]
 
 WRONG = "wrong" in sys.argv
 STORE = "seq-kv" if WRONG else "lin-kv"
+FORGETS = "forgets" in sys.argv
 GOSSIP_EVERY = 0.5
+
+
+def transact(data: Json, steps: list[list[Any]]) -> Json:
+    for step in steps:
+        kind, key, value = step
+        if kind == "r":
+            step[2] = data.get(str(key))
+        else:
+            data[str(key)] = value if kind == "w" else [*data.get(str(key), []), value]
+    return {"txn": steps}
+
+
+def append(logs: Json, key: str, message: int) -> Json:
+    logs[key] = [*logs.get(key, []), message]
+    return {"offset": len(logs[key]) - 1}
+
+
+def poll(logs: Json, offsets: dict[str, int]) -> Json:
+    skipped = 1 if WRONG else 0
+    return {"msgs": {key: list(enumerate(logs.get(key, [])))[at + skipped :] for key, at in offsets.items()}}
+
+
+def commit(logs: Json, offsets: dict[str, int]) -> Json:
+    old = logs.get("committed", {})
+    logs["committed"] = old | {key: max(at, old.get(key, 0)) for key, at in offsets.items()}
+    return {}
 
 
 class Node:
@@ -69,26 +96,31 @@ class Node:
                 reply({})
             case {"type": "gossip"}:
                 self.adds.update(body["adds"])
+            case {"type": "send"}:
+                self.update(lambda logs: append(logs, body["key"], body["msg"]), reply)
+            case {"type": "poll"}:
+                self.update(lambda logs: poll(logs, body["offsets"]), reply)
+            case {"type": "commit_offsets"}:
+                self.update(lambda logs: commit({} if FORGETS else logs, body["offsets"]), reply)
+            case {"type": "list_committed_offsets"}:
+                self.update(lambda logs: {"offsets": logs.get("committed", {})}, reply)
             case {"key": _}:
                 self.ask(body, reply)
             case {"type": "read"}:
                 values = list(self.adds.values())
                 reply({"messages": values, "value": sum(values) if "sums" in sys.argv else values})
             case {"type": "txn"}:
-                self.ask({"type": "read", "key": "all"}, lambda read: self.commit(body["txn"], read, reply))
+                self.update(lambda data: transact({} if FORGETS else data, body["txn"]), reply)
 
-    def commit(self, steps: list[list[Any]], read: Json, reply: Callable[[Json], None]) -> None:
-        old = read.get("value", {})
-        new = dict(old)
-        for step in steps:
-            kind, key, value = step
-            if kind == "r":
-                step[2] = new.get(str(key))
-            else:
-                new[str(key)] = [*new.get(str(key), []), value]
-        swap = {"type": "cas", "key": "all", "from": old, "to": new, "create_if_not_exists": True}
-        conflict = {"type": "error", "code": 30}
-        self.ask(swap, lambda swapped: reply({"txn": steps} if swapped["type"] == "cas_ok" else conflict))
+    def update(self, change: Callable[[Json], Json], reply: Callable[[Json], None]) -> None:
+        def swap(read: Json) -> None:
+            old = read.get("value", {})
+            new = dict(old)
+            answer, conflict = change(new), {"type": "error", "code": 30}
+            request = {"type": "cas", "key": "all", "from": old, "to": new, "create_if_not_exists": True}
+            self.ask(request, lambda swapped: reply(answer if swapped["type"] == "cas_ok" else conflict))
+
+        self.ask({"type": "read", "key": "all"}, swap)
 
     def run(self) -> None:
         unfinished, due = b"", 0.0

@@ -54,16 +54,16 @@ pub(super) struct Options {
     /// For broadcast: the neighbors that nodes are told [default: grid]
     #[arg(long, value_name = "SHAPE", value_parser = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"])]
     pub(super) topology: Option<String>,
-    /// For txn-list-append: the isolation levels to check, each in runs of its own [default: strict-serializable]
+    /// For transactions: the isolation levels to check, each in runs of its own [default: strict-serializable]
     #[arg(long, value_name = "MODELS", value_delimiter = ',')]
     consistency_models: Vec<String>,
-    /// For txn-list-append and lin-kv: the number of keys in use at one time [default: drawn for each seed]
+    /// For transactions, lin-kv and kafka: the number of keys in use at one time [default: drawn for each seed; for kafka 4]
     #[arg(long, value_name = "N")]
     pub(super) key_count: Option<u32>,
-    /// For txn-list-append: the largest number of steps in a transaction [default: 4]
+    /// The largest number of steps in a transaction [default: 4]
     #[arg(long, value_name = "N")]
     pub(super) max_txn_length: Option<u32>,
-    /// For txn-list-append: the number of appends to one key [default: 16]
+    /// For transactions: the number of writes to one key [default: 16]
     #[arg(long, value_name = "N")]
     pub(super) max_writes_per_key: Option<u32>,
     /// Arguments for the program
@@ -81,6 +81,8 @@ pub(super) enum Workload {
     PnCounter,
     LinKv,
     TxnListAppend,
+    TxnRwRegister,
+    Kafka,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -106,11 +108,15 @@ impl fmt::Display for Workload {
 impl Options {
     /// Rejects options that would have no effect.
     pub(super) fn check(&self) -> Result<(), UsageError> {
-        let is_txn = self.workload == Workload::TxnListAppend;
+        let is_txn = matches!(self.workload, Workload::TxnListAppend | Workload::TxnRwRegister);
         for (option, is_given, applies) in [
             ("topology", self.topology.is_some(), self.workload == Workload::Broadcast),
             ("consistency-models", !self.consistency_models.is_empty(), is_txn),
-            ("key-count", self.key_count.is_some(), is_txn || self.workload == Workload::LinKv),
+            (
+                "key-count",
+                self.key_count.is_some(),
+                is_txn || matches!(self.workload, Workload::LinKv | Workload::Kafka),
+            ),
             ("max-txn-length", self.max_txn_length.is_some(), is_txn),
             ("max-writes-per-key", self.max_writes_per_key.is_some(), is_txn),
             ("availability", self.availability.is_some(), true),

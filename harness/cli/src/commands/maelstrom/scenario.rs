@@ -104,14 +104,20 @@ fn workload(options: &Options, model: Option<&str>) -> String {
         Workload::PnCounter => ("counter", format!("\nnegative = \"50%\"{eventual}")),
         Workload::LinKv if options.key_count.is_none() => ("kv", "\nkeys = { min = 1, max = 4 }".to_owned()),
         Workload::LinKv => ("kv", key("keys", options.key_count)),
-        Workload::TxnListAppend => {
+        Workload::Kafka => ("log", format!("\nkeys = {}\ncommits = true", options.key_count.unwrap_or(4))),
+        Workload::TxnListAppend | Workload::TxnRwRegister => {
+            let (table, writes) = if options.workload == Workload::TxnListAppend {
+                ("list-append", "appends-per-key")
+            } else {
+                ("rw-register", "writes-per-key")
+            };
             let keys = [
                 ("keys", options.key_count),
                 ("steps", options.max_txn_length),
-                ("appends-per-key", options.max_writes_per_key),
+                (writes, options.max_writes_per_key),
             ];
             let level = model.map(|model| format!("\n\n[params]\nisolation = {}", Value::from(model)));
-            ("list-append", keys.into_iter().map(|(name, value)| key(name, value)).chain(level).collect())
+            (table, keys.into_iter().map(|(name, value)| key(name, value)).chain(level).collect())
         }
     };
     format!("[workload.{table}]\nrate = {}{rest}", options.rate)
@@ -131,7 +137,7 @@ fn phases(options: &Options) -> String {
     // A node that polls costs time also while nothing happens.
     let is_eventual = matches!(
         options.workload,
-        Workload::Broadcast | Workload::GSet | Workload::GCounter | Workload::PnCounter
+        Workload::Broadcast | Workload::GSet | Workload::GCounter | Workload::PnCounter | Workload::Kafka
     );
     let settle = if is_eventual || !options.nemesis.is_empty() { RECOVERY } else { SECOND * 2 };
     format!(

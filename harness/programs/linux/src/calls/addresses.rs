@@ -86,6 +86,11 @@ impl Address {
                 if matches!(call.os.fs.inode(ino).kind, Kind::Socket) {
                     call.os.fs.allows(ino, libc::W_OK)?;
                 }
+                if crate::fs::is_shared(ino) && !call.os.files.unix.bound.contains_key(&Binding::File(ino)) {
+                    call.os
+                        .report
+                        .refuse("connect to a Unix socket of another host, in a shared volume".to_owned());
+                }
                 Binding::File(ino)
             }
         };

@@ -150,7 +150,7 @@ fn file_system(call: &mut Call<'_>, inode: Option<Ino>) -> [u64; 15] {
         .find(|(folder, _)| std::path::Path::new(&path).starts_with(folder))
         .map_or(usual, |it| it.1);
     let is_full = place == Place::Disk && !fs.disk.has_space();
-    let free = if is_full { 0 } else { (1_u64 << 23).saturating_sub(fs.used / PAGE) };
+    let free = if is_full { 0 } else { (1_u64 << 23).saturating_sub(fs.used() / PAGE) };
     let flags = 0x20 | u64::from(place == Place::ReadOnly);
     [kind as u64, PAGE, 1 << 24, free, free, 1 << 22, 1 << 21, 0, 255, PAGE, flags, 0, 0, 0, 0]
 }

@@ -191,6 +191,9 @@ pub(super) fn write_bytes(
     if call.open(id).is_log {
         super::logs::note_write(call, inode, start, bytes);
     }
+    if call.open(id).has_assertions {
+        call.os.report.notices.push(Notice::Asserted(call.process, bytes.to_vec()));
+    }
     if offset.is_none() {
         call.os.files.get_mut(id).object = Object::File { offset: start + bytes.len() as u64 };
     }
@@ -202,8 +205,11 @@ fn sync_file(call: &mut Call<'_>, id: FileId, scope: &Scope) -> Outcome {
     let inode = call.open(id).inode.ok_or(Errno::EINVAL)?;
     let fs = &call.os.fs;
     if call.os.config.has_disk && fs.inode(inode).place == Place::Memory && fs.inode(inode).links > 0 {
-        let folder = fs.path_text(fs.top_folder(inode));
-        call.os.report.tell_once(folder, Notice::SyncedMemory);
+        let folder = Some(fs.volume_of(inode))
+            .filter(|&root| root != crate::fs::ROOT)
+            .unwrap_or_else(|| fs.top_folder(inode));
+        let notice = if crate::fs::is_shared(inode) { Notice::SyncedShared } else { Notice::SyncedMemory };
+        call.os.report.tell_once(fs.path_text(folder), notice);
     }
     call.hold(id);
     let outcome = sync(call, &|fs| fs.begin_sync(inode, scope));

@@ -22,6 +22,13 @@ pub(super) fn is_opened(call: &mut Call<'_>, inode: Ino) -> bool {
     !found.is_empty()
 }
 
+/// Whether it is a file for assertions.
+pub(super) fn has_assertions(call: &Call<'_>, inode: Ino) -> bool {
+    let patterns = &call.os.config.host.assertion_files;
+    let paths = || [call.os.fs.path_text(inode), String::from_utf8_lossy(&call.last_path).into_owned()];
+    !patterns.is_empty() && paths().iter().any(|path| patterns.iter().any(|pattern| matches(pattern, path)))
+}
+
 pub(super) fn note_write(call: &mut Call<'_>, inode: Ino, start: u64, bytes: &[u8]) {
     // Files such as `wtmp` are not text.
     let lines = bytes.split_inclusive(|&byte| byte == b'\n').filter(|line| !line.contains(&0));
@@ -40,6 +47,11 @@ pub(super) fn note_unread(call: &mut Call<'_>, inode: Ino) {
 pub(super) fn is_log(call: &Call<'_>, inode: Ino) -> bool {
     let patterns = &call.os.config.host.logs;
     !patterns.is_empty() && !matching(patterns, &[&call.os.fs.path_text(inode)]).is_empty()
+}
+
+/// Unlike [`has_assertions`], this looks only at the real path.
+pub(super) fn is_for_assertions(call: &Call<'_>, inode: Ino) -> bool {
+    call.os.config.host.assertion_files.iter().any(|pattern| matches(pattern, &call.os.fs.path_text(inode)))
 }
 
 /// The indexes of the patterns that make a file with these paths a log.

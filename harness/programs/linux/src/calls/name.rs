@@ -100,9 +100,11 @@ fn rename(call: &mut Call<'_>, from: At, to: At, flags: u32) -> Outcome {
     {
         return Err(Abort::Blocked(wait));
     }
-    let was_log = super::logs::is_log(call, moved);
+    let is_read =
+        |call: &Call<'_>| super::logs::is_log(call, moved) || super::logs::is_for_assertions(call, moved);
+    let was_log = is_read(call);
     call.os.fs.rename((from.folder, &from.name), (to.folder, &to.name), renaming)?;
-    if !was_log && super::logs::is_log(call, moved) {
+    if !was_log && is_read(call) {
         super::logs::note_unread(call, moved);
     }
     Ok(0)

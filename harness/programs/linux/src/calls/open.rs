@@ -11,7 +11,7 @@ use super::call::{Call, HERE, OnSignal, only};
 use super::{Abort, Outcome, Wait, terminal};
 use crate::credentials::Capability;
 use crate::descriptors::{FileId, Object, Pipe};
-use crate::fs::{Content, Ino, Inode, Kind, PROC, Place, TERMINALS};
+use crate::fs::{Content, Ino, Inode, Kind, PROC, Place, TERMINALS, is_shared};
 use crate::paths::Follow;
 use crate::proc::{self, Destination};
 
@@ -144,6 +144,7 @@ fn open_inode(call: &mut Call<'_>, object: Object, inode: Ino, flags: i32) -> Fi
     }
     if is_file && call.open(id).can_write() {
         call.os.files.get_mut(id).is_log = super::logs::is_opened(call, inode);
+        call.os.files.get_mut(id).has_assertions = super::logs::has_assertions(call, inode);
     }
     id
 }
@@ -206,6 +207,9 @@ fn reopen(call: &mut Call<'_>, file: FileId, flags: i32) -> Result<FileId, Errno
 }
 
 fn fifo(call: &mut Call<'_>, inode: Ino, flags: i32) -> Result<Object, Errno> {
+    if is_shared(inode) {
+        call.os.report.refuse("a FIFO between hosts, in a shared volume".to_owned());
+    }
     let files = &mut call.os.files;
     let pipe = files.fifos.get(&inode).copied();
     if flags & (O_ACCMODE | O_NONBLOCK) == O_WRONLY | O_NONBLOCK

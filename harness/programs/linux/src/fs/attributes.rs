@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use nix::errno::Errno;
 
-use super::{FileSystem, Ino, Kind, Place};
+use super::{FileSystem, Ino, Kind};
 use crate::clock::{Nanos, SECOND};
 use crate::credentials::{Capability, Owners};
 
@@ -77,7 +77,7 @@ impl FileSystem {
         let (inode, actor) = (self.inode(ino), &self.actor);
         let owners = inode.attributes.owners;
         let is_allowed = match *change {
-            _ if inode.place == Place::ReadOnly => return Err(Errno::EROFS),
+            _ if self.is_read_only(ino) => return Err(Errno::EROFS),
             Change::Owners(None, None) | Change::Times([None, None]) => true,
             Change::Owners(..) if actor.has(Capability::ChangeOwner) => true,
             Change::Owners(user, group) => {

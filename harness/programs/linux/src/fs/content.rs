@@ -4,14 +4,14 @@ use std::fs::File;
 use std::ops::Range;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::PathBuf;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use nix::errno::Errno;
 use nix::unistd::{Whence, lseek};
 use stormglass_core::disk::FileId;
 use stormglass_tracer::{Copier, Error};
 
-use super::{FileSystem, Ino, Kind, errno};
+use super::{FileSystem, Ino, Kind, errno, is_shared};
 
 /// A larger file in memory becomes a real one, which can have holes.
 const LARGEST_VECTOR: u64 = 1 << 20;
@@ -24,7 +24,7 @@ pub(crate) enum Content {
     /// A small file in memory.
     Bytes(Vec<u8>),
     /// A file in memory that programs can map.
-    Shared(Rc<File>),
+    Shared(Arc<File>),
     Disk(DiskFile),
     Real(RealFile),
 }
@@ -35,7 +35,7 @@ pub(crate) struct DiskFile {
     /// Its name on the disk, which never changes.
     pub(super) name: String,
     /// The copy that programs map. It has all writes, but changes through a mapping reach the disk only later.
-    pub(super) mirror: Option<Rc<File>>,
+    pub(super) mirror: Option<Arc<File>>,
     /// How many of its syncs have failed, and how many of those a program has been told of.
     pub(super) failures: u64,
     pub(super) reported: u64,
@@ -45,7 +45,7 @@ pub(crate) struct DiskFile {
 pub(crate) struct RealFile {
     path: PathBuf,
     len: u64,
-    handle: Option<Rc<File>>,
+    handle: Option<Arc<File>>,
     is_reported: bool,
 }
 
@@ -59,7 +59,7 @@ impl Content {
     }
 
     /// Its real file in memory, if it has one.
-    const fn in_memory(&self) -> Option<&Rc<File>> {
+    const fn in_memory(&self) -> Option<&Arc<File>> {
         match self {
             Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. }) => Some(file),
             _ => None,
@@ -77,7 +77,7 @@ impl Content {
 impl FileSystem {
     /// The number of its real files in memory, and their bytes.
     pub(crate) fn files_in_memory(&self) -> (u64, u64) {
-        let files = self.inodes.values().filter_map(|inode| match &inode.kind {
+        let files = self.inodes.own.values().filter_map(|inode| match &inode.kind {
             Kind::File(content) => content.in_memory()?.metadata().ok(),
             _ => None,
         });
@@ -87,7 +87,7 @@ impl FileSystem {
     /// A copy that shares none of these files.
     pub(crate) fn copy(&self, copier: &mut Copier) -> Result<FileSystem, Error> {
         let mut copy = self.clone();
-        for inode in copy.inodes.values_mut() {
+        for inode in copy.inodes.own.values_mut() {
             if let Kind::File(Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. })) =
                 &mut inode.kind
             {
@@ -106,7 +106,7 @@ impl FileSystem {
     }
 
     /// The file on the disk, and the real file that has the same bytes.
-    fn copies(&mut self, ino: Ino) -> Result<(Option<FileId>, Option<Rc<File>>), Errno> {
+    fn copies(&mut self, ino: Ino) -> Result<(Option<FileId>, Option<Arc<File>>), Errno> {
         Ok(match self.content(ino)? {
             Content::Bytes(_) => (None, None),
             Content::Shared(file) => (None, Some(file.clone())),
@@ -232,7 +232,7 @@ impl FileSystem {
         }
     }
 
-    fn prepare_change(&mut self, ino: Ino, end: u64) -> Result<(Option<FileId>, Option<Rc<File>>), Errno> {
+    fn prepare_change(&mut self, ino: Ino, end: u64) -> Result<(Option<FileId>, Option<Arc<File>>), Errno> {
         if self.inode(ino).place != super::Place::ReadOnly {
             self.copy_up(ino)?;
         }
@@ -251,17 +251,19 @@ impl FileSystem {
         let (before, after) = (inode.used, len.min(inode.used + written));
         inode.used = after;
         inode.attributes.modify(now);
-        self.used = self.used - before + after;
+        *self.used_with(ino) = *self.used_with(ino) - before + after;
         self.mark_unsynced(ino);
         self.announce(ino, libc::IN_MODIFY);
     }
 
     /// The real file that programs can map or execute.
-    pub(crate) fn mappable(&mut self, ino: Ino) -> Result<Rc<File>, Errno> {
-        let Kind::File(content) = &mut self.inodes.get_mut(&ino).ok_or(Errno::ENOENT)?.kind else {
+    pub(crate) fn mappable(&mut self, ino: Ino) -> Result<Arc<File>, Errno> {
+        self.inodes.shared.has_real_files |=
+            is_shared(ino) && matches!(self.inode(ino).kind, Kind::File(Content::Bytes(_)));
+        let Kind::File(content) = &mut self.inodes.get_mut(ino).ok_or(Errno::ENOENT)?.kind else {
             return Err(Errno::ENODEV);
         };
-        let new_file = || stormglass_tracer::memory_file(c"stormglass-file").map(Rc::new);
+        let new_file = || stormglass_tracer::memory_file(c"stormglass-file").map(Arc::new);
         let io = |error| errno(&error);
         match content {
             Content::Shared(file)
@@ -279,7 +281,7 @@ impl FileSystem {
                 Ok(on_disk.mirror.insert(file).clone())
             }
             Content::Real(real) => {
-                let file = real.handle.insert(Rc::new(File::open(&real.path).map_err(io)?)).clone();
+                let file = real.handle.insert(Arc::new(File::open(&real.path).map_err(io)?)).clone();
                 if !std::mem::replace(&mut real.is_reported, true) {
                     let real = real.path.clone();
                     self.events.opened.push((self.path_text(ino), real));
@@ -291,7 +293,7 @@ impl FileSystem {
 
     /// The same file if it is a real one already. Looking at it changes nothing.
     pub(crate) fn real_file(&self, ino: Ino) -> Option<File> {
-        match &self.inodes.get(&ino)?.kind {
+        match &self.inodes.get(ino)?.kind {
             Kind::File(Content::Real(real)) => File::open(&real.path).ok(),
             Kind::File(Content::Shared(file) | Content::Disk(DiskFile { mirror: Some(file), .. })) => {
                 File::open(format!("/proc/self/fd/{}", std::os::fd::AsRawFd::as_raw_fd(&**file))).ok()

@@ -9,14 +9,16 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use nix::errno::Errno;
 use stormglass_core::random::mix;
 
+use super::shared::SHARED;
 use super::{Content, FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, errno};
 use crate::clock::{Nanos, SECOND};
 use crate::credentials::Owners;
-use crate::interface::Failure;
+use crate::interface::{Failure, ImageFiles};
 
 /// Real files that differ between computers, and that programs read without being told to.
 const HIDDEN: [&str; 10] = [
@@ -39,6 +41,19 @@ pub(super) struct Real {
     pub(super) path: PathBuf,
     /// Whether it is a mount or in a layer. The time of such a file would tell when it was checked out or unpacked.
     pub(super) is_mounted: bool,
+    /// The image of which it is a part. Its files have their own times, owners and permissions.
+    pub(super) image: Option<Arc<ImageFiles>>,
+}
+
+impl Real {
+    pub(super) const fn mounted(path: PathBuf) -> Real {
+        Real { path, is_mounted: true, image: None }
+    }
+}
+
+/// The number of an installed file. It does not depend on which other files exist.
+pub(super) fn number_of(folder: Ino, name: &[u8], salt: u64) -> Ino {
+    name.iter().fold(folder ^ salt, |hash, &byte| mix(hash, byte.into())) >> 12 | 1 << 52 | folder & SHARED
 }
 
 /// A file of the scenario.
@@ -71,8 +86,7 @@ impl FileSystem {
         let failed = |errno: Errno| {
             Failure::new(format!("cannot show {} as {path}: {}", real.display(), errno.desc()))
         };
-        let real =
-            Real { path: real.canonicalize().map_err(|error| failed(errno(&error)))?, is_mounted: true };
+        let real = Real::mounted(real.canonicalize().map_err(|error| failed(errno(&error)))?);
         let inode = self.real_inode([real].into_iter()).ok_or_else(|| failed(Errno::EINVAL))?;
         self.install_at(path, inode).map(drop).map_err(failed)
     }
@@ -110,6 +124,7 @@ impl FileSystem {
     pub(crate) fn give(&mut self, folder: Ino, name: &[u8], given: Given) -> Result<(), Errno> {
         let (key, checksum) = ((folder, name.to_vec()), crc32fast::hash(&given.bytes));
         let inode = self.installed_inode(Kind::File(Content::Bytes(given.bytes.to_vec())), given.permissions);
+        let inode = inode.owned_by(self.owners_of_given());
         self.installed.given.push(given);
         self.installed.checksums.insert(key.clone(), checksum);
         if self.installed.changed.get(&key) == Some(&checksum) {
@@ -143,19 +158,31 @@ impl FileSystem {
     }
 
     pub(super) fn installed_inode(&self, kind: Kind, permissions: u32) -> Inode {
-        let owners = Owners { user: self.config.user.id, group: self.config.user.group };
+        let owners = if self.config.image.is_some() { Owners::default() } else { self.owners_of_given() };
         Inode::new(kind, Place::ReadOnly, permissions, self.installed_at()).owned_by(owners)
+    }
+
+    /// The files of the scenario belong to its user.
+    pub(super) fn owners_of_given(&self) -> Owners {
+        Owners { user: self.config.user.id, group: self.config.user.group }
+    }
+
+    /// The folder that the image has at this path, if no link leads to it.
+    pub(super) fn in_image(&self, path: &OsStr) -> Option<Real> {
+        let image = self.config.image.as_ref()?;
+        let path: PathBuf = image.root.iter().chain(Path::new(path).iter().skip(1)).collect();
+        let is_plain = path.is_dir() && path.canonicalize().is_ok_and(|real| real == path);
+        is_plain.then(|| Real { path, is_mounted: false, image: Some(image.clone()) })
     }
 
     /// Enters a file into a folder, whose place it gets. `salt` tells it from other files that have had its name.
     fn install(&mut self, folder: Ino, name: &[u8], inode: Inode, salt: u64) -> Ino {
-        // The number does not depend on which other files exist.
-        let ino = name.iter().fold(folder ^ salt, |hash, &byte| mix(hash, byte.into())) >> 12 | 1 << 52;
+        let ino = number_of(folder, name, salt);
         let inode = Inode { place: self.inode(folder).place, is_installed: true, ..inode };
         self.detach(folder, name);
-        match self.inodes.get(&ino) {
+        match self.inodes.get(ino) {
             Some(known) if known.users > 0 || self.installed.recorded.contains(&ino) => {}
-            _ => drop(self.inodes.insert(ino, inode)),
+            _ => self.inodes.insert(ino, inode),
         }
         self.attach(folder, name, ino);
         if !self.config.attributes.is_empty()
@@ -170,7 +197,7 @@ impl FileSystem {
     /// The file with a name in a folder.
     pub(crate) fn child(&mut self, parent: Ino, name: &[u8]) -> Option<Ino> {
         let Kind::Folder(folder) = &self.inode(parent).kind else { return None };
-        if let Some(&ino) = folder.entries.get(name) {
+        if let Some(ino) = self.mounted(parent, name).or_else(|| folder.entries.get(name).copied()) {
             return Some(ino);
         }
         let inode = self.real_child(folder, name).filter(|_| !folder.covered.contains(name))?;
@@ -178,7 +205,11 @@ impl FileSystem {
     }
 
     pub(super) fn real_child(&self, folder: &Folder, name: &[u8]) -> Option<Inode> {
-        let inside = |real: &Real| Real { path: real.path.join(OsStr::from_bytes(name)), ..*real };
+        let inside = |real: &Real| Real {
+            path: real.path.join(OsStr::from_bytes(name)),
+            image: real.image.clone(),
+            ..*real
+        };
         self.real_inode(folder.real.iter().map(inside))
     }
 
@@ -194,12 +225,17 @@ impl FileSystem {
             self.events.listed.push((self.path_text(ino), real.path));
         }
         let Kind::Folder(folder) = &self.inode(ino).kind else { return Vec::new() };
-        folder.entries.iter().map(|(name, &child)| (name.clone(), child)).collect()
+        let mut entries = folder.entries.clone();
+        let mounts = self.mounts.iter().filter(|mount| mount.folder == ino && mount.root != ROOT);
+        entries.extend(mounts.map(|mount| (mount.name.clone(), mount.root)));
+        entries.into_iter().collect()
     }
 
     /// What is installed under this name no longer counts.
     pub(super) fn cover(&mut self, folder: Ino, name: &[u8]) {
-        if let Kind::Folder(folder) = &mut self.inode_mut(folder).kind {
+        if self.mounted(folder, name).is_none()
+            && let Kind::Folder(folder) = &mut self.inode_mut(folder).kind
+        {
             folder.covered.insert(name.to_vec());
         }
     }
@@ -218,7 +254,7 @@ impl FileSystem {
             let (content, len) = (self.copy_of(ino)?, self.len(ino));
             let inode = self.inode_mut(ino);
             (inode.kind, inode.used) = (Kind::File(content), len);
-            self.used += len;
+            *self.used_with(ino) += len;
         }
         self.inode_mut(ino).is_installed = false;
         if is_named {
@@ -256,12 +292,15 @@ impl FileSystem {
     /// The first of these files that exists. A folder is merged with the later folders.
     ///
     /// `None` if there is no such file, or if it is a real socket, pipe or device.
-    fn real_inode(&self, candidates: impl Iterator<Item = Real>) -> Option<Inode> {
+    pub(super) fn real_inode(&self, candidates: impl Iterator<Item = Real>) -> Option<Inode> {
         let mut existing = candidates
             .filter(|real| !HIDDEN.iter().any(|path| real.path == Path::new(path)))
             .filter_map(|real| Some((real.path.symlink_metadata().ok()?, real)));
         let (about, real) = existing.next()?;
         let modified = (!real.is_mounted && about.is_file()).then(|| about.mtime().saturating_mul(SECOND));
+        let of_image = real.image.as_ref().map(|image| {
+            real.path.strip_prefix(&image.root).ok().and_then(|inside| image.attributes.get(inside)).copied()
+        });
         let mut inode = match about.mode() & libc::S_IFMT {
             libc::S_IFDIR => {
                 let below = existing.filter(|(about, _)| about.is_dir()).map(|(_, real)| real);
@@ -272,13 +311,21 @@ impl FileSystem {
                 .installed_inode(Kind::Link(real.path.read_link().ok()?.into_os_string().into_vec()), 0o777),
             libc::S_IFREG => {
                 // Servers refuse a key of the computer that others can read. In a checkout, this would depend on the umask.
-                let is_private = !real.is_mounted && about.mode() & 0o004 == 0;
+                let is_private = of_image.is_none() && !real.is_mounted && about.mode() & 0o004 == 0;
                 let permissions = if about.mode() & 0o111 == 0 { 0o644 } else { 0o755 }
                     & if is_private { 0o700 } else { !0 };
                 self.installed_inode(Kind::File(Content::real(real.path, about.len())), permissions)
             }
             _ => return None,
         };
+        match of_image {
+            Some(Some([user, group, permissions])) => {
+                (inode.attributes.owners, inode.attributes.permissions) =
+                    (Owners { user, group }, permissions);
+            }
+            Some(None) => inode.attributes.owners = Owners::default(),
+            None => inode.attributes.owners = self.owners_of_given(),
+        }
         inode.attributes.times = modified.map_or(inode.attributes.times, |time| [time; 3]);
         Some(inode)
     }

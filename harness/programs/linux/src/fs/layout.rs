@@ -1,6 +1,5 @@
 //! The folders and files that are built into every machine.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 use std::rc::Rc;
@@ -9,6 +8,7 @@ use stormglass_core::disk::Disk;
 use stormglass_tracer::USER;
 
 use super::installed::Real;
+use super::shared::{Inodes, SharedFiles};
 use super::{Content, FIRST_IN_MEMORY, FIRST_ON_DISK, FileSystem, Folder, Ino, Inode, Kind, Place};
 use crate::clock::Nanos;
 use crate::credentials::{Credentials, Owners};
@@ -50,6 +50,9 @@ const LINKS: [(&str, &str); 10] = [
     ("/etc/mtab", "/proc/mounts"),
     ("/dev/pts/ptmx", "../ptmx"),
 ];
+
+/// An image has its own, or none.
+const OF_IMAGES: [&str; 3] = ["/etc/nsswitch.conf", "/etc/passwd", "/etc/group"];
 
 const DEVICES: [(&str, Device); 7] = [
     ("null", Device::Null),
@@ -98,13 +101,19 @@ pub fn is_visible(path: &Path) -> bool {
 
 impl FileSystem {
     /// Creates the tree, with the files that `disk` has, which it leaves where it is.
-    pub(crate) fn boot(config: &Config, disk: &mut Disk, now: Nanos) -> Result<FileSystem, Failure> {
+    pub(crate) fn boot(
+        config: &Config,
+        disk: &mut Disk,
+        now: Nanos,
+        shared: SharedFiles,
+    ) -> Result<FileSystem, Failure> {
         let mut fs = FileSystem {
             disk: Disk::new(),
             now,
             actor: Rc::new(Credentials::of_scenario(&config.host.user)),
             config: Rc::new(config.host.clone()),
-            inodes: BTreeMap::new(),
+            inodes: Inodes::new(SharedFiles::default()),
+            mounts: Vec::new(),
             installed: Default::default(),
             watches: Default::default(),
             next_on_disk: FIRST_ON_DISK,
@@ -119,10 +128,14 @@ impl FileSystem {
             ),
             events: super::Events::default(),
         };
+        fs.borrow_shared(shared, config.address);
         fs.add_folders(config);
         fs.add_files(config);
         for (path, real) in &config.mounts {
             fs.mount(path, real)?;
+        }
+        for volume in &config.host.volumes {
+            fs.mount_volume(volume, config.has_disk)?;
         }
         for path in &config.host.folders {
             _ = fs.install_folders(path.as_bytes());
@@ -142,12 +155,21 @@ impl FileSystem {
             let has_layers =
                 ino == ROOT || is_layered && (path.starts_with("/var") || path.starts_with("/run"));
             let layers = config.layers.iter().filter(|_| has_layers).map(|layer| layer.join(&path[1..]));
-            let layers = layers.filter(|path| path.is_dir()).map(|path| Real { path, is_mounted: true });
-            let real =
-                layers.chain((ino == ROOT).then(|| Real { path: path.into(), is_mounted: false })).collect();
+            let layers = layers.filter(|path| path.is_dir()).map(Real::mounted);
+            let real = layers
+                .chain((ino == ROOT).then(|| Real { path: path.into(), is_mounted: false, image: None }))
+                .collect();
             let is_shared = path.ends_with("/tmp") || ["/dev/shm", "/run/lock"].contains(&path);
             let folder = Kind::Folder(Folder { real, ..Folder::default() });
             let mut inode = self.installed_inode(folder, if is_shared { 0o1777 } else { 0o755 });
+            // A container has `/tmp` and `/run` on its disk.
+            let is_of_image =
+                config.host.image.is_some() && place != Place::ReadOnly && !path.starts_with("/dev");
+            let place = if is_of_image { Place::Disk } else { place };
+            if is_of_image {
+                let own = self.real_inode(self.in_image(path.as_ref()).into_iter());
+                inode = own.unwrap_or(Inode { kind: Kind::Folder(Folder::default()), ..inode });
+            }
             inode.place = if place == Place::Disk && !config.has_disk { Place::Memory } else { place };
             inode.links = u64::from(ino == ROOT);
             self.inodes.insert(ino, inode);
@@ -173,6 +195,9 @@ impl FileSystem {
             files.push(("/dev/log".to_owned(), Kind::Socket, 0o666));
         }
         for (path, kind, permissions) in files {
+            if config.host.image.is_some() && OF_IMAGES.contains(&&path[..]) {
+                continue;
+            }
             let inode = self.installed_inode(kind, permissions);
             let Ok(ino) = self.install_at(&path, inode) else { continue };
             // Root can change the settings of the kernel, and so can the user that has its capabilities.
@@ -200,6 +225,9 @@ fn settings(config: &Config) -> [(&'static str, String); 7] {
         _ = writeln!(hosts, "{} {}", named.map_or(config.address, |&(.., address)| address), config.name);
     }
     for (address, name) in &config.hosts {
+        _ = writeln!(hosts, "{address} {name}");
+    }
+    for (address, name) in &config.host.names {
         _ = writeln!(hosts, "{address} {name}");
     }
     [

@@ -14,9 +14,11 @@ pub(crate) enum Owner {
     File(FileId),
     /// A lock of `flock`. It conflicts only with its own kind.
     WholeFile(FileId),
+    /// A process of another host, and whether it has used `flock`.
+    Foreign(bool),
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lock {
     pub(crate) file: Ino,
     pub(crate) owner: Owner,
@@ -27,14 +29,31 @@ pub(crate) struct Lock {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Locks(Vec<Lock>);
 
+impl Lock {
+    const fn is_whole(&self) -> bool {
+        matches!(self.owner, Owner::WholeFile(_) | Owner::Foreign(true))
+    }
+}
+
 impl Locks {
+    /// Those of the processes of this host.
+    pub(super) fn own(&self) -> impl Iterator<Item = &Lock> {
+        self.0.iter().filter(|lock| !matches!(lock.owner, Owner::Foreign(_)))
+    }
+
+    /// Replaces the locks that other hosts hold.
+    pub(super) fn set_foreign<'l>(&mut self, locks: impl Iterator<Item = &'l Lock>) {
+        self.0.retain(|lock| !matches!(lock.owner, Owner::Foreign(_)));
+        self.0.extend(locks.map(|lock| Lock { owner: Owner::Foreign(lock.is_whole()), ..lock.clone() }));
+    }
+
     /// The lock that keeps `wanted` from being granted.
     pub(crate) fn conflict(&self, wanted: &Lock) -> Option<&Lock> {
-        let is_whole = |lock: &Lock| matches!(lock.owner, Owner::WholeFile(_));
         let conflicts = |held: &&Lock| {
             let overlaps = held.bytes.start < wanted.bytes.end && wanted.bytes.start < held.bytes.end;
-            let competes =
-                held.file == wanted.file && held.owner != wanted.owner && is_whole(held) == is_whole(wanted);
+            let competes = held.file == wanted.file
+                && held.owner != wanted.owner
+                && held.is_whole() == wanted.is_whole();
             competes && overlaps && (held.is_exclusive || wanted.is_exclusive)
         };
         self.0.iter().filter(conflicts).min_by_key(|held| held.bytes.start)

@@ -3,7 +3,7 @@
 use nix::errno::Errno;
 use stormglass_core::disk::DiskError;
 
-use super::{Content, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT};
+use super::{Content, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT, is_shared};
 
 /// A name in a folder.
 pub(super) type Name<'a> = (Ino, &'a [u8]);
@@ -45,9 +45,13 @@ impl FileSystem {
             permissions |= if matches!(kind, Kind::Folder(_)) { libc::S_ISGID } else { 0 };
         }
         let place = above.place;
-        let next = if place == Place::Disk { &mut self.next_on_disk } else { &mut self.next_in_memory };
-        *next += 1;
-        let ino = *next;
+        let ino = if is_shared(folder) {
+            self.inodes.shared.next_number()
+        } else {
+            let next = if place == Place::Disk { &mut self.next_on_disk } else { &mut self.next_in_memory };
+            *next += 1;
+            *next
+        };
         if let (Place::Disk, Kind::File(content)) = (place, &mut kind) {
             let name = format!("{}#{ino}", String::from_utf8_lossy(name));
             let id = self.disk.open_sparse(&name).map_err(|error| self.failed(&error))?;
@@ -62,7 +66,7 @@ impl FileSystem {
     pub(crate) fn link(&mut self, ino: Ino, (folder, name): Name<'_>) -> Result<(), Errno> {
         self.check_new_name(folder)?;
         match self.inode(ino) {
-            inode if inode.place != self.inode(folder).place => return Err(Errno::EXDEV),
+            _ if self.are_apart(ino, folder) => return Err(Errno::EXDEV),
             inode if inode.is_folder() => return Err(Errno::EPERM),
             // Only a file of `O_TMPFILE` has never had a name.
             inode if inode.links == 0 && !inode.name.is_empty() => return Err(Errno::ENOENT),
@@ -90,7 +94,7 @@ impl FileSystem {
     }
 
     pub(crate) fn rename(&mut self, from: Name<'_>, to: Name<'_>, renaming: Renaming) -> Result<(), Errno> {
-        if self.inode(from.0).place != self.inode(to.0).place {
+        if self.are_apart(from.0, to.0) {
             return Err(Errno::EXDEV);
         }
         let (moved, replaced) = (self.child(from.0, from.1).ok_or(Errno::ENOENT)?, self.child(to.0, to.1));
@@ -136,6 +140,11 @@ impl FileSystem {
         Ok(())
     }
 
+    /// Whether Linux would have two files in different mounts.
+    fn are_apart(&self, one: Ino, other: Ino) -> bool {
+        self.inode(one).place != self.inode(other).place || self.volume_of(one) != self.volume_of(other)
+    }
+
     fn take_name(&mut self, (folder, name): Name<'_>, ino: Ino) {
         if self.inode(ino).is_installed {
             self.cover(folder, name);
@@ -151,6 +160,9 @@ impl FileSystem {
 
     /// Enters a name into a folder without any check or record. It replaces an existing one.
     pub(crate) fn attach(&mut self, folder: Ino, name: &[u8], ino: Ino) {
+        if self.mounted(folder, name).is_some() {
+            return self.name_volumes();
+        }
         self.detach(folder, name);
         if let Kind::Folder(folder) = &mut self.inode_mut(folder).kind {
             folder.entries.insert(name.to_vec(), ino);
@@ -179,7 +191,7 @@ impl FileSystem {
 
     /// The folder above a folder; `None` if it has been removed too.
     pub(crate) fn parent(&self, ino: Ino) -> Option<Ino> {
-        Some(self.inode(ino).parent).filter(|parent| self.inodes.contains_key(parent))
+        Some(self.inode(ino).parent).filter(|parent| self.inodes.has(*parent))
     }
 
     /// Whether `inner` is the folder `outer`, or below it.
@@ -213,7 +225,7 @@ impl FileSystem {
         {
             return Err(Errno::EPERM);
         }
-        match ino < FIRST_ON_DISK || self.inode(ino).place != self.inode(folder).place {
+        match ino < FIRST_ON_DISK || self.are_apart(ino, folder) {
             true => Err(Errno::EBUSY),
             false => Ok(()),
         }

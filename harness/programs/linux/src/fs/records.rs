@@ -117,7 +117,7 @@ impl FileSystem {
                 (Some(b"name"), Some(folder), Some(name)) => {
                     self.load_name((folder, name), number(Some(&value)));
                 }
-                (Some(b"synced"), Some(ino), None) => match (self.inodes.get_mut(&ino), decode(&value)) {
+                (Some(b"synced"), Some(ino), None) => match (self.inodes.get_mut(ino), decode(&value)) {
                     (Some(inode), Some((_, synced, _))) if synced.version > inode.attributes.version => {
                         inode.attributes = synced;
                     }
@@ -130,7 +130,7 @@ impl FileSystem {
         // A crash can leave files that were open without a name, or whose name was not written yet.
         let is_named = |name: &str| match name.rsplit('#').next().and_then(|ino| ino.parse().ok()) {
             Some(ino) => {
-                matches!(self.inodes.get(&ino), Some(Inode { kind: Kind::File(Content::Disk(it)), .. }) if it.name == name)
+                matches!(self.inodes.get(ino), Some(Inode { kind: Kind::File(Content::Disk(it)), .. }) if it.name == name)
             }
             None => true,
         };
@@ -140,11 +140,11 @@ impl FileSystem {
     }
 
     fn load_name(&mut self, (folder, name): Name<'_>, ino: Option<Ino>) {
-        let Some(Inode { kind: Kind::Folder(inside), .. }) = self.inodes.get(&folder) else { return };
+        let Some(Inode { kind: Kind::Folder(inside), .. }) = self.inodes.get(folder) else { return };
         if inside.entries.contains_key(name) || self.real_child(inside, name).is_some() {
             self.cover(folder, name);
         }
-        match ino.filter(|ino| self.inodes.contains_key(ino)) {
+        match ino.filter(|ino| self.inodes.has(*ino)) {
             Some(ino) => self.attach(folder, name, ino),
             None => self.detach(folder, name),
         }
@@ -171,10 +171,10 @@ impl FileSystem {
         self.used += used;
         self.next_on_disk = self.next_on_disk.max(if ino < FIRST_IN_MEMORY { ino } else { 0 });
         let loaded = Inode { used, attributes, ..Inode::new(kind, Place::Disk, 0, 0) };
-        match self.inodes.get_mut(&ino) {
+        match self.inodes.get_mut(ino) {
             Some(installed) if installed.is_folder() => installed.attributes = loaded.attributes,
             Some(installed) => *installed = Inode { links: installed.links, ..loaded },
-            None => drop(self.inodes.insert(ino, loaded)),
+            None => self.inodes.insert(ino, loaded),
         }
     }
 }

@@ -19,8 +19,8 @@ use crate::interface::Config;
 /// If a real file cannot be created.
 pub fn save_files(disk: &Disk, folder: &Path) -> io::Result<()> {
     let mut disk = disk.clone();
-    let fs =
-        FileSystem::boot(&Config::new("", Ipv4Addr::UNSPECIFIED), &mut disk, 0).map_err(io::Error::other)?;
+    let fs = FileSystem::boot(&Config::new("", Ipv4Addr::UNSPECIFIED), &mut disk, 0, Default::default())
+        .map_err(io::Error::other)?;
     let fs = FileSystem { disk, ..fs };
     save_folder(&fs, ROOT, folder)
 }

@@ -76,7 +76,7 @@ impl FileSystem {
 
     pub(super) fn mark_names_unsynced(&mut self, changed: impl Iterator<Item = Ino>) {
         if let Some(folders) = &mut self.syncs.changed_folders {
-            folders.extend(changed.filter(|ino| self.inodes.get(ino).is_some_and(Inode::is_folder)));
+            folders.extend(changed.filter(|ino| self.inodes.get(*ino).is_some_and(Inode::is_folder)));
         }
         self.syncs.has_unsynced_names = true;
         self.events.disk_changed = true;
@@ -98,7 +98,7 @@ impl FileSystem {
     }
 
     fn disk_file(&mut self, ino: Ino) -> Option<&mut DiskFile> {
-        match self.inodes.get_mut(&ino)? {
+        match self.inodes.get_mut(ino)? {
             Inode { kind: Kind::File(Content::Disk(file)), .. } => Some(file),
             _ => None,
         }
@@ -140,10 +140,10 @@ impl FileSystem {
 
     /// `None` if the file or folder is not on the disk, or gone.
     pub(crate) fn begin_own_sync(&mut self, ino: Ino, scope: &Scope) -> Result<Option<SyncId>, Errno> {
-        if self.syncs.mapped.contains(&ino) && self.inodes.contains_key(&ino) {
+        if self.syncs.mapped.contains(&ino) && self.inodes.has(ino) {
             self.write_mapped_pages(ino)?;
         }
-        let has_names = self.inodes.get(&ino).is_some_and(|it| it.place == Place::Disk && it.is_folder());
+        let has_names = self.inodes.get(ino).is_some_and(|it| it.place == Place::Disk && it.is_folder());
         // As in ext4, the sync of a folder that has not changed does nothing.
         if has_names && self.syncs.changed_folders.as_ref().is_some_and(|folders| !folders.contains(&ino)) {
             return Ok(None);
@@ -211,7 +211,7 @@ impl FileSystem {
 
     pub(crate) fn store_synced(&mut self) {
         for (ino, attributes) in std::mem::take(&mut self.syncs.synced) {
-            if self.inodes.get(&ino).is_some_and(|inode| inode.links > 0) {
+            if self.inodes.get(ino).is_some_and(|inode| inode.links > 0) {
                 self.record_synced(ino, &attributes);
             }
         }
@@ -250,7 +250,7 @@ impl FileSystem {
 
     fn commit(&mut self) {
         self.syncs.commits += 1;
-        self.syncs.mapped.retain(|ino| self.inodes.contains_key(ino));
+        self.syncs.mapped.retain(|ino| self.inodes.has(*ino));
         for ino in self.syncs.mapped.clone() {
             // On a full disk, the pages stay in the mapping.
             _ = self.write_mapped_pages(ino);

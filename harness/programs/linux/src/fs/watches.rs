@@ -132,8 +132,8 @@ impl FileSystem {
         if self.watches.instances.is_empty() {
             return;
         }
-        let (event, inode) = (self.of_kind(ino, event), &self.inodes[&ino]);
-        if inode.links > 0 && ino != super::ROOT {
+        let (event, inode) = (self.of_kind(ino, event), self.inodes.get(ino));
+        if let Some(inode) = inode.filter(|inode| inode.links > 0 && ino != super::ROOT) {
             self.watches.fire(inode.parent, event, 0, &inode.name);
         }
         self.watches.fire(ino, event, 0, &[]);

@@ -25,6 +25,7 @@ const LONGEST_TIMEOUT: Nanos = 120 * SECOND;
 const RETRIES: i64 = 15;
 /// How long a closed socket waits for the peer to close (`tcp_fin_timeout`).
 const FIN_TIMEOUT: Nanos = 60 * SECOND;
+const WATCH_INTERVAL: Nanos = 2 * SECOND;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Phase {
@@ -99,6 +100,8 @@ struct Timer {
     timed: Option<(u64, Nanos)>,
     last_heard: Nanos,
     keep_alive_probes: i64,
+    /// If its host watches its peers: the last probe for that. These probes never end a connection by themselves.
+    watched: Option<Nanos>,
 }
 
 impl Timer {
@@ -148,7 +151,11 @@ impl Connection {
                 ..Receiver::default()
             },
             pacing: Pacing::new(wire.behaviours.tcp_is_prompt, wire.is_local(remote.ip()), options),
-            timer: Timer { timed: Some((0, wire.now)), ..Timer::default() },
+            timer: Timer {
+                timed: Some((0, wire.now)),
+                watched: (wire.watches_peers && !wire.is_local(remote.ip())).then_some(0),
+                ..Timer::default()
+            },
         };
         connection.timer.restart(wire.now);
         connection.send_oldest(wire);
@@ -378,11 +385,19 @@ impl Connection {
             (Phase::Closed, ..) => None,
             (_, Some(due), _) => Some(self.user_deadline(options).map_or(due, |deadline| deadline.min(due))),
             (_, None, Some(closed_at)) => Some(closed_at + FIN_TIMEOUT),
-            (_, None, None) => options.is_on(options::KEEP_ALIVE).then(|| {
-                let probing = self.timer.keep_alive_probes * options.value(options::KEEP_INTERVAL);
-                self.timer.last_heard + (options.value(options::KEEP_IDLE) + probing) * SECOND
-            }),
+            (_, None, None) => self.next_watch().into_iter().chain(self.next_keep_alive(options)).min(),
         }
+    }
+
+    fn next_watch(&self) -> Option<Nanos> {
+        Some(self.timer.watched?.max(self.timer.last_heard) + WATCH_INTERVAL)
+    }
+
+    fn next_keep_alive(&self, options: &Options) -> Option<Nanos> {
+        options.is_on(options::KEEP_ALIVE).then(|| {
+            let probing = self.timer.keep_alive_probes * options.value(options::KEEP_INTERVAL);
+            self.timer.last_heard + (options.value(options::KEEP_IDLE) + probing) * SECOND
+        })
     }
 
     fn user_deadline(&self, options: &Options) -> Option<Nanos> {
@@ -432,6 +447,11 @@ impl Connection {
     }
 
     fn keep_alive(&mut self, options: &Options, wire: &mut Wire) -> Result<(), Errno> {
+        if self.closed_at.is_none() && self.next_watch().is_some_and(|due| due <= wire.now) {
+            self.timer.watched = Some(wire.now);
+            self.send(Kind::Probe, 0, Vec::new(), wire);
+            return Ok(());
+        }
         let probes = self.timer.keep_alive_probes;
         let gives_up = match options.value(options::USER_TIMEOUT) * MILLISECOND {
             0 => probes >= options.value(options::KEEP_COUNT),

@@ -51,6 +51,7 @@ pub(super) struct Wire {
     /// Packets to the host itself. They arrive before the call that has sent them returns.
     pub(super) local: VecDeque<(Route, Body)>,
     pub(super) neighbours: Neighbours,
+    pub(super) watches_peers: bool,
     hosts: Arc<[Ipv4Addr]>,
 }
 
@@ -138,6 +139,7 @@ impl Wire {
             outgoing,
             local,
             neighbours,
+            watches_peers: neighbourhood.watches_peers,
             hosts: neighbourhood.hosts.clone(),
         }
     }

@@ -9,7 +9,7 @@ use stormglass_tracer::{Error, Image};
 use super::lifecycle::{continue_vfork_parent, remove_thread};
 use super::signals::{ProcessSignals, ThreadSignals};
 use super::{Family, INIT, Id, Process, Program, Thread};
-use crate::calls::Abort;
+use crate::calls::{Abort, MOST_DESCRIPTORS};
 use crate::clock::Base;
 use crate::credentials::Credentials;
 use crate::descriptors::{self, Object, Table};
@@ -169,7 +169,8 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
     let mut limits = [[UNLIMITED; 2]; 16];
     limits[libc::RLIMIT_STACK as usize] = [8 << 20, UNLIMITED];
     limits[libc::RLIMIT_CORE as usize] = [0, UNLIMITED];
-    limits[libc::RLIMIT_NOFILE as usize] = [1024, crate::calls::MOST_DESCRIPTORS];
+    limits[libc::RLIMIT_NOFILE as usize] =
+        [if os.config.host.image.is_some() { MOST_DESCRIPTORS } else { 1024 }, MOST_DESCRIPTORS];
     os.fs.hold(folder);
     os.fs.hold(ROOT);
     let process = Process {
@@ -207,6 +208,17 @@ fn load_command(os: &mut Os, folder: Ino, command: &Command) -> Result<Loaded, A
     let arguments = command.arguments.iter().cloned().map(string).collect::<Result<_, _>>()?;
     let environment = command.environment.iter().map(|(name, value)| string(format!("{name}={value}")));
     let environment: Vec<CString> = environment.collect::<Result<_, _>>()?;
-    let ino = paths::walk(os, INIT, folder, command.path.as_bytes(), Follow::Yes)?.existing()?;
-    load(os, (INIT, folder), (command.path.as_bytes(), ino), arguments, &environment)
+    let path = in_path(os, folder, command).unwrap_or_else(|| command.path.clone());
+    let ino = paths::walk(os, INIT, folder, path.as_bytes(), Follow::Yes)?.existing()?;
+    load(os, (INIT, folder), (path.as_bytes(), ino), arguments, &environment)
+}
+
+/// In a container, a name without `/` is looked up in the `PATH` of the command.
+fn in_path(os: &mut Os, folder: Ino, command: &Command) -> Option<String> {
+    let is_name = os.config.host.image.is_some() && !command.path.contains('/');
+    let (_, search) = command.environment.iter().find(|(name, _)| is_name && name == "PATH")?;
+    search.split(':').map(|above| format!("{above}/{}", command.path)).find(|path| {
+        let found = paths::walk(os, INIT, folder, path.as_bytes(), Follow::Yes).ok().and_then(|it| it.file);
+        found.is_some_and(|ino| !os.fs.inode(ino).is_folder() && os.fs.allows(ino, libc::X_OK).is_ok())
+    })
 }

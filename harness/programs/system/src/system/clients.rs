@@ -1,7 +1,9 @@
 //! Clients. Each waits until the nodes are ready, and then passes its operations to a program or a built-in protocol.
 
 mod program;
+mod consumer;
 mod lines;
+mod results;
 mod built_in;
 mod protocol;
 mod http;
@@ -16,6 +18,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs;
 use stormglass_plan::problem::Problem;
 
+use super::commands;
 use super::event::{Event, Message, Timer};
 use super::launch::{Launch, Written};
 use super::layout::{Member, ip_of};
@@ -26,8 +29,10 @@ use super::workloads::Operation;
 use built_in::{BuiltIn, BuiltInSettings};
 use program::ClientProgram;
 
-pub(super) use lines::{BadLine, lists, numbers, steps_as_json};
+pub(super) use consumer::Consumer;
+pub(super) use lines::{BadLine, described, lists, number, numbers, registers};
 pub(super) use protocol::{complete, excerpt};
+pub(super) use results::result_as_json;
 
 /// The question whether a node is ready can be lost, so it is repeated this often.
 const ASK_EVERY: Duration = Duration::from_millis(100);
@@ -52,10 +57,10 @@ impl ClientSettings {
                 let programs::Client { packages, env, files, may_exit, cores, limits, .. } = settings;
                 let written = Written {
                     command,
-                    user: None,
+                    image: settings.image.as_deref(),
+                    has_assertions: settings.assertions.unwrap_or(settings.image.is_some()),
+                    group: None,
                     packages,
-                    prepare: &[],
-                    setup: &[],
                     env,
                     files,
                     may_exit,
@@ -175,6 +180,7 @@ impl Client<Programs> for AnyClient {
 
     fn on_invoke(&mut self, op: Operation, cx: &mut Cx<'_>) {
         match self.unready.is_empty() {
+            _ if matches!(op, Operation::Command { .. }) => commands::invoke(&op, &self.member, cx),
             true => self.pass(Stimulus::Invoke(op), cx),
             false => self.held = Some(op),
         }
@@ -210,6 +216,7 @@ impl Client<Programs> for AnyClient {
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
         match event {
+            HostEvent::Woken => commands::complete(&self.member, cx),
             _ if self.driver.is_none() => {}
             HostEvent::Reset(peers) => self.pass(Stimulus::Reset(peers.into_iter().map(ip_of).collect()), cx),
             _ => self.pass(Stimulus::Wake, cx),

@@ -18,9 +18,10 @@ use super::launch::{CommandLine, Launch};
 use super::layout::Member;
 use super::lookup::PROJECT;
 use super::maelstrom::Maelstrom;
-use super::prepared;
 use super::programs::Cx;
+use super::supervisor::{Supervisor, wake_all};
 use super::visit::Visit;
+use super::{assertions, prepared};
 
 /// A longer line is cut into several.
 const LINE_MAX: usize = 16 << 10;
@@ -53,6 +54,7 @@ pub(super) struct Computer {
     unfinished: BTreeMap<Writer, Vec<u8>>,
     log: Log,
     lines: u64,
+    pub(super) asserted: assertions::Reader,
     /// A command of the user who looks inside.
     pub(super) visit: Option<Visit>,
 }
@@ -62,7 +64,14 @@ impl Clone for Computer {
     fn clone(&self) -> Computer {
         let copy = |it: &Machine| it.copy().unwrap_or_else(|why| panic!("a host cannot be copied: {why}"));
         let (unfinished, log) = (self.unfinished.clone(), self.log.clone());
-        Computer { machine: self.machine.as_ref().map(copy), unfinished, log, visit: None, ..*self }
+        Computer {
+            machine: self.machine.as_ref().map(copy),
+            unfinished,
+            log,
+            asserted: self.asserted.clone(),
+            visit: None,
+            ..*self
+        }
     }
 }
 
@@ -135,13 +144,23 @@ impl Computer {
         let wall = Time::from_nanos(
             (cx.wall_clock().as_nanos() + member.programs.date().as_nanos()).saturating_sub(EPOCH.as_nanos()),
         );
+        let shared =
+            launch.container.has_shared_volumes().then(|| std::mem::take(&mut Supervisor::of(cx).files));
+        let has_shared = shared.is_some();
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
             let boots = self.machine.is_none();
             let machine = match &mut self.machine {
-                Some(machine) => machine,
+                Some(machine) => {
+                    shared.into_iter().for_each(|files| machine.borrow_shared(files));
+                    machine
+                }
                 empty => {
-                    let booted = Machine::boot(launch.config(member, behaviours), host);
+                    let booted = Machine::boot_with(
+                        launch.config(member, behaviours),
+                        host,
+                        shared.unwrap_or_default(),
+                    );
                     empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
                 }
             };
@@ -153,6 +172,14 @@ impl Computer {
             self.visit.iter_mut().for_each(|visit| visit.proceed(machine, host));
             Ok(machine.run(host))
         });
+        if let Some((files, has_unlocked)) =
+            self.machine.as_mut().filter(|_| has_shared).map(Machine::return_shared)
+        {
+            Supervisor::of(cx).files = files;
+            if has_unlocked {
+                wake_all(member, cx.commons());
+            }
+        }
         let step = step.unwrap_or_else(|error| {
             self.fail(error, cx);
             Default::default()
@@ -279,6 +306,15 @@ impl Computer {
             Notice::Refused(call) => cx.emit(Event::Refused(call)),
             Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
+            Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
+                "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
+            ))),
+            Notice::Asserted(process, bytes) => {
+                for event in self.asserted.read(process, &bytes, member, cx) {
+                    self.add_output(Writer::File(0), format!("{event}\n").as_bytes(), (member, launch), cx, out);
+                }
+            }
+            Notice::Told(words) => assertions::told(&words, member, cx).unwrap_or_else(|error| self.fail(error, cx)),
             Notice::Opened(path, real) => self.note_input(path, real, member, cx),
             Notice::Listed(path, real) if path.starts_with(PROJECT) => {
                 self.note_input(path + "/", real, member, cx);

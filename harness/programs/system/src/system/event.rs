@@ -41,6 +41,10 @@ pub(super) enum Timer {
     Input,
     /// Such a node asks services again.
     Resend,
+    /// A health check is due, or has taken too long.
+    Health,
+    /// A container has run for a while without listening on a port.
+    Silent,
 }
 
 #[derive(Clone, Serialize)]
@@ -83,6 +87,29 @@ pub(super) enum Event {
     },
     /// The change with this index.
     Change(usize, Progress),
+    /// A program whose work ends has exited with status 0.
+    Finished,
+    /// Too many health checks in a row have failed. The text is the reason of the last one.
+    Unhealthy(String),
+    /// All nodes have started for the first time.
+    SetUp,
+    /// A command that is no change begins.
+    Runs(String),
+    /// A test command has ended with an error.
+    CommandFailed {
+        what: String,
+        explanation: Explanation,
+        evidence: Evidence,
+    },
+    /// An assertion has held for the first time.
+    Held(String),
+    /// An assertion is violated.
+    Refuted {
+        what: String,
+        evidence: Vec<String>,
+    },
+    /// The report must warn of this.
+    Warning(String),
     /// The run cannot continue. This is no verdict on the programs.
     Error(String),
 }
@@ -107,6 +134,8 @@ pub(super) enum Explanation {
     DiskError,
     /// `may-exit`.
     Setting,
+    /// `restart`.
+    Policy,
 }
 
 /// How reports show a record of this system.
@@ -134,7 +163,7 @@ impl fmt::Debug for Message {
 impl fmt::Debug for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Event::Output(line) => write!(f, "{OUTPUT}{line}"),
+            Event::Output(line) | Event::Held(line) => write!(f, "{OUTPUT}{line}"),
             Event::Ready => f.write_str("is ready"),
             Event::Began => f.write_str("begins"),
             Event::DiskFailed => f.write_str("got an error of its disk"),
@@ -144,7 +173,9 @@ impl fmt::Debug for Event {
             Event::SyncedMemory(folder) => write!(f, "synced a file in {folder}, which is in memory"),
             Event::LogOpened(pattern) => write!(f, "opened the log {pattern}"),
             Event::UnreadLog(log) => write!(f, "changed {log} without writing to it"),
-            Event::Exited { what, .. } => f.write_str(what),
+            Event::Exited { what, .. } | Event::CommandFailed { what, .. } | Event::Refuted { what, .. } => {
+                f.write_str(what)
+            }
             Event::Stopped => f.write_str("stopped, because its program keeps exiting"),
             Event::Forbidden { pattern, .. } => write!(f, "logged a line that matches `{pattern}`"),
             Event::Unreadable { why, .. } => write!(f, "received an answer that {why}"),
@@ -153,6 +184,11 @@ impl fmt::Debug for Event {
             Event::Change(index, Progress::Failed { what, .. }) => {
                 write!(f, "the command of change {index} {what}")
             }
+            Event::Finished => f.write_str("has finished"),
+            Event::Unhealthy(why) => write!(f, "is unhealthy: {why}"),
+            Event::SetUp => f.write_str("the set-up has ended"),
+            Event::Runs(command) => write!(f, "runs {command}"),
+            Event::Warning(text) => f.write_str(text),
             Event::Error(error) => write!(f, "cannot continue: {error}"),
         }
     }

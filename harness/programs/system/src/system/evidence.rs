@@ -99,9 +99,10 @@ impl Log {
         };
         obstacles.retain(|it| match it {
             Obstacle::MissingFile(path) => {
-                is_mentioned(it) && (mentions(path) || !path.contains("/lib/"))
+                is_mentioned(it) && (mentions(path) || !path.contains("/lib/") && !path.contains("/sbin/"))
                     || cures == Cures::Scenario && !PROBED.iter().any(|part| path.contains(part))
             }
+            Obstacle::Unsupported(call) => !call.contains("posix_acl"),
             _ => true,
         });
         obstacles.reverse();

@@ -38,7 +38,7 @@ impl Excuses {
         }
         let is_excused = offence.is_some_and(|explanation| match explanation {
             _ if world.is_damaged(node) => true,
-            Explanation::Setting => true,
+            Explanation::Setting | Explanation::Policy => true,
             Explanation::DiskError => at <= self.end_of_reaction(node, world),
             Explanation::None => false,
         });

@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
 use stormglass_explore::Pattern;
-use stormglass_files::programs::{self, FileSystem, Nodes, Program};
+use stormglass_files::programs::{self, Dependency, FileSystem, Nodes, Program, Restart};
 use stormglass_plan::problem::Problem;
 
 use super::changes::{Change, Step};
@@ -35,6 +35,12 @@ pub(super) struct Group {
     pub(super) sometimes: Vec<(&'static str, Pattern)>,
     pub(super) lists: BTreeMap<String, List>,
     pub(super) restart_after: Duration,
+    /// `None` if its program is no service of Docker's kind, and should never exit.
+    pub(super) restart: Option<Restart>,
+    pub(super) max_restarts: u32,
+    /// With the index of each group.
+    pub(super) depends_on: Vec<(usize, Dependency)>,
+    pub(super) is_spared: bool,
 }
 
 /// One way to start the program of a group.
@@ -103,7 +109,20 @@ impl Group {
             sometimes: sometimes.collect(),
             lists,
             restart_after: settings.restart_after,
+            restart: settings.restart.or(settings.image.as_ref().map(|_| Restart::No)),
+            max_restarts: settings.max_restarts.unwrap_or(u32::MAX),
+            depends_on: settings
+                .depends_on
+                .iter()
+                .filter_map(|(other, &what)| Some((scope.group(other)?, what)))
+                .collect(),
+            is_spared: settings.spared == Some(true),
         })
+    }
+
+    /// Whether it is a container, or has a health check or `restart` as one has.
+    pub(super) fn is_like_container(&self) -> bool {
+        self.launch().container.image.is_some() || self.launch().health.is_some() || self.restart.is_some()
     }
 
     /// The index of the version with this name.
@@ -135,13 +154,13 @@ impl Version {
         scope: &Scope<'_>,
         path: &str,
     ) -> Result<Version, Problem> {
-        let Program { command, packages, prepare, setup, env, files, may_exit, cores, limits, .. } = settings;
+        let Program { command, packages, env, files, may_exit, cores, limits, .. } = settings;
         let written = Written {
             command,
             packages,
-            user: settings.user.as_deref(),
-            prepare,
-            setup,
+            image: settings.image.as_deref(),
+            has_assertions: has_assertions(settings),
+            group: Some(settings),
             env,
             files,
             may_exit,
@@ -183,9 +202,14 @@ fn with_version(
     let mut settings = group.clone();
     settings.command = version.command.clone().unwrap_or(settings.command);
     settings.packages = version.packages.clone().unwrap_or(settings.packages);
+    settings.image = version.image.clone().or(settings.image);
     settings.env.extend(version.env.clone());
     settings.files.extend(version.files.clone());
     Ok(settings)
+}
+
+pub(super) fn has_assertions(group: &Program) -> bool {
+    group.assertions.unwrap_or(group.image.is_some())
 }
 
 fn reserved(path: String) -> Problem {
@@ -193,8 +217,8 @@ fn reserved(path: String) -> Problem {
         .help("choose another name")
 }
 
-/// A role has a static name. Each name is leaked only once, however often the settings are read.
-fn interned(name: &str) -> &'static str {
+/// Roles and conditions have static names. Each one is leaked only once, however often the settings are read.
+pub(super) fn interned(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
     let known = names.get(name).copied().unwrap_or_else(|| name.to_owned().leak());

@@ -1,5 +1,6 @@
 //! The real files that a run reads. A saved plan lists them, because it repeats only while they stay the same.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -23,26 +24,35 @@ pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
     programs.opened = Some(opened.clone());
     drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
+    let images = images(&programs);
+    let is_of_image = |real: &Path| {
+        launches(&programs).filter_map(|it| it.container.image()).any(|it| real.starts_with(&it.files.root))
+    };
     let inputs = opened
         .iter()
+        .filter(|(_, real)| !is_of_image(real))
         .filter_map(|(path, real)| Some((path.clone(), fingerprint(real, &programs).ok()?.into())));
     let inputs = inputs.chain([(PROCESSOR.to_owned(), stormglass_linux::real_processor().into())]);
+    let inputs = inputs.chain(images.into_iter().map(|(key, digest)| (key, digest.into())));
     plan.params.insert(INPUTS.to_owned(), toml::Value::Table(inputs.collect()));
 }
 
 /// A warning that names the inputs of a plan that differ on this computer; `None` if all are equal.
 pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
-    let mut differences = Vec::new();
+    let (mut differences, images) = (Vec::new(), images(programs));
     for (path, recorded) in plan.params.get(INPUTS)?.as_table()? {
         if path == PROCESSOR {
             let (then, now) = (recorded.as_str().unwrap_or_default(), stormglass_linux::real_processor());
             differences.extend((then != now).then(|| format!("the processor was {then}, and now is {now}")));
             continue;
         }
+        if let Some(now) = images.get(path) {
+            let then = recorded.as_str().unwrap_or_default();
+            differences.extend((then != now).then(|| format!("{path} was {then}, and now is {now}")));
+            continue;
+        }
         // Groups can see different files at one path.
-        let real =
-            |launch: &Launch| launch.copied.get(path).cloned().unwrap_or_else(|| launch.mounts.real(path));
-        let mut candidates: Vec<PathBuf> = launches(programs).map(real).collect();
+        let mut candidates: Vec<PathBuf> = launches(programs).map(|launch| launch.real(path)).collect();
         candidates.sort();
         candidates.dedup();
         let found: Vec<_> =
@@ -64,9 +74,21 @@ pub(super) fn differences(programs: &Programs, plan: &Plan) -> Option<String> {
     (!differences.is_empty()).then(|| format!("{heading}\n  {}", differences.join("\n  ")))
 }
 
+/// The digest of each image, by its key among the inputs.
+pub(super) fn images(programs: &Programs) -> BTreeMap<String, String> {
+    let images = launches(programs).filter_map(|launch| launch.container.image.as_ref());
+    images.map(|(name, image)| (format!("the image {name}"), image.digest.clone())).collect()
+}
+
 fn launches(programs: &Programs) -> impl Iterator<Item = &Launch> {
     let of_client = programs.client.as_ref().and_then(|client| client.launch());
-    programs.groups.iter().flat_map(|group| &group.versions).map(|version| &version.launch).chain(of_client)
+    programs
+        .groups
+        .iter()
+        .flat_map(|group| &group.versions)
+        .map(|version| &version.launch)
+        .chain(of_client)
+        .chain(programs.checker.as_deref())
 }
 
 /// The size and checksum of an ordinary file: `1024 bytes, CRC-32 0a1b2c3d`. For a folder, those of its names.

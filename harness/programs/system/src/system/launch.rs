@@ -1,15 +1,17 @@
 //! What a node or a client program needs to start: commands, environment, files and limits.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_explore::Pattern;
-use stormglass_files::programs::{File, Limits, MayExit, TextOr};
+use stormglass_files::programs::{File, Limits, MayExit, Program, TextOr};
 use stormglass_linux::{Command, Config, Exit, User};
 use stormglass_plan::problem::{Part, Problem};
 
 use super::accounts::Accounts;
+use super::assertions;
+use super::container::{Container, HealthCheck};
 use super::given_files::{Content, GivenFile, HostFile, absolute, is_on_disk, wrong_path};
 use super::layout::{Member, ip_of};
 use super::lookup::{Mounts, is_executable};
@@ -27,14 +29,15 @@ const CORES_MAX: u32 = 64;
 pub(super) struct Written<'w> {
     pub(super) command: &'w [String],
     pub(super) packages: &'w [String],
-    pub(super) user: Option<&'w str>,
-    pub(super) prepare: &'w [Vec<String>],
-    pub(super) setup: &'w [Vec<String>],
     pub(super) env: &'w BTreeMap<String, String>,
     pub(super) files: &'w BTreeMap<String, TextOr<File>>,
     pub(super) may_exit: &'w MayExit,
     pub(super) cores: u32,
     pub(super) limits: &'w Limits,
+    pub(super) image: Option<&'w str>,
+    pub(super) has_assertions: bool,
+    /// For the keys that only groups have.
+    pub(super) group: Option<&'w Program>,
 }
 
 /// The same settings, checked, with all programs and files found.
@@ -44,6 +47,11 @@ pub(super) struct Launch {
     pub(super) command: CommandLine,
     pub(super) prepare: Vec<CommandLine>,
     pub(super) setup: Vec<CommandLine>,
+    pub(super) once_ready: Vec<CommandLine>,
+    pub(super) health: Option<HealthCheck>,
+    pub(super) container: Container,
+    pub(super) has_assertions: bool,
+    has_open_input: bool,
     pub(super) files: Vec<GivenFile>,
     pub(super) mounts: Mounts,
     /// The real files that were copied.
@@ -69,6 +77,13 @@ pub(super) struct CommandLine {
     arguments: Vec<Template>,
 }
 
+impl CommandLine {
+    /// A program of the host, without arguments.
+    pub(super) fn of_path(path: String) -> CommandLine {
+        CommandLine { name: path.clone(), path, arguments: Vec::new() }
+    }
+}
+
 impl Launch {
     /// Checks the settings in the table at `path`.
     pub(super) fn new(written: &Written<'_>, scope: &Scope<'_>, path: &str) -> Result<Launch, Problem> {
@@ -79,23 +94,48 @@ impl Launch {
         }
         let unreadable = |error| Problem::new(path, format!("the working directory cannot be read: {error}"));
         let (layers, mut lines) = packages::layers(written.packages, &format!("{path}.packages"))?;
-        if let Some(name) = written.user.filter(|name| !Accounts::new(&lines).has_user(name)) {
+        let (container, group) = (Container::new(written, path)?, written.group);
+        let (named, wrong_user) =
+            (group.and_then(|it| it.user.as_deref()), |why| Problem::new(format!("{path}.user"), why));
+        if let Some(name) =
+            named.filter(|name| container.image.is_none() && !Accounts::new(&lines).has_user(name))
+        {
             lines += &facts::of_computer(&|known| known == name).join("\n");
         }
         let accounts = Accounts::new(&lines);
-        let user = accounts.user(written.user).map_err(|why| {
-            Problem::new(format!("{path}.user"), why)
-                .help("add the package that has it to `packages`, or write a number")
-        })?;
+        let (user, home) = match container.image() {
+            Some(image) => image.user(named).map_err(wrong_user)?,
+            None => {
+                let help = "add the package that has it to `packages`, or write a number";
+                (accounts.user(named).map_err(|why| wrong_user(why).help(help))?, HOME.to_owned())
+            }
+        };
+        let mut env = container.environment(&home).unwrap_or_else(usual_environment);
+        env.extend(
+            assertions::ENVIRONMENT
+                .iter()
+                .filter(|_| written.has_assertions)
+                .map(|&(name, value)| (name.into(), value.into())),
+        );
+        env.extend(written.env.clone());
         let mut launch = Launch {
             table: path.trim_start_matches("params.").to_owned(),
             command: CommandLine::default(),
             prepare: Vec::new(),
             setup: Vec::new(),
             files: Vec::new(),
-            mounts: Mounts::of_project(layers).map_err(unreadable)?,
+            once_ready: Vec::new(),
+            health: None,
+            has_assertions: written.has_assertions,
+            has_open_input: group.is_some_and(|group| group.open_input),
+            mounts: if container.image.is_some() {
+                Mounts::default()
+            } else {
+                Mounts::of_project(layers).map_err(unreadable)?
+            },
+            container,
             copied: RealFiles::new(),
-            env: environment(written.env, scope, path)?,
+            env: environment(&env, scope, path)?,
             exit_lines: Pattern::all(&written.may_exit.lines, &format!("{path}.may-exit.lines"))?,
             exit_statuses: written.may_exit.statuses.clone(),
             cores: written.cores,
@@ -110,15 +150,33 @@ impl Launch {
             let at = format!("{path}.files.\"{name}\"");
             launch.add_file(GivenFile::new(name, file, scope, &at)?, &at)?;
         }
-        for (index, words) in written.prepare.iter().enumerate() {
+        for (index, words) in group.iter().flat_map(|group| &group.prepare).enumerate() {
             let command = launch.command_line(words, scope, &format!("{path}.prepare[{index}]"))?;
             launch.prepare.push(command);
         }
-        for (index, words) in written.setup.iter().enumerate() {
+        for (index, words) in group.iter().flat_map(|group| &group.setup).enumerate() {
             let command = launch.command_line(words, scope, &format!("{path}.setup[{index}]"))?;
             launch.setup.push(command);
         }
-        launch.command = launch.command_line(written.command, scope, &format!("{path}.command"))?;
+        // An error must have the index that the word has in the scenario.
+        templates(written.command, scope, &format!("{path}.command"))?;
+        launch.command = launch.command_line(
+            &launch.container.words(written.command, group),
+            scope,
+            &format!("{path}.command"),
+        )?;
+        for (index, words) in group.iter().flat_map(|group| &group.once_ready).enumerate() {
+            let command = launch.command_line(words, scope, &format!("{path}.once-ready[{index}]"))?;
+            launch.once_ready.push(command);
+        }
+        if let Some(group) = group {
+            let at = format!("{path}.health");
+            let words = launch.container.health_words(group, &at)?;
+            let command = (!words.is_empty())
+                .then(|| launch.command_line(&words, scope, &format!("{at}.command")))
+                .transpose()?;
+            launch.health = command.map(|command| launch.container.health_check(group, command));
+        }
         let default_path = Template::literal(launch.default_path());
         launch.env.entry("PATH".to_owned()).or_insert(default_path);
         Ok(launch)
@@ -148,20 +206,29 @@ impl Launch {
         } else {
             self.accounts.apply(host);
         }
+        if self.has_assertions {
+            host.assertion_files =
+                assertions::file_patterns(&|name| self.env.get(name).map(|value| value.text(member)));
+        }
+        self.container.apply(&mut config);
         config
     }
 
     /// The files that a node or client gets, with its accounts.
     pub(super) fn files_for(&self, member: &Member, behaviours: Behaviours) -> Vec<HostFile> {
-        let is_needed =
-            |path: &str| !behaviours.only_data_is_on_disk && self.files.iter().all(|file| file.path != path);
+        let is_needed = |path: &str| {
+            self.container.image.is_none()
+                && !behaviours.only_data_is_on_disk
+                && self.files.iter().all(|file| file.path != path)
+        };
         let accounts = self.accounts.files().into_iter().filter(|(path, _)| is_needed(path));
         let accounts = accounts.map(|(path, text)| HostFile {
             path: path.to_owned(),
             bytes: text.into(),
             permissions: 0o644,
         });
-        accounts.chain(self.files.iter().filter_map(|file| file.for_host(member))).collect()
+        let tools = self.has_assertions.then(assertions::files).into_iter().flatten();
+        accounts.chain(self.files.iter().filter_map(|file| file.for_host(member))).chain(tools).collect()
     }
 
     /// One of its commands, for a node or client. Only clients and the programs of Maelstrom have an input.
@@ -173,15 +240,30 @@ impl Launch {
         command.arguments = [line.path.clone()].into_iter().chain(arguments).collect();
         command.environment =
             self.env.iter().map(|(name, value)| (name.clone(), value.text(member))).collect();
-        command.folder = HOME.to_owned();
+        // A power loss could tear the compiled helpers of a test command, which says nothing about the system.
+        let is_spared = || {
+            member
+                .address
+                .node()
+                .is_some_and(|id| member.programs.groups[member.layout.position(id).0].is_spared)
+        };
+        if line.path.starts_with(super::commands::FOLDER) && !is_spared() {
+            command.environment.extend([("PYTHONDONTWRITEBYTECODE".to_owned(), "1".to_owned())]);
+        }
+        command.folder.clone_from(&self.container.folder);
         let is_main = std::ptr::eq(line, &raw const self.command);
-        command.has_input = member.address.client().is_some() || (is_main && Maelstrom::is_spoken_by(member));
+        command.has_input = member.address.client().is_some()
+            || is_main && (self.has_open_input || Maelstrom::is_spoken_by(member));
         command
     }
 
     /// The real files that the scenario names. A program may be a link, which the model reports only by its target.
     pub(super) fn named_files(&self) -> RealFiles {
-        let is_real = |path: &&String| !is_on_disk(path) && self.files.iter().all(|file| file.path != **path);
+        let is_real = |path: &&String| {
+            self.container.image.is_none()
+                && !is_on_disk(path)
+                && self.files.iter().all(|file| file.path != **path)
+        };
         let programs = self
             .prepare
             .iter()
@@ -190,6 +272,15 @@ impl Launch {
             .map(|command| &command.path)
             .filter(is_real);
         programs.map(|path| (path.clone(), self.mounts.real(path))).chain(self.copied.clone()).collect()
+    }
+
+    /// The real path of what programs see at `path`, outside of an image.
+    pub(super) fn real(&self, path: &str) -> PathBuf {
+        self.copied
+            .get(path)
+            .cloned()
+            .or_else(|| self.container.real(path))
+            .unwrap_or_else(|| self.mounts.real(path))
     }
 
     /// Whether this log line explains the next exit.
@@ -223,10 +314,7 @@ impl Launch {
         scope: &Scope<'_>,
         path: &str,
     ) -> Result<CommandLine, Problem> {
-        let mut templates = Vec::new();
-        for (index, word) in words.iter().enumerate() {
-            templates.push(without_nul(word, scope, &format!("{path}[{index}]"))?);
-        }
+        let mut templates = templates(words, scope, path)?;
         let Some(first) = templates.first() else {
             return Err(Problem::new(path, "the command is empty").expected("a program and its arguments"));
         };
@@ -237,6 +325,8 @@ impl Launch {
         };
         let given = self.files.iter().find(|file| absolute(&name).is_some_and(|path| path == file.path));
         let found = match given {
+            // The model finds it, also in volumes.
+            _ if self.container.image.is_some() || self.container.real(&name).is_some() => Ok(name.clone()),
             Some(file) if file.permissions & 0o100 != 0 => Ok(file.path.clone()),
             Some(file) => Err(format!(
                 "the file `{}` is not executable, because it does not begin with `#!`",
@@ -273,6 +363,21 @@ impl Launch {
     }
 }
 
+fn templates(words: &[String], scope: &Scope<'_>, path: &str) -> Result<Vec<Template>, Problem> {
+    words
+        .iter()
+        .enumerate()
+        .map(|(index, word)| without_nul(word, scope, &format!("{path}[{index}]")))
+        .collect()
+}
+
+fn usual_environment() -> BTreeMap<String, String> {
+    // A compiled module that a power loss has torn would keep Python from starting.
+    [("HOME", HOME), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")]
+        .map(|(name, value)| (name.into(), value.into()))
+        .into()
+}
+
 fn without_nul(text: &str, scope: &Scope<'_>, path: &str) -> Result<Template, Problem> {
     match text.contains('\0') {
         true => Err(Problem::new(path, "a program cannot be given the character U+0000")),
@@ -285,9 +390,7 @@ fn environment(
     scope: &Scope<'_>,
     table: &str,
 ) -> Result<BTreeMap<String, Template>, Problem> {
-    // A compiled module that a power loss has torn would keep Python from starting.
-    let defaults = [("HOME", HOME), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")];
-    let mut all = BTreeMap::from(defaults.map(|(name, value)| (name.to_owned(), Template::literal(value))));
+    let mut all = BTreeMap::new();
     for (name, value) in written {
         let path = format!("{table}.env.\"{name}\"");
         if name.is_empty() || name.contains(['=', '\0']) {

@@ -25,6 +25,10 @@ const PROGRAMMING_ERRORS: [&str; 12] = [
     "Segmentation fault",
 ];
 
+const PANICS: [&str; 4] = ["panic: ", "panicked at ", "ASSERTION FAILED", "AssertionError"];
+/// A line explains an exit that follows within this time.
+const LAST_WORDS: Duration = Duration::from_secs(1);
+
 /// What has happened since the last start.
 #[derive(Clone, Debug)]
 pub(super) struct Life {
@@ -37,6 +41,10 @@ pub(super) struct Life {
     pub(super) disk_failed: Option<Time>,
     /// Whether it has printed a programming error.
     is_buggy: bool,
+    /// When it has last printed such an error, or a panic.
+    panicked: Option<Time>,
+    /// Whether a health check has passed.
+    pub(super) was_healthy: bool,
     pub(super) has_announced_exit: bool,
     /// Whether the first process has ended successfully, and has left others in the background.
     pub(super) is_detached: bool,
@@ -52,6 +60,8 @@ impl Life {
             ports: Vec::new(),
             disk_failed: None,
             is_buggy: false,
+            panicked: None,
+            was_healthy: false,
             has_announced_exit: false,
             is_detached: false,
         }
@@ -65,8 +75,21 @@ impl Life {
         }
     }
 
-    /// Notes whether a line of the log shows a programming error after an error of the disk.
-    pub(super) fn note_line(&mut self, line: &str) {
+    /// Whether an exit is a crash, which no restart makes up for.
+    pub(super) fn has_crashed(&self, exit: Option<Exit>, cx: &Cx<'_>) -> bool {
+        let is_killed = exit.is_some_and(|exit| {
+            exit.is_fault() || [Exit::Signal(6), Exit::Status(134), Exit::Status(139)].contains(&exit)
+        });
+        is_killed || self.panicked.is_some_and(|at| cx.elapsed().since(at) < LAST_WORDS)
+    }
+
+    /// Notes whether a line of the log shows a programming error.
+    pub(super) fn note_line(&mut self, line: &str, group: &Group, now: Time) {
+        if group.restart.is_some()
+            && PROGRAMMING_ERRORS.iter().chain(&PANICS).any(|error| line.contains(error))
+        {
+            self.panicked = Some(now);
+        }
         self.is_buggy |=
             self.disk_failed.is_some() && PROGRAMMING_ERRORS.iter().any(|error| line.contains(error));
     }
@@ -91,14 +114,17 @@ impl Life {
         })
     }
 
-    /// What can explain an exit. No error of the disk explains a wrong instruction or address, or a programming error.
+    /// What can explain an exit.
     pub(super) fn explanation(&self, exit: Option<Exit>, group: &Group) -> Explanation {
-        match self.disk_failed {
-            _ if self.has_announced_exit || exit.is_some_and(|exit| group.launch().allows(exit)) => {
-                Explanation::Setting
-            }
-            Some(_) if !self.is_buggy && !exit.is_some_and(Exit::is_fault) => Explanation::DiskError,
-            _ => Explanation::None,
+        match self.has_announced_exit || exit.is_some_and(|exit| group.launch().allows(exit)) {
+            true => Explanation::Setting,
+            false => self.disk_explanation(exit),
         }
+    }
+
+    /// No error of the disk explains a wrong instruction or address, or a programming error.
+    pub(super) fn disk_explanation(&self, exit: Option<Exit>) -> Explanation {
+        let is_explained = self.disk_failed.is_some() && !self.is_buggy && !exit.is_some_and(Exit::is_fault);
+        if is_explained { Explanation::DiskError } else { Explanation::None }
     }
 }

@@ -18,8 +18,10 @@
 //! | `g-counter`, `pn-counter` | `[workload.counter]` | After those 10 seconds, the last read of each client is the sum of the acknowledged adds and some of those with an unknown outcome. |
 //! | `lin-kv` | `[workload.kv]` | The history is linearizable. |
 //! | `txn-list-append` | `[workload.list-append]` | Transactions keep the level in `--consistency-models`, by default `strict-serializable`. |
+//! | `txn-rw-register` | `[workload.rw-register]` | The same. |
+//! | `kafka` | `[workload.log]` | Each offset has one message, polls skip none, and no acknowledged send is lost. |
 //!
-//! The checks of all programs apply too. The workloads `kafka` and `txn-rw-register` are missing. The report has the figure
+//! The checks of all programs apply too. The report has the figure
 //! `messages per operation`, which counts the messages between nodes and those of services.
 //!
 //! # Services

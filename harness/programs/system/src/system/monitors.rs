@@ -5,11 +5,14 @@
 //! | `linearizable`, `recovers` | The same as for any store. Other workloads have other checks in place of the first. |
 //! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and locks are not only refused. If one kind never succeeds, the run is undecided, and the report has its most frequent error. |
 //! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, one of the reads with which the clients end succeeds. Otherwise lost writes would go unnoticed, and the run is undecided. |
-//! | `keeps-running` | A program exits only within 5 seconds of a disk error, on a disk that a fault has damaged, or as `may-exit` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or a programming error in the log, such as a null pointer or an index out of bounds. |
+//! | `keeps-running` | A program exits only within 5 seconds of a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or a programming error in the log, such as a null pointer or an index out of bounds. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
 //! | `becomes-ready` | The pattern `ready` matches, and a node that was ready is so again after faults, exits and restarts. Otherwise the run is undecided, and the report has the end of its log. |
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
+//! | `assertions`, `commands-succeed`, `commands-end` | The assertions and the test commands of programs. |
+//! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
+//! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
 //! | `limits` | Programs can start: one that exits before it was ever ready ends the run at once. Also, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
 
@@ -23,19 +26,25 @@ use stormglass_core::verdict::{Verdict, Violation};
 use super::changes::ChangesHappen;
 use super::event::Event;
 use super::excuses::Excuses;
-use super::maelstrom;
+use super::group::Group;
 use super::programs::Programs;
-use super::progress::{BecomesReady, FaultsMeetClients};
+use super::progress::FaultsMeetClients;
+use super::readiness::BecomesReady;
 use super::remarks::Remarks;
+use super::roles::RolesAreBounded;
+use super::workloads::WorkloadKind;
+use super::{assertions, maelstrom};
 
 /// An undecided verdict of this check stops the run.
 pub(super) const LIMITS: &str = "limits";
 
 const KEEPS_RUNNING: &str = "keeps-running";
 const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
+const COMMANDS_SUCCEED: &str = "commands-succeed";
 const READABLE_ANSWERS: &str = "readable-answers";
 /// The checks that judge each event alone.
-pub(super) const CONTINUING: &[&str] = &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS];
+pub(super) const CONTINUING: &[&str] =
+    &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS, COMMANDS_SUCCEED, assertions::CHECK];
 
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
@@ -52,8 +61,22 @@ pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
         monitors.push(Box::new(ReadableAnswers));
         monitors.push(Box::new(FaultsMeetClients::new()));
     }
+    if is_listed || programs.groups.iter().any(Group::is_like_container) {
+        monitors.push(Box::new(BecomesReady::of_failures()));
+    }
     if is_listed || !programs.changes.is_empty() {
         monitors.push(Box::new(ChangesHappen::new(programs)));
+    }
+    let mut launches =
+        programs.groups.iter().map(Group::launch).chain(programs.client.as_ref().and_then(|it| it.launch()));
+    if is_listed || launches.any(|launch| launch.has_assertions) {
+        monitors.push(Box::new(assertions::AssertionsHold::default()));
+    }
+    if is_listed || programs.promises.workload == WorkloadKind::Commands {
+        monitors.push(Box::new(CommandsSucceed(Excuses::new())));
+    }
+    if is_listed || !programs.roles.is_empty() {
+        monitors.push(Box::new(RolesAreBounded::new(programs)));
     }
     monitors
 }
@@ -83,6 +106,34 @@ impl Monitor<Programs> for KeepsRunning {
                 format!("on {node}, {what}, and no fault explains it"),
                 evidence.quoted(),
             ),
+            _ => Verdict::Ok,
+        }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(self.0.coverage)
+    }
+}
+
+#[derive(Clone)]
+struct CommandsSucceed(Excuses);
+
+impl Monitor<Programs> for CommandsSucceed {
+    fn name(&self) -> &'static str {
+        COMMANDS_SUCCEED
+    }
+
+    fn about(&self) -> &'static str {
+        "a test command exits with status 0, unless a fault of its disk explains another one"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
+        let offence =
+            if let Event::CommandFailed { explanation, .. } = event { Some(*explanation) } else { None };
+        match (self.0.judge((at, node, event), offence, world), event) {
+            (true, Event::CommandFailed { what, evidence, .. }) => {
+                violation(self.name(), at, format!("on {node}, {what}"), evidence.quoted())
+            }
             _ => Verdict::Ok,
         }
     }
@@ -167,7 +218,7 @@ struct Limits {
 
 impl Limits {
     fn observe(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
-        self.remarks.observe(host, event);
+        self.remarks.observe(at, host, event);
         if let Event::Error(error) = event {
             Verdict::unknown(self.name(), format!("{host} at {at}: {error}"))
         } else {

@@ -9,6 +9,7 @@ use stormglass_linux::net::Neighbourhood;
 
 use super::group::Group;
 use super::layout::{Member, ip_of};
+use super::workloads::WorkloadKind;
 
 /// What all hosts of the latest cluster share. Each one would otherwise build a list of all.
 #[derive(Clone, Default)]
@@ -33,6 +34,11 @@ impl Member {
         known.take_if(|(cluster, _)| *cluster != self.layout.cluster);
         let mut own = known.get_or_insert_with(|| (self.layout.cluster.clone(), self.shared())).1.clone();
         own.addresses.extend(self.place(self.address).and_then(|(group, index)| group.addresses.get(index)));
+        // Test commands are written for peers that are killed, and so reset their connections.
+        let is_driver =
+            |(group, _): (&Group, _)| group.is_spared || self.programs.groups.iter().all(|it| !it.is_spared);
+        own.watches_peers = self.programs.promises.workload == WorkloadKind::Commands
+            && self.place(self.address).is_some_and(is_driver);
         own
     }
 
@@ -61,14 +67,17 @@ impl Member {
         // A node can have the name of its group.
         of_groups.retain(|(name, ..)| own.iter().all(|(hostname, ..)| hostname != name));
         let hosts = self.layout.hosts();
+        let has_containers =
+            self.programs.groups.iter().any(|group| group.launch().container.image.is_some());
+        let is_taken =
+            |name: &String| has_containers && own.iter().chain(&of_groups).any(|(other, ..)| other == name);
+        let built_in = Vec::from_iter(
+            hosts.iter().filter(|(_, name)| !is_taken(name)).map(|(ip, name)| (name.clone(), *ip, *ip)),
+        );
         let mut addresses: Vec<Ipv4Addr> = hosts.iter().map(|(address, _)| *address).collect();
         addresses.sort_unstable();
         let mut shared = Neighbourhood::default();
-        shared.names = own
-            .into_iter()
-            .chain(hosts.into_iter().map(|(ip, name)| (name, ip, ip)))
-            .chain(of_groups)
-            .collect();
+        shared.names = own.into_iter().chain(built_in).chain(of_groups).collect();
         (shared.hosts, shared.asks_hosts) = (addresses.into(), self.programs.asks_hosts);
         shared
     }

@@ -5,9 +5,12 @@
 //!    └────────────────── the disk has the marker ─────────────────────────────▲
 //! ```
 
+mod exits;
+mod health;
 mod messages;
 mod operator;
 mod service;
+mod supervision;
 
 use std::fmt;
 
@@ -15,10 +18,10 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::{Command, Exit, Machine, Stream};
+use stormglass_linux::{Command, Exit, Job, Machine, Stream};
 
 use super::computer::{Computer, Happening, Input, printable};
-use super::event::{Event, Explanation, Message, Timer};
+use super::event::{Event, Message, Timer};
 use super::evidence::Evidence;
 use super::group::Group;
 use super::launch::Launch;
@@ -26,17 +29,11 @@ use super::layout::{Member, ip_of};
 use super::life::Life;
 use super::maelstrom::Port;
 use super::programs::{Cx, Programs};
+use super::supervisor::Supervisor;
+use health::Probes;
 use operator::Operator;
 use service::{Action, Service, Stage};
-
-/// After this many exits in a row that nothing explains, the program is not started again.
-const EXITS_MAX: u32 = 3;
-/// An exit after this long begins a new row.
-const STABLE: Duration = Duration::from_secs(10);
-/// A program that only listens may still be starting, until it gets a packet or has run for this long.
-const LISTENING: Duration = Duration::from_secs(1);
-/// The delay of a restart grows to this multiple of the setting.
-const BACKOFF_MAX: u64 = 4;
+use supervision::Helper;
 
 /// A host that runs the command of its group.
 #[derive(Clone)]
@@ -54,6 +51,12 @@ pub(super) struct ProgramNode {
     waiting: Vec<Address>,
     /// Whether the run has begun with this boot, and the program has neither started nor met a fault of its host since.
     is_first_start: bool,
+    helpers: Vec<(Job, Helper)>,
+    probes: Probes,
+    /// How often the supervisor has asked for a sync.
+    syncs: usize,
+    /// How its program has last exited, and what it had logged.
+    last_exit: Option<(String, Evidence)>,
 }
 
 impl ProgramNode {
@@ -71,15 +74,38 @@ impl ProgramNode {
             service,
             waiting: Vec::new(),
             is_first_start: false,
+            helpers: Vec::new(),
+            probes: Probes::default(),
+            syncs: 0,
+            last_exit: None,
         }
     }
 
     pub(super) fn has_ready_pattern(&self) -> bool {
-        self.group().ready.is_some() || self.port.is_some()
+        self.group().ready.is_some() || self.port.is_some() || self.launch().health.is_some()
+    }
+
+    /// Whether a run in which it never becomes ready is undecided.
+    pub(super) fn must_become_ready(&self) -> bool {
+        self.has_ready_pattern()
+            || self.group().restart.is_some()
+            || matches!(self.service.stage, Stage::Waiting(..))
+    }
+
+    /// When the last health check that has ended began, if it has a check and its program runs.
+    pub(super) fn last_probe(&self) -> Option<Time> {
+        (self.launch().health.is_some() && self.service.life.is_ready).then_some(self.probes.judged)
+    }
+
+    pub(super) const fn waits_for_others(&self) -> bool {
+        matches!(self.service.stage, Stage::Waiting(..))
     }
 
     /// Why it may not be ready.
     pub(super) fn evidence(&self) -> Evidence {
+        if let (Some((_, evidence)), Stage::Before(_)) = (&self.last_exit, self.service.stage) {
+            return evidence.clone();
+        }
         self.computer.evidence().with_stacks(&self.stuck_threads())
     }
 
@@ -95,6 +121,15 @@ impl ProgramNode {
     /// The command of its group, with the environment of this node.
     pub(super) fn command(&self) -> Command {
         self.launch().command_for(&self.launch().command, &self.member)
+    }
+
+    /// Whether it still counts as ready, as it does until enough health checks have failed.
+    pub(super) const fn counts_as_ready(&self) -> bool {
+        self.service.life.is_ready && matches!(self.service.stage, Stage::Running(_))
+    }
+
+    pub(super) fn is_like_container(&self) -> bool {
+        self.group().is_like_container()
     }
 
     pub(super) fn group_name(&self) -> &'static str {
@@ -122,6 +157,10 @@ impl ProgramNode {
         if matches!(action, Action::Boot | Action::Launch) && self.begin_reboot(cx) {
             return;
         }
+        if let Some(stage) = (action == Action::Boot).then(|| self.held_stage(cx)).flatten() {
+            self.service.stage = stage;
+            return self.step(cx, |_| ());
+        }
         let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
         if action == Action::Boot {
             service.life = Life::new(cx.elapsed(), group);
@@ -141,6 +180,9 @@ impl ProgramNode {
         if let Stage::Before(_) = service.stage {
             cx.set_timer(Timer::Proceed, group.restart_after);
         }
+        if let Stage::Running(_) = service.stage {
+            self.supervise(cx);
+        }
         self.handle(happenings, cx);
     }
 
@@ -158,6 +200,7 @@ impl ProgramNode {
                 {
                     self.send_message(&line, cx);
                 }
+                (Happening::Line(job, _, line), _) if self.is_probe(job) => self.probes.printed = line,
                 (Happening::Line(_, Stream::Out, line), _) if self.port.is_some() => {
                     self.read(printable(line.as_bytes()), cx);
                 }
@@ -169,6 +212,10 @@ impl ProgramNode {
                 }
                 (Happening::Listening, Stage::Running(_)) if !self.has_ready_pattern() => {
                     self.become_ready(cx);
+                    if self.service.life.ports.is_empty() && self.group().restart.is_some() {
+                        self.service.life.ports = self.computer.listening_ports();
+                    }
+                    Supervisor::note(&self.member, cx, |reached| reached.has_listened = true);
                 }
                 (Happening::Synced(false), Stage::SyncingSetup) => {
                     self.schedule(Action::Boot, self.group().restart_after, cx);
@@ -184,8 +231,10 @@ impl ProgramNode {
                         self.exited(what, None, cx);
                     }
                 },
-                // A daemon continues in its children.
-                (Happening::Exited(job, Exit::Status(0)), Stage::Running(own)) if job == own => {
+                // A daemon continues in its children, but a container ends with its first process.
+                (Happening::Exited(job, Exit::Status(0)), Stage::Running(own))
+                    if job == own && self.launch().container.image.is_none() =>
+                {
                     (has_exited, parentless) = (true, Some(Exit::Status(0)));
                 }
                 (Happening::OrphanExited(job, exit), Stage::Running(own))
@@ -212,7 +261,10 @@ impl ProgramNode {
                 },
                 (Happening::Ended(job), Stage::Stopping(own)) if job == own => self.stopped(cx),
                 (Happening::Synced(_), Stage::Rebooting) => self.finish_reboot(cx),
-                (Happening::Exited(job, exit), _) => self.finish_command(job, exit, cx),
+                (Happening::Exited(job, exit), _) => {
+                    self.finish_command(job, exit, cx);
+                    self.finish_helper(job, exit, cx);
+                }
                 _ => {}
             }
         }
@@ -228,7 +280,7 @@ impl ProgramNode {
     fn read(&mut self, line: String, cx: &mut Cx<'_>) {
         let (group, life) = (&self.member.programs.groups[self.group], &mut self.service.life);
         life.has_announced_exit |= group.launch().announces_exit(&line);
-        life.note_line(&line);
+        life.note_line(&line, group, cx.elapsed());
         let forbidden = life.forbidden(&line, group);
         let is_running = matches!(self.service.stage, Stage::Running(_));
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
@@ -256,45 +308,18 @@ impl ProgramNode {
                 self.computer.forget_obstacles();
             }
             cx.emit(Event::Ready);
-            self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
+            self.answer_clients(cx);
+            Supervisor::note(&self.member, cx, |reached| reached.was_ready = true);
+            if !self.launch().once_ready.is_empty() {
+                super::supervisor::wake_all(&self.member, cx.commons());
+            }
         }
-    }
-
-    /// Reports an exit, and starts again later. Only a monitor knows whether a fault has damaged the disk.
-    fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
-        let (group, service) = (&self.member.programs.groups[self.group], &mut self.service);
-        let life = std::mem::replace(&mut service.life, Life::new(cx.elapsed(), group));
-        let explanation = life.explanation(exit, group);
-        // A program that never says that it is ready has started when it has run for a while.
-        let is_starting = group.ready.is_some()
-            || cx.elapsed().since(life.began) < if life.is_ready { LISTENING } else { STABLE };
-        if self.is_first_start
-            && is_starting
-            && explanation == Explanation::None
-            && life.disk_failed.is_none()
-        {
-            service.stage = Stage::Stopped;
-            let evidence = self.computer.take_evidence().text();
-            return self
-                .computer
-                .fail(format!("the program of `{}` cannot start: {what}\n{evidence}", group.name), cx);
-        }
-        let (all, unexplained) = if cx.elapsed().since(life.began) < STABLE { service.exits } else { (0, 0) };
-        service.exits = (all + 1, unexplained + u32::from(explanation == Explanation::None));
-        cx.emit(Event::Exited { what, explanation, evidence: self.computer.take_evidence() });
-        if service.exits.1 >= EXITS_MAX {
-            service.stage = Stage::Stopped;
-            cx.emit(Event::Stopped);
-        } else {
-            service.stage = Stage::Before(Action::Boot);
-            cx.set_timer(Timer::Proceed, group.restart_after * u64::from(all + 1).min(BACKOFF_MAX));
-        }
-        cx.set_timer(Timer::Clean, Duration::ZERO);
     }
 }
 
 impl Node<Programs> for ProgramNode {
     fn on_start(&mut self, cx: &mut Cx<'_>) {
+        self.join(cx);
         self.service.exits = (0, 0);
         self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
         self.proceed(Action::Boot, cx);
@@ -303,6 +328,7 @@ impl Node<Programs> for ProgramNode {
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
         match message {
+            _ if self.is_over(cx) => {}
             Message::Packet(packet) => {
                 if self.service.life.is_ready && std::mem::take(&mut self.is_first_start) {
                     self.computer.forget_obstacles();
@@ -310,7 +336,7 @@ impl Node<Programs> for ProgramNode {
                 self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
             }
             Message::Maelstrom(envelope) => self.receive_message(from, envelope, cx),
-            Message::Waiting if self.service.life.is_ready => cx.send(from, Message::Ready),
+            Message::Waiting if self.serves_clients(cx) => cx.send(from, Message::Ready),
             Message::Waiting if !self.waiting.contains(&from) => self.waiting.push(from),
             Message::Waiting | Message::Ready => {}
         }
@@ -318,11 +344,14 @@ impl Node<Programs> for ProgramNode {
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Cx<'_>) {
         match (timer, self.service.stage) {
+            _ if self.is_over(cx) => {}
+            (Timer::Health, _) => self.on_health_timer(cx),
+            (Timer::Silent, Stage::Running(_)) => self.on_silence(cx),
             (Timer::Proceed, Stage::Before(action)) => self.proceed(action, cx),
             (Timer::Proceed, Stage::Stopping(_)) => self.stopped(cx),
             (Timer::Input | Timer::Resend, _) => self.on_port_timer(timer, cx),
             (Timer::Change, _) => self.begin_changes(cx),
-            (Timer::Clean, Stage::Before(_) | Stage::Stopped) => {
+            (Timer::Clean, Stage::Before(_) | Stage::Stopped | Stage::Finished) => {
                 self.step(cx, |input| input.machine.kill(None, input.host));
             }
             _ => self.step(cx, |_| ()),
@@ -343,8 +372,14 @@ impl Node<Programs> for ProgramNode {
     }
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
+        if event == HostEvent::Woken {
+            return if !self.is_over(cx) {
+                self.on_woken(cx);
+            };
+        }
         self.is_first_start = false;
         if event == HostEvent::Killed {
+            self.end_helpers("a fault has killed it", cx);
             (self.service.stage, self.service.life) = (Stage::Killed, Life::new(cx.elapsed(), self.group()));
         }
         self.step(cx, |input| match event {
@@ -363,11 +398,21 @@ impl Node<Programs> for ProgramNode {
     fn awaits(&self) -> Option<Awaited> {
         let (group, life) = (self.group(), &self.service.life);
         let what = match (self.service.stage, &group.ready) {
-            (Stage::Stopped, _) => return None,
+            (Stage::Stopped | Stage::Finished, _) => return None,
+            (Stage::Waiting(group, what), _) => self.describe_wait(group, what),
+            (Stage::Running(_), _) if let Some(why) = &self.probes.failure => {
+                format!("its health check to pass, but {why}")
+            }
             (Stage::Running(_), _) if life.is_ready => return None,
             (Stage::Running(_), _) if let Some(port) = &self.port => port.awaits(),
+            (Stage::Running(_), _) if self.launch().health.is_some() => "its first health check".to_owned(),
             (Stage::Running(_), Some(ready)) => format!("a log line that matches `{ready}`"),
             (Stage::Running(_), None) => format!("`{}` to listen on a port", self.launch().command.name),
+            (Stage::Before(Action::Boot), _)
+                if let (Some((what, _)), Some(_)) = (&self.last_exit, group.restart) =>
+            {
+                format!("its next start, after {what}")
+            }
             (Stage::Killed | Stage::Stopping(_) | Stage::Rebooting | Stage::Before(Action::Boot), _) => {
                 "the next start of its program".to_owned()
             }

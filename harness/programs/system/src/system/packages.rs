@@ -11,7 +11,7 @@ mod conda;
 mod debian;
 pub(super) mod facts;
 mod scripts;
-mod tools;
+pub(super) mod tools;
 mod unpacking;
 
 use std::path::PathBuf;
@@ -63,7 +63,7 @@ pub(super) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
 }
 
 /// The folder of all unpacked packages. It may not exist yet.
-fn cache() -> Result<PathBuf, &'static str> {
+pub(super) fn cache() -> Result<PathBuf, &'static str> {
     let folder = |variable| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
     let caches = || folder("XDG_CACHE_HOME").or_else(|| Some(folder("HOME")?.join(".cache")));
     folder("STORMGLASS_PACKAGES")

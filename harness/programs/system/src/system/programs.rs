@@ -13,21 +13,22 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs::{Date, Lookups, SYSTEM, Settings};
+use stormglass_files::programs::{Date, Lookups, RoleBounds, SYSTEM, SetUp, Settings};
 use stormglass_linux::Listings;
 use stormglass_plan::problem::Problem;
 
 use super::changes::{Change, Target};
 use super::clients::{AnyClient, ClientSettings};
 use super::event::{Event, Message, Timer};
-use super::group::Group;
+use super::group::{Group, interned};
+use super::launch::Launch;
 use super::layout::{Layout, Member};
 use super::maelstrom::Maelstrom;
-use super::monitors;
 use super::names::Names;
 use super::node::ProgramNode;
 use super::template::Scope;
 use super::workloads::{Answer, Operation, Promises};
+use super::{checker, commands, monitors, roles};
 
 /// The context of a step.
 pub(super) type Cx<'a> = Context<'a, Programs>;
@@ -63,6 +64,12 @@ pub(super) struct Programs {
     pub(super) asks_hosts: bool,
     #[serde(skip)]
     date: Option<Date>,
+    #[serde(skip)]
+    pub(super) checker: Option<Arc<Launch>>,
+    #[serde(skip)]
+    pub(super) set_up: Arc<SetUp>,
+    #[serde(skip)]
+    pub(super) roles: Arc<[(Role, RoleBounds)]>,
     survives: u32,
     recovers_within: Option<Duration>,
 }
@@ -87,6 +94,13 @@ impl Programs {
         let client =
             settings.client.as_ref().map(|client| ClientSettings::new(client, &scope)).transpose()?;
         Ok(Programs {
+            checker: settings
+                .checker
+                .as_ref()
+                .map(|it| checker::launch(it, &scope).map(Arc::new))
+                .transpose()?,
+            set_up: Arc::new(settings.set_up.clone()),
+            roles: roles::bounds(&settings, &groups)?.into(),
             groups,
             changes,
             promises: Arc::new(Promises::new(&settings)?),
@@ -209,7 +223,13 @@ impl System for Programs {
     }
 
     fn conditions(&self) -> Vec<&'static str> {
-        self.groups.iter().flat_map(|group| &group.sometimes).map(|&(condition, _)| condition).collect()
+        let of_commands = self.set_up.commands.iter().map(|name| interned(&commands::condition(name)));
+        self.groups
+            .iter()
+            .flat_map(|group| &group.sometimes)
+            .map(|&(condition, _)| condition)
+            .chain(of_commands)
+            .collect()
     }
 
     fn configured_roles(&self) -> Vec<Role> {

@@ -1,4 +1,4 @@
-//! The checks that a run has tested something: programs become ready, faults meet clients, and every kind of operation works.
+//! The checks that a run has tested something: faults meet clients, and every kind of operation works.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,85 +7,16 @@ use stormglass_core::history::{History, Outcome};
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::op::lock::LockRet;
-use stormglass_core::system::{Node, System};
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::system::System;
+use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_plan::workload::Operations;
 use stormglass_subject::{Judgement, WholeRun};
 
-use super::event::{Event, Progress};
+use super::event::Event;
 use super::programs::Programs;
 use super::workloads::{Answer, Operation, Returned};
-
-/// A node that has had less time since the last fault or its own exit may still be starting.
-pub(super) const TIME_TO_START: Duration = Duration::from_secs(3);
-
-/// A run is undecided if a program does not become ready.
-#[derive(Clone, Default)]
-pub(super) struct BecomesReady {
-    /// The nodes that have been ready, each with its first exit or restart since it last became so.
-    ready: BTreeMap<NodeId, Option<Time>>,
-    judged: u64,
-}
-
-impl Monitor<Programs> for BecomesReady {
-    fn name(&self) -> &'static str {
-        "becomes-ready"
-    }
-
-    fn about(&self) -> &'static str {
-        "a program with a pattern `ready` logs it, and each one that was ready is so again after faults and restarts; otherwise the run is undecided"
-    }
-
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Programs>) -> Verdict {
-        let is_unready = || world.node(node).is_some_and(|node| node.awaits().is_some());
-        match (event, self.ready.get_mut(&node)) {
-            (Event::Ready, _) => _ = self.ready.insert(node, None),
-            (Event::Exited { .. } | Event::Change(_, Progress::Began(_)), Some(since)) if is_unready() => {
-                since.get_or_insert(at);
-            }
-            _ => {}
-        }
-        Verdict::Ok
-    }
-
-    fn on_end(&mut self, at: Time, world: &dyn View<Programs>) -> Verdict {
-        let Some(calm) = world.calm_since().filter(|&calm| calm + TIME_TO_START <= at) else {
-            return Verdict::Ok;
-        };
-        for &id in world.cluster().nodes().iter().filter(|&&id| !world.is_damaged(id)) {
-            let Some(node) = world.node(id) else { continue };
-            self.judged += 1;
-            let why = match (node.awaits(), self.ready.get(&id)) {
-                (Some(awaited), None) if node.has_ready_pattern() => {
-                    format!("{id} never became ready: it waits for {}", awaited.what)
-                }
-                (Some(awaited), Some(left)) => {
-                    let (since, cause) = match left.filter(|&left| left > calm) {
-                        Some(left) => (left, "its restart"),
-                        None => (calm, "the last fault"),
-                    };
-                    if at < since + TIME_TO_START {
-                        continue;
-                    }
-                    format!(
-                        "{id} is not ready again {} after {cause}: it waits for {}; if it is only slow, lengthen `phases.settle`",
-                        at.since(since).rough(),
-                        awaited.what
-                    )
-                }
-                _ => continue,
-            };
-            return Verdict::unknown(self.name(), format!("{why}\n{}", node.evidence().text()));
-        }
-        Verdict::Ok
-    }
-
-    fn coverage(&self) -> Option<Coverage> {
-        Some(Coverage::new("nodes", self.judged, 0))
-    }
-}
 
 /// Counts the faults that began while all clients still waited for the nodes. They have tested nothing that clients see.
 #[derive(Clone)]

@@ -6,10 +6,13 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
 use stormglass_core::monitor::View;
+use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
 
 use super::event::Event;
 use super::programs::Programs;
+use super::set_up;
+use super::workloads::WorkloadKind;
 
 #[derive(Clone, Default)]
 pub(super) struct Remarks {
@@ -18,6 +21,10 @@ pub(super) struct Remarks {
     unknown_names: BTreeMap<String, u32>,
     synced_memory: BTreeSet<String>,
     unread_logs: BTreeSet<String>,
+    warnings: BTreeSet<String>,
+    /// Without clients, roles and health checks: whether no assertion has been evaluated either.
+    lacks_judges: Option<bool>,
+    set_up: Option<Time>,
     /// The items of `logs`, and whether a program has opened such a file.
     named_logs: BTreeMap<String, bool>,
     logging: BTreeSet<Address>,
@@ -35,12 +42,25 @@ impl Remarks {
         Remarks {
             named_logs: logs.map(|(text, _)| (text.clone(), false)).collect(),
             patterned: groups.map(|group| (group.name, false)).collect(),
+            lacks_judges: (programs.promises.workload == WorkloadKind::Nothing
+                && programs.roles.is_empty()
+                && programs.groups.iter().all(|group| group.launch().health.is_none()))
+            .then_some(true),
+            warnings: programs
+                .set_up
+                .skips_commands
+                .then(|| "nodes have test commands, which do not run beside another workload".to_owned())
+                .into_iter()
+                .collect(),
             ..Remarks::default()
         }
     }
 
-    pub(super) fn observe(&mut self, host: Address, event: &Event) {
+    pub(super) fn observe(&mut self, at: Time, host: Address, event: &Event) {
         match event {
+            Event::Warning(text) => _ = self.warnings.insert(text.clone()),
+            Event::Held(_) | Event::Refuted { .. } => self.lacks_judges = self.lacks_judges.and(Some(false)),
+            Event::SetUp => self.set_up = Some(at),
             Event::Output(_) => _ = self.logging.insert(host),
             Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
             Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
@@ -90,12 +110,20 @@ impl Remarks {
         }
         for log in &self.unread_logs {
             let text = format!(
-                "a program has mapped {log} or has renamed a file into it, and patterns do not see those lines"
+                "a program has mapped {log} or has renamed a file into it, and patterns and assertions do not see those lines"
             );
             Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
         }
+        self.warnings.iter().for_each(|text| Coverage::new(WARNED, 0, 1).add_to(text, &mut figures));
+        figures.extend(self.set_up.map(|at| {
+            Figure::time(set_up::FIGURE, at.since(Time::ZERO)).about("until all nodes had started")
+        }));
         if !self.is_finished {
             return figures;
+        }
+        if let Some(lacks_judges) = self.lacks_judges {
+            let text = "only exits and ports were judged, and no data; add a client, health checks, assertions or test commands";
+            Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, &mut figures);
         }
         for (log, &is_opened) in &self.named_logs {
             let text = format!("no program has opened a file that matches `{log}` in `logs`");

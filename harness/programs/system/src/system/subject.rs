@@ -32,7 +32,7 @@ use stormglass_subject::{
 use super::monitors::LIMITS;
 use super::programs::Programs;
 use super::workloads::{EVENTUAL, Operation, Promises, WORKLOAD, WorkloadKind, judged};
-use super::{event, inputs, maelstrom};
+use super::{event, inputs, maelstrom, set_up};
 use crate::requirement::{PLATFORM, Requirement};
 
 /// The system `programs`, for a registry. The workload of a scenario decides which checks judge its clients.
@@ -131,7 +131,6 @@ impl Subject for AnyWorkload {
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
         let mut scenario = scenario.clone();
-        maelstrom::keep_clients_alive(&mut scenario)?;
         if let Some(workload) = &mut scenario.workload {
             let name = workload_name(workload)?;
             if name != "kv" {
@@ -143,6 +142,16 @@ impl Subject for AnyWorkload {
                 table.insert(EVENTUAL.to_owned(), true.into());
             }
         }
+        if let Some(Workload::Bank(bank)) = &scenario.workload {
+            scenario
+                .params
+                .insert("accounts".to_owned(), i64::try_from(bank.accounts).unwrap_or(i64::MAX).into());
+        }
+        let promises = Settings::read(&scenario.params).and_then(|settings| Promises::new(&settings));
+        if promises.is_ok_and(|it| it.is_supervised || it.workload == WorkloadKind::Commands) {
+            set_up::complete(&mut scenario)?;
+        }
+        maelstrom::keep_clients_alive(&mut scenario)?;
         AnyWorkload::with_settings(&scenario.params).case(&scenario)
     }
 

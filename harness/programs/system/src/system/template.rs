@@ -8,6 +8,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use stormglass_core::id::Address;
 use stormglass_core::op::kv::KvOp;
+use stormglass_files::programs::braces::braced;
 use stormglass_files::programs::{self, Program, TextOr};
 use stormglass_plan::problem::{Problem, nearest};
 
@@ -179,14 +180,6 @@ fn field(word: &str) -> Option<Field> {
 
 fn later_field(word: &str) -> Option<Field> {
     LATER_FIELDS.iter().find(|(name, _)| *name == word).map(|&(_, field)| field)
-}
-
-/// The word in the braces at the start of a text, and the text after them. Quantifiers such as `{3}` and `{1..5}` are no words.
-fn braced(text: &str) -> Option<(&str, &str)> {
-    let inside = text.strip_prefix('{')?;
-    let end = inside.find(|letter| !matches!(letter, 'a'..='z' | '0'..='9' | '-' | '_' | '.'))?;
-    let (word, rest) = inside.split_at(end);
-    word.contains(|letter: char| letter.is_ascii_lowercase()).then_some((word, rest.strip_prefix('}')?))
 }
 
 impl Template {

@@ -2,6 +2,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod assertions;
 mod built_in_clients;
 mod changes;
 mod client_programs;
@@ -9,6 +10,9 @@ mod mistakes;
 mod nodes;
 mod progress;
 mod reports;
+mod supervision;
 mod support;
+mod test_commands;
+mod volumes;
 mod workloads;
 mod faults;

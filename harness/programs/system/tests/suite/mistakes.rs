@@ -104,7 +104,7 @@ fn mistakes_in_workloads_and_promises() {
     let program = "[client]\ncommand = ['sh']";
     for (line, client, message) in [
         ("workload.sett.rate = 1", program, "did you mean `set`?"),
-        ("workload.bank.rate = 1", program, "unknown workload"),
+        ("workload.requests.rate = 1", program, "unknown workload"),
         ("workload.set.rate = 0", program, "out of range"),
         ("workload.set.raet = 1", program, "did you mean `rate`?"),
         ("workload.set.reads = '100%'", program, "reads test nothing"),

@@ -9,6 +9,10 @@ use stormglass_plan::engine::Tracing;
 const HEAD: &str = "name = 'test'\nabout = 'A test.'\nsystem = 'programs'\n";
 const PHASES: &str = "phases = { warm-up = '1s', chaos = '2s', idle = '0s', settle = '2s', finish = '1s' }\n";
 
+/// The same with a warm-up that is not measured first.
+pub(crate) const FIXED: &str =
+    "phases = { warm-up = '999ms', chaos = '2s', idle = '0s', settle = '2s', finish = '1s' }\n";
+
 /// Prepares the scenario with these lines, or returns its error as the user sees it.
 pub(crate) fn prepare(text: &str) -> Result<Box<dyn Case>, String> {
     let phases = if text.starts_with("phases") { "" } else { PHASES };
@@ -46,4 +50,21 @@ pub(crate) fn python_server(script: &str, nodes: u32, arguments: &str) -> String
     format!(
         "program.server = {{ nodes = {nodes}, command = ['/usr/bin/python3', '-BS', '/project/tests/suite/{script}', {arguments}] }}\n"
     )
+}
+
+/// A group of one node that runs a script of the shell, with further keys.
+pub(crate) fn shell(name: &str, script: &str, keys: &str) -> String {
+    format!("[program.{name}]\nnodes = 1\ncommand = ['sh', '-c', '''{script} ''']\n{keys}\n")
+}
+
+/// The times in seconds of the lines of the logs that have this text.
+pub(crate) fn times_of(report: &Report, text: &str) -> Vec<f64> {
+    let records = report
+        .trace
+        .as_ref()
+        .unwrap()
+        .records
+        .iter()
+        .filter(|it| it.kind == Kind::Log && it.text.contains(text));
+    records.map(|record| record.at.as_nanos() as f64 / 1e9).collect()
 }

@@ -28,6 +28,10 @@ fn a_correct_store_passes_every_workload() {
         ("counter", "params.eventual = true"),
         ("echo", ""),
         ("unique-ids", ""),
+        ("rw-register", ""),
+        ("bank", ""),
+        ("queue", "params = { ordered = true, exactly-once = true }"),
+        ("log", "workload.log.commits = true"),
     ] {
         assert_eq!(toy(workload, "none", more).verdict.to_string(), "ok", "{workload} {more}");
     }
@@ -49,9 +53,24 @@ fn each_mistake_violates_its_own_check() {
         ("counter", "forgets", "params.eventual = true", "converges"),
         ("echo", "repeats", "", "echo"),
         ("unique-ids", "repeats", "", "unique-ids"),
+        ("rw-register", "forgets", "", "isolation"),
+        ("bank", "repeats", "checks = ['bank']", "bank"),
+        ("bank", "forgets", "", "transfers-are-kept"),
+        ("queue", "forgets", "", "messages-are-kept"),
+        ("queue", "drops", "workload.queue.abandoned = '50%'", "redelivery"),
+        ("queue", "denies", "", "deliveries"),
+        ("queue", "repeats", "params.exactly-once = true", "deliveries"),
+        ("queue", "reorders", "params.ordered = true", "order"),
+        ("log", "forgets", "checks = ['logs']", "logs"),
+        ("log", "drops", "", "sends-are-kept"),
     ] {
         assert_eq!(violated(&toy(workload, mistake, more)), [check], "{workload} {mistake}");
     }
+}
+
+#[test]
+fn a_queue_may_repeat_and_reorder_unless_it_promises_otherwise() {
+    assert!(["repeats", "reorders"].iter().all(|mistake| toy("queue", mistake, "").verdict.is_ok()));
 }
 
 #[test]

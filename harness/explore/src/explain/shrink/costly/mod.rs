@@ -169,9 +169,8 @@ impl CostlySearch<'_> {
     fn cut(&mut self) {
         let check = self.search.finding.signature.check.clone();
         // Any system fails these checks if it gets no time.
-        self.keeps_timeline =
-            ["availability", "recovers", "vacuity", "converges", "every-kind-recovers", "weights"]
-                .contains(&&check[..]);
+        self.keeps_timeline = check.ends_with("recovers")
+            || ["availability", "vacuity", "converges", "weights"].contains(&&check[..]);
         let (best, end) = (self.search.best.clone(), self.search.best.timeline.end);
         match self.search.finding.at {
             // The measured availability depends on the length of the run.

@@ -11,7 +11,7 @@ use stormglass_core::verdict::Verdict;
 
 use crate::system::event::{Event, Progress};
 use crate::system::programs::Programs;
-use crate::system::progress::TIME_TO_START;
+use crate::system::readiness::TIME_TO_START;
 
 /// A run in which a change fails, or does not happen, has not tested what its scenario describes.
 #[derive(Clone)]

@@ -7,13 +7,15 @@
 
 use serde_json::{Map, Value, json};
 use stormglass_core::history::Outcome;
+use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::op::kv::KvRet;
 use stormglass_core::op::lock::LockRet;
-use stormglass_core::op::txn::{ListOp, Reads};
+use stormglass_core::op::txn::{ListOp, Reads, RegisterOp};
 use stormglass_plan::workload::Operations;
 
+use super::Consumer;
 use super::protocol::excerpt;
-use crate::system::workloads::{Operation, Returned};
+use crate::system::workloads::{BALANCE, Operation, Returned};
 
 pub(super) type Fields = Map<String, Value>;
 
@@ -30,25 +32,42 @@ fn malformed<T>(why: &str) -> Result<T, BadLine> {
     Err(BadLine::Malformed(why.to_owned()))
 }
 
-/// The line for an operation.
-pub(super) fn request(id: u64, op: &Operation) -> String {
-    let value = match op {
-        Operation::Write { value, .. } | Operation::Add { element: value } => json!(value),
-        Operation::Cas { expect, value, .. } => json!([expect, value]),
-        Operation::Txn(steps) => steps_as_json(steps),
-        Operation::Increase { amount } => json!(amount),
-        Operation::Echo { text } => json!(text),
-        _ => Value::Null,
-    };
-    let f = if let Operation::Txn(_) = op { "txn" } else { op.kind() };
+/// The line for an operation. `accounts` is that number of a bank.
+pub(super) fn request(id: u64, op: &Operation, consumer: &Consumer, accounts: u64) -> String {
+    let (f, key, value) = described(op);
+    let bank =
+        if accounts > 0 { format!(",\"accounts\":{accounts},\"balance\":{BALANCE}") } else { String::new() };
     format!(
-        "{{\"id\":{id},\"type\":\"invoke\",\"f\":\"{f}\",\"key\":{},\"value\":{value}}}\n",
-        json!(op.key())
+        "{{\"id\":{id},\"type\":\"invoke\",\"f\":\"{f}\",\"key\":{key},\"value\":{}{bank}}}\n",
+        consumer.value(op).unwrap_or(value)
     )
 }
 
+/// The fields `f`, `key` and `value` of an operation.
+pub(in crate::system) fn described(op: &Operation) -> (&'static str, Value, Value) {
+    let step = |step: &RegisterOp| match step {
+        RegisterOp::Read { key } => json!(["r", key, null]),
+        RegisterOp::Write { key, value } => json!(["w", key, value]),
+    };
+    let value = match op {
+        Operation::Write { value, .. } | Operation::Add { element: value } | Operation::Enqueue { value } => {
+            json!(value)
+        }
+        Operation::Cas { expect, value, .. } => json!([expect, value]),
+        Operation::Txn(steps) => return ("txn", Value::Null, steps_as_json(steps)),
+        Operation::Registers(steps) => return ("txn", Value::Null, steps.iter().map(step).collect()),
+        Operation::Send { key, message } => return ("send", json!(key), json!(message)),
+        Operation::Increase { amount } => json!(amount),
+        Operation::Echo { text } => json!(text),
+        Operation::Bank(BankOp::Transfer { from, to, amount }) => json!([from, to, amount]),
+        Operation::Resume { keys } => (0..*keys).collect(),
+        _ => Value::Null,
+    };
+    (op.kind(), json!(op.key()), value)
+}
+
 /// `[["r",1,null],["append",1,5]]`.
-pub(in crate::system) fn steps_as_json(steps: &[ListOp]) -> Value {
+fn steps_as_json(steps: &[ListOp]) -> Value {
     let step = |step: &ListOp| match step {
         ListOp::Read { key } => json!(["r", key, null]),
         ListOp::Append { key, value } => json!(["append", key, value]),
@@ -105,6 +124,33 @@ fn returned(op: &Operation, fields: &Fields) -> Result<Returned, BadLine> {
             Returned::Text(echo.as_str().map_or_else(|| echo.to_string(), str::to_owned))
         }
         Operation::Generate => Returned::Text(value("the id")?.to_string()),
+        Operation::Registers(_) => registers(op, value("the steps, with the values that were read")?)?,
+        Operation::Bank(BankOp::Read) => {
+            let balance = |(account, it): (u64, &Value)| {
+                Ok((account, (!it.is_null()).then(|| number(it)).transpose()?))
+            };
+            let balances = value("the list of all balances")?.as_array().ok_or(BadLine::Garbage)?;
+            Returned::Bank(BankRet::Balances((0..).zip(balances).map(balance).collect::<Result<_, _>>()?))
+        }
+        Operation::Bank(_) => match fields.get("refused") {
+            Some(Value::Bool(true)) => Returned::Bank(BankRet::Declined),
+            Some(Value::Bool(false)) | None => Returned::Bank(BankRet::Transferred),
+            Some(_) => return malformed("`refused` must be true or false"),
+        },
+        Operation::Receive => Returned::Elements(numbers(value("the list of the messages")?)?),
+        Operation::Send { .. } => Returned::Offset(number(
+            fields.get("offset").map_or_else(|| malformed("a send needs `offset`"), Ok)?,
+        )?),
+        Operation::Poll { .. } | Operation::Rewind { .. } => Returned::Messages(
+            Vec::new(),
+            rows(value("a list of [KEY,OFFSET,NUMBER]")?)?.into_iter().map(<[u64; 3]>::into).collect(),
+        ),
+        Operation::Resume { .. } => Returned::Offsets(
+            rows(value("a list of [KEY,OFFSET]")?)?.into_iter().map(<[u64; 2]>::into).collect(),
+        ),
+        Operation::Enqueue { .. } | Operation::Ack | Operation::Commit | Operation::Command { .. } => {
+            Returned::Done
+        }
     })
 }
 
@@ -135,6 +181,30 @@ pub(in crate::system) fn lists(steps: &[ListOp], answered: &Value) -> Result<Ret
     Ok(Returned::Lists(Reads(lists)))
 }
 
+/// The values that a transaction on registers has read. `answered` has its steps, with those values.
+pub(in crate::system) fn registers(op: &Operation, answered: &Value) -> Result<Returned, BadLine> {
+    let (.., Value::Array(asked)) = described(op) else { return Err(BadLine::Garbage) };
+    let is_same = |(index, step): (usize, &Value)| (0..2).all(|part| answered[index][part] == step[part]);
+    if answered.as_array().map(Vec::len) != Some(asked.len()) || !asked.iter().enumerate().all(is_same) {
+        return malformed("the answer must have the steps of the transaction, in their order");
+    }
+    let reads = (0..asked.len()).filter(|&index| asked[index][0] == "r").map(|index| &answered[index][2]);
+    reads
+        .map(|it| (!it.is_null()).then(|| number(it)).transpose())
+        .collect::<Result<_, _>>()
+        .map(|values| Returned::Registers(Reads(values)))
+}
+
+/// A list of lists with this many numbers each.
+fn rows<const N: usize>(list: &Value) -> Result<Vec<[u64; N]>, BadLine> {
+    let wrong = || BadLine::Malformed(format!("`value` must be a list of lists with {N} numbers"));
+    list.as_array()
+        .ok_or_else(wrong)?
+        .iter()
+        .map(|row| numbers(row)?.try_into().map_err(|_| wrong()))
+        .collect()
+}
+
 /// Null is the empty list.
 pub(in crate::system) fn numbers(list: &Value) -> Result<Vec<u64>, BadLine> {
     match list {
@@ -145,7 +215,7 @@ pub(in crate::system) fn numbers(list: &Value) -> Result<Vec<u64>, BadLine> {
 }
 
 /// Many drivers return a number as text.
-fn number<T: std::str::FromStr>(value: &Value) -> Result<T, BadLine> {
+pub(in crate::system) fn number<T: std::str::FromStr>(value: &Value) -> Result<T, BadLine> {
     value.as_str().map_or_else(|| value.to_string().parse(), str::parse).map_err(|_| BadLine::Garbage)
 }
 
@@ -168,7 +238,7 @@ mod tests {
     #[test]
     fn an_answer_has_the_result_of_its_kind_of_operation() {
         assert_eq!(
-            request(3, &CAS),
+            request(3, &CAS, &Consumer::default(), 0),
             "{\"id\":3,\"type\":\"invoke\",\"f\":\"cas\",\"key\":1,\"value\":[7,9]}\n"
         );
         let ok = Outcome::Ok;

@@ -5,9 +5,9 @@ use stormglass_core::history::Outcome;
 use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Job, Stream};
 
-use super::Stimulus;
 use super::lines::{self, BadLine, request};
 use super::protocol::{NOT_A_NUMBER, complete, excerpt, resolve};
+use super::{Consumer, Stimulus};
 use crate::system::computer::{Computer, Happening};
 use crate::system::event::{Event, Explanation, Timer};
 use crate::system::launch::Launch;
@@ -23,6 +23,7 @@ pub(super) struct ClientProgram {
     /// The id of the last operation.
     id: u64,
     open: Option<Operation>,
+    consumer: Consumer,
     has_answered: bool,
     has_announced_exit: bool,
 }
@@ -39,13 +40,18 @@ impl ClientProgram {
         }
         let happenings = self.computer.step(member, launch, cx, |input| {
             if self.job.is_none() {
+                self.consumer.forget_messages();
                 input.machine.kill(None, input.host);
             }
             match stimulus {
                 Stimulus::Start => self.job = Some(input.spawn(&launch.command)?),
                 Stimulus::Invoke(op) => {
                     let job = self.job.map_or_else(|| input.spawn(&launch.command), Ok)?;
-                    input.machine.write_input(job, request(self.id + 1, &op).as_bytes());
+                    input.machine.write_input(
+                        job,
+                        request(self.id + 1, &op, &self.consumer, member.programs.promises.accounts)
+                            .as_bytes(),
+                    );
                     (self.job, self.open, self.id) = (Some(job), Some(op), self.id + 1);
                 }
                 Stimulus::Packet(from, packet) => input.machine.receive(from, packet, input.host),
@@ -79,7 +85,12 @@ impl ClientProgram {
         }
         let unasked = || BadLine::Malformed("no operation is open; logs belong on standard error".to_owned());
         self.has_answered = true;
-        match self.open.take().ok_or_else(unasked).and_then(|op| outcome(self.id, &op, line, member)) {
+        match self
+            .open
+            .take()
+            .ok_or_else(unasked)
+            .and_then(|op| outcome(self.id, &op, line, member, &mut self.consumer))
+        {
             Ok(outcome) => complete(outcome, cx),
             Err(BadLine::Garbage) => {
                 cx.emit(Event::Unreadable { why: NOT_A_NUMBER.to_owned(), evidence: line.to_owned() });
@@ -109,9 +120,15 @@ impl ClientProgram {
 }
 
 /// The outcome in a line. With weights, it must name the node that has served the operation.
-fn outcome(id: u64, op: &Operation, line: &str, member: &Member) -> Result<Outcome<Answer>, BadLine> {
+fn outcome(
+    id: u64,
+    op: &Operation,
+    line: &str,
+    member: &Member,
+    consumer: &mut Consumer,
+) -> Result<Outcome<Answer>, BadLine> {
     let fields = lines::fields(id, line)?;
-    let outcome = lines::outcome(op, &fields)?;
+    let outcome = consumer.note(op, lines::outcome(op, &fields)?);
     let mut node = None;
     if outcome.ok().is_some() && !member.programs.promises.weights.is_empty() {
         let named = fields.get("node").and_then(Value::as_str).and_then(|name| resolve(name, 0, member));

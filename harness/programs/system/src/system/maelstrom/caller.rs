@@ -7,7 +7,7 @@ use stormglass_core::id::Address;
 use super::envelope::{Envelope, new_id};
 use super::services::{self, Services};
 use super::{Maelstrom, rpc};
-use crate::system::clients::{complete, excerpt};
+use crate::system::clients::{Consumer, complete, excerpt};
 use crate::system::event::{Event, Message};
 use crate::system::layout::Member;
 use crate::system::programs::Cx;
@@ -18,6 +18,7 @@ pub(in crate::system) struct Caller {
     /// The `msg_id` of the last request.
     number: u64,
     open: Option<Operation>,
+    consumer: Consumer,
     /// Only those of [`services::HOST`] get requests.
     services: Services,
 }
@@ -28,7 +29,7 @@ impl Caller {
         let nodes = settings.nodes(member);
         let index = member.address.client().expect("this is a client").0 as usize % nodes.len();
         self.number += 1;
-        let mut body = rpc::request(&op, settings);
+        let mut body = rpc::request(&op, settings, &self.consumer);
         body["msg_id"] = self.number.into();
         let request = Envelope::new(new_id(cx), &member.address.to_string(), &settings.node_id(index), &body);
         cx.send(nodes[index], Message::Maelstrom(request));
@@ -49,12 +50,12 @@ impl Caller {
         let reply = envelope.body();
         let Some(op) = self.open.take_if(|_| reply["in_reply_to"] == self.number) else { return };
         let outcome = rpc::outcome(&op, &reply, settings(member)).unwrap_or_else(|why| {
-            let request: Value = rpc::request(&op, settings(member));
+            let request: Value = rpc::request(&op, settings(member), &self.consumer);
             let evidence = format!("{} answered {request} with {}", envelope.src, excerpt(reply.to_string()));
             cx.emit(Event::Unreadable { why, evidence });
             Outcome::Info("the answer is unreadable".into())
         });
-        finish(&outcome, cx);
+        finish(&self.consumer.note(&op, outcome), cx);
     }
 
     pub(in crate::system) fn time_out(&mut self, cx: &mut Cx<'_>) {

@@ -6,7 +6,7 @@ use stormglass_core::op::kv::KvRet;
 use stormglass_plan::workload::Operations;
 
 use super::Maelstrom;
-use crate::system::clients::{BadLine, excerpt, lists, numbers, steps_as_json};
+use crate::system::clients::{BadLine, Consumer, described, excerpt, lists, number, numbers, registers};
 use crate::system::workloads::{Operation, Returned};
 
 pub(super) const NOT_SUPPORTED: u64 = 10;
@@ -16,14 +16,22 @@ pub(super) const PRECONDITION_FAILED: u64 = 22;
 const DEFINITE: [u64; 9] = [1, NOT_SUPPORTED, 11, 12, 14, KEY_DOES_NOT_EXIST, 21, PRECONDITION_FAILED, 30];
 
 /// The body of the request, without its `msg_id`.
-pub(super) fn request(op: &Operation, settings: Maelstrom) -> Value {
+pub(super) fn request(op: &Operation, settings: Maelstrom, consumer: &Consumer) -> Value {
+    let offsets =
+        || Value::from_iter(consumer.offsets(op).into_iter().map(|(key, offset)| (key.to_string(), offset)));
     match op {
         Operation::Read { key } => json!({ "type": "read", "key": key }),
         Operation::Write { key, value } => json!({ "type": "write", "key": key, "value": value }),
         Operation::Cas { key, expect, value } => {
             json!({ "type": "cas", "key": key, "from": expect, "to": value })
         }
-        Operation::Txn(steps) => json!({ "type": "txn", "txn": steps_as_json(steps) }),
+        Operation::Txn(_) | Operation::Registers(_) => json!({ "type": "txn", "txn": described(op).2 }),
+        Operation::Send { key, message } => json!({ "type": "send", "key": key.to_string(), "msg": message }),
+        Operation::Poll { .. } | Operation::Rewind { .. } => json!({ "type": "poll", "offsets": offsets() }),
+        Operation::Commit => json!({ "type": "commit_offsets", "offsets": offsets() }),
+        Operation::Resume { keys } => {
+            json!({ "type": "list_committed_offsets", "keys": Value::from_iter((0..*keys).map(|key| key.to_string())) })
+        }
         Operation::Add { element } if settings.topology.is_some() => {
             json!({ "type": "broadcast", "message": element })
         }
@@ -37,7 +45,12 @@ pub(super) fn request(op: &Operation, settings: Maelstrom) -> Value {
 /// The outcome of an operation that may have happened. A read has no effect, so it has failed.
 pub(super) fn indefinite(op: &Operation, why: String) -> Outcome<Returned> {
     match op {
-        Operation::Read { .. } | Operation::ReadSet | Operation::ReadCounter => Outcome::Fail(why.into()),
+        Operation::Read { .. }
+        | Operation::ReadSet
+        | Operation::ReadCounter
+        | Operation::Poll { .. }
+        | Operation::Rewind { .. }
+        | Operation::Resume { .. } => Outcome::Fail(why.into()),
         _ => Outcome::Info(why.into()),
     }
 }
@@ -48,7 +61,8 @@ pub(super) fn outcome(
     reply: &Value,
     settings: Maelstrom,
 ) -> Result<Outcome<Returned>, String> {
-    let expected = format!("{}_ok", request(op, settings)["type"].as_str().unwrap_or_default());
+    let expected =
+        format!("{}_ok", request(op, settings, &Consumer::default())["type"].as_str().unwrap_or_default());
     if reply["type"] == expected {
         return returned(op, reply, settings).map(Outcome::Ok);
     }
@@ -95,6 +109,43 @@ fn returned(op: &Operation, reply: &Value, settings: Maelstrom) -> Result<Return
             Returned::Text(echo.as_str().map_or_else(|| echo.to_string(), str::to_owned))
         }
         Operation::Generate => Returned::Text(field("id")?.to_string()),
+        Operation::Registers(_) => registers(op, field("txn")?).map_err(|bad| match bad {
+            BadLine::Malformed(_) => "lacks the steps of the transaction in `txn`",
+            BadLine::Garbage => "has a read that is not a number",
+        })?,
+        Operation::Send { .. } => {
+            Returned::Offset(field("offset")?.as_u64().ok_or("has an `offset` that is not a whole number")?)
+        }
+        Operation::Poll { .. } | Operation::Rewind { .. } => Returned::Messages(
+            Vec::new(),
+            messages(field("msgs")?).ok_or("has no lists of offsets and messages in `msgs`")?,
+        ),
+        Operation::Resume { .. } => {
+            let offsets = by_key(field("offsets")?)
+                .and_then(|all| all.into_iter().map(|(key, it)| Some((key, it.as_u64()?))).collect());
+            Returned::Offsets(offsets.ok_or("has no numbers in `offsets`")?)
+        }
         _ => Returned::Done,
     })
+}
+
+/// The entries of an object whose keys are those of logs. Go writes `null` for an empty map or list.
+fn by_key(object: &Value) -> Option<Vec<(u64, &Value)>> {
+    let entries = if object.is_null() { None } else { Some(object.as_object()?) };
+    entries
+        .into_iter()
+        .flatten()
+        .filter(|(_, value)| !value.is_null())
+        .map(|(key, value)| Some((key.parse().ok()?, value)))
+        .collect()
+}
+
+fn messages(logs: &Value) -> Option<Vec<(u64, u64, u64)>> {
+    let mut all = Vec::new();
+    for (key, pairs) in by_key(logs)? {
+        for pair in pairs.as_array()? {
+            all.push((key, pair[0].as_u64()?, number(&pair[1]).ok()?));
+        }
+    }
+    Some(all)
 }

@@ -8,6 +8,7 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::system::layout::Member;
 use crate::system::template::Scope;
+use crate::system::workloads::WORKLOAD;
 
 /// The settings of `[client]` for this protocol.
 #[derive(Clone, Copy)]
@@ -59,19 +60,21 @@ impl Maelstrom {
     }
 }
 
-/// The services would die with the first client, so the fault `client-death` is not drawn.
+/// The services would die with the first client, so the fault `client-death` is not drawn. Neither is it with test commands.
 ///
 /// # Errors
 /// If the scenario names that fault.
 pub(in crate::system) fn keep_clients_alive(scenario: &mut Scenario) -> Result<(), Problem> {
     let protocol = scenario.params.get("client").and_then(|client| client.get("protocol"));
-    if protocol.and_then(toml::Value::as_str) != Some("maelstrom") {
-        return Ok(());
-    }
-    let rejected = |path: String| {
-        Problem::new(path, "the clients of Maelstrom cannot die, because they run its services")
-            .help("remove this fault")
+    let why = match (
+        protocol.and_then(toml::Value::as_str),
+        scenario.params.get(WORKLOAD).and_then(toml::Value::as_str),
+    ) {
+        (Some("maelstrom"), _) => "the clients of Maelstrom cannot die, because they run its services",
+        (_, Some("commands")) => "clients cannot die, because they only wait for test commands",
+        _ => return Ok(()),
     };
+    let rejected = |path: String| Problem::new(path, why).help("remove this fault");
     if let Some(index) = scenario.faults.iter().position(|fault| fault.inject.kind() == Kind::ClientDeath) {
         return Err(rejected(format!("fault[{index}].inject")));
     }

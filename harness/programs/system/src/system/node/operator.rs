@@ -108,6 +108,7 @@ impl ProgramNode {
     /// The program has ended after `SIGTERM`, or has had enough time for that.
     pub(super) fn stopped(&mut self, cx: &mut Cx<'_>) {
         self.service.life = Life::new(cx.elapsed(), self.group());
+        self.end_helpers("its node restarts", cx);
         self.schedule(Action::Boot, self.group().restart_after, cx);
         cx.set_timer(Timer::Clean, Duration::ZERO);
     }

@@ -3,6 +3,7 @@
 use std::io;
 
 use stormglass_core::disk::{SyncId, SyncTarget};
+use stormglass_files::programs::Dependency;
 use stormglass_linux::Job;
 use stormglass_linux::net::Errno;
 
@@ -39,6 +40,10 @@ pub(super) enum Stage {
     /// The disk is synced before a boot in another version.
     Rebooting,
     Stopped,
+    /// Its first start waits for the group with this index.
+    Waiting(usize, Dependency),
+    /// Its program has done its work.
+    Finished,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 const LAST_LINES: usize = 12;
 
 /// Runs a command to its end, and returns its output. `cure` says what to do if the program is missing.
-pub(super) fn run(command: &mut Command, cure: &str) -> io::Result<String> {
+pub(in crate::system) fn run(command: &mut Command, cure: &str) -> io::Result<String> {
     let program = command.get_program().display().to_string();
     let output = command.stdin(Stdio::null()).output().map_err(|error| match error.kind() {
         io::ErrorKind::NotFound => io::Error::other(format!("`{program}` is not in PATH; {cure}")),

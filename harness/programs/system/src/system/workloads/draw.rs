@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::id::ClientId;
+use stormglass_core::op::bank::BankOp;
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::op::lock::LockOp;
-use stormglass_core::op::txn::ListOp;
+use stormglass_core::op::txn::{ListOp, RegisterOp};
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_files::programs::{AddsAndReads, ListAppend, ProgramWorkload};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::{OperationSlot, Operations, Schedule, Workload};
 
-use super::{Operation, WorkloadKind};
+use super::{Operation, WorkloadKind, logs, queues};
+use crate::system::commands;
 
 /// The entry of a custom workload that says that the system is only eventually consistent.
 pub(in crate::system) const EVENTUAL: &str = "eventual";
@@ -27,12 +29,19 @@ impl Operations for Operation {
     fn draw(workload: &Workload, schedule: &mut Schedule<'_, Operation>) -> Result<(), Problem> {
         let mut custom = match workload {
             Workload::Lock(_) => return schedule.embed::<LockOp>("workload", workload, Operation::from),
+            Workload::Bank(_) => return schedule.embed::<BankOp>("workload", workload, Operation::Bank),
             Workload::Custom(table) => table.clone(),
             _ => return schedule.embed::<KvOp>("workload", workload, Operation::from),
         };
         let is_eventual = custom.remove(EVENTUAL).is_some();
+        let found: Vec<[String; 2]> =
+            custom.remove(commands::FOUND).and_then(|it| it.try_into().ok()).unwrap_or_default();
         match ProgramWorkload::read(&custom)? {
-            ProgramWorkload::ListAppend(settings) => transactions(settings, schedule),
+            ProgramWorkload::RwRegister(settings) => transactions(settings.into(), on_registers, schedule),
+            ProgramWorkload::Queue(settings) => queues::draw(settings, schedule),
+            ProgramWorkload::Log(settings) => logs::draw(settings, schedule),
+            ProgramWorkload::Commands(settings) => commands::draw(&found, settings.rate, schedule)?,
+            ProgramWorkload::ListAppend(settings) => transactions(settings, Operation::Txn, schedule),
             ProgramWorkload::Set(mix) => {
                 let add = |slot: OperationSlot, _: &mut Draws| Operation::Add { element: slot.id };
                 adds_and_reads(mix, add, &Operation::ReadSet, is_eventual, schedule);
@@ -69,6 +78,23 @@ impl Operations for Operation {
             Operation::Add { .. } | Operation::Increase { .. } => "add",
             Operation::Echo { .. } => "echo",
             Operation::Generate => "generate",
+            Operation::Registers(steps)
+                if steps.iter().all(|step| matches!(step, RegisterOp::Read { .. })) =>
+            {
+                "read"
+            }
+            Operation::Registers(_) => "write",
+            Operation::Bank(op) => op.kind(),
+            Operation::Enqueue { .. } => "enqueue",
+            Operation::Receive => "receive",
+            Operation::Ack => "ack",
+            Operation::Send { .. } => "send",
+            Operation::Poll { .. } | Operation::Rewind { .. } => "poll",
+            Operation::Commit => "commit",
+            Operation::Resume { .. } => "committed",
+            Operation::Command { name, .. } => {
+                commands::Kind::of(name).map_or("command", commands::Kind::name)
+            }
         }
     }
 
@@ -115,7 +141,11 @@ fn adds_and_reads(
 }
 
 /// Each list in use is a key with the number of its appends. The values of a key are 1, 2, 3, ….
-fn transactions(settings: ListAppend, schedule: &mut Schedule<'_, Operation>) {
+fn transactions(
+    settings: ListAppend,
+    wrap: fn(Vec<ListOp>) -> Operation,
+    schedule: &mut Schedule<'_, Operation>,
+) {
     let mut next_key = schedule.size("keys", settings.keys);
     let mut lists: Vec<(u64, u64)> = (0..next_key).map(|key| (key, 0)).collect();
     schedule.traffic(settings.rate, |slot, draws| {
@@ -131,13 +161,21 @@ fn transactions(settings: ListAppend, schedule: &mut Schedule<'_, Operation>) {
             list.1 += 1;
             ListOp::Append { key: list.0, value: list.1 }
         });
-        Operation::Txn(steps.collect())
+        wrap(steps.collect())
     });
     let reads: Vec<ListOp> = (0..next_key).map(|key| ListOp::Read { key }).collect();
     let groups = reads.chunks(FINAL_KEYS.max(reads.len().div_ceil(FINAL_TRANSACTIONS_MAX)));
-    let last =
-        (0..schedule.clients()).map(ClientId).cycle().zip(groups.map(|steps| Operation::Txn(steps.to_vec())));
+    let last = (0..schedule.clients()).map(ClientId).cycle().zip(groups.map(|steps| wrap(steps.to_vec())));
     schedule.last(last.collect::<Vec<_>>().into_iter());
+}
+
+/// The same transaction with a write in place of each append.
+fn on_registers(steps: Vec<ListOp>) -> Operation {
+    let step = |step| match step {
+        ListOp::Read { key } => RegisterOp::Read { key },
+        ListOp::Append { key, value } => RegisterOp::Write { key, value },
+    };
+    Operation::Registers(steps.into_iter().map(step).collect())
 }
 
 fn simplify_as<O: Operations + Into<Operation>>(
@@ -158,7 +196,9 @@ fn renumber(operations: &mut [Operation]) {
     let (mut keys, mut values) = (BTreeMap::new(), BTreeMap::new());
     for operation in operations {
         match operation {
-            Operation::Add { element } => *element = 1 + number(&mut values, (0, *element)),
+            Operation::Add { element }
+            | Operation::Enqueue { value: element }
+            | Operation::Send { message: element, .. } => *element = 1 + number(&mut values, (0, *element)),
             Operation::Txn(steps) => {
                 for step in steps {
                     if let ListOp::Append { key, value } = step {

@@ -6,7 +6,7 @@ use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::counter::{CounterOp, CounterRet};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
-use stormglass_core::op::txn::{ListOp, ListReads, ListTxn, Txn};
+use stormglass_core::op::txn::{ListOp, ListReads, ListTxn, RegisterOp, RegisterReads, RegisterTxn, Txn};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_isolation::isolated;
@@ -16,11 +16,12 @@ use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens, mutex};
 use stormglass_subject::system_under_test::is_linearizable;
 use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_losses};
 
-use super::{Answer, Operation, Promises, Returned, WorkloadKind, sets, weights};
+use super::{Answer, Operation, Promises, Returned, WorkloadKind, banks, logs, queues, sets, weights};
 use crate::system::programs::Programs;
 use crate::system::progress::{
     ABOUT_EVERY_KIND, ABOUT_FINAL_READS, EVERY_KIND, FINAL_READS, every_kind_recovers, final_reads,
 };
+use crate::system::{checker, commands, set_up};
 
 pub(super) type AnyHistory = History<Operation, Answer>;
 
@@ -29,11 +30,20 @@ const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads sh
 
 /// The system with the judges of these promises.
 pub(in crate::system) fn judged(promises: &Promises) -> SystemUnderTest<Programs> {
-    let system = of_workload(promises).partly_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
-    let system = match promises.workload {
-        WorkloadKind::Lock | WorkloadKind::Echo | WorkloadKind::UniqueIds => system,
-        _ => system.run_judged_by(FINAL_READS, ABOUT_FINAL_READS, final_reads),
-    };
+    let mut system = of_workload(promises);
+    if !matches!(promises.workload, WorkloadKind::Commands | WorkloadKind::Nothing) {
+        system = system.partly_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
+    }
+    use WorkloadKind::{Bank, Counter, Kv, ListAppend, RwRegister, Set};
+    if matches!(promises.workload, Kv | ListAppend | Set | Counter | Bank | RwRegister) {
+        system = system.run_judged_by(FINAL_READS, ABOUT_FINAL_READS, final_reads);
+    }
+    if promises.is_supervised {
+        system = system.partly_judged_by(set_up::CHECK, set_up::ABOUT, set_up::judge);
+    }
+    if promises.has_checker {
+        system = system.run_judged_by(checker::CHECK, checker::ABOUT, checker::judge);
+    }
     match promises.weights.is_empty() {
         true => system,
         false => system.partly_judged_by(weights::CHECK, weights::ABOUT, weights::judge),
@@ -54,7 +64,7 @@ fn of_workload(promises: &Promises) -> SystemUnderTest<Programs> {
         WorkloadKind::ListAppend => system.lost_writes_found_by(lost_appends).judged_by(
             "isolation",
             "transactions show no anomaly that the level `isolation` forbids",
-            move |history| isolated(&lists(history), level),
+            move |history| isolated(&lists(history), level).and(shows_writes(history)),
         ),
         WorkloadKind::Set => {
             let system = system.lost_writes_found_by(sets::lost_adds);
@@ -76,6 +86,43 @@ fn of_workload(promises: &Promises) -> SystemUnderTest<Programs> {
             system.judged_by("echo", "the server returns the text that it was sent", echoes)
         }
         WorkloadKind::UniqueIds => system.judged_by("unique-ids", "no id is returned twice", unique_ids),
+        WorkloadKind::RwRegister => system.judged_by(
+            "isolation",
+            "transactions show no anomaly that the level `isolation` forbids",
+            move |history| with_hint(isolated(&registers(history), level)).and(shows_writes(history)),
+        ),
+        WorkloadKind::Bank => {
+            let (about, accounts) = (
+                "every read shows all accounts with the same total, and no negative balance",
+                promises.accounts,
+            );
+            let system =
+                system.judged_by("bank", about, move |history| banks::keeps_total(history, accounts));
+            system.partly_judged_by(banks::KEPT, banks::ABOUT_KEPT, banks::transfers_are_kept)
+        }
+        WorkloadKind::Queue => {
+            let is_exactly_once = promises.is_exactly_once;
+            let system = system
+                .lost_writes_found_by(queues::lost_enqueues)
+                .run_judged_by(queues::KEPT, queues::ABOUT_KEPT, queues::messages_are_kept)
+                .run_judged_by(queues::REDELIVERY, queues::ABOUT_REDELIVERY, queues::redelivery)
+                .judged_by(queues::DELIVERIES, queues::ABOUT_DELIVERIES, move |history| {
+                    queues::deliveries(history, is_exactly_once)
+                });
+            if promises.is_ordered {
+                system.judged_by(queues::ORDER, queues::ABOUT_ORDER, queues::order)
+            } else {
+                system
+            }
+        }
+        WorkloadKind::Log => system
+            .judged_by("logs", logs::ABOUT_LOGS, logs::logs)
+            .run_judged_by(logs::KEPT, logs::ABOUT_KEPT, logs::sends_are_kept)
+            .run_judged_by(logs::COMMITS, logs::ABOUT_COMMITS, logs::commits),
+        WorkloadKind::Commands => {
+            system.without_vacuity().run_judged_by(commands::END, commands::ABOUT_END, commands::commands_end)
+        }
+        WorkloadKind::Nothing => system.without_vacuity(),
     }
 }
 
@@ -168,6 +215,14 @@ fn lists(history: &AnyHistory) -> History<ListTxn, ListReads> {
     )
 }
 
+fn registers(history: &AnyHistory) -> History<RegisterTxn, RegisterReads> {
+    typed(
+        history,
+        |op| if let Operation::Registers(steps) = op { Some(Txn(steps.clone())) } else { None },
+        |returned| if let Returned::Registers(values) = returned { Some(values.clone()) } else { None },
+    )
+}
+
 fn counter(history: &AnyHistory) -> History<CounterOp, CounterRet> {
     typed(
         history,
@@ -208,6 +263,67 @@ fn lost_appends(history: &AnyHistory, _: Time) -> BTreeSet<OperationId> {
         })
     };
     appends.into_iter().filter(is_lost).map(|(id, ..)| id).collect()
+}
+
+/// A map of Go has 0 for a key that it lacks.
+fn with_hint(mut verdict: Verdict) -> Verdict {
+    if let Verdict::Violated(violation) = &mut verdict
+        && violation.evidence.iter().any(|line| line.contains(" read 0 from "))
+    {
+        violation
+            .evidence
+            .push("no transaction writes 0; a key without a value must read as `null`".to_owned());
+    }
+    verdict
+}
+
+/// Weak levels allow reads that are stale for ever, so a server that stores nothing would pass them.
+fn shows_writes(history: &AnyHistory) -> Verdict {
+    const ENOUGH: usize = 20;
+    let (mut written, mut blind) = (BTreeSet::new(), 0);
+    for (_, op, returned) in successes(history) {
+        let (steps, mut are_found): (Vec<(u64, bool)>, Vec<bool>) = match (op, returned) {
+            (Operation::Txn(steps), Returned::Lists(lists)) => (
+                steps
+                    .iter()
+                    .map(|step| match *step {
+                        ListOp::Read { key } => (key, false),
+                        ListOp::Append { key, .. } => (key, true),
+                    })
+                    .collect(),
+                lists.0.iter().rev().map(|list| !list.is_empty()).collect(),
+            ),
+            (Operation::Registers(steps), Returned::Registers(values)) => (
+                steps
+                    .iter()
+                    .map(|step| match *step {
+                        RegisterOp::Read { key } => (key, false),
+                        RegisterOp::Write { key, .. } => (key, true),
+                    })
+                    .collect(),
+                values.0.iter().rev().map(Option::is_some).collect(),
+            ),
+            _ => continue,
+        };
+        let mut own = BTreeSet::new();
+        for (key, writes) in steps {
+            if writes {
+                own.insert(key);
+            } else if are_found.pop() == Some(true) && !own.contains(&key) {
+                return Verdict::Ok;
+            } else {
+                blind += usize::from(written.contains(&key) && !own.contains(&key));
+            }
+        }
+        written.append(&mut own);
+    }
+    match blind < ENOUGH {
+        true => Verdict::Ok,
+        false => Verdict::unknown(
+            "isolation",
+            "no transaction has read what another one wrote, so nothing was judged",
+        ),
+    }
 }
 
 fn echoes(history: &AnyHistory) -> Verdict {

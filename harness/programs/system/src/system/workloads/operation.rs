@@ -4,9 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
+use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
-use stormglass_core::op::txn::{ListOp, ListReads, Txn};
+use stormglass_core::op::txn::{ListOp, ListReads, RegisterOp, RegisterReads, Txn};
 
 use super::WorkloadKind;
 
@@ -17,19 +18,71 @@ const SHOWN: usize = 8;
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(in crate::system) enum Operation {
-    Read { key: u64 },
-    Write { key: u64, value: u64 },
-    Cas { key: u64, expect: u64, value: u64 },
-    Acquire { lock: u64 },
-    Use { lock: u64 },
-    Release { lock: u64 },
+    Read {
+        key: u64,
+    },
+    Write {
+        key: u64,
+        value: u64,
+    },
+    Cas {
+        key: u64,
+        expect: u64,
+        value: u64,
+    },
+    Acquire {
+        lock: u64,
+    },
+    Use {
+        lock: u64,
+    },
+    Release {
+        lock: u64,
+    },
     Txn(Vec<ListOp>),
-    Add { element: u64 },
+    Add {
+        element: u64,
+    },
     ReadSet,
-    Increase { amount: i64 },
+    Increase {
+        amount: i64,
+    },
     ReadCounter,
-    Echo { text: String },
+    Echo {
+        text: String,
+    },
     Generate,
+    Registers(Vec<RegisterOp>),
+    Bank(BankOp),
+    Enqueue {
+        value: u64,
+    },
+    Receive,
+    /// Acknowledges what the client has just received.
+    Ack,
+    Send {
+        key: u64,
+        message: u64,
+    },
+    /// Polls the logs from 0 to before `keys`, each from the position of the client.
+    Poll {
+        keys: u64,
+    },
+    /// The same, but the next poll begins at the start of each log.
+    Rewind {
+        keys: u64,
+    },
+    Commit,
+    /// The client continues at the committed offsets.
+    Resume {
+        keys: u64,
+    },
+    /// A test command, on one node of a group.
+    Command {
+        name: String,
+        on: String,
+        replica: u32,
+    },
 }
 
 /// What a successful operation has returned.
@@ -44,6 +97,13 @@ pub(in crate::system) enum Returned {
     Sum(i64),
     /// An echo, or an id as JSON.
     Text(String),
+    Registers(RegisterReads),
+    Bank(BankRet),
+    Offset(u64),
+    /// The offset of each log at which a poll began, and the key, offset and message of all that it has returned.
+    Messages(Vec<u64>, Vec<(u64, u64, u64)>),
+    /// Keys with their offsets.
+    Offsets(Vec<(u64, u64)>),
 }
 
 /// A result, and the node that has served the operation, if the client names it.
@@ -65,6 +125,15 @@ impl Operation {
             Operation::Increase { .. } | Operation::ReadCounter => WorkloadKind::Counter,
             Operation::Echo { .. } => WorkloadKind::Echo,
             Operation::Generate => WorkloadKind::UniqueIds,
+            Operation::Registers(_) => WorkloadKind::RwRegister,
+            Operation::Bank(_) => WorkloadKind::Bank,
+            Operation::Enqueue { .. } | Operation::Receive | Operation::Ack => WorkloadKind::Queue,
+            Operation::Send { .. }
+            | Operation::Poll { .. }
+            | Operation::Rewind { .. }
+            | Operation::Commit
+            | Operation::Resume { .. } => WorkloadKind::Log,
+            Operation::Command { .. } => WorkloadKind::Commands,
         }
     }
 
@@ -128,6 +197,22 @@ impl fmt::Display for Operation {
             Operation::ReadSet | Operation::ReadCounter => f.write_str("read"),
             Operation::Echo { ref text } => write!(f, "echo {text:?}"),
             Operation::Generate => f.write_str("generate"),
+            Operation::Registers(ref steps) => Txn(steps.clone()).fmt(f),
+            Operation::Bank(op) => op.fmt(f),
+            Operation::Enqueue { value } => write!(f, "enqueue {value}"),
+            Operation::Receive => f.write_str("receive"),
+            Operation::Ack => f.write_str("ack"),
+            Operation::Send { key, message } => write!(f, "send {key} ← {message}"),
+            Operation::Poll { .. } => f.write_str("poll"),
+            Operation::Rewind { .. } => f.write_str("poll, and rewind"),
+            Operation::Commit => f.write_str("commit"),
+            Operation::Resume { .. } => f.write_str("resume"),
+            Operation::Command { ref name, ref on, .. } if on.is_empty() => {
+                write!(f, "{} the test", name.escape_debug())
+            }
+            Operation::Command { ref name, ref on, .. } => {
+                write!(f, "run {} on {}", name.escape_debug(), on.escape_debug())
+            }
         }
     }
 }
@@ -148,6 +233,26 @@ impl fmt::Display for Answer {
             Returned::Done => String::new(),
             Returned::Elements(elements) if elements.len() <= SHOWN => format!("→ {elements:?}"),
             Returned::Elements(elements) => format!("→ {} elements", elements.len()),
+            Returned::Registers(values) => values.to_string(),
+            Returned::Bank(returned) => returned.to_string(),
+            Returned::Offset(offset) => format!("→ offset {offset}"),
+            Returned::Messages(_, messages) if messages.len() > SHOWN => {
+                format!("→ {} messages", messages.len())
+            }
+            Returned::Messages(from, messages) if messages.is_empty() => {
+                format!("→ nothing from the offsets {from:?}")
+            }
+            Returned::Messages(_, messages) => format!(
+                "→ {}",
+                Vec::from_iter(
+                    messages.iter().map(|(key, offset, message)| format!("{message} at {key}:{offset}"))
+                )
+                .join(", ")
+            ),
+            Returned::Offsets(offsets) => format!(
+                "→ {}",
+                Vec::from_iter(offsets.iter().map(|(key, offset)| format!("{key}:{offset}"))).join(", ")
+            ),
             Returned::Sum(sum) => format!("→ {sum}"),
             Returned::Text(text) => format!("→ {}", text.escape_debug().to_string().replace("\\\"", "\"")),
         };

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
-use stormglass_files::programs::Settings;
+use stormglass_files::programs::{Program, Settings};
 use stormglass_isolation::Level;
 use stormglass_plan::problem::{Part, Problem};
+
+use crate::system::group::has_assertions;
 
 /// The key in the `params` of a plan that names its workload. Without it, the workload is `kv`.
 pub(in crate::system) const WORKLOAD: &str = "workload";
@@ -23,6 +25,14 @@ pub(in crate::system) enum WorkloadKind {
     Counter,
     Echo,
     UniqueIds,
+    Bank,
+    RwRegister,
+    Queue,
+    Log,
+    Commands,
+    /// There are no operations, and monitors judge the programs.
+    #[serde(skip)]
+    Nothing,
 }
 
 /// The settings that decide which judges a run has.
@@ -33,6 +43,12 @@ pub(in crate::system) struct Promises {
     pub(in crate::system) is_eventual: bool,
     pub(in crate::system) lease: Option<Duration>,
     pub(in crate::system) weights: BTreeMap<NodeId, u32>,
+    pub(in crate::system) is_exactly_once: bool,
+    pub(in crate::system) is_ordered: bool,
+    pub(in crate::system) accounts: u64,
+    pub(in crate::system) has_checker: bool,
+    /// Whether nodes know of each other outside of the network. Other runs have none of the steps that this takes.
+    pub(in crate::system) is_supervised: bool,
 }
 
 impl Default for Promises {
@@ -43,6 +59,11 @@ impl Default for Promises {
             is_eventual: false,
             lease: None,
             weights: BTreeMap::new(),
+            is_exactly_once: false,
+            is_ordered: false,
+            accounts: 0,
+            has_checker: false,
+            is_supervised: false,
         }
     }
 }
@@ -55,7 +76,14 @@ impl Promises {
             .try_into()
             .map_err(|_| Problem::new("params.workload", format!("programs have no workload `{name}`")))?;
         for (key, is_set, applies) in [
-            ("isolation", settings.isolation.is_some(), workload == WorkloadKind::ListAppend),
+            (
+                "isolation",
+                settings.isolation.is_some(),
+                matches!(workload, WorkloadKind::ListAppend | WorkloadKind::RwRegister),
+            ),
+            ("exactly-once", settings.exactly_once, workload == WorkloadKind::Queue),
+            ("ordered", settings.ordered, workload == WorkloadKind::Queue),
+            ("checker", settings.checker.is_some(), settings.client.is_some()),
             ("eventual", settings.eventual, matches!(workload, WorkloadKind::Set | WorkloadKind::Counter)),
             ("lease", settings.lease.is_some(), workload == WorkloadKind::Lock),
         ] {
@@ -85,8 +113,26 @@ impl Promises {
                 Problem::unknown("params.isolation", "isolation level", name, &Level::ALL.map(Level::name))
             })
         };
+        let groups = || settings.program.values();
+        let judges_itself = !settings.roles.is_empty()
+            || groups().any(|it| it.image.is_some() || it.health.is_some() || has_assertions(it));
+        let has_order = |it: &Program| {
+            it.restart.is_some() || it.spared.is_some() || it.depends_on.len() + it.once_ready.len() > 0
+        };
+        let shares = |it: &Program| it.volumes.values().any(|volume| volume.shared.is_some());
         Ok(Promises {
-            workload,
+            workload: if judges_itself && settings.client.is_none() && workload == WorkloadKind::Kv {
+                WorkloadKind::Nothing
+            } else {
+                workload
+            },
+            is_exactly_once: settings.exactly_once,
+            is_ordered: settings.ordered,
+            accounts: settings.accounts,
+            has_checker: settings.checker.is_some(),
+            is_supervised: groups().any(|it| {
+                it.image.is_some() || it.health.is_some() || has_assertions(it) || has_order(it) || shares(it)
+            }),
             isolation: settings.isolation.as_ref().map_or(Ok(Level::StrictSerializable), level)?,
             is_eventual: settings.eventual,
             lease: settings.lease,
@@ -96,15 +142,19 @@ impl Promises {
 
     /// Promises that have all checks between them.
     pub(in crate::system) fn of_every_kind() -> Vec<Promises> {
-        use WorkloadKind::{Counter, Echo, Kv, ListAppend, Lock, Set, UniqueIds};
+        use WorkloadKind::{Bank, Commands, Counter, Echo, Kv, ListAppend, Lock, Log, Queue, Set, UniqueIds};
         let with = |workload, is_eventual| Promises {
             workload,
             is_eventual,
             lease: Some(Duration::MAX),
             weights: BTreeMap::from([(NodeId(1), 1)]),
+            is_ordered: true,
+            has_checker: true,
+            is_supervised: true,
             ..Promises::default()
         };
-        let all = [Kv, Lock, ListAppend, Set, Counter, Echo, UniqueIds].map(|workload| with(workload, false));
+        let all = [Kv, Lock, ListAppend, Set, Counter, Echo, UniqueIds, Bank, Queue, Log, Commands]
+            .map(|workload| with(workload, false));
         all.into_iter().chain([with(Set, true)]).collect()
     }
 }

@@ -1,0 +1,50 @@
+//! What all hosts of a run have in common, outside of the simulated network. Only systems with an operating system have it.
+//!
+//! It stands for what surrounds containers on one computer: shared volumes, and a supervisor that starts them and runs commands in them.
+
+use std::any::Any;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+
+use crate::id::{Address, NodeId};
+use crate::time::Duration;
+
+/// A value of the system, and its requests to the engine. No fault reaches it, and a copy of the run has a copy of it.
+#[derive(Default)]
+pub struct Commons {
+    state: Option<Box<dyn State>>,
+    /// These hosts get `HostEvent::Woken` after the step.
+    pub woken: Vec<Address>,
+    /// After the step, all faults end, and none begins for this long.
+    pub quiet: Option<Duration>,
+    /// While this is set, no fault begins.
+    pub holds_faults: bool,
+    /// No fault of processes, disks or clocks hits these nodes.
+    pub spared: Vec<NodeId>,
+}
+
+/// The value that a system keeps in its commons.
+pub trait State: Any + Send + Sync + UnwindSafe + RefUnwindSafe {
+    /// Clones it.
+    fn copy(&self) -> Box<dyn State>;
+}
+
+impl Commons {
+    /// The value of the system, which is created at its first use.
+    pub fn state<T: State + Default>(&mut self) -> &mut T {
+        let state: &mut dyn Any = &mut **self.state.get_or_insert_with(|| Box::new(T::default()));
+        state.downcast_mut().expect("a system has one type of state")
+    }
+
+    /// Whether the engine has something to do.
+    #[must_use]
+    pub const fn has_requests(&self) -> bool {
+        !self.woken.is_empty() || self.quiet.is_some()
+    }
+}
+
+impl Clone for Commons {
+    fn clone(&self) -> Commons {
+        let state = self.state.as_ref().map(|state| state.copy());
+        Commons { state, woken: self.woken.clone(), spared: self.spared.clone(), ..*self }
+    }
+}

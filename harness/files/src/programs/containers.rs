@@ -1,0 +1,167 @@
+//! The keys that describe a node as a container: its image, its volumes, and how it is supervised.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use stormglass_core::time::Duration;
+use stormglass_plan::problem::Problem;
+
+use super::Program;
+
+/// How Docker, Podman or Buildah builds the image. Relative paths begin in the working directory.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Build {
+    /// The folder that the builder gets, or the address of a repository.
+    pub context: String,
+    /// The path of the Dockerfile. Default: `Dockerfile` in that folder.
+    pub file: Option<String>,
+    /// The text of the Dockerfile, instead of `file`.
+    pub text: Option<String>,
+    /// The values of its arguments.
+    #[serde(default)]
+    pub args: BTreeMap<String, String>,
+    /// The stage that is built. Default: the last one.
+    pub target: Option<String>,
+}
+
+/// Something that is mounted at a path. Without any key, it is a folder on the node's disk that begins with what the image has there.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Volume {
+    /// The real file or folder with which it begins. Programs never change the real one.
+    pub from: Option<String>,
+    /// Whether it begins empty.
+    pub empty: bool,
+    /// Whether it is in memory, so that a power loss empties it.
+    pub memory: bool,
+    /// Whether programs cannot change it.
+    pub read_only: bool,
+    /// A name. All volumes with this name are one folder, which is on no disk, so no fault reaches it.
+    pub shared: Option<String>,
+}
+
+/// A command that tells whether the program works. The image or Docker decides what is left out.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Health {
+    /// It must exit with status 0. An empty list turns off the check of the image.
+    pub command: Option<Vec<String>>,
+    /// The time before each check. Default: 30 s.
+    pub interval: Option<Duration>,
+    /// A check that takes longer has failed. Default: 30 s.
+    pub timeout: Option<Duration>,
+    /// After this many failures in a row, the node is no longer ready. Default: 3.
+    pub retries: Option<u32>,
+    /// For this long after a start, failures do not count until a check has passed. Default: none.
+    pub start_period: Option<Duration>,
+    /// The time before each check in that period. Default: 5 s.
+    pub start_interval: Option<Duration>,
+}
+
+/// What all nodes of another group must have done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Dependency {
+    /// Their program has started.
+    Started,
+    /// They have been ready, which includes their health check.
+    Ready,
+    /// Their program has exited with status 0.
+    Finished,
+}
+
+/// After which exits a program is started again, as in Docker. After a crash that a fault has caused, it always is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Restart {
+    /// After none. A program that has never listened on a port may finish with status 0.
+    No,
+    /// After those with another status than 0. While the nodes start and after faults, such an exit is no violation, unless the program has crashed.
+    OnFailure,
+    /// The same for all exits.
+    Always,
+}
+
+pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
+    let names: Vec<&str> = groups.keys().map(String::as_str).collect();
+    for (name, group) in groups {
+        let at = |key: &str| format!("params.program.{name}.{key}");
+        let has_image = group.image.is_some();
+        for (key, is_wrong, why) in [
+            ("build", group.build.is_some() && !has_image, "`build` needs `image`, the name of its result"),
+            ("entrypoint", group.entrypoint.is_some() && !has_image, "only an `image` has an entry point"),
+            (
+                "packages",
+                !group.packages.is_empty() && has_image,
+                "a group has either an `image` or `packages`",
+            ),
+            (
+                "ready",
+                group.ready.is_some() && group.health.is_some(),
+                "`health` already tells when the program is ready",
+            ),
+            (
+                "folder",
+                group.folder.as_ref().is_some_and(|it| !it.starts_with('/')),
+                "the path of the folder must be absolute",
+            ),
+            (
+                "max-restarts",
+                group.max_restarts.is_some() && group.restart.is_none_or(|it| it == Restart::No),
+                "`max-restarts` needs a `restart` that restarts",
+            ),
+        ] {
+            if is_wrong {
+                return Err(Problem::new(at(key), why));
+            }
+        }
+        for (path, volume) in &group.volumes {
+            let at = at(&format!("volumes.\"{path}\""));
+            if !path.starts_with('/') || path.contains('\0') {
+                return Err(Problem::new(at, "the path of a volume must be absolute"));
+            }
+            let is_special =
+                volume.from.is_some() || volume.empty || volume.memory || volume.shared.is_some();
+            if volume.from.is_some() && (volume.empty || volume.memory)
+                || volume.memory && volume.shared.is_some()
+                || path == "/" && is_special
+            {
+                return Err(Problem::new(at, "the keys of this volume contradict each other or its path"));
+            }
+        }
+        for (other, &dependency) in &group.depends_on {
+            let at = at(&format!("depends-on.\"{other}\""));
+            let Some(needed) = groups.get(other) else {
+                return Err(Problem::unknown(at, "group", other, &names));
+            };
+            if dependency == Dependency::Finished
+                && needed.restart.map_or(needed.image.is_none(), |it| it == Restart::Always)
+            {
+                return Err(Problem::new(
+                    at,
+                    format!("`{other}` never finishes, because it is always started again"),
+                )
+                .help("give it `restart = \"no\"`"));
+            }
+        }
+    }
+    let mut left: Vec<&str> = names;
+    while let Some(index) =
+        left.iter().position(|&name| groups[name].depends_on.keys().all(|other| !left.contains(&&other[..])))
+    {
+        left.remove(index);
+    }
+    left.first().map_or(Ok(()), |first| {
+        Err(Problem::new(
+            format!("params.program.{first}.depends-on"),
+            format!("these groups wait for each other: {}", left.join(", ")),
+        ))
+    })
+}

@@ -1,0 +1,61 @@
+//! The settings in `[params]` that say what else a run must keep.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use stormglass_core::time::Duration;
+
+use super::{File, Limits, TextOr};
+
+/// How many nodes have a role, by their logs. Nodes that are down or paused do not count.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct RoleBounds {
+    /// At no time do more nodes have it.
+    pub most: Option<u32>,
+    /// At the end of the run, at least this many have it.
+    pub least: Option<u32>,
+    /// For this long, more than `most` may have it.
+    pub overlap: Duration,
+    /// Whether `most` holds only while no fault is active.
+    pub only_without_faults: bool,
+}
+
+/// A program that judges the history. It reads one line of JSON for each invocation and completion, and exits with 0, or prints what is
+/// wrong and exits with 1. It runs in the simulation, on a host of its own.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Checker {
+    /// The program and its arguments.
+    pub command: Vec<String>,
+    /// Packages whose files it sees as if they were installed.
+    #[serde(default)]
+    pub packages: Vec<String>,
+    /// The image in which it runs, instead.
+    pub image: Option<String>,
+    /// Environment variables.
+    #[serde(default)]
+    pub env: BTreeMap<String, String>,
+    /// Files by their paths.
+    #[serde(default)]
+    pub files: BTreeMap<String, TextOr<File>>,
+    /// What it may use.
+    #[serde(default)]
+    pub limits: Limits,
+}
+
+/// What Stormglass has found out about the start of the nodes, for the plans of a scenario.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct SetUp {
+    /// Whether no fault begins before the set-up has ended.
+    pub holds_faults: bool,
+    /// Whether nodes have test commands, which do not run because the scenario has another workload.
+    pub skips_commands: bool,
+    /// The names of the test commands that do run.
+    pub commands: Vec<String>,
+}

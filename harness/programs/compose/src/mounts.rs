@@ -1,0 +1,219 @@
+//! The volumes, secrets and configs of services, and which of them several nodes share.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use toml::Table;
+
+use crate::forms::in_container;
+use crate::keys::{self, Notes};
+use crate::node::{Node, Result, portable};
+use crate::project::Project;
+
+/// With these, a run would depend on the computer.
+const TIME_ZONES: [&str; 2] = ["/etc/localtime", "/etc/timezone"];
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Origin {
+    /// Each container has its own, unless another one has `volumes_from`. It has the service and the path.
+    Anonymous(String),
+    Named(String),
+    Real(PathBuf),
+    Memory,
+}
+
+#[derive(Clone)]
+pub(crate) struct Mount {
+    pub(crate) origin: Origin,
+    pub(crate) is_read_only: bool,
+    is_empty: bool,
+}
+
+/// By their paths in the container.
+pub(crate) type Mounts = BTreeMap<String, Mount>;
+
+/// The `volumes` and `tmpfs` of a service.
+pub(crate) fn of_service(name: &str, service: &Node, project: &Project, notes: &mut Notes) -> Result<Mounts> {
+    let mut mounts = Mounts::new();
+    for (target, volume) in service.entries_of("volumes")? {
+        keys::check(volume, &keys::MOUNT, "volumes.", notes)?;
+        volume
+            .get("volume")
+            .map_or(Ok(()), |it| keys::check(it, &keys::OF_VOLUME, "volumes.volume.", notes))?;
+        volume.get("bind").map_or(Ok(()), |it| keys::check(it, &keys::OF_BIND, "volumes.bind.", notes))?;
+        let origin = match (volume.text_of("type")?.unwrap_or_default(), volume.get("source")) {
+            ("tmpfs", _) => Origin::Memory,
+            ("volume", None) => Origin::Anonymous(format!("{name}:{}", target.name())),
+            ("volume", Some(source)) => named(source, project, notes)?,
+            ("bind", Some(_)) if TIME_ZONES.contains(&target.name()) => {
+                notes.add_idle(format!("the volume at {}", target.name()));
+                continue;
+            }
+            ("bind", Some(source)) if source.name().ends_with("docker.sock") => {
+                return Err(keys::refusal(source, "the socket of a Docker engine"));
+            }
+            ("bind", Some(source)) => real(source, volume, notes)?,
+            _ => return Err(volume.error("this must have the `type` volume, tmpfs, or bind with a `source`")),
+        };
+        let is_empty = volume.get("volume").map_or(Ok(false), |it| it.flag_of("nocopy"))?;
+        mounts.insert(
+            target.name().to_owned(),
+            Mount { origin, is_read_only: volume.flag_of("read_only")?, is_empty },
+        );
+    }
+    for item in service.items_of("tmpfs")? {
+        let (path, options) = item.text()?.split_once(':').unwrap_or((item.name(), ""));
+        if !options.is_empty() {
+            notes.add_idle("the options of tmpfs".to_owned());
+        }
+        mounts.insert(
+            in_container("/", path),
+            Mount { origin: Origin::Memory, is_read_only: false, is_empty: false },
+        );
+    }
+    Ok(mounts)
+}
+
+fn real(source: &Node, volume: &Node, notes: &mut Notes) -> Result<Origin> {
+    let path = source.path()?;
+    if ["/proc", "/sys", "/dev"].iter().any(|own| path.starts_with(own)) || path.parent().is_none() {
+        return Err(keys::refusal(source, "mounting the processes, devices or root of the computer"));
+    }
+    match (
+        path.exists(),
+        volume.get("bind").and_then(|it| it.get("create_host_path")).map(Node::flag).transpose()?,
+    ) {
+        (true, _) => {}
+        (false, Some(false)) => return Err(source.error(format!("`{}` does not exist", portable(&path)))),
+        (false, _) => {
+            notes.add(format!("{} does not exist, so it is an empty folder, as in Docker", portable(&path)));
+        }
+    }
+    Ok(Origin::Real(path))
+}
+
+fn named(source: &Node, project: &Project, notes: &mut Notes) -> Result<Origin> {
+    let volume = project.declared("volumes", source)?;
+    keys::check(volume, &keys::VOLUME, "volumes.", notes)?;
+    match volume.get("driver_opts") {
+        Some(options) if options.text_of("type")? == Some("tmpfs") => return Ok(Origin::Memory),
+        Some(options)
+            if options.text_of("o")?.is_some_and(|it| it.contains("bind"))
+                && let Some(device) = options.get("device") =>
+        {
+            return real(device, volume, notes);
+        }
+        Some(_) => notes.add_idle("volumes.driver_opts".to_owned()),
+        None => {}
+    }
+    Ok(Origin::Named(volume.text_of("name")?.unwrap_or(source.name()).to_owned()))
+}
+
+/// Adds the secrets and configs that are files to `mounts`, and returns the others as the table `files`.
+pub(crate) fn add_granted(
+    service: &Node,
+    project: &Project,
+    mounts: &mut Mounts,
+    notes: &mut Notes,
+) -> Result<Table> {
+    let mut files = Table::new();
+    for section in ["secrets", "configs"] {
+        for (target, grant) in service.entries_of(section)? {
+            keys::check(grant, &keys::GRANT, &format!("{section}."), notes)?;
+            let declared = project.declared(section, grant.get("source").unwrap_or(grant))?;
+            keys::check(declared, &keys::GRANTED, &format!("{section}."), notes)?;
+            let text = match (declared.get("file"), declared.get("environment"), declared.text_of("content")?)
+            {
+                (Some(file), ..) => {
+                    let path = Some(file.path()?)
+                        .filter(|it| it.exists())
+                        .ok_or_else(|| file.error("there is no such file"))?;
+                    mounts.insert(
+                        target.name().to_owned(),
+                        Mount { origin: Origin::Real(path), is_read_only: true, is_empty: false },
+                    );
+                    grant
+                        .get("mode")
+                        .into_iter()
+                        .for_each(|_| notes.add_idle(format!("{section}.mode of a file")));
+                    continue;
+                }
+                (_, Some(name), _) => project
+                    .variables
+                    .get(name.text()?)
+                    .ok_or_else(|| name.error("this variable is not set"))?,
+                (.., Some(content)) => content,
+                _ => return Err(keys::refusal(grant, &format!("external {section}"))),
+            };
+            let mode = |mode: &Node| {
+                i64::from_str_radix(
+                    mode.name().trim_start_matches("0o"),
+                    if mode.name().starts_with('0') { 8 } else { 10 },
+                )
+                .map_err(|_| mode.error("this must be a mode such as 0440"))
+            };
+            let entries = [
+                ("text", text.into()),
+                ("placeholders", false.into()),
+                ("mode", grant.get("mode").map_or(Ok(0o444), mode)?.into()),
+            ];
+            files.insert(
+                target.name().to_owned(),
+                Table::from_iter(entries.map(|(key, value): (&str, toml::Value)| (key.to_owned(), value)))
+                    .into(),
+            );
+        }
+    }
+    Ok(files)
+}
+
+/// How often each origin is mounted, and whether one of those can change it.
+#[derive(Default)]
+pub(crate) struct Users(BTreeMap<Origin, (u32, bool)>);
+
+impl Users {
+    pub(crate) fn add(&mut self, mounts: &Mounts, replicas: u32) {
+        for mount in mounts.values() {
+            let (count, is_written) = self.0.entry(mount.origin.clone()).or_default();
+            *count += if let Origin::Anonymous(_) = mount.origin { 1 } else { replicas };
+            *is_written |= !mount.is_read_only;
+        }
+    }
+
+    /// The entry of `volumes` for a mount.
+    pub(crate) fn table(&self, mount: &Mount, notes: &mut Notes) -> Table {
+        let (count, is_written) = self.0.get(&mount.origin).copied().unwrap_or_default();
+        let (from, shared) = match &mount.origin {
+            Origin::Anonymous(name) | Origin::Named(name) => (None, (count > 1).then(|| name.clone())),
+            Origin::Real(path) => {
+                let is_around = |other: &&Origin| matches!(other, Origin::Real(outer) if outer != path && path.starts_with(outer));
+                if let Some(Origin::Real(outer)) = self.0.keys().find(is_around).filter(|_| !path.exists()) {
+                    notes.add(format!(
+                        "what is written to {} does not show in the mounts of {}",
+                        portable(path),
+                        portable(outer)
+                    ));
+                }
+                (
+                    path.exists().then(|| portable(path)),
+                    (count > 1 && is_written && !path.is_file()).then(|| portable(path)),
+                )
+            }
+            Origin::Memory => (None, None),
+        };
+        let is_empty = from.is_none() && (mount.is_empty || matches!(mount.origin, Origin::Real(_)));
+        let flags = [
+            ("empty", is_empty),
+            ("memory", mount.origin == Origin::Memory),
+            ("read-only", mount.is_read_only),
+        ];
+        let texts = [("from", from), ("shared", shared)]
+            .into_iter()
+            .filter_map(|(key, text)| Some((key.to_owned(), text?.into())));
+        texts
+            .chain(
+                flags.into_iter().filter(|(_, is_set)| *is_set).map(|(key, _)| (key.to_owned(), true.into())),
+            )
+            .collect()
+    }
+}

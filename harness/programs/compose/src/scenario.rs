@@ -1,0 +1,283 @@
+//! The scenario of a project: a group for each service, with the names, dependencies and volumes that connect them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use toml::Table;
+
+use crate::keys::{self, Notes};
+use crate::mounts::{self, Mounts, Users};
+use crate::node::{Node, Result};
+use crate::project::Project;
+use crate::service::{self, set};
+
+const MOST_NODES: u32 = 1_000;
+/// Containers run on ext4 or better, with disks that write whole sectors, and have no limits by default.
+const OF_GROUPS: &str =
+    "file-system = 'ext4'\nlimits = { threads = 4096, memory = 8192, output = 64, files = 4096 }";
+const OF_ALL: &str = "system = 'programs'\ndisk.atomic-write = 512";
+/// What happens to every service in production. A scenario that extends the file chooses its own faults.
+const STORM: &str = "seeds = 16\nnemesis.faults = ['partition', 'isolate', 'flap', 'delay', 'loss', 'reset', 'crash', 'rolling-restart', 'pause', 'slow', 'slow-disk']";
+
+/// A service that runs.
+struct Service<'p> {
+    key: &'p Node,
+    node: &'p Node,
+    replicas: u32,
+}
+
+/// By the names of their groups.
+type Services<'p> = BTreeMap<String, Service<'p>>;
+
+pub(crate) fn text(project: &Project, has_storm: bool, notes: &mut Notes) -> Result<String> {
+    let (services, mut users) = (running(project, notes)?, Users::default());
+    let mut parts = Vec::new();
+    for service in services.values() {
+        let (mut group, mut mounts) = (
+            service::group(service.key, service.node, project, notes)?,
+            all_mounts(service.key, service.node, project, notes, 0)?,
+        );
+        set(&mut group, "files", Some(mounts::add_granted(service.node, project, &mut mounts, notes)?));
+        users.add(&mounts, service.replicas);
+        parts.push((group, mounts));
+    }
+    let (mut groups, mut hostnames) = (Table::new(), BTreeSet::new());
+    for ((name, service), (mut group, mounts)) in services.iter().zip(parts) {
+        let mut volumes: Table =
+            mounts.iter().map(|(path, mount)| (path.clone(), users.table(mount, notes).into())).collect();
+        set(&mut volumes, "/", service.node.flag_of("read_only")?.then(|| parsed("read-only = true")));
+        set(&mut group, "volumes", Some(volumes));
+        set(&mut group, "nodes", Some(service.replicas));
+        set(&mut group, "depends-on", Some(dependencies(service, &services, project, notes)?));
+        add_names(service, &services, project, (&mut group, &mut hostnames), notes)?;
+        group.extend(parsed(OF_GROUPS));
+        groups.insert(name.clone(), group.into());
+    }
+    note_networks(&services, project, notes)?;
+    let mut scenario = parsed(OF_ALL);
+    set(&mut scenario, "name", Some(format!("compose/{}", project.name)));
+    set(&mut scenario, "about", Some("The services keep running, stay healthy, and keep their assertions."));
+    set(&mut scenario, "program", Some(groups));
+    if has_storm {
+        scenario.extend(parsed(STORM));
+        notes.add(legend(&services));
+    }
+    Ok(scenario.to_string())
+}
+
+/// What reports call the containers.
+fn legend(services: &Services<'_>) -> String {
+    let mut last = 0;
+    let each = services.values().map(|service| {
+        let first = last + 1;
+        last += service.replicas;
+        let nodes = if first == last { format!("n{first} is") } else { format!("n{first} to n{last} are") };
+        format!("{nodes} {}", service.key.name())
+    });
+    Vec::from_iter(each).join(", ")
+}
+
+fn parsed(text: &str) -> Table {
+    text.parse().expect("the text is TOML")
+}
+
+/// A group has lower-case letters, digits, `-` and `_`, and begins with a letter.
+fn group_of(service: &str) -> String {
+    let name = service.to_ascii_lowercase().replace('.', "-");
+    if name.starts_with(|first: char| first.is_ascii_lowercase()) && name != "stopped" {
+        name
+    } else {
+        format!("service-{name}")
+    }
+}
+
+fn running<'p>(project: &'p Project, notes: &mut Notes) -> Result<Services<'p>> {
+    let active = Vec::from_iter(
+        project.variables.get("COMPOSE_PROFILES").into_iter().flat_map(|all| all.split(',')).map(str::trim),
+    );
+    let (mut services, mut nodes) = (Services::new(), 0_u32);
+    for (key, node) in project.root.entries_of("services")? {
+        if key.name().is_empty()
+            || !key.name().chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it))
+        {
+            return Err(key.error("the name of a service may have letters, digits, dots, `-` and `_`"));
+        }
+        let profiles = node.items_of("profiles")?;
+        if !profiles.is_empty()
+            && !active.contains(&"*")
+            && !profiles.iter().any(|it| active.contains(&it.name()))
+        {
+            notes.add(format!(
+                "`{}` does not run, because COMPOSE_PROFILES has none of its profiles",
+                key.name()
+            ));
+            continue;
+        }
+        node.get("deploy").map_or(Ok(()), |it| keys::check(it, &keys::DEPLOY, "deploy.", notes))?;
+        let count = node.get("deploy").and_then(|it| it.get("replicas")).or(node.get("scale"));
+        let replicas = count.map_or(Ok(1), Node::number)?;
+        nodes = nodes.saturating_add(replicas);
+        if nodes > MOST_NODES {
+            return Err(count
+                .unwrap_or(key)
+                .error(format!("the project has more than {MOST_NODES} containers")));
+        }
+        if replicas > 0
+            && let Some(other) = services.insert(group_of(key.name()), Service { key, node, replicas })
+        {
+            return Err(key.error(format!("this name is too similar to `{}`", other.key.name())));
+        }
+    }
+    if services.is_empty() {
+        Err(project.root.error("the project has no service that runs"))
+    } else {
+        Ok(services)
+    }
+}
+
+/// Those of a service, and those that it has from others.
+fn all_mounts(
+    key: &Node,
+    service: &Node,
+    project: &Project,
+    notes: &mut Notes,
+    depth: u32,
+) -> Result<Mounts> {
+    let mut all = Mounts::new();
+    for item in service.items_of("volumes_from")? {
+        let (name, mode) = item.text()?.split_once(':').unwrap_or((item.name(), "rw"));
+        if name == "container" || depth > 4 {
+            return Err(keys::refusal(
+                item,
+                "the volumes of a container outside of the project, or a long chain of `volumes_from`",
+            ));
+        }
+        let name = item.with_text(name);
+        let theirs = all_mounts(&name, project.declared("services", &name)?, project, notes, depth + 1)?;
+        all.extend(theirs.into_iter().map(|(path, mut mount)| {
+            mount.is_read_only |= mode == "ro";
+            (path, mount)
+        }));
+        notes.add("`volumes_from` shares the volumes that the Compose file names, and not those that only an image declares".to_owned());
+    }
+    all.extend(mounts::of_service(key.name(), service, project, notes)?);
+    Ok(all)
+}
+
+fn dependencies(
+    service: &Service<'_>,
+    services: &Services<'_>,
+    project: &Project,
+    notes: &mut Notes,
+) -> Result<Table> {
+    let implied = service.node.items_of("links")?.iter().chain(service.node.items_of("volumes_from")?);
+    let implied = implied.map(|item| {
+        (item.with_text(item.name().split(':').next().unwrap_or_default()), item.with_entries([]))
+    });
+    let mut table = Table::new();
+    for (name, settings) in implied.chain(service.node.entries_of("depends_on")?.iter().cloned()) {
+        keys::check(&settings, &keys::DEPENDENCY, "depends_on.", notes)?;
+        let what = match settings.text_of("condition")? {
+            None | Some("service_started") => "started",
+            Some("service_healthy") => "ready",
+            Some("service_completed_successfully") => "finished",
+            Some(_) => return Err(settings.error("the condition must be `service_started`, `service_healthy` or `service_completed_successfully`")),
+        };
+        if services.get(&group_of(name.name())).is_some_and(|other| other.key.name() == name.name()) {
+            set(&mut table, &group_of(name.name()), Some(what));
+        } else if settings.get("required").map_or(Ok(true), Node::flag)?
+            && project.declared("services", &name)?.get("profiles").is_some()
+        {
+            return Err(
+                name.error("this service does not run, because COMPOSE_PROFILES has none of its profiles")
+            );
+        }
+    }
+    Ok(table)
+}
+
+/// `taken` has the host names of the groups before it.
+fn add_names(
+    service: &Service<'_>,
+    services: &Services<'_>,
+    project: &Project,
+    (group, taken): (&mut Table, &mut BTreeSet<String>),
+    notes: &mut Notes,
+) -> Result<()> {
+    let (name, node) = (service.key.name(), service.node);
+    let containers =
+        Vec::from_iter((1..=service.replicas).map(|number| format!("{}-{name}-{number}", project.name)));
+    let written = node.text_of("hostname")?.filter(|it| !it.is_empty());
+    let is_of_other = |own: &str| {
+        services.values().any(|other| other.key.name() != name && other.key.name().eq_ignore_ascii_case(own))
+    };
+    let own = written.filter(|it| {
+        service.replicas == 1
+            && *it != "localhost"
+            && !is_of_other(it)
+            && taken.insert(it.to_ascii_lowercase())
+    });
+    if let Some(written) = written.filter(|_| own.is_none()) {
+        notes.add(format!(
+            "the host name `{written}` is not that of one container alone, so `{name}` has another one"
+        ));
+    }
+    let hostnames =
+        if service.replicas == 1 { vec![own.unwrap_or(name).to_owned()] } else { containers.clone() };
+    let mut aliases: BTreeSet<&str> =
+        [name].into_iter().chain(written.filter(|it| *it != "localhost" && !is_of_other(it))).collect();
+    aliases.extend(
+        node.text_of("container_name")?.or(containers.first().map(String::as_str).filter(|it| it.len() < 64)),
+    );
+    for other in services.values() {
+        aliases.extend(
+            other
+                .node
+                .items_of("links")?
+                .iter()
+                .filter_map(|link| link.name().strip_prefix(name)?.strip_prefix(':')),
+        );
+    }
+    let mut addresses = Vec::new();
+    for (_, attachment) in node.entries_of("networks")? {
+        keys::check(attachment, &keys::ATTACHMENT, "networks.", notes)?;
+        aliases.extend(attachment.items_of("aliases")?.iter().map(Node::text).collect::<Result<Vec<_>>>()?);
+        addresses.extend(attachment.get("ipv4_address"));
+    }
+    match addresses[..] {
+        [] => {}
+        [address] if service.replicas == 1 => set(group, "addresses", Some(vec![address.text()?])),
+        [.., last] => {
+            return Err(keys::refusal(
+                last,
+                "several fixed addresses for one service, or one for several replicas",
+            ));
+        }
+    }
+    aliases.retain(|alias| hostnames.iter().all(|own| own != alias) && *alias != group_of(name));
+    set(group, "aliases", Some(Vec::from_iter(aliases)).filter(|all| !all.is_empty()));
+    set(group, "hostnames", Some(hostnames));
+    Ok(())
+}
+
+fn note_networks(services: &Services<'_>, project: &Project, notes: &mut Notes) -> Result<()> {
+    let mut attached = Vec::new();
+    for service in services.values() {
+        let mut names = BTreeSet::new();
+        for (name, _) in service.node.entries_of("networks")? {
+            if name.name() != "default" {
+                project.declared("networks", name)?;
+            }
+            names.insert(name.name());
+        }
+        attached.push(if names.is_empty() { ["default"].into() } else { names });
+    }
+    project
+        .root
+        .entries_of("networks")?
+        .iter()
+        .try_for_each(|(_, network)| keys::check(network, &keys::NETWORK, "networks.", notes))?;
+    if attached.iter().any(|one| attached.iter().any(|other| one.is_disjoint(other))) {
+        notes.add("all services are on one network, also those that have none in common".to_owned());
+    }
+    Ok(())
+}

@@ -1,0 +1,215 @@
+//! The keys of a group that follow from one service alone: its image, command, environment, health check and restarts.
+
+use std::path::Path;
+
+use stormglass_files::programs::braces::escaped;
+use toml::{Table, Value};
+
+use crate::keys::{self, Notes};
+use crate::node::{Node, Result, cleaned, portable};
+use crate::project::{self, Project};
+use crate::variables::Variables;
+use crate::{dotenv, words};
+
+pub(crate) fn set(table: &mut Table, key: &str, value: Option<impl Into<Value>>) {
+    let is_empty = |value: &Value| value.as_table().is_some_and(Table::is_empty) && key != "health";
+    table.extend(value.map(Into::into).filter(|value| !is_empty(value)).map(|value| (key.to_owned(), value)));
+}
+
+pub(crate) fn group(name: &Node, service: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
+    keys::check(service, &keys::SERVICE, "", notes)?;
+    for key in ["network_mode", "pid", "ipc"] {
+        match (service.get(key), service.text_of(key)?) {
+            (Some(node), Some(mode))
+                if mode.contains(':') || key != "ipc" && ["host", "none"].contains(&mode) =>
+            {
+                return Err(keys::refusal(node, &format!("`{key}: {mode}`")));
+            }
+            (Some(_), _) => notes.add_idle(key.to_owned()),
+            (None, _) => {}
+        }
+    }
+    let (mut group, nonempty) =
+        (Table::new(), |key| service.text_of(key).map(|text| text.filter(|it| !it.is_empty())));
+    let built =
+        service.get("build").map(|_| format!("{}-{}", project.name, name.name().to_ascii_lowercase()));
+    let image = nonempty("image")?
+        .map(str::to_owned)
+        .or(built)
+        .ok_or_else(|| name.error("the service has neither `image` nor `build`"))?;
+    set(&mut group, "image", Some(image));
+    set(&mut group, "build", service.get("build").map(|it| build(it, project, notes)).transpose()?);
+    for key in ["command", "entrypoint"] {
+        set(&mut group, key, service.get(key).map(|it| command(it, notes)).transpose()?);
+    }
+    set(&mut group, "env", Some(environment(service, project, notes)?));
+    set(&mut group, "folder", nonempty("working_dir")?);
+    set(&mut group, "user", nonempty("user")?);
+    set(
+        &mut group,
+        "open-input",
+        (service.flag_of("stdin_open")? || service.flag_of("tty")?).then_some(true),
+    );
+    set(&mut group, "health", service.get("healthcheck").map(|it| health(it, notes)).transpose()?);
+    set(&mut group, "hosts", Some(hosts(service, notes)?));
+    restart(service, &mut group, notes)?;
+    Ok(group)
+}
+
+fn build(node: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
+    keys::check(node, &keys::BUILD, "build.", notes)?;
+    let (mut table, context) =
+        (Table::new(), node.get("context").cloned().unwrap_or_else(|| node.with_text(".")));
+    let is_remote = context.text()?.contains("://") || context.name().starts_with("git@");
+    let (folder, file) = (context.path()?, node.text_of("dockerfile")?);
+    set(&mut table, "context", Some(if is_remote { context.name().to_owned() } else { portable(&folder) }));
+    set(
+        &mut table,
+        "file",
+        file.map(
+            |file| {
+                if is_remote { file.to_owned() } else { portable(&cleaned(&folder.join(Path::new(file)))) }
+            },
+        ),
+    );
+    set(&mut table, "text", node.text_of("dockerfile_inline")?);
+    set(&mut table, "target", node.text_of("target")?);
+    let args = node
+        .entries_of("args")?
+        .iter()
+        .filter_map(|(name, value)| Some((name.name().to_owned(), value_of(name, value, project)?.into())));
+    set(&mut table, "args", Some(args.collect::<Table>()));
+    Ok(table)
+}
+
+/// A variable without a value takes that of the environment.
+fn value_of(name: &Node, value: &Node, project: &Project) -> Option<String> {
+    value.as_text().map(str::to_owned).or_else(|| project.variables.get(name.name()).cloned())
+}
+
+fn command(node: &Node, notes: &mut Notes) -> Result<Vec<String>> {
+    let Some(text) = node.as_text() else {
+        return node.items()?.iter().map(|word| word.text().map(escaped)).collect();
+    };
+    let (words, is_cut) = words::split(text)
+        .ok_or_else(|| node.error("a quote or a parenthesis of this command is not closed"))?;
+    if is_cut && !text.trim_end().ends_with([';', '&']) {
+        notes.add(format!("no shell runs the command in line {} of {}, so it ends at its first `;`, `&`, `|`, `<` or `>`, as in Compose", node.place.0, node.file.source.file));
+    }
+    if text.contains('\u{a0}') {
+        notes.add(format!(
+            "the command in line {} of {} has a no-break space, which separates no words",
+            node.place.0, node.file.source.file
+        ));
+    }
+    Ok(words.iter().map(|word| escaped(word)).collect())
+}
+
+fn environment(service: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
+    let (mut all, mut outer) = (Variables::new(), project.variables.clone());
+    let own = service.entries_of("environment")?;
+    for (name, value) in own {
+        outer.extend(
+            value
+                .as_text()
+                .filter(|_| !project.variables.contains_key(name.name()))
+                .map(|value| (name.name().to_owned(), value.to_owned())),
+        );
+    }
+    for item in service.items_of("env_file")? {
+        if item.as_text().is_none() {
+            keys::check(item, &keys::ENV_FILE, "env_file.", notes)?;
+        }
+        let path = item.get("path").unwrap_or(item).path()?;
+        if path.exists() || item.get("required").map_or(Ok(true), Node::flag)? {
+            let is_raw = item.text_of("format")? == Some("raw");
+            dotenv::read(&project::open(&path, Some(item))?, is_raw, &outer, &mut all, &mut notes.unset)?;
+        }
+    }
+    for (name, value) in own {
+        match value_of(name, value, project) {
+            Some(value) => all.insert(name.name().to_owned(), value),
+            None => all.remove(name.name()),
+        };
+    }
+    Ok(all.into_iter().map(|(name, value)| (name, escaped(&value).into())).collect())
+}
+
+fn health(node: &Node, notes: &mut Notes) -> Result<Table> {
+    keys::check(node, &keys::HEALTH, "healthcheck.", notes)?;
+    let in_shell = |script: &str| vec!["/bin/sh".to_owned(), "-c".to_owned(), escaped(script)];
+    let command = match node.get("test") {
+        _ if node.flag_of("disable")? => Some(Vec::new()),
+        None => None,
+        Some(test) if let Some(script) = test.as_text() => Some(in_shell(script)),
+        Some(test) => match test.items()?.iter().map(Node::text).collect::<Result<Vec<_>>>()?[..] {
+            [] => None,
+            ["NONE", ..] => Some(Vec::new()),
+            ["CMD", ref words @ ..] if !words.is_empty() => {
+                Some(words.iter().map(|word| escaped(word)).collect())
+            }
+            ["CMD-SHELL", script, ref arguments @ ..] => {
+                Some(in_shell(script).into_iter().chain(arguments.iter().map(|word| escaped(word))).collect())
+            }
+            _ => return Err(test.error("this must be `NONE`, or `CMD` or `CMD-SHELL` with a command")),
+        },
+    };
+    let mut table = Table::new();
+    set(&mut table, "command", command);
+    set(&mut table, "retries", node.get("retries").map(Node::number).transpose()?);
+    for key in ["interval", "timeout", "start_period", "start_interval"] {
+        let time = |it: &Node| {
+            words::microseconds(it.name()).ok_or_else(|| it.error("this must be a duration such as `1m30s`"))
+        };
+        let written = |micros: u64| {
+            if micros.is_multiple_of(1_000_000) {
+                format!("{}s", micros / 1_000_000)
+            } else {
+                format!("{micros}us")
+            }
+        };
+        set(&mut table, &key.replace('_', "-"), node.get(key).map(time).transpose()?.map(written));
+    }
+    Ok(table)
+}
+
+fn hosts(service: &Node, notes: &mut Notes) -> Result<Table> {
+    let mut table = Table::new();
+    for (name, address) in service.entries_of("extra_hosts")? {
+        match address.items().ok().and_then(<[_]>::first).unwrap_or(address).text()?.trim_matches(['[', ']'])
+        {
+            "host-gateway" => notes.add_idle("host-gateway in extra_hosts".to_owned()),
+            text if text.parse::<std::net::IpAddr>().is_ok() => set(&mut table, name.name(), Some(text)),
+            _ => return Err(address.error("this must be an IP address")),
+        }
+    }
+    Ok(table)
+}
+
+fn restart(service: &Node, group: &mut Table, notes: &mut Notes) -> Result<()> {
+    let (node, written, most) =
+        match (service.get("deploy").and_then(|it| it.get("restart_policy")), service.get("restart")) {
+            (Some(policy), _) => {
+                keys::check(policy, &keys::RESTART, "deploy.restart_policy.", notes)?;
+                (
+                    policy,
+                    policy.text_of("condition")?.unwrap_or("any"),
+                    policy.get("max_attempts").map(Node::number).transpose()?,
+                )
+            }
+            (None, Some(node)) => match node.text()?.split_once(':') {
+                Some((policy, most)) => (node, policy, Some(node.with_text(most).number()?)),
+                None => (node, node.name(), None),
+            },
+            (None, None) => return Ok(()),
+        };
+    let policy = match written {
+        "no" | "none" | "" => return Ok(()),
+        "always" | "unless-stopped" | "any" => "always",
+        "on-failure" => "on-failure",
+        _ => return Err(node.error("this must be `no`, `always`, `unless-stopped` or `on-failure`")),
+    };
+    set(group, "restart", Some(policy));
+    set(group, "max-restarts", most.filter(|&most| most > 0));
+    Ok(())
+}

@@ -1,0 +1,121 @@
+//! Builds small images from the programs of this computer.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::{Value, json};
+use tar::{Builder, EntryType, Header};
+
+/// A layer that is being written.
+pub(crate) struct Layer(Builder<Vec<u8>>);
+
+impl Layer {
+    pub(crate) fn new() -> Layer {
+        Layer(Builder::new(Vec::new()))
+    }
+
+    /// The path is not checked. For a link, `content` is its target.
+    pub(crate) fn entry(
+        mut self,
+        kind: EntryType,
+        path: &str,
+        content: &[u8],
+        [user, mode]: [u32; 2],
+    ) -> Layer {
+        let (mut header, is_link) = (Header::new_gnu(), kind.is_symlink() || kind.is_hard_link());
+        header.set_entry_type(kind);
+        header.set_mode(mode);
+        header.set_uid(user.into());
+        header.set_gid(user.into());
+        header.set_mtime(1_234_567_890);
+        header.set_size(if is_link { 0 } else { content.len() as u64 });
+        header.as_old_mut().name[..path.len()].copy_from_slice(path.as_bytes());
+        if is_link {
+            header.set_link_name_literal(content).unwrap();
+        }
+        header.set_cksum();
+        self.0.append(&header, if is_link { &[][..] } else { content }).unwrap();
+        self
+    }
+
+    pub(crate) fn file(self, path: &str, text: &str) -> Layer {
+        self.entry(
+            EntryType::Regular,
+            path,
+            text.as_bytes(),
+            [0, if text.starts_with("#!") { 0o755 } else { 0o644 }],
+        )
+    }
+
+    pub(crate) fn link(self, path: &str, target: &str) -> Layer {
+        self.entry(EntryType::Symlink, path, target.as_bytes(), [0, 0o777])
+    }
+
+    /// Adds these real programs to `/bin`, and their libraries to `/lib`.
+    pub(crate) fn programs(mut self, paths: &[&str]) -> Layer {
+        let tools = std::env::var("STORMGLASS_TOOLS").unwrap_or_default();
+        let listed = String::from_utf8(
+            Command::new("ldd")
+                .env("LD_LIBRARY_PATH", tools + "/servers/usr/lib/x86_64-linux-gnu")
+                .args(paths)
+                .output()
+                .unwrap()
+                .stdout,
+        )
+        .unwrap();
+        let libraries: BTreeSet<&str> =
+            listed.split_whitespace().filter(|word| word.starts_with('/') && !word.ends_with(':')).collect();
+        for (path, folder) in
+            paths.iter().map(|path| (*path, "bin")).chain(libraries.into_iter().map(|path| (path, "lib")))
+        {
+            let name = format!("{folder}/{}", path.rsplit('/').next().unwrap());
+            self = self.entry(EntryType::Regular, &name, &fs::read(path).unwrap(), [0, 0o755]);
+        }
+        self.link("lib64", "lib").link("usr/lib64", "../lib")
+    }
+
+    pub(crate) fn folder(mut self, path: &str, real: &str) -> Layer {
+        self.0.follow_symlinks(false);
+        self.0.append_dir_all(path, real).unwrap();
+        self
+    }
+
+    pub(crate) fn bytes(self) -> Vec<u8> {
+        self.0.into_inner().unwrap()
+    }
+}
+
+/// Writes an OCI layout with one image, and returns the paths of its layers.
+pub(crate) fn layout(
+    folder: &Path,
+    name: &str,
+    config: &Value,
+    layers: &[Vec<u8>],
+) -> Vec<std::path::PathBuf> {
+    let blobs = folder.join("blobs/sha256");
+    fs::create_dir_all(&blobs).unwrap();
+    let blob = |kind: &str, bytes: &[u8]| {
+        fs::write(blobs.join("new"), bytes).unwrap();
+        let digits = String::from_utf8(
+            Command::new("sha256sum").arg(blobs.join("new")).output().unwrap().stdout[..64].to_vec(),
+        )
+        .unwrap();
+        fs::rename(blobs.join("new"), blobs.join(&digits)).unwrap();
+        json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": format!("sha256:{digits}"), "size": bytes.len() })
+    };
+    let layers: Vec<Value> = layers.iter().map(|bytes| blob("layer.v1.tar", bytes)).collect();
+    let digests = Vec::from_iter(layers.iter().map(|layer| layer["digest"].as_str().unwrap()));
+    let config = json!({ "architecture": "amd64", "os": "linux", "config": config, "rootfs": { "type": "layers", "diff_ids": digests } });
+    let manifest = json!({ "schemaVersion": 2, "config": blob("config.v1+json", config.to_string().as_bytes()), "layers": layers });
+    let mut descriptor = blob("manifest.v1+json", manifest.to_string().as_bytes());
+    descriptor["annotations"] = json!({ "org.opencontainers.image.ref.name": name });
+    fs::write(
+        folder.join("index.json"),
+        json!({ "schemaVersion": 2, "manifests": [descriptor] }).to_string(),
+    )
+    .unwrap();
+    fs::write(folder.join("oci-layout"), r#"{"imageLayoutVersion":"1.0.0"}"#).unwrap();
+    digests.iter().map(|digest| blobs.join(&digest[7..])).collect()
+}
