@@ -44,6 +44,8 @@ nav:
       - outside.md
       - composing.md
   - Test real programs:
+      - compose.md
+      - assertions.md
       - programs.md
       - hosts.md
       - exec.md
@@ -53,6 +55,7 @@ nav:
       - servers/consul.md
       - servers/redis-sentinel.md
       - servers/postgres.md
+      - servers/nats.md
       - servers/balancers.md
       - servers/stack.md
       - maelstrom.md
