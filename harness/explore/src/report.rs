@@ -106,9 +106,8 @@ pub struct Line {
 #[doc(hidden)]
 pub const LATE_OPERATIONS: &str = "operations after the faults";
 
-/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
 #[doc(hidden)]
-pub const WARNED: &str = "runs with this warning";
+pub use stormglass_subject::WARNED;
 
 /// The cases of a known failure, whose name takes the place of the check. The runs that show it count as excused.
 #[doc(hidden)]

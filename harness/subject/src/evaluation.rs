@@ -17,6 +17,10 @@ use crate::serving::{self, Absence};
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
 
+/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
+#[doc(hidden)]
+pub const WARNED: &str = "runs with this warning";
+
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
@@ -177,7 +181,9 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
         }
     }
     figures.append(&mut later);
-    figures.retain(|figure| !matches!(figure.key(), Key::Cases { check, .. } if !wanted(check)));
+    figures.retain(
+        |figure| !matches!(figure.key(), Key::Cases { check, of, .. } if of != WARNED && !wanted(check)),
+    );
     run.figures = figures;
     run.verdicts.append(&mut verdicts);
 }

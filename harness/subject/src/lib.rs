@@ -36,6 +36,8 @@ mod compat;
 
 pub use any_system::{AnySystem, ConfiguredSystem, Detail};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
+#[doc(hidden)]
+pub use evaluation::WARNED;
 pub use fault_model::{FaultModel, Window};
 pub use history::{ClientHistory, HistoryCopier};
 pub use judge::CheckInfo;
