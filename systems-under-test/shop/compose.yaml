@@ -8,5 +8,5 @@ services:
       db: { condition: service_healthy }
   db:
     image: redis:7
-    command: redis-server --appendonly yes --appendfsync always
+    command: redis-server --appendonly yes --appendfsync always --protected-mode no
     healthcheck: { test: redis-cli ping, interval: 2s }
