@@ -16,6 +16,8 @@ from typing import Any, BinaryIO
 TIMEOUT = 1.0
 ACK_WAIT = 2
 BATCH = 500
+# In nanoseconds.
+EXPIRES = 20 * 10**6
 NO_RESPONDERS = "503"
 NO_MESSAGES = ("404", "408")
 
@@ -72,7 +74,7 @@ class Client:
         self.held = {}
         values: list[int] = []
         # In spite of `no_wait`, a consumer that expects a message waits for it.
-        request = {"batch": BATCH, "no_wait": True, "expires": int(TIMEOUT / 4 * 10**9)}
+        request = {"batch": BATCH, "no_wait": True, "expires": EXPIRES}
         for status, reply, body in self.ask("$JS.API.CONSUMER.MSG.NEXT.jobs.workers", json.dumps(request)):
             if status and status not in NO_MESSAGES and not values:
                 return {"type": "fail", "error": f"status {status}"}
