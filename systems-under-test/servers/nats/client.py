@@ -42,11 +42,12 @@ class Client:
             self.stream = connection.makefile("rwb")
             self.stream.write(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n')
 
-    def ask(self, subject: str, body: str) -> Iterator[Message]:
-        """Sends a request, and yields its answers. Late answers to earlier requests are dropped."""
+    def ask(self, subjects: list[str], body: str) -> Iterator[Message]:
+        """Sends a request to each subject, and yields the answers. Late answers to earlier requests are dropped."""
         self.requests += 1
         inbox = f"_INBOX.{self.name}.{self.requests}"
-        lines = [f"UNSUB {self.requests - 1}", f"SUB {inbox} {self.requests}", f"PUB {subject} {inbox} {len(body)}", body, ""]
+        lines = [f"UNSUB {self.requests - 1}", f"SUB {inbox} {self.requests}"]
+        lines += [*(f"PUB {subject} {inbox} {len(body)}\r\n{body}" for subject in subjects), ""]
         self.stream.write("\r\n".join(lines).encode())
         while True:
             self.stream.flush()
@@ -64,7 +65,7 @@ class Client:
                     yield data[:header][9:12].decode().strip(), words[3], data[header:-2]
 
     def call(self, subject: str, body: str) -> Fields:
-        status, _, answer = next(self.ask(subject, body))
+        status, _, answer = next(self.ask([subject], body))
         error = f"status {status}" if status else json.loads(answer or "{}").get("error", {}).get("description")
         if error:
             return {"type": "fail" if status == NO_RESPONDERS else "info", "error": error}
@@ -75,7 +76,7 @@ class Client:
         values: list[int] = []
         # In spite of `no_wait`, a consumer that expects a message waits for it.
         request = {"batch": BATCH, "no_wait": True, "expires": EXPIRES}
-        for status, reply, body in self.ask("$JS.API.CONSUMER.MSG.NEXT.jobs.workers", json.dumps(request)):
+        for status, reply, body in self.ask(["$JS.API.CONSUMER.MSG.NEXT.jobs.workers"], json.dumps(request)):
             if status and status not in NO_MESSAGES and not values:
                 return {"type": "fail", "error": f"status {status}"}
             if not status:
@@ -95,8 +96,9 @@ class Client:
                 return self.call("jobs", str(op["value"]))
             if op["f"] == "receive":
                 return self.receive()
-            errors = [it for it in (self.call(self.held[value], "+ACK") for value in op["value"]) if it["type"] != "ok"]
-            return errors[0] | {"type": "info"} if errors else {"type": "ok"}
+            answers = itertools.islice(self.ask([self.held[value] for value in op["value"]], "+ACK"), len(op["value"]))
+            errors = [status for status, _, _ in answers if status]
+            return {"type": "info", "error": f"status {errors[0]}"} if errors else {"type": "ok"}
         except OSError as error:
             self.stream = None
             return {"type": "fail" if op["f"] == "receive" else "info", "error": str(error)}
