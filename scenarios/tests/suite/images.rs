@@ -182,18 +182,18 @@ fn a_plan_records_the_digest_and_a_changed_image_is_never_taken_for_the_old_one(
 #[test]
 fn services_start_in_order_and_share_a_volume() {
     let folder = tempdir().unwrap();
-    let seeded = Layer::new().file("work/seed", "from-image").bytes();
+    let seeded = Layer::new().file("srv/seed", "from-image").bytes();
     layout(&folder.path().join("layout"), "a", &json!({ "Entrypoint": ["sh", "-c"] }), &[shell(), seeded]);
     write(&folder, ".env", "WORD=hello");
     let text = "
-x-common: &common { image: 'oci:layout', volumes: ['work:/work'] }
+x-common: &common { image: 'oci:layout', volumes: ['work:/srv'] }
 services:
   n2:
     <<: *common
-    command: ['read seed < /work/seed; sleep 2; echo $WORD $$seed > /work/done']
+    command: ['read seed < /srv/seed; sleep 2; echo $WORD $$seed > /srv/done']
   Web.1:
     <<: *common
-    command: ['read line < /work/done; read key < /run/secrets/key; echo \">\" $$line $$key; exec sleep 999']
+    command: ['read line < /srv/done; read key < /run/secrets/key; echo \">\" $$line $$key; exec sleep 999']
     secrets: [key]
     deploy: { replicas: 2 }
     depends_on: { n2: { condition: service_completed_successfully } }
