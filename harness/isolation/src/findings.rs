@@ -15,15 +15,19 @@ pub(crate) struct Instance {
     pub(crate) count: usize,
 }
 
-/// At most one instance of each anomaly.
 #[derive(Default)]
-pub(crate) struct Findings(pub(crate) BTreeMap<Anomaly, Instance>);
+pub(crate) struct Findings {
+    /// At most one instance of each anomaly.
+    pub(crate) instances: BTreeMap<Anomaly, Instance>,
+    /// The first transaction that did not see its own write, and the key.
+    pub(crate) missed_own_write: Option<(u32, String)>,
+}
 
 impl Findings {
     /// Removes reads of unwritten values if a client outside the history may have written them.
     pub(crate) fn allow(&mut self, unwritten: Unwritten) {
         if unwritten == Unwritten::IsFromOutside {
-            self.0.remove(&Anomaly::UnwrittenRead);
+            self.instances.remove(&Anomaly::UnwrittenRead);
         }
     }
 
@@ -34,7 +38,7 @@ impl Findings {
         transactions: &[u32],
         reasons: impl FnOnce() -> Vec<String>,
     ) {
-        self.0.entry(anomaly).and_modify(|first| first.count += 1).or_insert_with(|| Instance {
+        self.instances.entry(anomaly).and_modify(|first| first.count += 1).or_insert_with(|| Instance {
             transactions: transactions.to_vec(),
             reasons: reasons(),
             count: 1,
@@ -49,7 +53,7 @@ impl Findings {
             is_known |= order_source >= OrderSource::Process && self.has(Anomaly::CausalityViolation);
             for anomaly in [Anomaly::NoSnapshotOrder(order_source), Anomaly::NoOrder(order_source)] {
                 if is_known {
-                    self.0.remove(&anomaly);
+                    self.instances.remove(&anomaly);
                 }
                 is_known |= self.has(anomaly);
             }
@@ -57,6 +61,6 @@ impl Findings {
     }
 
     fn has(&self, anomaly: Anomaly) -> bool {
-        self.0.contains_key(&anomaly)
+        self.instances.contains_key(&anomaly)
     }
 }

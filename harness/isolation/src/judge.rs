@@ -164,14 +164,14 @@ const ORDERS: [(Level, Order, OrderSource); 6] = [
 impl<O: Display, R: Display> Analyser<'_, O, R> {
     /// Whether a finding violates this level.
     fn violates(&self, level: Level) -> bool {
-        self.findings.0.keys().any(|&anomaly| level.forbids(anomaly))
+        self.findings.instances.keys().any(|&anomaly| level.forbids(anomaly))
     }
 
     fn add_cycles(&mut self, search: &CycleSearch) {
         for cycle in &search.cycles {
             let anomaly = Anomaly::Cycle(cycle.class, cycle.order_source);
             let instance = explain::cycle(self.operations, &cycle.steps, self.reason);
-            self.findings.0.insert(anomaly, instance);
+            self.findings.instances.insert(anomaly, instance);
         }
         for &(class, order_source) in &search.undecided {
             let anomaly = Anomaly::Cycle(class, order_source);
@@ -256,24 +256,41 @@ impl<O: Display, R: Display> Analyser<'_, O, R> {
                     self.undecided.push(Undecided { levels, reason });
                 }
                 weak::LevelResult::InitialRead(missed) => {
-                    self.findings.0.insert(anomaly, explain::missed(anomaly, &missed, facts));
+                    self.findings.instances.insert(anomaly, explain::missed(anomaly, &missed, facts));
                 }
                 weak::LevelResult::Cycle(steps, missed_write) => {
                     let instance =
                         explain::commits(self.operations, (&steps, &missed_write), facts, self.reason);
-                    self.findings.0.insert(anomaly, instance);
+                    self.findings.instances.insert(anomaly, instance);
                 }
             }
         }
     }
 
+    /// Adya's model requires that a transaction sees its own writes, but Elle allows `internal` below read atomic.
+    /// Read uncommitted says nothing about reads in either.
+    fn doubt_missed_own_write(&mut self) {
+        let Some((transaction, key)) = &self.findings.missed_own_write else { return };
+        let is_open = |level: &Level| level.implies(Level::ReadCommitted) && !self.violates(*level);
+        let levels: Vec<Level> = Level::ALL.into_iter().filter(is_open).collect();
+        if !levels.is_empty() {
+            let Operation { process, op, .. } = &self.operations[*transaction as usize];
+            let reason = format!(
+                "the transaction `{op}` of {process} did not see its own write to key {key}; Adya's definition \
+                 forbids that, and Elle forbids it only from read-atomic on"
+            );
+            self.undecided.push(Undecided { levels, reason });
+        }
+    }
+
     fn finish(mut self) -> Analysis {
         self.findings.remove_implied();
+        self.doubt_missed_own_write();
         let operations = self.operations;
         let to_finding =
             |(anomaly, instance): (Anomaly, Instance)| explain::finding(operations, anomaly, instance);
         Analysis {
-            findings: self.findings.0.into_iter().map(to_finding).collect(),
+            findings: self.findings.instances.into_iter().map(to_finding).collect(),
             undecided: self.undecided,
         }
     }

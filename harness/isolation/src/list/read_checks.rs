@@ -196,6 +196,12 @@ impl Lists<'_> {
             }
             return ReadKind::Repeated;
         }
+        let mut earlier = self.appends_of(read.transaction).take_while(|&(append, _)| append < appended);
+        if earlier.any(|(_, append)| append.key == key && !list.contains(&append.value)) {
+            findings
+                .missed_own_write
+                .get_or_insert_with(|| (read.transaction, self.keys.name(key).to_string()));
+        }
         findings.add(Anomaly::Internal, &[read.transaction], || {
             let (before, key) = (before.unwrap_or_default(), self.keys.name(key));
             let knew = match (before.is_empty(), own.is_empty()) {

@@ -224,6 +224,9 @@ impl Registers<'_> {
         (known, value): (Known, Option<u64>),
         findings: &mut Findings,
     ) {
+        if known.is_own {
+            findings.missed_own_write.get_or_insert_with(|| (transaction, self.keys.name(key).to_string()));
+        }
         findings.add(Anomaly::Internal, &[transaction], || {
             let key = self.keys.name(key);
             let show = |value: Option<u64>| value.map_or("nothing".to_owned(), |value| value.to_string());

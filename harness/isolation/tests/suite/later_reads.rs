@@ -14,7 +14,7 @@ use stormglass_isolation::{Level, analyse};
 use super::by_hand::HistoryOf;
 use super::oracle::{OperationOf, Respect, serializable, snapshot_isolated};
 use super::random::{cases, draws};
-use super::weak_oracle::{MustSee, committed, lists_committed, loses_update};
+use super::weak_oracle::{MustSee, committed, lists_committed, loses_update, misses_own_write};
 
 /// Two to four transactions that use the same one or two keys repeatedly.
 fn short(draws: &mut Draws) -> Shape {
@@ -83,9 +83,19 @@ struct Tally {
 }
 
 impl Tally {
-    fn add<V: Value>(&mut self, history: &HistoryOf<V>, level: Level, legal: bool, verdict: &Verdict) {
+    /// The definitions disagree on a history in which a transaction misses its own write, so it is never accepted.
+    fn add<V: Value>(
+        &mut self,
+        history: &HistoryOf<V>,
+        level: Level,
+        legal: bool,
+        disputed: bool,
+        verdict: &Verdict,
+    ) {
         self.legal += u64::from(legal);
         let how = match (legal, verdict) {
+            (true, Verdict::Unknown(_)) if disputed => return,
+            (true, Verdict::Ok) if disputed => "accepted without its own write",
             (true, Verdict::Ok) | (false, Verdict::Violated(_)) => return,
             (_, Verdict::Unknown(_)) => "undecided",
             (false, _) => "wrongly accepted",
@@ -120,7 +130,8 @@ fn changed_reads_of_registers_agree_with_the_oracles() {
         let Some(history) = altered(&history, &mut draws, other) else { continue };
         let analysis = analyse(&history);
         tally.histories += 1;
-        let mut judge = |level, legal| tally.add(&history, level, legal, &analysis.verdict(level));
+        let disputed = misses_own_write(&history, |read, own| *read == own.last().copied());
+        let mut judge = |level, legal| tally.add(&history, level, legal, disputed, &analysis.verdict(level));
         let read_committed = committed(&history, MustSee::Nothing, Respect::Nothing);
         judge(Level::ReadCommitted, read_committed);
         judge(Level::CursorStability, read_committed && !loses_update(&history));
@@ -154,7 +165,8 @@ fn changed_reads_of_lists_agree_with_the_oracles() {
         let Some(history) = altered(&history, &mut draws, other) else { continue };
         let analysis = analyse(&history);
         tally.histories += 1;
-        let mut judge = |level, legal| tally.add(&history, level, legal, &analysis.verdict(level));
+        let disputed = misses_own_write(&history, |read, own| own.iter().all(|value| read.contains(value)));
+        let mut judge = |level, legal| tally.add(&history, level, legal, disputed, &analysis.verdict(level));
         judge(Level::ReadCommitted, lists_committed(&history, Respect::Nothing));
         judge(Level::StrongSessionReadCommitted, lists_committed(&history, Respect::Sessions));
         judge(Level::StrongReadCommitted, lists_committed(&history, Respect::Realtime));

@@ -65,9 +65,20 @@ fn an_intermediate_read_is_g1b() {
 #[test]
 fn a_transaction_that_contradicts_itself_is_internal() {
     let levels = [Level::ReadAtomic, Level::RepeatableRead];
-    shows("internal", &levels, &["a x 1; r x -"]);
     shows("internal", &levels, &["a x 2; r x 1,2", "r x -; r x 1", "a x 1"]);
-    shows("internal", &levels, &["a x 1", "r x 1; a x 2; a x 3; r x 1,2"]);
+}
+
+#[test]
+fn a_missed_own_append_leaves_read_committed_undecided() {
+    for lines in [&["a x 1; r x -"][..], &["a x 1", "r x 1; a x 2; a x 3; r x 1,2"], &["a x 1; r x 1; r x -"]]
+    {
+        let analysis = analyse(&lists(lines));
+        assert_eq!(names(&analysis), ["internal"]);
+        assert_eq!(analysis.weakest_ruled_out(), [Level::ReadAtomic, Level::RepeatableRead]);
+        assert_eq!(analysis.verdict(Level::ReadUncommitted), Verdict::Ok);
+        let verdict = analysis.verdict(Level::ReadCommitted).to_string();
+        assert!(verdict.contains("did not see its own write"), "{verdict}");
+    }
 }
 
 #[test]

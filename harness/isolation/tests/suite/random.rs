@@ -9,7 +9,7 @@ use stormglass_isolation::{Analysis, Finding, Level, analyse, isolated};
 
 use super::by_hand::HistoryOf;
 use super::oracle::{Respect, serializable, snapshot_isolated};
-use super::weak_oracle::{MustSee, committed};
+use super::weak_oracle::{MustSee, committed, misses_own_write};
 
 pub(super) fn draws(index: u64) -> Draws {
     Draws::new(CausalId::root(Seed(0x150), Purpose::Workload).child(index), Purpose::Workload)
@@ -221,7 +221,12 @@ fn on_tiny_histories_of_registers_the_weaker_levels_agree_with_all_orders_of_com
         for (number, (level, must_see, respect)) in levels.into_iter().enumerate() {
             let legal = committed(&history, must_see, respect);
             let verdict = analysis.verdict(level);
-            assert_eq!(verdict.is_ok(), legal, "history {index}: {level}: {verdict:?}: {history:#?}");
+            let disputed = misses_own_write(&history, |read, own| *read == own.last().copied());
+            assert_eq!(
+                (verdict.is_ok(), verdict.violation().is_some()),
+                (legal && !disputed, !legal),
+                "history {index}: {level}: {verdict:?}: {history:#?}"
+            );
             illegal[number] += u64::from(!legal);
         }
     }

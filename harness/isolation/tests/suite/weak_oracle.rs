@@ -2,6 +2,8 @@
 //!
 //! They share only the definitions of the levels with the checker.
 
+use std::collections::BTreeMap;
+
 use stormglass_core::history::Outcome;
 use stormglass_isolation::generate::Value;
 
@@ -221,5 +223,20 @@ fn shows_committed(all: &Try<'_, Vec<u64>>, order: &[usize], place: usize) -> bo
                 let next = appends.get(last + 1);
                 appends[last].0 == place || next.is_none_or(|next| next.0 != appends[last].0)
             })
+    })
+}
+
+/// Whether a read does not show the writes that its own transaction made before it.
+pub(crate) fn misses_own_write<V: Value>(history: &HistoryOf<V>, shows: impl Fn(&V, &[u64]) -> bool) -> bool {
+    history.operations().iter().any(|operation| {
+        let Some(returned) = operation.outcome.ok() else { return false };
+        let (mut returned, mut own) = (returned.0.iter(), BTreeMap::<u64, Vec<u64>>::new());
+        operation.op.0.iter().any(|&step| match V::parts(step) {
+            (key, Some(value)) => {
+                own.entry(key).or_default().push(value);
+                false
+            }
+            (key, None) => returned.next().zip(own.get(&key)).is_some_and(|(read, own)| !shows(read, own)),
+        })
     })
 }
