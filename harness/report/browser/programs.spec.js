@@ -7,10 +7,12 @@ const marks = (page, kind) => page.locator("#steps tbody tr", { has: page.locato
 
 test("the page of etcd opens on the write that the crash has lost", async ({ page }) => {
   const problems = await open(page, "etcd");
-  await expect(page.locator(".timeline li", { hasText: "its sync was pending" })).toBeInViewport();
+  const loss = page.locator(".timeline li", { hasText: "its sync was pending" });
+  await expect(loss).toBeInViewport();
+  await expect(loss).toContainText("it answered write 0 ← 2");
   expect(await pixels(page, "#diagram", "violation")).toBeGreaterThan(400);
   await page.locator("#to-incident").click();
-  await expect(marks(page, "power loss").filter({ hasText: ".wal" })).toContainText(["it answered write 0 ← 2"]);
+  await expect(marks(page, "power loss").filter({ hasText: ".wal" })).toContainText(["its sync was pending"]);
   await expect(marks(page, "lost write")).toContainText(["write 0 ← 2"]);
   await expect(marks(page, "decided")).toHaveCount(1);
   expect(problems).toEqual([]);
