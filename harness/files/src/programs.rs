@@ -319,7 +319,7 @@ pub struct Limits {
     /// The content of all files that programs have written, in MiB. Default: 1024.
     #[schemars(extend("x-unit" = "MiB"))]
     pub files: Option<u32>,
-    /// The real processor time that a thread computes between two system calls, and the virtual time that it spins without any. Default: 5 s.
+    /// The real processor time that a thread computes between two system calls, and the virtual time that it spins without any. A host may compute for twelve times as long without ever being idle. Default: 5 s.
     pub computing: Option<Duration>,
 }
 

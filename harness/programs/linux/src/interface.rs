@@ -126,6 +126,8 @@ pub enum Obstacle {
     /// This call needs a privilege.
     NotPermitted(String),
     UnknownName(String),
+    /// No host has answered for this address, or there is no route to it.
+    Unreached(String),
     /// The host does not have the address to which a socket was to be bound.
     ForeignAddress(String),
     /// The first line of this script ends with CRLF.
@@ -179,6 +181,7 @@ pub struct Limits {
     /// The bytes in all files that programs have written. Holes do not count.
     pub files: u64,
     /// The real processor time that a thread computes between two system calls, and the virtual time that it spins.
+    /// All threads together may compute for twelve times as long without a moment in which they all wait.
     pub computing: Duration,
 }
 
@@ -284,6 +287,9 @@ pub enum Notice {
     /// A program has looked up a name that no host has, for the first time on this machine.
     #[doc(hidden)]
     UnknownName(String),
+    /// A program has not reached this address, because no host had it, for the first time on this machine.
+    #[doc(hidden)]
+    Unreached(String),
     /// A program has listed a real folder, for the first time on this machine: its path for programs, and its real path.
     #[doc(hidden)]
     Listed(String, PathBuf),

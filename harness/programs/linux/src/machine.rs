@@ -319,6 +319,10 @@ impl Machine {
             report.hinder(Obstacle::UnknownName(name.clone()));
             report.tell_once(name, Notice::UnknownName);
         }
+        for address in network.take_unreached() {
+            report.hinder(Obstacle::Unreached(address.to_string()));
+            report.tell_once(address.to_string(), Notice::Unreached);
+        }
         notices.append(&mut report.notices);
         notices.extend(network.take_packets().into_iter().map(|(to, packet)| Notice::Send(to, packet)));
         let timers = [wake, network.next_timer().map(|at| at.as_nanos() as Nanos)];

@@ -16,7 +16,7 @@ mod segments;
 mod tcp;
 mod wire;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
@@ -77,6 +77,8 @@ pub struct Network {
     /// Connections that have ended recently, oldest first.
     time_wait: VecDeque<tcp::TimeWait>,
     resolver: names::Resolver,
+    /// The addresses for which no host has answered, and those of connections without a route.
+    unreached: BTreeSet<IpAddr>,
 }
 
 #[derive(Clone, Debug)]
@@ -137,6 +139,7 @@ impl Network {
             connections: BTreeMap::new(),
             time_wait: VecDeque::new(),
             resolver: names::Resolver::new(neighbourhood),
+            unreached: BTreeSet::new(),
         }
     }
 
@@ -146,6 +149,7 @@ impl Network {
         self.wire.now = self.wire.now.max(now.as_nanos() as Nanos);
         self.fire_timers();
         for address in self.wire.ask_again() {
+            self.unreached.insert(address);
             self.fail_to_reach(address);
         }
         self.resolver.answer_due(&mut self.wire);
@@ -272,6 +276,11 @@ impl Network {
     /// The unknown names that programs have looked up since the last call.
     pub(crate) fn take_unknown_names(&mut self) -> Vec<String> {
         std::mem::take(&mut self.resolver.unknown)
+    }
+
+    /// The addresses that programs have tried in vain to reach since the last call.
+    pub(crate) fn take_unreached(&mut self) -> BTreeSet<IpAddr> {
+        std::mem::take(&mut self.unreached)
     }
 
     /// The sockets that have a port.

@@ -5,6 +5,7 @@
 
 mod polling;
 
+use stormglass_core::time::Duration;
 use stormglass_tracer::{Round, Stop, TICK_NANOS};
 
 pub(crate) use polling::{Polling, Turn, note_turn};
@@ -30,6 +31,8 @@ const FIRST_SUSPICION: u64 = 2;
 /// For each tick, the test looks for rounds of this many instructions, up to a limit.
 const STEPS_PER_TICK: u64 = 150;
 const MOST_STEPS: u64 = 10_000;
+/// A host may compute for this many times the limit of a thread without ever being idle.
+const BUSY: u64 = 12;
 /// A parked thread looks again after a quarter of the time that it has spun, within these bounds.
 const PARKED: (Nanos, Nanos) = (100 * MICROSECOND, 50 * MILLISECOND);
 
@@ -38,6 +41,8 @@ pub(crate) struct Scheduler {
     current: Id,
     /// The threads that can run. It is kept for its allocation.
     ready: Vec<Id>,
+    /// The ticks since all threads have last waited.
+    busy: u64,
 }
 
 impl Scheduler {
@@ -56,6 +61,7 @@ impl Scheduler {
             if !continues || os.draws.below(SWITCH) == 0 {
                 let next_timer = self.find_ready(os);
                 let Some(&chosen) = os.draws.pick(&self.ready) else {
+                    self.busy = 0;
                     return Ok(next_timer.map(|span| os.clock.now + span));
                 };
                 if is_over {
@@ -122,7 +128,7 @@ impl Scheduler {
             return Ok(());
         }
         os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - os.clock.uptime_offset);
-        let stop = run_to_stop(os, id)?;
+        let stop = run_to_stop(os, id, &mut self.busy)?;
         let cost = os.tracer.clock().spent() + CALL;
         os.clock.now += cost;
         match stop {
@@ -170,11 +176,11 @@ fn can_continue(os: &Os, id: Id) -> bool {
 }
 
 /// The inner error is the round in which the thread spins.
-fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, Round>, Failure> {
+fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round>, Failure> {
     let (mut ticks, mut endless) = (0, Loop::default());
     loop {
         match debugger::resume(os, id)? {
-            Stop::Tick => ticks += 1,
+            Stop::Tick => (ticks, *busy) = (ticks + 1, *busy + 1),
             stop => return Ok(Ok(stop)),
         }
         if ticks >= FIRST_SUSPICION
@@ -193,6 +199,14 @@ fn run_to_stop(os: &mut Os, id: Id) -> Result<Result<Stop, Round>, Failure> {
             let thread = os.tasks.describe(id);
             let what =
                 format!("{thread} has computed for {most} without a system call, perhaps in an endless loop");
+            return Err(Failure::beyond("computing", endless.added_to(what)));
+        }
+        if *busy * TICK_NANOS / BUSY > most.as_nanos() {
+            let (thread, most) = (os.tasks.describe(id), Duration::from_nanos(most.as_nanos() * BUSY));
+            let what = format!(
+                "programs have computed for {most} without a pause, perhaps in an endless loop of {thread}"
+            );
+            endless.sample(os, id);
             return Err(Failure::beyond("computing", endless.added_to(what)));
         }
     }

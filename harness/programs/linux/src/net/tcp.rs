@@ -204,7 +204,11 @@ impl Network {
             State::Connected(_) => return self.report_handshake(socket),
             State::Fresh => {}
         }
-        if self.wire.is_for_many(self.wire.route(self.local_for(socket, to)?, to)?.to.ip()) {
+        let route = self.wire.route(self.local_for(socket, to)?, to);
+        if matches!(route, Err(Errno::ENETUNREACH)) {
+            self.unreached.insert(to.ip());
+        }
+        if self.wire.is_for_many(route?.to.ip()) {
             return Err(Errno::ENETUNREACH);
         }
         self.bind_if_needed(socket)?;

@@ -162,6 +162,11 @@ HELPER(count_forever) {
     for (register uint64_t count = 0;; count++) __asm__ volatile("" : "+r"(count));
 }
 
+HELPER(count_with_rare_calls) {
+    for (;; getppid())
+        for (register uint64_t count = 0; count < 10000000; count++) __asm__ volatile("" : "+r"(count));
+}
+
 HELPER(spin_forever) {
     for (;;) {}
 }

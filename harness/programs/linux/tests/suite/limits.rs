@@ -21,6 +21,12 @@ fn an_endless_loop_exceeds_a_limit() {
 }
 
 #[test]
+fn an_endless_loop_with_rare_calls_exceeds_a_limit() {
+    let lower = |limits: &mut Limits| limits.computing = Duration::from_millis(60);
+    assert_eq!(exceeded("count_with_rare_calls", lower), "computing");
+}
+
+#[test]
 fn endless_output_exceeds_a_limit() {
     assert_eq!(exceeded("print_forever", |limits| limits.output = 10_000), "output");
 }

@@ -1,4 +1,6 @@
-//! Runs the machine of a node or client in the steps of the kernel, and cuts its output into lines.
+//! Runs the machine of a node or client in the steps of the kernel.
+
+mod lines;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -17,18 +19,11 @@ use super::evidence::{Evidence, Log};
 use super::launch::{CommandLine, Launch};
 use super::layout::Member;
 use super::lookup::PROJECT;
-use super::maelstrom::Maelstrom;
 use super::programs::Cx;
 use super::supervisor::{Supervisor, wake_all};
 use super::visit::Visit;
 use super::{assertions, prepared};
-
-/// A longer line is cut into several.
-const LINE_MAX: usize = 16 << 10;
-/// The same for the standard output of a job with an input, whose lines are answers.
-const ANSWER_MAX: usize = 16 << 20;
-/// Each line is an event. So that short lines cannot exhaust the memory, each counts as this many bytes of the limit on output.
-const LINE_COST: u64 = 64;
+pub(super) use lines::printable;
 
 /// What the owner of a computer must know.
 pub(super) enum Happening {
@@ -305,6 +300,7 @@ impl Computer {
             Notice::Synced(is_durable) => out.push(Happening::Synced(is_durable)),
             Notice::Refused(call) => cx.emit(Event::Refused(call)),
             Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
+            Notice::Unreached(address) => cx.emit(Event::Unreached(address)),
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
             Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
                 "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
@@ -345,48 +341,6 @@ impl Computer {
             opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
         }
     }
-
-    fn add_output(
-        &mut self,
-        writer: Writer,
-        bytes: &[u8],
-        (member, launch): (&Member, &Launch),
-        cx: &mut Cx<'_>,
-        out: &mut Vec<Happening>,
-    ) {
-        self.lines += bytes.iter().filter(|&&byte| byte == b'\n').count() as u64;
-        let most = launch.limits.output / LINE_COST;
-        if self.lines > most {
-            return self.fail(
-                beyond("output", &format!("programs have printed more than {most} lines"), launch),
-                cx,
-            );
-        }
-        let is_out = matches!(writer, Writer::Job(_, Stream::Out));
-        let (is_message, is_answer) =
-            (is_out && Maelstrom::is_spoken_by(member), is_out && member.address.client().is_some());
-        let longest = if is_message || is_answer { ANSWER_MAX } else { LINE_MAX };
-        let line = self.unfinished.entry(writer).or_default();
-        for piece in bytes.split_inclusive(|&byte| byte == b'\n').flat_map(|piece| piece.chunks(LINE_MAX)) {
-            line.extend_from_slice(piece);
-            if line.ends_with(b"\n") || line.len() >= longest {
-                let text =
-                    if is_message { String::from_utf8_lossy(line).into_owned() } else { printable(line) };
-                out.push(match writer {
-                    Writer::Job(job, stream) => Happening::Line(job, stream, text),
-                    Writer::File(_) => Happening::Logged(text),
-                });
-                line.clear();
-            }
-        }
-    }
-
-    fn finish_lines(&mut self, job: Job, out: &mut Vec<Happening>) {
-        for stream in [Stream::Out, Stream::Error] {
-            let line = self.unfinished.remove(&Writer::Job(job, stream)).filter(|line| !line.is_empty());
-            out.extend(line.map(|line| Happening::Line(job, stream, printable(&line))));
-        }
-    }
 }
 
 /// Sends a packet to one host, or to all others. It vanishes if no host has this address.
@@ -418,30 +372,4 @@ fn beyond(limit: &str, message: &str, launch: &Launch) -> String {
 pub(super) fn with_advice(message: &str, advice: &str) -> String {
     let (what, stack) = message.split_at(message.find('\n').unwrap_or(message.len()));
     format!("{what}; to allow more, {advice}{stack}")
-}
-
-/// The text of a line without colours and other control characters, which would act on the user's terminal.
-pub(super) fn printable(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(bytes);
-    let (mut line, mut letters) = (String::new(), text.trim_end_matches(['\n', '\r']).chars().peekable());
-    while let Some(letter) = letters.next() {
-        if letter == '\x1b' && letters.next_if_eq(&'[').is_some() {
-            letters.find(|last| ('@'..='~').contains(last));
-        } else if letter.is_control() && letter != '\t' {
-            line.extend(letter.escape_default());
-        } else {
-            line.push(letter);
-        }
-    }
-    line
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_have_no_control_characters() {
-        assert_eq!(printable(b"\x1b[1;32mINFO\x1b[0m\tup\x07 \xff\r\n"), "INFO\tup\\u{7} \u{fffd}");
-    }
 }

@@ -61,6 +61,8 @@ pub(super) enum Event {
     Refused(String),
     /// A program has looked up a name that no host has.
     UnknownName(String),
+    /// A program has tried to reach an address that no host had.
+    Unreached(String),
     /// A program has synced a file in this folder, which is in memory.
     SyncedMemory(String),
     /// A program has opened a file that this item of `logs` names.
@@ -170,6 +172,7 @@ impl fmt::Debug for Event {
             Event::Role(role) => write!(f, "became {role}"),
             Event::Refused(call) => write!(f, "made the unsupported call {call}"),
             Event::UnknownName(name) => write!(f, "looked up {name}, which no host has"),
+            Event::Unreached(address) => write!(f, "tried to reach {address}, for which no host answers"),
             Event::SyncedMemory(folder) => write!(f, "synced a file in {folder}, which is in memory"),
             Event::LogOpened(pattern) => write!(f, "opened the log {pattern}"),
             Event::UnreadLog(log) => write!(f, "changed {log} without writing to it"),

@@ -131,7 +131,7 @@ impl Log {
 fn subject(obstacle: &Obstacle) -> &str {
     use Obstacle::*;
     let (Unsupported(it) | MissingFile(it) | Forbidden(it) | NotPermitted(it) | UnknownName(it)
-    | ForeignAddress(it) | LineEnds(it)) = obstacle;
+    | Unreached(it) | ForeignAddress(it) | LineEnds(it)) = obstacle;
     it
 }
 
@@ -153,6 +153,10 @@ fn advice(obstacle: &Obstacle, cures: Cures) -> (&'static str, &'static str) {
         Obstacle::UnknownName(_) => (
             "no host has the name",
             either("give it to a group in `hostnames` or `aliases`", "the command has no network"),
+        ),
+        Obstacle::Unreached(_) => (
+            "no host answers at",
+            either("if it needs one there, give that to a node in `addresses`", "the command has no network"),
         ),
         Obstacle::ForeignAddress(_) => (
             "its host does not have the address",

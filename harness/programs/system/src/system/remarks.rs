@@ -16,9 +16,10 @@ use super::workloads::WorkloadKind;
 
 #[derive(Clone, Default)]
 pub(super) struct Remarks {
-    /// How many boots of hosts have made each call, and have looked up each name.
+    /// How many boots of hosts have made each call, have looked up each name, and have not reached each address.
     refused: BTreeMap<String, u32>,
     unknown_names: BTreeMap<String, u32>,
+    unreached: BTreeMap<String, u32>,
     synced_memory: BTreeSet<String>,
     unread_logs: BTreeSet<String>,
     warnings: BTreeSet<String>,
@@ -64,6 +65,7 @@ impl Remarks {
             Event::Output(_) => _ = self.logging.insert(host),
             Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
             Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
+            Event::Unreached(address) => *self.unreached.entry(address.clone()).or_default() += 1,
             Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
             Event::LogOpened(text) => _ = self.named_logs.entry(text.clone()).and_modify(|it| *it = true),
             Event::UnreadLog(log) => _ = self.unread_logs.insert(log.clone()),
@@ -100,6 +102,12 @@ impl Remarks {
             figures.push(
                 Figure::count(&format!("unknown name {name}"), boots.into())
                     .about("no group has it in `hostnames` or `aliases`"),
+            );
+        }
+        for (address, &boots) in &self.unreached {
+            figures.push(
+                Figure::count(&format!("unreached address {address}"), boots.into())
+                    .about("no host had it when a program tried; see `addresses`"),
             );
         }
         for folder in &self.synced_memory {

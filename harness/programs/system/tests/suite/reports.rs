@@ -65,6 +65,18 @@ fn an_unsupported_call_is_a_figure() {
 }
 
 #[test]
+fn an_address_that_no_host_has_is_a_figure() {
+    let report = run(r#"
+        [program.db]
+        nodes = 2
+        command = ["bash", "-c", "for host in n1 n2 172.16.16.88 192.0.2.1; do : </dev/tcp/$host/80 & done; sleep 99"]
+    "#);
+    let unreached =
+        report.figures.iter().filter_map(|it| Some((it.name.strip_prefix("unreached address ")?, it.value)));
+    assert_eq!(unreached.collect::<Vec<_>>(), [("172.16.16.88", 2.0), ("192.0.2.1", 2.0)]);
+}
+
+#[test]
 fn the_files_of_a_node_can_be_saved_at_any_moment() {
     let case =
         case("program.db = { nodes = 1, command = ['sh', '-c', 'while echo x >> log; do sleep 1; done'] }");
