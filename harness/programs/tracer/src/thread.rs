@@ -99,6 +99,8 @@ pub struct Thread {
     registers: Registers,
     /// The registers that it has in Linux.
     present: Cell<Registers>,
+    /// Whether Linux may have stopped it inside a system call.
+    is_in_call: Cell<bool>,
 }
 
 /// What `waitpid` has reported.
@@ -115,7 +117,8 @@ impl Thread {
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let registers = Registers::load(id).map_err(Error::Ptrace)?;
-        let mut thread = Thread { id, process, registers, present: Cell::new(registers) };
+        let mut thread =
+            Thread { id, process, registers, present: Cell::new(registers), is_in_call: Cell::new(false) };
         // After a real call, Linux would otherwise repeat `execveat`.
         thread.registers.take_call();
         unblock_signals(id)?;
@@ -211,6 +214,7 @@ impl Thread {
             process,
             registers: self.registers,
             present: Cell::new(Registers::load(id).map_err(|_| Error::Lost)?),
+            is_in_call: Cell::new(true),
         };
         if !is_thread {
             // A new process does not inherit the timer.
@@ -307,11 +311,23 @@ impl Thread {
     fn run_from(&self, registers: &Registers) -> Result<(Status, Registers), Error> {
         self.store(registers)?;
         ptrace::cont(self.id, None).map_err(|_| Error::Lost)?;
-        Ok((self.process.wait(self.id)?, self.real_registers()?))
+        let status = self.process.wait(self.id)?;
+        self.is_in_call.set(status == Status::Call);
+        Ok((status, self.real_registers()?))
     }
 
     /// Executes one instruction. Returns `false` if it has failed.
     pub(crate) fn step(&mut self) -> Result<bool, Error> {
+        let (was_in_call, start) = (self.is_in_call.take(), self.registers.instruction_pointer());
+        let succeeds = self.real_step()?;
+        // Linux reports the end of a call as a step. A copy makes calls in threads that the program has stopped elsewhere.
+        if succeeds && was_in_call && self.registers.instruction_pointer() == start {
+            return self.real_step();
+        }
+        Ok(succeeds)
+    }
+
+    fn real_step(&mut self) -> Result<bool, Error> {
         self.store(&self.registers)?;
         loop {
             ptrace::step(self.id, None).map_err(|_| Error::Lost)?;

@@ -1,4 +1,4 @@
-//! A copy of a machine ends with the output and the digest of the original, whatever the original has done meanwhile.
+//! A copy of a machine ends with the output, the digest and the time of the original, whatever that has done meanwhile.
 //!
 //! `PROBE_SEEDS=COUNT` sets how many cases of each other probe are copied.
 
@@ -13,8 +13,8 @@ fn started(probe: &Probe, case: &str, seed: u64) -> World {
     world
 }
 
-fn end(mut world: World) -> (String, u64) {
-    (world.finish(SERVER), world.digest(SERVER))
+fn end(mut world: World) -> (String, u64, Time) {
+    (world.finish(SERVER), world.digest(SERVER), world.now)
 }
 
 /// Copies the run after each step that `is_chosen`, and that copy again. Returns the number of copies.
@@ -41,6 +41,11 @@ fn state_that_a_fork_would_lose_or_share_is_copied() {
             assert!(check(&probe, &case, seed, || true) >= 2, "{case}");
         }
     }
+}
+
+#[test]
+fn a_thread_that_spins_stays_parked_in_both_runs() {
+    assert!(check(&Probe::compile("threads", &[]), "spin_loops_end", 0, || true) >= 2);
 }
 
 #[test]
