@@ -28,6 +28,7 @@ mod exec;
 mod explain;
 #[cfg(feature = "fleet")]
 mod fleet;
+mod hunt;
 #[cfg(feature = "setup")]
 mod init;
 mod keep;
@@ -107,6 +108,7 @@ macro_rules! commands {
 
 commands! {
     run::Run,
+    hunt::Hunt,
     replay::Replay,
     explain::Explain,
     blame::Blame,

@@ -20,6 +20,21 @@ pub struct Commons {
     pub holds_faults: bool,
     /// No fault of processes, disks or clocks hits these nodes.
     pub spared: Vec<NodeId>,
+    /// What the host has done in this step that the engine cannot see in its effects.
+    pub noticed: Vec<Noticed>,
+}
+
+/// Something that a program has done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Noticed {
+    /// It has renamed a file on its disk.
+    Rename,
+    /// It has logged a line that is unlike its last ones.
+    UnusualLine,
+    /// The condition with this name has held.
+    Condition(&'static str),
+    /// A thread is preempted at the place with this number, and held back for this long.
+    Preempted(u32, Duration),
 }
 
 /// The value that a system keeps in its commons.
@@ -38,13 +53,19 @@ impl Commons {
     /// Whether the engine has something to do.
     #[must_use]
     pub const fn has_requests(&self) -> bool {
-        !self.woken.is_empty() || self.quiet.is_some()
+        !self.woken.is_empty() || self.quiet.is_some() || !self.noticed.is_empty()
     }
 }
 
 impl Clone for Commons {
     fn clone(&self) -> Commons {
         let state = self.state.as_ref().map(|state| state.copy());
-        Commons { state, woken: self.woken.clone(), spared: self.spared.clone(), ..*self }
+        Commons {
+            state,
+            woken: self.woken.clone(),
+            spared: self.spared.clone(),
+            noticed: Vec::new(),
+            ..*self
+        }
     }
 }

@@ -16,7 +16,7 @@ use crate::disk::{Action, Disk, DiskError, FileId, SyncId, SyncTarget, WriteMark
 use crate::history::Outcome;
 use crate::id::Address;
 use crate::random::Draws;
-use crate::reach::Reach;
+use crate::reach::{Inside, Reach};
 use crate::system::System;
 use crate::time::{Duration, Time};
 
@@ -103,6 +103,12 @@ impl<'a, S: System> Context<'a, S> {
     #[doc(hidden)]
     pub fn commons(&mut self) -> &mut Commons {
         self.commons.as_deref_mut().expect("the system has an operating system")
+    }
+
+    /// What the programs of the run have done inside.
+    #[doc(hidden)]
+    pub fn inside(&mut self) -> Option<&mut Inside> {
+        self.reach.as_deref_mut().map(|reach| &mut reach.inside)
     }
 
     /// The local wall clock, in nanoseconds since 1970. It can be wrong, and it can jump forward and backward.

@@ -26,9 +26,15 @@
 //! - A saved plan has its points in one line, which you can edit: `buggify = { small-batch = 0.25 }`. A point that you add to the code later is off in
 //!   older plans.
 
+#[allow(missing_docs, reason = "its items are hidden")]
+mod programs;
+
 use crate::figure::{Figure, Key};
 use crate::random::{Draws, Ratio, mix};
 use crate::time::Time;
+
+#[doc(hidden)]
+pub use programs::{Indexes, Inside};
 
 /// A trace has a log record for each point that fires: this text, and the name of the point.
 pub const FIRED: &str = "buggify: ";
@@ -41,6 +47,7 @@ pub const FIRED: &str = "buggify: ";
 pub struct Reach {
     conditions: Vec<(Box<str>, bool)>,
     points: Vec<Point>,
+    pub(crate) inside: Inside,
 }
 
 #[derive(Clone, Debug)]
@@ -92,7 +99,7 @@ impl Reach {
             true => Subject::Point.figure(&point.name, point.has_fired),
             false => Subject::UnlistedPoint.figure(&point.name, false),
         });
-        conditions.chain(points).collect()
+        conditions.chain(points).chain(self.inside.figures()).collect()
     }
 
     /// Adds a point that the system lists. For engines.

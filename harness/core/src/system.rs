@@ -347,6 +347,19 @@ pub enum HostEvent {
     /// Another host has changed the commons.
     #[doc(hidden)]
     Woken,
+    /// From now on, threads are preempted like this. A node that restarts gets this event again, before [`Node::on_start`].
+    #[doc(hidden)]
+    Preempt(Option<Preemption>),
+}
+
+/// The parameters of the fault `preempt`.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Preemption {
+    pub choice: u32,
+    pub place: Option<u32>,
+    pub share: Ratio,
+    pub hold: Duration,
 }
 
 /// What a node waits for.

@@ -22,6 +22,9 @@ pub const LOSS: &str = "power loss: ";
 /// A line about a thread that waits for a lock at the end of the run.
 #[doc(hidden)]
 pub const STUCK: &str = "at the end: ";
+/// The text of an event begins with this if it tells of a thread that was held back.
+#[doc(hidden)]
+pub const PREEMPTED: &str = "preempted ";
 
 /// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

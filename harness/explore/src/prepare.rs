@@ -9,7 +9,7 @@ mod scenario;
 mod support;
 mod trial;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use stormglass_core::random::Seed;
 use stormglass_plan::configure::system_settings;
@@ -27,25 +27,33 @@ pub(crate) struct Prepared {
     pub(crate) setup: Setup,
     /// The system with the settings of the scenario or plan.
     pub(crate) system: Arc<dyn ConfiguredSystem>,
-    source: PlanSource,
+    pub(crate) source: PlanSource,
+    /// If its timers come from the waits of its hosts: the source with those timers, once a seed has needed them.
+    pub(crate) with_waits: Option<Arc<OnceLock<PlanSource>>>,
     /// What migrations changed, and what has no effect.
     pub(crate) warnings: Vec<String>,
 }
 
 /// Where the plan of a seed comes from. Each is also kept in the closed form that the traits of systems take.
 #[derive(Clone)]
-enum PlanSource {
+pub(crate) enum PlanSource {
     /// Drawn from this scenario for each seed.
     Scenario(Arc<OpenScenario>, Arc<Scenario>),
     /// Always this plan, whatever the seed.
     Plan(Arc<OpenPlan>, Arc<Plan>),
 }
 
+impl PlanSource {
+    pub(crate) fn of(scenario: OpenScenario) -> PlanSource {
+        PlanSource::Scenario(Arc::new(scenario.clone()), Arc::new(scenario.into()))
+    }
+}
+
 impl Prepared {
     /// The plan of a seed, and the system with the settings of that plan.
-    pub(crate) fn trial(&self, seed: Seed) -> Result<Trial, Problem> {
+    pub(crate) fn draw(&self, source: &PlanSource, seed: Seed) -> Result<Trial, Problem> {
         let (setup, mut system) = (self.setup.clone(), self.system.clone());
-        let (scenario, mut closed) = match &self.source {
+        let (scenario, mut closed) = match source {
             PlanSource::Scenario(scenario, closed) => (scenario, closed.clone()),
             PlanSource::Plan(plan, closed) => {
                 return Ok(Trial {
@@ -87,9 +95,8 @@ impl Prepared {
         Ok(Trial { setup, system, plan: Arc::new(plan), closed: Arc::new(closed), modes, contrast: None })
     }
 
-    /// As [`Prepared::trial`], but an error if the engine cannot run the plan.
-    pub(crate) fn supported_trial(&self, seed: Seed) -> Result<Trial, Problem> {
-        let trial = self.trial(seed)?;
+    /// The same trial, or an error if the engine cannot run its plan.
+    pub(crate) fn supported(&self, trial: Trial) -> Result<Trial, Problem> {
         support::check(&trial, matches!(self.source, PlanSource::Plan(..))).map(|()| trial)
     }
 }

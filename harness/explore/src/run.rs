@@ -6,6 +6,7 @@ pub(crate) mod fresh_thread;
 pub(crate) mod panics;
 pub(crate) mod repeat;
 pub(crate) mod probing;
+mod waits;
 #[cfg(feature = "command")]
 pub mod walk;
 pub mod watchdog;

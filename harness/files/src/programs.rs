@@ -183,6 +183,8 @@ pub struct Program {
     pub once_ready: Vec<Vec<String>>,
     /// Whether its programs can report assertions and have test commands, as under Antithesis. Default: only with an `image`.
     pub assertions: Option<bool>,
+    /// Whether a sweep counts the functions that its executables reach. Turn it off for a program that reads its own code. Default: true.
+    pub coverage: Option<bool>,
     /// Whether crashes, pauses and the faults of disks and clocks leave its nodes alone. Default: only if it has test commands, and another
     /// group has none.
     pub spared: Option<bool>,

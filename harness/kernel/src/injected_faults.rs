@@ -4,9 +4,9 @@ use stormglass_core::excuse::Disturbance;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
-use stormglass_plan::fault::{OpenFault, ShortIo};
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::OpenPlan;
 
 use crate::network::Network;
@@ -26,6 +26,21 @@ pub(crate) struct InjectedFaults {
     /// The nodes whose data a fault may have destroyed.
     damaged: SortedSet<usize>,
     budget_exceeded: Option<BudgetExceeded>,
+    pub(crate) preemptions: Vec<Preempted>,
+}
+
+/// A thread of a program that was preempted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Preempted {
+    /// The id of the fault.
+    pub fault: u64,
+    /// The number of the place.
+    pub place: u32,
+    /// When it was stopped.
+    pub at: Time,
+    /// When it could continue.
+    pub until: Time,
 }
 
 impl InjectedFaults {
@@ -39,6 +54,7 @@ impl InjectedFaults {
             quiet_until: Time::ZERO,
             damaged: SortedSet::new(),
             budget_exceeded: None,
+            preemptions: Vec::new(),
         }
     }
 
@@ -102,20 +118,28 @@ impl InjectedFaults {
         self.active[fault].map(|index| &self.injected[index])
     }
 
-    /// The latest active fault that disturbs the calls of a host, and its index in the plan.
-    pub(crate) fn short_io<'p>(&self, plan: &'p OpenPlan, host: u32) -> Option<(usize, &'p ShortIo)> {
-        let mut active = self
-            .injected
-            .iter()
-            .rev()
-            .filter(|it| self.active[it.fault].is_some() && it.on.contains(&(host as usize)));
-        active.find_map(|it| {
-            if let OpenFault::ShortIo(fault) = &plan.faults[it.fault].inject {
-                Some((it.fault, fault))
-            } else {
-                None
-            }
-        })
+    /// The index in the plan of the latest active fault of a kind on a host.
+    pub(crate) fn latest(&self, plan: &OpenPlan, host: u32, kind: OpenKind) -> Option<usize> {
+        let is_meant = |it: &&InjectedFault| {
+            self.active[it.fault].is_some()
+                && it.on.contains(&(host as usize))
+                && plan.faults[it.fault].inject.kind() == kind
+        };
+        self.injected.iter().rfind(is_meant).map(|it| it.fault)
+    }
+
+    /// A thread of a host has been preempted at this time, and is held for this long.
+    pub(crate) fn note_preemption(
+        &mut self,
+        plan: &OpenPlan,
+        host: u32,
+        (at, span): (Time, Duration),
+        place: u32,
+    ) {
+        if let Some(fault) = self.latest(plan, host, OpenKind::Preempt) {
+            *self.effect(fault) += Effect { inputs: 1, delay: span, ..Effect::default() };
+            self.preemptions.push(Preempted { fault: plan.faults[fault].id, place, at, until: at + span });
+        }
     }
 
     /// When a fault began. It may have ended.

@@ -154,6 +154,8 @@ mod compat;
 
 pub use compat::root::*;
 pub use external_world::{ByteFate, ExternalWorld, OutgoingMessage};
+#[doc(hidden)]
+pub use injected_faults::Preempted;
 pub use kernel::Kernel;
 pub use monitored_run::MonitoredRun;
 pub use network::Reset;

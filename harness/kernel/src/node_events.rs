@@ -1,6 +1,9 @@
 //! The faults that wait for an [event of a node](NodeEvent), and what the kernel must remember to notice such events.
 
+use std::sync::Arc;
+
 use stormglass_core::random::CausalId;
+use stormglass_core::time::Duration;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
@@ -18,9 +21,12 @@ pub(crate) struct NodeEvents {
     pub(crate) preferred: Option<usize>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct WaitingFault {
     event: NodeEvent,
+    /// The condition that must hold, if not any.
+    name: Option<Arc<str>>,
+    delay: Duration,
     /// How many more such events must happen.
     left: u32,
     /// Its index in the plan.
@@ -36,18 +42,14 @@ struct SentKinds {
 }
 
 impl NodeEvents {
-    /// `None` if no fault of the plan waits for an event of a node.
+    /// `None` if no fault of the plan waits for an event of a node. A run with a boot may continue with any plan.
     pub(crate) fn of(plan: &OpenPlan) -> Option<NodeEvents> {
-        let event = |trigger: &Trigger| match *trigger {
-            Trigger::Event { kind, .. } => Some(kind),
-            _ => None,
-        };
         let events: Vec<NodeEvent> =
-            plan.faults.iter().filter_map(|fault| event(fault.after.as_ref()?)).collect();
+            plan.faults.iter().filter_map(|fault| fault.after.as_ref()?.node_event()).collect();
         let senders =
             if events.contains(&NodeEvent::UnusualMessage) { plan.cluster.nodes().len() } else { 0 };
         let sent = vec![SentKinds::default(); senders];
-        (!events.is_empty()).then_some(NodeEvents {
+        (!events.is_empty() || plan.boot.is_some()).then_some(NodeEvents {
             waiting: Vec::new(),
             fired: Vec::new(),
             sent,
@@ -55,9 +57,18 @@ impl NodeEvents {
         })
     }
 
-    /// Makes a fault wait for the `nth` such event.
-    pub(crate) fn wait(&mut self, event: NodeEvent, nth: u32, fault: usize, id: CausalId) {
-        self.waiting.push(WaitingFault { event, left: nth, fault, id });
+    /// Makes a fault wait for the event of its trigger.
+    pub(crate) fn wait(&mut self, trigger: Trigger, fault: usize, id: CausalId) {
+        if let Trigger::Event { kind, nth, name, delay, .. } = trigger {
+            self.waiting.push(WaitingFault {
+                event: kind,
+                name: name.map(Arc::from),
+                delay,
+                left: nth,
+                fault,
+                id,
+            });
+        }
     }
 
     /// The faults that still wait will never begin.
@@ -82,16 +93,21 @@ impl NodeEvents {
         }
     }
 
-    /// A node has done something. `begin` gets the faults that must begin now.
-    pub(crate) fn happened(&mut self, event: NodeEvent, node: usize, begin: &mut dyn FnMut(usize, CausalId)) {
+    /// A node has done something. `name` is that of a condition. `begin` gets the faults that must begin, each with its delay.
+    pub(crate) fn happened(
+        &mut self,
+        (event, name): (NodeEvent, &str),
+        node: usize,
+        begin: &mut dyn FnMut(usize, CausalId, Duration),
+    ) {
         self.waiting.retain_mut(|waiting| {
-            if waiting.event != event {
+            if waiting.event != event || waiting.name.as_deref().is_some_and(|own| own != name) {
                 return true;
             }
             waiting.left = waiting.left.saturating_sub(1);
             if waiting.left == 0 {
                 self.fired.push((waiting.fault, node));
-                begin(waiting.fault, waiting.id);
+                begin(waiting.fault, waiting.id, waiting.delay);
             }
             waiting.left > 0
         });

@@ -300,6 +300,13 @@ impl<S: System> World<S> {
         self.triggers.as_ref().map_or(&[], |triggers| triggers.answers())
     }
 
+    /// The preemptions of threads so far.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn preemptions(&self) -> &[crate::Preempted] {
+        &self.faults.preemptions
+    }
+
     /// A hash of all events so far.
     #[must_use]
     pub fn digest(&self) -> Digest {

@@ -54,7 +54,7 @@ impl OpenPlan {
         };
         // The turns of a change depend on the phases.
         if !is_same_world
-            || !WATCHED.into_iter().skip(usize::from(boot.is_some())).all(is_watched)
+            || !WATCHED.into_iter().skip(2 * usize::from(boot.is_some())).all(is_watched)
             || (*timeline != self.timeline && !changes.steps.is_empty())
         {
             return Time::ZERO;
@@ -86,7 +86,7 @@ impl OpenPlan {
     }
 }
 
-/// What a run records from its start, and only if a fault waits for it. A run with a boot always records the first.
+/// What a run records from its start, and only if a fault waits for it. A run with a boot always records the first two.
 const WATCHED: [fn(&Trigger) -> bool; 3] = [
     |trigger| matches!(trigger, Trigger::Answer { .. }),
     |trigger| matches!(trigger, Trigger::Event { .. }),

@@ -16,6 +16,8 @@ use stormglass_core::facts::Facts;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
+use crate::fault::Target;
+use crate::kind::OpenKind;
 use crate::nemesis::has_bounds;
 use crate::plan::{Disks, Network, OpenPlan, OpenPlannedFault};
 use crate::scenario::{OpenScenario, Phases};
@@ -86,11 +88,17 @@ pub(crate) fn is_disturbed(scenario: &OpenScenario, seed: Seed, facts: Facts) ->
         && !has_bounds(scenario)
 }
 
-/// Moves the first drawn fault that waits for nothing to the first start. The faults are in order.
+/// Moves the first drawn fault that waits for nothing to the first start, and lets the first preemption begin with the run. The faults are in order.
 pub(crate) fn disturb(faults: &mut [OpenPlannedFault], seed: Seed) {
     let draws = &mut random::draws(seed, Purpose::Nemesis, "boot");
     let at = Time::ZERO + random::log_uniform_span(draws, EARLY.start, EARLY.end).rounded();
-    if let Some(first) = faults.iter_mut().find(|fault| fault.timed().is_none() && fault.after.is_none()) {
+    let drawn = faults.iter_mut().filter(|fault| fault.timed().is_none());
+    let (preempting, others): (Vec<_>, Vec<_>) = drawn.partition(|it| it.inject.kind() == OpenKind::Preempt);
+    if let Some(first) = preempting.into_iter().next() {
+        (first.at, first.until, first.after) = (Time::ZERO, Time::ZERO + first.until.since(first.at), None);
+        first.inject.targets_mut().into_iter().for_each(|target| *target = Target::All);
+    }
+    if let Some(first) = others.into_iter().find(|fault| fault.after.is_none()) {
         (first.at, first.until) = (at.min(first.at), at.min(first.at) + first.until.since(first.at));
     }
 }

@@ -23,6 +23,7 @@ struct Declared<'s> {
     leaders: bool,
     /// Whether its messages have checksums.
     checksums: bool,
+    has_conditions: bool,
     buggify_points: Vec<&'static str>,
     facts: Facts,
     /// For a number of nodes, how many copies it survives losing, and its recovery time.
@@ -39,6 +40,7 @@ pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Prob
         settings: Vec::new(),
         leaders: true,
         checksums: false,
+        has_conditions: false,
         buggify_points: Vec::new(),
         facts: Facts::default(),
         survives: &|_| 1,
@@ -62,6 +64,7 @@ where
         settings: system.drawn_settings(),
         leaders,
         checksums: system.checksum().is_some(),
+        has_conditions: S::OPERATING_SYSTEM && !system.conditions().is_empty(),
         buggify_points: system.buggify_points(),
         facts: Facts::of::<S>(),
         survives: &|nodes| system.survives(nodes),
@@ -122,9 +125,10 @@ fn draw(
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
         let features = Features { wire: scenario.wire && system.checksums, ..scenario.features() };
-        let Declared { leaders, facts, survives, .. } = *system;
+        let Declared { leaders, facts, survives, has_conditions, .. } = *system;
         let may_lose_a_copy = !scenario.budget.is_declared() || survives(nodes as usize) > 0;
-        let participants = Participants { nodes, clients, leaders, facts, may_lose_a_copy, features };
+        let participants =
+            Participants { nodes, clients, leaders, facts, has_conditions, may_lose_a_copy, features };
         let kinds = &nemesis.kinds_for(&participants);
         faults.extend(
             FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }
@@ -192,7 +196,7 @@ fn timed_faults(faults: &[OpenTimedFault], seed: Seed, timeline: &Timeline) -> V
             planned.push(OpenPlannedFault {
                 id: TIMED * (index as u64 + 1) + repetition as u64,
                 at,
-                after: None,
+                after: fault.after.clone(),
                 operations: 0,
                 until: end_of(at, fault.lasts, fault.inject.kind(), timeline.heal),
                 inject: fault.inject.clone(),

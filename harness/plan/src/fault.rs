@@ -286,6 +286,7 @@ faults! {
     reject::Reject = 43,
     only::Only = 44,
     short_io::ShortIo = 45,
+    preempt::Preempt = 46,
 }
 
 impl OpenFault {

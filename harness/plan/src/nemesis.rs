@@ -12,7 +12,7 @@
 //! | `lasting` | 1 of 10 | Some nodes stay away for twice the recovery time of the system, in half of these seeds after dense faults. No other fault begins then, so the system must serve without them. Without a promise, the recovery time is the settle phase. |
 //!
 //! `shapes = ["dense"]` in `[nemesis]` chooses among them. By default, a nemesis with `intensity = "light"` has no dense faults, and
-//! programs have only spread ones. So have scenarios with `[availability]` or `[alerts]`, whose bounds were written for their phases.
+//! scenarios with `[availability]` or `[alerts]` have only spread ones, because their bounds were written for their phases.
 //! A scenario with faults at fixed times is never shortened.
 //!
 //! A seed that is not spread may lower the rate of the workload during the chaos phase, which makes it cheaper. A quarter of the dense seeds give a key-value
@@ -21,12 +21,15 @@
 //! `keep-rate = true` in `[nemesis]`.
 //!
 //! Some kinds of faults are never drawn where they cannot apply: a ring of fewer than four nodes, a cut between the nodes of a cluster of one, and
-//! crash points in programs. Only programs get `reject` and `short-io`. A profile that leaves out a kind also leaves out its variations with `reject` and `only`. If `faults` names no other kind, the report warns that they had no effect. Faults that the budget spares are only in spread seeds, so that the report can warn of them.
+//! crash points in programs. Only programs get `reject`, `short-io` and `preempt`. A profile that leaves out a kind also leaves out its variations with `reject`, `only` and `preempt`. If `faults` names no other kind, the report warns that they had no effect. Faults that the budget spares are only in spread seeds, so that the report can warn of them.
 //!
 //! # Timers
 //!
 //! The timers of a system are all durations among its settings, including their defaults. If your timeouts are constants in the code, name them in
 //! `[nemesis]`: `timers = ["200ms", "30s"]`. A service that probes every 30 s then meets outages of up to three minutes.
+//!
+//! Real programs also run once without faults, until two seconds after the warm-up. The round time limits of their waits become timers, up to half of the
+//! chaos phase. A quarter and a twelfth of that phase are timers too, because a program may count its timeouts in ticks.
 //!
 //! A dense seed follows the timers between a two-hundredth and a quarter of the chaos phase, or similar durations if there are none.
 //! A long seed stretches that phase at most thirty times, so it ignores timers
@@ -43,6 +46,13 @@
 //! | `reply` | sent a message to a client |
 //! | `restart` | started again after a crash |
 //! | `unusual-message` | sent a kind of message that was not among its last 16 messages to nodes, such as a vote. The variants of your enum of messages are the kinds. |
+//! | `sync`, `failed-sync` | had a sync succeed, or fail |
+//! | `rename` | renamed a file on its disk |
+//! | `unusual-line` | logged a line whose words were not among its last 16 lines |
+//! | `condition` | logged a line that matches a pattern of `sometimes`, or asserted a condition that holds |
+//!
+//! The last three exist only for programs. Two thirds of their dense seeds also have *chains* of two or three faults, in which each fault waits for what
+//! the one before causes: a failed sync and then a loss of power, or a crash and then a cut of the node that takes over. Half of these seeds have nothing else.
 //!
 //! In a saved plan, such a fault has a trigger: `after = { event = { kind = "reply", nth = 2 } }`. It counts the events of all nodes from its time `at` on,
 //! and then lasts for `until` − `at`. A target that leaves a choice, such as `one` or `minority`, takes the node of the event first. If the event does not
@@ -69,6 +79,7 @@ pub use profile::Profile;
 pub use shape::Shape;
 pub(crate) use shape::{Storm, has_bounds};
 
+mod chains;
 mod dense;
 mod follow_up;
 mod lasting;
@@ -100,12 +111,12 @@ pub struct OpenNemesis {
     pub intensity: Intensity,
     /// The largest errors of clocks.
     pub clocks: ClockBounds,
-    /// The shapes of which each seed draws one. Default: all, but no `dense` if the intensity is light, and only `spread` for programs and
+    /// The shapes of which each seed draws one. Default: all, but no `dense` if the intensity is light, and only `spread`
     /// for scenarios with `[availability]` or `[alerts]`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shapes: Option<Vec<Shape>>,
     /// The timeouts and periods of the system, which the durations of faults follow in dense and long storms. Default: all durations among
-    /// its settings.
+    /// its settings, and the limits with which programs wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timers: Option<Vec<Duration>>,
     /// Whether the workload keeps its rate and its mix in all shapes. Default: only if a check measures how long clients wait, because
@@ -222,6 +233,8 @@ pub(crate) struct Participants {
     /// Whether a node of the system can be a leader.
     pub(crate) leaders: bool,
     pub(crate) facts: Facts,
+    /// Whether its programs have conditions for which faults can wait.
+    pub(crate) has_conditions: bool,
     /// Whether faults may destroy the data of a node.
     pub(crate) may_lose_a_copy: bool,
     pub(crate) features: Features,
@@ -248,6 +261,7 @@ impl FaultSource<'_> {
         let felt: Vec<OpenKind> = self.kinds.iter().copied().filter(is_felt).collect();
         let mut faults = match self.storm.shape {
             Shape::Spread => Vec::new(),
+            Shape::Dense if self.participants.facts.has_operating_system => chains::with_dense(self, &felt),
             Shape::Dense => dense::draw(self, &felt),
             Shape::Long => long::draw(self, &felt),
             Shape::Lasting => lasting::draw(self, &felt),

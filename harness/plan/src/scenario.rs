@@ -258,6 +258,9 @@ pub struct OpenTimedFault {
     /// How long the fault lasts. Default: until the end of the idle phase.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lasts: Option<Duration>,
+    /// From `at` on, the fault waits for this event. A target that leaves a choice, such as `one`, then takes the node of the event.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<crate::trigger::Trigger>,
     /// Injects the fault several times.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Repeat>,
@@ -304,8 +307,10 @@ impl OpenScenario {
         Features::of(self.wire, self.topology.as_ref(), self.workload.as_ref())
     }
 
-    /// Whether faults or changes have fixed times, which a storm must not cut off.
-    pub(crate) fn has_fixed_times(&self) -> bool {
-        !self.faults.is_empty() || self.changes != Changes::default()
+    /// Whether faults or changes have fixed times, which a storm must not cut off. Hosts of programs have their changes among their settings.
+    pub(crate) fn has_fixed_times(&self, facts: stormglass_core::facts::Facts) -> bool {
+        !self.faults.is_empty()
+            || self.changes != Changes::default()
+            || facts.has_operating_system && self.params.contains_key("change")
     }
 }

@@ -10,6 +10,7 @@ use stormglass_availability::interval::student_quantile;
 use stormglass_core::figure::{Figure, Unit};
 use stormglass_explore::Report;
 
+use crate::code::Visits;
 use crate::coverage::is_measurement;
 use crate::table::filled_columns;
 
@@ -52,6 +53,9 @@ pub struct Statistics {
     squares: Sum,
     /// `None` unless every measurement had a prediction.
     predictions: Option<Sum>,
+    /// Only for the code of a program.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) visits: Option<Visits>,
 }
 
 /// A sum as an integer, because sums of floating-point numbers depend on their order. In JSON it is text: it needs 128 bits.
@@ -102,6 +106,7 @@ impl Statistics {
             sum,
             squares,
             predictions,
+            visits: Visits::of(figure),
         }
     }
 
@@ -112,6 +117,7 @@ impl Statistics {
         self.at_least = self.at_least.into_iter().chain(other.at_least).reduce(f64::min);
         self.at_most = self.at_most.into_iter().chain(other.at_most).reduce(f64::max);
         self.beyond += other.beyond;
+        self.visits.iter_mut().zip(&other.visits).for_each(|(own, other)| own.merge(other));
         self.sum = self.sum.plus(other.sum);
         self.squares = self.squares.plus(other.squares);
         self.predictions = self.predictions.zip(other.predictions).map(|(own, other)| own.plus(other));

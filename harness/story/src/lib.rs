@@ -31,6 +31,8 @@ pub mod result;
 pub mod coverage;
 pub mod reach;
 pub mod figures;
+#[doc(hidden)]
+pub mod code;
 pub mod availability;
 #[doc(hidden)]
 pub mod distributions;

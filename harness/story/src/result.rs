@@ -174,7 +174,13 @@ impl Tally {
             warnings.push(format!("the `budget` spared every node from {}", spared.join(", ")));
         }
         let effects = self.all_effects();
-        for (kind, &(faults, _)) in effects.iter().filter(|(_, (_, effect))| effect.is_none()) {
+        // Every storm draws it, although many programs have one thread.
+        let is_unasked = |kind: OpenKind| {
+            kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none())
+        };
+        for (kind, &(faults, _)) in
+            effects.iter().filter(|&(&kind, (_, effect))| effect.is_none() && !is_unasked(kind))
+        {
             let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
             let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
             warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));

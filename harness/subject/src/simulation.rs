@@ -124,6 +124,12 @@ pub trait Simulation {
         &[]
     }
 
+    /// The preemptions of threads so far.
+    #[doc(hidden)]
+    fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
+        Vec::new()
+    }
+
     /// The typed run, if it is on this thread.
     #[doc(hidden)]
     fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {
@@ -260,6 +266,10 @@ where
 
     fn answers(&self) -> &[Answer] {
         self.world().answers()
+    }
+
+    fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
+        self.world().preemptions().to_vec()
     }
 
     fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {

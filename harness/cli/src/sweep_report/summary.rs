@@ -75,6 +75,7 @@ fn details(
         } else if !is_drill && !reached.never().is_empty() {
             remarks.push(format!("never reached in {name}: {}", reached.never().join("; ")));
         }
+        tables.extend(tally.figures.code_table().filter(|_| is_alone).map(|table| ("code", table)));
         let shares = |it: OpenScenario| {
             it.nemesis.is_some_and(|it| it.shares_boots != Some(false)) && !it.phases.warm_up.is_zero()
         };

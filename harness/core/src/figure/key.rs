@@ -5,6 +5,7 @@
 
 use crate::coverage::Counted;
 use crate::reach::Subject;
+use crate::time::Duration;
 
 /// What a figure is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +33,17 @@ pub enum Key<'n> {
         /// The name of the counter.
         counter: &'n str,
     },
+    /// How many pieces of the code of a real program the run has reached. The details of the figure say which.
+    #[doc(hidden)]
+    Code {
+        /// What they are: `functions of etcd`.
+        of: &'n str,
+        /// How many there are.
+        total: u32,
+    },
+    /// A real program has waited with this time limit.
+    #[doc(hidden)]
+    Wait(Duration),
 }
 
 const COUNTED: [(Counted, &str); 2] = [(Counted::Judged, " judged"), (Counted::Excused, " excused")];
@@ -42,6 +54,8 @@ const REACHED: [(Subject, &str, &str); 3] = [
 ];
 const DISTRIBUTION: &str = "distribution of ";
 const EFFECT: &str = "effect of faults: ";
+const CODE: &str = "code reached of ";
+const WAIT: &str = "wait of programs for ";
 
 impl<'n> Key<'n> {
     /// The key of the figure with this name.
@@ -57,10 +71,17 @@ impl<'n> Key<'n> {
         let effect = || {
             name.strip_prefix(EFFECT)?.split_once(' ').map(|(kind, counter)| Key::Effect { kind, counter })
         };
-        (COUNTED.into_iter().find_map(cases).or_else(|| REACHED.into_iter().find_map(reached)))
-            .or_else(|| name.strip_prefix(DISTRIBUTION).map(Key::Distribution))
-            .or_else(effect)
-            .unwrap_or(Key::Measurement(name))
+        let code = || {
+            let (total, of) = name.strip_prefix(CODE)?.split_once(' ')?;
+            Some(Key::Code { of, total: total.parse().ok()? })
+        };
+        (code()
+            .or_else(|| COUNTED.into_iter().find_map(cases))
+            .or_else(|| REACHED.into_iter().find_map(reached)))
+        .or_else(|| name.strip_prefix(DISTRIBUTION).map(Key::Distribution))
+        .or_else(effect)
+        .or_else(|| name.strip_prefix(WAIT)?.parse().ok().map(Key::Wait))
+        .unwrap_or(Key::Measurement(name))
     }
 
     /// The name of a figure with this key.
@@ -75,6 +96,8 @@ impl<'n> Key<'n> {
             }
             Key::Distribution(name) => [DISTRIBUTION, name].concat(),
             Key::Effect { kind, counter } => [EFFECT, kind, " ", counter].concat(),
+            Key::Code { of, total } => format!("{CODE}{total} {of}"),
+            Key::Wait(limit) => format!("{WAIT}{limit}"),
         }
     }
 }
@@ -89,6 +112,8 @@ mod tests {
             Key::Measurement("RTO"),
             Key::Distribution("latency"),
             Key::Effect { kind: "only", counter: "dropped" },
+            Key::Code { of: "functions of a: b judged", total: 7 },
+            Key::Wait(Duration::from_millis(1_500)),
         ];
         keys.extend([Counted::Judged, Counted::Excused].map(|counted| Key::Cases {
             check: "a: b",

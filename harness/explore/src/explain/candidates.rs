@@ -87,12 +87,12 @@ pub(super) fn resume_check(trial: &Trial, check: &str, resume: Resume<'_>) -> Ch
 fn result(
     trial: &Trial,
     check: &str,
-    SingleCheckRun { judged, work, answers }: SingleCheckRun,
+    SingleCheckRun { judged, work, answers, preemptions }: SingleCheckRun,
 ) -> CheckResult {
     let plan = &*trial.plan;
     let observed = judged.as_ref().ok().filter(|_| trial.system.facts().is_costly).map(|judged| {
         let ids = planned(plan, &*judged.run.history, &judged.outline);
-        Observed::new(plan, judged, &ids, &answers, judged.violation(check))
+        Observed::new(plan, judged, &ids, (&answers, preemptions), judged.violation(check))
     });
     let (finding, cause) = match judged {
         Ok(judged) => match judged.violation(check) {

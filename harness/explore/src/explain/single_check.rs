@@ -30,6 +30,7 @@ pub(crate) struct SingleCheckRun {
     pub(crate) work: u64,
     /// The answers to operations, if the kernel has recorded them.
     pub(crate) answers: Vec<Answer>,
+    pub(crate) preemptions: Vec<stormglass_kernel::Preempted>,
 }
 
 impl SingleCheckRun {
@@ -61,6 +62,7 @@ pub(crate) fn run_on_other_engine(trial: &Trial, probe: Probe) -> SingleCheckRun
         judged,
         work: RUN_COST + OTHER_ENGINE_FACTOR * (events + end.since(Time::ZERO).as_millis()),
         answers: Vec::new(),
+        preemptions: Vec::new(),
     }
 }
 
@@ -72,7 +74,7 @@ pub(crate) fn continue_single_check(
 ) -> SingleCheckRun {
     let (mut before, mut after) = (0, 0);
     let calls = Progress::calls();
-    let (mut running, mut answers) = (None, Vec::new());
+    let (mut running, mut answers, mut preemptions) = (None, Vec::new(), Vec::new());
     let judged = catch_panic(|| {
         let watched = watchdog::watch(&trial.system, &trial.closed, Kernel::NAME);
         let simulation = running.insert(begin());
@@ -85,7 +87,7 @@ pub(crate) fn continue_single_check(
             violated = is_wanted(&verdict);
         }
         after = simulation.stats().events;
-        answers = simulation.answers().to_vec();
+        (answers, preemptions) = (simulation.answers().to_vec(), simulation.preemptions());
         let simulation = running.take().expect("the simulation was stored above");
         let run = if violated { simulation.stop() } else { simulation.finish() };
         drop(watched);
@@ -101,5 +103,6 @@ pub(crate) fn continue_single_check(
         judged,
         work: RUN_COST + after - before + CALL_COST * (Progress::calls() - calls),
         answers,
+        preemptions,
     }
 }

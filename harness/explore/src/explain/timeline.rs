@@ -22,6 +22,7 @@ mod named;
 mod news;
 mod output;
 mod path;
+mod preemptions;
 mod roles;
 mod shape;
 mod tidy;
@@ -31,7 +32,7 @@ mod wording;
 use stormglass_core::history::OperationId;
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record, Trace};
+use stormglass_core::trace::{Kind, PREEMPTED, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::{OpenPlan, Plan};
@@ -92,13 +93,16 @@ pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &Tra
         return of_violation(violation, run, false);
     }
     let (mut tidier, mut trace, mut output) = (Tidier::new(system), Trace::default(), Vec::new());
+    let mut preempted = Vec::new();
     for record in records {
         match system.detail(record) {
+            _ if record.kind == Kind::Event && record.text.starts_with(PREEMPTED) => preempted.push(record),
             Detail::Output(text) => output.push((record, text)),
             _ => trace.records.extend(tidier.shown(record.clone())),
         }
     }
     let mut timeline = of_violation(violation, &TracedRun { trace: &trace, ..*run }, !output.is_empty());
+    preemptions::add_to(&mut timeline, &preempted, violation, run);
     output::add_to(&mut timeline, &output, violation, run, MOST_LINES);
     timeline
 }

@@ -33,6 +33,12 @@ impl Saved {
         system.check_cluster(&closed)?;
         plan.check_buggify(&system.buggify_points())?;
         support::check_faults(&**subject, &*system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
+        support::check_triggers(
+            &**subject,
+            &*system,
+            "faults",
+            &mut plan.faults.iter().map(|it| it.after.as_ref()),
+        )?;
         let faults = closed.faults.iter().map(|fault| &fault.inject);
         let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
         known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))?;
@@ -48,13 +54,19 @@ impl Saved {
             logs: None,
         };
         let (seed, expect) = (plan.seed, plan.expect.clone());
-        let prepared =
-            Prepared { setup, system, source: PlanSource::Plan(Arc::new(plan), Arc::new(closed)), warnings };
-        let correct_version = prepared.trial(seed)?.correct_version()?.map(|correct| Prepared {
-            system: correct.system,
-            source: PlanSource::Plan(correct.plan, correct.closed),
-            ..prepared.clone()
-        });
+        let prepared = Prepared {
+            setup,
+            system,
+            source: PlanSource::Plan(Arc::new(plan), Arc::new(closed)),
+            with_waits: None,
+            warnings,
+        };
+        let correct_version =
+            prepared.draw(&prepared.source, seed)?.correct_version()?.map(|correct| Prepared {
+                system: correct.system,
+                source: PlanSource::Plan(correct.plan, correct.closed),
+                ..prepared.clone()
+            });
         Ok(Saved { expect, prepared, correct_version })
     }
 }

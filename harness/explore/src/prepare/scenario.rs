@@ -42,6 +42,12 @@ impl Prepared {
             "fault",
             &mut scenario.faults.iter().map(|it| &it.inject),
         )?;
+        support::check_triggers(
+            &**subject,
+            &*system,
+            "fault",
+            &mut scenario.faults.iter().map(|it| it.after.as_ref()),
+        )?;
         let named = scenario.nemesis.as_ref().and_then(|nemesis| nemesis.faults.as_deref());
         support::check_kinds(&**subject, &*system, named.unwrap_or_default())?;
         if closed.bug.is_some() {
@@ -82,19 +88,25 @@ impl Prepared {
             #[cfg(feature = "command")]
             logs: None,
         };
+        let measures_waits = system.facts().has_operating_system
+            && scenario.nemesis.as_ref().is_some_and(|it| it.timers.is_none());
         scenario.follow_timers_of(&subject.settings(), &|path| migrations.is_without_effect(path));
         if let Some(nemesis) = scenario.nemesis.as_mut().filter(|_| system.judges_waits()) {
             nemesis.keep_rate.get_or_insert(true);
         }
         leave_out_unsupported(&mut scenario, &setup);
-        let source = PlanSource::Scenario(Arc::new(scenario.clone()), Arc::new(scenario.clone().into()));
-        let prepared = Prepared { setup, system, source, warnings };
+        let source = PlanSource::of(scenario.clone());
+        let with_waits = measures_waits.then(Arc::default);
+        let prepared = Prepared { setup, system, source, with_waits, warnings };
 
         // Some errors of a scenario only appear when a plan is drawn, so draw one now.
-        prepared.trial(Seed(0))?;
+        prepared.draw(&prepared.source, Seed(0))?;
         // Seeds draw the size of the cluster, on which the budget depends.
-        let may_lose_a_copy =
-            |seed| prepared.trial(Seed(seed)).is_ok_and(|it| prepared.system.may_lose_a_copy(&it.closed));
+        let may_lose_a_copy = |seed| {
+            prepared
+                .draw(&prepared.source, Seed(seed))
+                .is_ok_and(|it| prepared.system.may_lose_a_copy(&it.closed))
+        };
         reject_spared(&scenario, || (0..32).any(may_lose_a_copy))?;
         Ok(prepared)
     }

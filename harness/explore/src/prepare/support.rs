@@ -5,7 +5,7 @@ use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::OpenScenario;
-use stormglass_plan::trigger::Trigger;
+use stormglass_plan::trigger::{NodeEvent, Trigger};
 use stormglass_subject::{AnySystem, ConfiguredSystem};
 
 use super::{Setup, Trial};
@@ -33,7 +33,7 @@ pub(super) fn leave_out_absent(
         plan.buggify.retain(|point, _| listed.contains(&&point[..]));
     }
     if !setup.subject.engines().kernel {
-        plan.faults.iter_mut().for_each(|fault| fault.after = None);
+        plan.faults.iter_mut().filter(|fault| fault.timed().is_none()).for_each(|fault| fault.after = None);
     }
     count(plan) < before
 }
@@ -85,6 +85,22 @@ pub(super) fn check_faults(
         faults.enumerate().find_map(|(index, fault)| Some((index, fault, fault.unfit(system.facts())?)));
     unfit.map_or(Ok(()), |(index, fault, why)| {
         Err(unfit_for(subject, format!("{list}[{index}].inject"), fault.kind(), why))
+    })
+}
+
+/// The same for their triggers. Only real programs tell of their logs, renames and conditions.
+pub(super) fn check_triggers(
+    subject: &dyn AnySystem,
+    system: &dyn ConfiguredSystem,
+    list: &str,
+    triggers: &mut dyn Iterator<Item = Option<&Trigger>>,
+) -> Result<(), Problem> {
+    let is_unknown = |event: &NodeEvent| event.needs_programs() && !system.facts().has_operating_system;
+    let unknown =
+        triggers.enumerate().find_map(|(index, it)| Some((index, it?.node_event().filter(is_unknown)?)));
+    unknown.map_or(Ok(()), |(index, event)| {
+        let what = format!("{} runs no real program, so no fault can wait until {event}", subject.name());
+        Err(Problem::new(format!("{list}[{index}].after"), what).help("choose another kind of event"))
     })
 }
 

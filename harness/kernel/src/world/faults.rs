@@ -39,7 +39,7 @@ impl dyn Control + '_ {
             let Parts { node_events, triggers, .. } = self.parts();
             match (trigger, node_events, triggers) {
                 _ if healing => {}
-                (Trigger::Event { kind, nth, .. }, Some(events), _) => events.wait(kind, nth, index, id),
+                (trigger @ Trigger::Event { .. }, Some(events), _) => events.wait(trigger, index, id),
                 (trigger, _, Some(triggers)) => triggers.wait(trigger, index, id),
                 (trigger, ..) => unreachable!("the world has not prepared for a fault {trigger}"),
             }

@@ -10,6 +10,7 @@ use stormglass_core::commons::Commons;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
+use stormglass_plan::kind::OpenKind;
 
 use super::{World, key_of};
 use crate::hosts::Input;
@@ -58,10 +59,11 @@ impl<S: System> World<S> {
     }
 
     /// Schedules what a step has asked for in the commons.
-    pub(super) fn serve_commons(&mut self, step: CausalId) {
+    pub(super) fn serve_commons(&mut self, host: u32, step: CausalId) {
         if !self.hosts.commons.has_requests() {
             return;
         }
+        self.notice_programs(host);
         let (now, id) = (self.now(), step.child(HOST_EVENT + 1));
         for address in std::mem::take(&mut self.hosts.commons.woken) {
             let event = ControlEvent::Woken { host: self.index_of(address) };
@@ -83,7 +85,7 @@ impl<S: System> World<S> {
     pub(super) fn count_disturbed_calls(&mut self, host: u32) {
         let calls = self.hosts.take_disturbed_calls(host);
         if calls > 0
-            && let Some((fault, _)) = self.faults.short_io(&self.plan, host)
+            && let Some(fault) = self.faults.latest(&self.plan, host, OpenKind::ShortIo)
         {
             self.faults.effect(fault).disturbed += calls;
         }

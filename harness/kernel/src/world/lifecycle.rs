@@ -6,6 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::trace::Kind;
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::trigger::NodeEvent;
 use stormglass_threads::panics;
 
@@ -116,8 +117,12 @@ impl<S: System> World<S> {
         if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
             self.notify(host, id, HostEvent::Paused);
         }
-        if S::OPERATING_SYSTEM && self.faults.short_io(&self.plan, host).is_some() {
-            self.control().tell_short_io(host, id.child(FOLLOW_UP));
+        for (kind, cause) in
+            [(OpenKind::ShortIo, id.child(FOLLOW_UP)), (OpenKind::Preempt, id.child(FOLLOW_UP).child(0))]
+        {
+            if S::OPERATING_SYSTEM && self.faults.latest(&self.plan, host, kind).is_some() {
+                self.control().tell_host(host, cause, kind);
+            }
         }
         self.notice(NodeEvent::Restart, host as usize);
         self.accept(host, id, Input::Start);

@@ -11,6 +11,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::trace::{Kind, Record};
+use stormglass_plan::trigger::NodeEvent;
 use stormglass_threads::panics;
 
 use super::{Observation, World};
@@ -172,7 +173,7 @@ impl<S: System> World<S> {
             self.record_quiet_step(host, id);
         }
         if S::OPERATING_SYSTEM {
-            self.serve_commons(id);
+            self.serve_commons(host, id);
         }
     }
 
@@ -195,7 +196,7 @@ impl<S: System> World<S> {
             self.record_fired_points(host, id);
         }
         if S::OPERATING_SYSTEM {
-            self.serve_commons(id);
+            self.serve_commons(host, id);
         }
     }
 
@@ -252,6 +253,7 @@ impl<S: System> World<S> {
         if self.hosts.are_watched() && self.hosts.crashes_after_sync(host) {
             return self.crash_now(host, id);
         }
+        self.notice(if result.is_ok() { NodeEvent::Sync } else { NodeEvent::FailedSync }, host as usize);
         self.accept(host, id, Input::Synced(sync, result));
     }
 }

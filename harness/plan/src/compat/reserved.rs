@@ -38,7 +38,7 @@ const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
 const ORDER: &str = "order";
 const NEWER_KINDS: &str = "newer-kinds";
-/// By the ids of their faults.
+/// By the ids of their faults in a plan, and by their indexes in a scenario.
 const TRIGGERS: &str = "triggers";
 
 const QUIET_END: &str = "quiet-end";
@@ -75,6 +75,12 @@ impl OpenScenario {
     pub(super) fn pack(&mut self) {
         let mut kinds = NewerKinds::default();
         add(&mut self.params, MODES, &self.modes);
+        let triggers = self
+            .faults
+            .iter()
+            .enumerate()
+            .filter_map(|(index, it)| Some((index.to_string(), it.after.as_ref()?)));
+        add(&mut self.params, TRIGGERS, &triggers.collect::<BTreeMap<_, _>>());
         add(&mut self.params, CHANGES, &self.changes);
         add(&mut self.params, KNOWN, &Known { known: self.known.clone() });
         if let Some(it) = self.nemesis.clone() {
@@ -103,6 +109,12 @@ impl OpenScenario {
         for (name, table) in take(&mut self.params)? {
             match (&name[..], &mut self.nemesis, &mut self.alerts) {
                 (KNOWN, ..) => Known { known: self.known } = read_value("", &table)?,
+                (TRIGGERS, ..) => {
+                    let mut triggers: BTreeMap<String, Trigger> = read_value(TRIGGERS, &table)?;
+                    (0..)
+                        .zip(&mut self.faults)
+                        .for_each(|(index, it)| it.after = triggers.remove(&format!("{index}")));
+                }
                 (MODES, ..) => self.modes = read_value(MODES, &table)?,
                 (CHANGES, ..) => self.changes = read_changes(&table)?,
                 (NEMESIS, Some(it), _) => {

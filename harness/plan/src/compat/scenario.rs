@@ -130,14 +130,14 @@ impl TimedFault {
 
 impl From<TimedFault> for OpenTimedFault {
     fn from(TimedFault { at, lasts, repeat, inject }: TimedFault) -> OpenTimedFault {
-        OpenTimedFault { at, lasts, repeat, inject: inject.into() }
+        OpenTimedFault { at, lasts, after: None, repeat, inject: inject.into() }
     }
 }
 
 impl From<OpenScenario> for Scenario {
     fn from(mut scenario: OpenScenario) -> Scenario {
         scenario.pack();
-        let closed = |OpenTimedFault { at, lasts, repeat, inject }| TimedFault {
+        let closed = |OpenTimedFault { at, lasts, after: _, repeat, inject }| TimedFault {
             at,
             lasts,
             repeat,

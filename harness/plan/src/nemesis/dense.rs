@@ -8,7 +8,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose, Ratio, Seed};
 use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
-use super::{FaultSource, fault_id};
+use super::{FaultSource, Participants, fault_id};
 use crate::fault::{Clock, ClockDrift, Delay, Duplicate, Hold, Loss, OpenFault, Release, Strength, Target};
 use crate::kind::{Family, OpenKind};
 use crate::latency::Latency;
@@ -46,6 +46,7 @@ fn draw_kinds(kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
         OpenKind::Partition | OpenKind::Pause | OpenKind::RegionOutage | OpenKind::WanCut => 45,
         // A node that only some others hear is worse than a lost one.
         OpenKind::Sever => 35,
+        OpenKind::Preempt => 50,
         OpenKind::StallDisk | OpenKind::CrashAtPoint | OpenKind::ClockJump => 25,
         _ => (300 / originals as u64).min(50),
     };
@@ -96,7 +97,7 @@ impl Series {
             timer,
             gap: log_uniform_span(draws, shortest, span / 9),
             strength: Strength::new(draws.between(2, 4)),
-            event: draw_event(kind, draws),
+            event: (kind.family() != Family::Load).then_some(draw_event(source.participants, draws)),
             aimed: share(draws, [2, 3, 2]),
             chained: share(draws, [1, 1, 0]),
             brief: if kind == OpenKind::Crash { share(draws, [2, 2, 1]) } else { Ratio::ZERO },
@@ -152,17 +153,30 @@ impl Series {
     }
 }
 
-/// The event that the faults of a kind follow in this seed.
-fn draw_event(kind: OpenKind, draws: &mut Draws) -> Option<NodeEvent> {
-    let events = [
+/// An event after which a fault is likely to show a bug.
+pub(super) fn draw_event(participants: Participants, draws: &mut Draws) -> NodeEvent {
+    let of_state_machines = [
         (3, NodeEvent::UnusualMessage),
         (3, NodeEvent::RoleChange),
         (3, NodeEvent::UnsyncedWrite),
         (1, NodeEvent::Reply),
         (1, NodeEvent::Restart),
     ];
-    let event = *weighted(draws, &events);
-    (kind.family() != Family::Load).then_some(event)
+    let of_programs = [
+        (3, NodeEvent::UnusualLine),
+        (2 * u32::from(participants.leaders), NodeEvent::RoleChange),
+        (2, NodeEvent::UnsyncedWrite),
+        (1, NodeEvent::Sync),
+        (2, NodeEvent::Rename),
+        (2, NodeEvent::Reply),
+        (1, NodeEvent::Restart),
+        // Assertions are known only when they run.
+        (if participants.has_conditions { 3 } else { 1 }, NodeEvent::Condition),
+    ];
+    *weighted(
+        draws,
+        if participants.facts.has_operating_system { &of_programs } else { &of_state_machines[..] },
+    )
 }
 
 /// Makes a fault wait for an event. Most such faults hit the node of the event.

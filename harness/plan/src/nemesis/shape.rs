@@ -80,11 +80,12 @@ impl Storm {
         if weights.is_empty() || !CHAOS.contains(&phases.chaos) {
             return spread;
         }
+        let may_shorten = !scenario.has_fixed_times(facts);
         let storm = match weighted(&mut draws, &weights) {
             Shape::Spread => spread,
-            Shape::Dense => spread.dense(timers, !scenario.has_fixed_times(), &mut draws),
+            Shape::Dense => spread.dense(timers, may_shorten, &mut draws),
             Shape::Long => spread.long(timers, &mut draws),
-            Shape::Lasting => spread.lasting(scenario, timers, &mut draws),
+            Shape::Lasting => spread.lasting(nemesis, timers, may_shorten, &mut draws),
         };
         if nemesis.keep_rate.unwrap_or_else(|| has_bounds(scenario)) {
             Storm { thinning: 1, has_reading_spells: false, ..storm }
@@ -121,9 +122,15 @@ impl Storm {
         Storm { shape: Shape::Dense, ..self }
     }
 
-    fn lasting(self, scenario: &OpenScenario, timers: &[Duration], draws: &mut Draws) -> Storm {
-        let is_light = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.intensity == Intensity::Light);
-        let mut storm = self.clone().dense(timers, !scenario.has_fixed_times(), draws);
+    fn lasting(
+        self,
+        nemesis: &OpenNemesis,
+        timers: &[Duration],
+        may_shorten: bool,
+        draws: &mut Draws,
+    ) -> Storm {
+        let is_light = nemesis.intensity == Intensity::Light;
+        let mut storm = self.clone().dense(timers, may_shorten, draws);
         if is_light || draws.below(2) == 0 {
             storm.timers.clear();
         }
@@ -182,15 +189,22 @@ impl Storm {
 }
 
 /// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
-/// has too few seeds to share.
+/// has too few seeds to share, unless it is made of programs.
 impl OpenScenario {
+    /// Whether the faults of this seed depend on the timers of the nemesis.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn follows_timers(&self, seed: Seed, facts: Facts) -> bool {
+        Storm::draw(self, seed, facts).shape != Shape::Spread
+    }
+
     /// The shapes from which the seeds of a system with these facts draw; none without a nemesis.
     #[must_use]
     pub fn drawn_shapes(&self, facts: Facts) -> Vec<Shape> {
         match &self.nemesis {
             None => Vec::new(),
             Some(OpenNemesis { shapes: Some(shapes), .. }) => shapes.clone(),
-            _ if has_bounds(self) || facts.is_costly => vec![Shape::Spread],
+            _ if has_bounds(self) || facts.is_costly && !facts.has_operating_system => vec![Shape::Spread],
             Some(OpenNemesis { intensity: Intensity::Light, .. }) => {
                 vec![Shape::Spread, Shape::Long, Shape::Lasting]
             }

@@ -35,7 +35,8 @@ fn draw_kinds(nemesis: &OpenNemesis, kinds: &[OpenKind], seed: Seed) -> Vec<Open
     let mut kinds = kinds.to_vec();
     let number = |kind: OpenKind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
     let fallback = kinds.iter().copied().min_by_key(|&kind| number(kind));
-    kinds.retain(|&kind| number(kind) < share);
+    // Only this kind finds races, and it does little harm.
+    kinds.retain(|&kind| number(kind) < if kind == OpenKind::Preempt { u64::MAX / 2 } else { share });
     if kinds.is_empty() {
         kinds.extend(fallback);
     }
@@ -123,6 +124,7 @@ pub(super) mod tests {
             clients: 3,
             leaders: true,
             facts: Facts::default(),
+            has_conditions: false,
             may_lose_a_copy: true,
             features: Features { wire: false, regions: false, clients: true },
         }

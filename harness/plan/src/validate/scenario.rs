@@ -40,6 +40,7 @@ impl OpenScenario {
         for (index, fault) in self.faults.iter().enumerate() {
             let path = format!("fault[{index}]");
             check_times(&path, fault, &timeline, &mut problems);
+            problems.extend(fault.after.as_ref().and_then(|it| it.problem(&path, &fault.inject, &|_| false)));
             fault.inject.check(&format!("{path}.inject"), &mut problems);
             self.check_targets(&format!("{path}.inject"), &fault.inject, &mut problems);
         }
@@ -192,8 +193,9 @@ impl OpenScenario {
         for (index, fault) in self.faults.iter().enumerate() {
             for (earlier, other) in self.faults[..index].iter().enumerate() {
                 let targets = fault.inject.targets();
-                // Two faults for different ports or messages can overlap.
-                let is_other = fault.inject.kind() == OpenKind::Only && fault.inject != other.inject;
+                // Two faults for different ports or messages can overlap, and so can those that wait for different events.
+                let is_other = fault.inject.kind() == OpenKind::Only && fault.inject != other.inject
+                    || fault.after != other.after;
                 if is_other || fault.inject.kind() != other.inject.kind() || targets != other.inject.targets()
                 {
                     continue;

@@ -253,6 +253,9 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     let result = match outcome {
         Err(Abort::Failed(failure)) => return Err(failure),
         Err(Abort::Blocked(wait)) if os.tasks.threads.contains_key(&id) => {
+            if let Some(deadline) = progress.deadline.filter(|_| !progress.is_repeated) {
+                os.seen.note_wait(os.clock.until(deadline));
+            }
             progress.is_repeated = true;
             progress.checked.set(0);
             os.tasks.thread_mut(id).state =

@@ -123,7 +123,8 @@ impl Debuggee<'_> {
     }
 
     pub fn read(&self, address: u64, buffer: &mut [u8]) -> Result<(), Errno> {
-        self.memory()?.read(address, buffer)
+        let thread = self.threads().first().copied().ok_or(Errno::ESRCH)?;
+        self.os.tasks.thread(thread).real.read_original(address, buffer)
     }
 
     pub fn write(&mut self, address: u64, bytes: &[u8]) -> Result<(), Errno> {

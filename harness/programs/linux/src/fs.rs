@@ -92,6 +92,7 @@ pub(crate) struct FileSystem {
 pub(crate) struct Events {
     pub(crate) disk_changed: bool,
     pub(crate) disk_failed: bool,
+    pub(crate) has_renamed: bool,
     /// The real files that were opened for the first time, with their paths for programs.
     pub(crate) opened: Vec<(String, PathBuf)>,
     /// The same for the real folders that were listed.

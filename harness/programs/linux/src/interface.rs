@@ -10,6 +10,7 @@ use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::disk::Disk;
 use stormglass_core::random::Draws;
+use stormglass_core::reach::Inside;
 use stormglass_core::time::{Duration, Time};
 use stormglass_tracer::USER;
 
@@ -73,6 +74,8 @@ pub struct HostConfig {
     pub names: Vec<(IpAddr, String)>,
     /// The paths of the files to which programs write assertions, like those of `logs`. Without any, they cannot talk to the simulation.
     pub assertion_files: Vec<String>,
+    /// The code that the run has reached before this boot. Without it, functions are not counted.
+    pub reached: Option<Inside>,
 }
 
 /// A real folder with the files of an image.
@@ -163,6 +166,7 @@ impl Config {
                 volumes: Vec::new(),
                 names: Vec::new(),
                 assertion_files: Vec::new(),
+                reached: None,
             },
         }
     }
@@ -310,6 +314,12 @@ pub enum Notice {
     /// A program has synced a file in this shared volume, for the first time on this machine.
     #[doc(hidden)]
     SyncedShared(String),
+    /// A program has renamed a file on the disk.
+    #[doc(hidden)]
+    Renamed,
+    /// A thread is preempted at the place with this number, and held back for this long. The text names the thread and its functions.
+    #[doc(hidden)]
+    Preempted(u32, Duration, String),
 }
 
 /// Standard output or standard error.

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `machine`, `interface` | what the simulation calls, and what it gets back |
 //! | `scheduler` | chooses the thread that runs, and ends waits |
+//! | `coverage` | notes which code programs reach |
 //! | `debugger` | halts a process at breakpoints, without a change of the run |
 //! | `calls` | the system calls, one file for each area |
 //! | `tasks`, `credentials` | processes, threads, signals and users |
@@ -23,6 +24,7 @@ mod os;
 mod scheduler;
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
 mod debugger;
+mod coverage;
 mod calls;
 mod tasks;
 mod credentials;

@@ -1,6 +1,7 @@
 //! One boot of a host, as the simulation drives it.
 
 mod copies;
+mod disturbing;
 mod inspection;
 
 use std::io;
@@ -9,7 +10,6 @@ use std::rc::Rc;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{Disk, DiskError, SyncId};
-use stormglass_core::random::Ratio;
 use stormglass_core::random::{CausalId, Draws, Purpose, mix};
 use stormglass_core::time::{Duration, Time};
 use stormglass_tracer::Tracer;
@@ -79,6 +79,8 @@ impl Machine {
             network: Network::among(config.address, &config.host.neighbourhood, config.host.behaviours),
             report: Report::default(),
             short_io: Default::default(),
+            preempting: Default::default(),
+            seen: crate::coverage::Seen::new(config.host.reached.clone()),
             activity: 0,
             debugger: None,
             config,
@@ -269,16 +271,6 @@ impl Machine {
         self.is_paused = paused;
     }
 
-    /// From now on, this share of the reads and writes of connections is short, and this share of waits is interrupted.
-    pub const fn set_short_io(&mut self, short: Ratio, interrupted: Ratio) {
-        (self.os.short_io.short, self.os.short_io.interrupted) = (short, interrupted);
-    }
-
-    /// How many calls were short or interrupted since the last time that this was asked.
-    pub fn take_disturbed_calls(&mut self) -> u64 {
-        std::mem::take(&mut self.os.short_io.calls)
-    }
-
     /// A packet arrives.
     pub fn receive(&mut self, from: Ipv4Addr, packet: Packet, host: &mut Host<'_>) {
         self.advance(host);
@@ -313,6 +305,7 @@ impl Machine {
         // A program may exit because of the disk, so that comes first.
         let events = std::mem::take(&mut fs.events);
         let mut notices = Vec::from_iter(events.disk_failed.then_some(Notice::DiskFailed));
+        notices.extend(events.has_renamed.then_some(Notice::Renamed));
         notices.extend(events.opened.into_iter().map(|(path, real)| Notice::Opened(path, real)));
         notices.extend(events.listed.into_iter().map(|(path, real)| Notice::Listed(path, real)));
         for name in network.take_unknown_names() {

@@ -34,6 +34,8 @@ pub(crate) struct Os {
     pub(crate) network: Network,
     pub(crate) report: Report,
     pub(crate) short_io: crate::calls::ShortIo,
+    pub(crate) preempting: crate::scheduler::preemption::Preempting,
+    pub(crate) seen: crate::coverage::Seen,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,
     pub(crate) debugger: Option<crate::debugger::Debugger>,

@@ -1,9 +1,10 @@
 //! Chooses the thread that runs, lets it run to its next call, and ends waits.
 //!
 //! A thread alternates between two kinds of turns: it computes until it makes a call, and the call is executed. After each turn the
-//! seed may choose another thread. Computing takes no virtual time, and calls take a little.
+//! seed may choose another thread. Computing takes no virtual time, and calls take a little. A fault can add [further turns](preemption).
 
 mod polling;
+pub(crate) mod preemption;
 
 use stormglass_core::time::Duration;
 use stormglass_tracer::{Round, Stop, TICK_NANOS};
@@ -12,12 +13,12 @@ pub(crate) use polling::{Polling, Turn, note_turn};
 
 use crate::calls::{self, Pending, Wait};
 use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos};
-use crate::debugger;
 use crate::descriptors::{self, Object};
 use crate::interface::Failure;
 use crate::os::Os;
 use crate::tasks::stacks::Loop;
 use crate::tasks::{Id, State, Thread, signals};
+use crate::{coverage, debugger};
 
 /// The longest step.
 const SLICE: Nanos = 200 * MICROSECOND;
@@ -94,6 +95,7 @@ impl Scheduler {
                     (progress.deadline, has_ended || is_interrupted && wait.is_interruptible())
                 }
                 State::Parked { until, .. } | State::Resting(until) => (Some(*until), is_interrupted),
+                State::Held(until) => (Some(*until), false),
                 State::Ready | State::Calling(_) => (None, true),
             };
             match deadline.map(|deadline| os.clock.until(deadline)) {
@@ -118,7 +120,7 @@ impl Scheduler {
                     false => Ok(()),
                 }
             }
-            State::Ready | State::Resting(_) | State::Parked { .. } => self.compute(os, id),
+            State::Ready | State::Resting(_) | State::Held(_) | State::Parked { .. } => self.compute(os, id),
         }
     }
 
@@ -127,15 +129,24 @@ impl Scheduler {
         if !signals::deliver(os, id) {
             return Ok(());
         }
+        coverage::prepare(os, id)?;
+        preemption::prepare(os, id)?;
         os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - os.clock.uptime_offset);
         let stop = run_to_stop(os, id, &mut self.busy)?;
         let cost = os.tracer.clock().spent() + CALL;
         os.clock.now += cost;
+        coverage::collect(os, id);
         match stop {
             Ok(Stop::Call(number, arguments)) => {
                 os.tasks.thread_mut(id).state = State::Calling(Pending::new(number, arguments));
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
+            Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.preempted_at => {
+                self.current = 0;
+                abort_sequence(os.tasks.thread_mut(id));
+                self.find_ready(os);
+                preemption::stopped(os, id, address, self.ready.len() > 1)?;
+            }
             Ok(Stop::Yield | Stop::Tick) => {
                 self.current = 0;
                 note_turn(os, id, if os.tracer.clock().has_paused() { Turn::Paused } else { Turn::InVain });
@@ -181,6 +192,12 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
     loop {
         match debugger::resume(os, id)? {
             Stop::Tick => (ticks, *busy) = (ticks + 1, *busy + 1),
+            Stop::Call(number, arguments)
+                if let Some(result) = coverage::execute(os, id, number, arguments) =>
+            {
+                os.tasks.thread_mut(id).real.registers_mut().set_result(result);
+                continue;
+            }
             stop => return Ok(Ok(stop)),
         }
         if ticks >= FIRST_SUSPICION

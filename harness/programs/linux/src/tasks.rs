@@ -88,6 +88,8 @@ pub(crate) enum State {
     Calling(Pending),
     /// It has polled for long, and computes again at this moment.
     Resting(Deadline),
+    /// It has been preempted, and computes again at this moment. Signals wait until then.
+    Held(Deadline),
     /// It spins in this round of instructions.
     Parked {
         since: Nanos,
@@ -146,6 +148,7 @@ pub(crate) struct Program {
     pub(crate) loader: Option<Ino>,
     /// The files whose code it has mapped since its start.
     pub(crate) libraries: Vec<(Ino, Loaded)>,
+    pub(crate) counted: crate::coverage::Counted,
 }
 
 impl Program {

@@ -6,6 +6,7 @@ mod effects;
 mod instructions;
 mod layouts;
 mod messengers;
+mod places;
 mod processor;
 mod registers;
 mod signal_frame;
@@ -20,7 +21,10 @@ pub(crate) use instructions::{
 };
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
 #[doc(hidden)]
-pub use messengers::{TELL_JSON, TELL_WORDS, messenger, sdk_library};
+pub use messengers::{
+    MOST_EDGES, TELL_EDGE, TELL_GUARDS, TELL_JSON, TELL_MODULE, TELL_WORDS, messenger, sdk_library,
+};
+pub(crate) use places::{LOCK, places_in};
 pub(crate) use processor::auxiliary_value;
 pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};

@@ -105,6 +105,7 @@ impl Copier {
         advise(original, mappings, true)?;
         let (child, mut space) = (child?, Space::default());
         space.is_unusual = original.space().is_unusual;
+        space.breakpoints = std::mem::take(&mut child.space().breakpoints);
         for mapping in mappings.iter().filter(|mapping| mapping.name == DATA_FILE) {
             let Some(file) = self.files.get(&mapping.inode) else { continue };
             if mapping.is_shared {

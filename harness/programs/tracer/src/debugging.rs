@@ -1,12 +1,13 @@
 //! Breakpoints, single steps and registers for a debugger.
 //!
-//! Breakpoints are in the memory only while a thread runs. So children, copies and the debugger itself never see them.
+//! Its breakpoints are in the memory only while a thread runs. So children, copies and the debugger itself never see them.
 
 use std::collections::BTreeSet;
 
 use nix::errno::Errno;
 
 use crate::arch;
+use crate::breakpoints::Purpose;
 use crate::error::Error;
 use crate::memory::Memory;
 use crate::page::Tracer;
@@ -20,11 +21,10 @@ impl Thread {
         breakpoints: &BTreeSet<u64>,
         tracer: &Tracer,
     ) -> Result<Option<Stop>, Error> {
-        let memory = self.memory();
-        let set = |&address: &u64| Some((address, memory.patch(address, &[arch::BREAK]).ok()? as u8));
-        let replaced: Vec<(u64, u8)> = breakpoints.iter().filter_map(set).collect();
+        let addresses = Vec::from_iter(breakpoints.iter().copied());
+        self.add_breakpoints(&addresses, Purpose::Debugger)?;
         let stop = self.resume(tracer);
-        replaced.into_iter().for_each(|(address, byte)| _ = memory.patch(address, &[byte]));
+        _ = self.remove_breakpoints(&addresses, Purpose::Debugger);
         let before = self.registers().instruction_pointer().wrapping_sub(1);
         Ok(match stop? {
             Stop::Fault(fault) if fault.signal == libc::SIGTRAP && breakpoints.contains(&before) => {
@@ -38,6 +38,9 @@ impl Thread {
     /// Executes one instruction. `None` unless that stops the thread.
     #[doc(hidden)]
     pub fn resume_once(&mut self, tracer: &Tracer) -> Result<Option<Stop>, Error> {
+        if !self.pass_breakpoint()? && self.meet_breakpoint()? {
+            return Ok(Some(Stop::Yield));
+        }
         let after = arch::after_special(self.registers(), self.memory());
         if after.is_none() && arch::can_step(self.registers(), self.memory()) && self.step()? {
             return Ok(None);

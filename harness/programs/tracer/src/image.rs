@@ -20,6 +20,7 @@ use elf::{ElfStream, abi};
 use crate::arch;
 use crate::error::Error;
 use crate::page::memory_file;
+use crate::stack::Tables;
 
 /// Identifies the content of a file: its device, inode, length and time of change.
 type Version = (u64, u64, u64, i64, i64);
@@ -28,7 +29,7 @@ type Version = (u64, u64, u64, i64, i64);
 static KNOWN: Mutex<BTreeMap<Version, Option<Arc<Image>>>> = Mutex::new(BTreeMap::new());
 /// Programs can write new files without end.
 const MOST_KNOWN: usize = 4096;
-/// Each copy takes a descriptor and memory.
+/// Each copy takes a descriptor and memory, and the tables of a file take memory too.
 const MOST_COPIES: usize = 256;
 const MOST_COPIED_BYTES: u64 = 2 << 30;
 /// The descriptor of the loader while a program is executed, and the path that its copy has for it.
@@ -42,11 +43,13 @@ const CHUNK: u64 = 1 << 18;
 pub struct Image {
     pub(crate) entry: u64,
     interpreter: Option<PathBuf>,
-    segments: Vec<ProgramHeader>,
+    pub(crate) segments: Vec<ProgramHeader>,
     /// The offsets in the file of the instructions that must trap.
     traps: Vec<u64>,
     /// The copy with the traps, and that which also names [`LOADER`].
     copies: [OnceLock<File>; 2],
+    /// They are read when something needs them.
+    pub(crate) tables: OnceLock<Tables>,
 }
 
 impl Image {
@@ -100,6 +103,7 @@ impl Image {
             segments,
             traps: Vec::new(),
             copies: Default::default(),
+            tables: OnceLock::new(),
         };
         for range in code {
             for offset in candidates(file, &range) {
@@ -134,14 +138,14 @@ impl Image {
         segment.p_vaddr.checked_add(offset - segment.p_offset)
     }
 
-    fn offset_of(&self, address: u64) -> Option<u64> {
+    pub(crate) fn offset_of(&self, address: u64) -> Option<u64> {
         let contains =
             |it: &&ProgramHeader| it.p_type == abi::PT_LOAD && address.wrapping_sub(it.p_vaddr) < it.p_filesz;
         self.segments.iter().find(contains).and_then(|it| it.p_offset.checked_add(address - it.p_vaddr))
     }
 
     fn is_copied(&self) -> bool {
-        self.copies.iter().any(|copy| copy.get().is_some())
+        self.copies.iter().any(|copy| copy.get().is_some()) || self.tables.get().is_some()
     }
 
     /// What programs map instead of `file`, which has this code.
@@ -176,7 +180,7 @@ impl Image {
     }
 }
 
-fn is_code(segment: &ProgramHeader) -> bool {
+pub(crate) fn is_code(segment: &ProgramHeader) -> bool {
     segment.p_type == abi::PT_LOAD && segment.p_flags & abi::PF_X != 0
 }
 
@@ -201,7 +205,7 @@ fn candidates(file: &File, range: &Range<u64>) -> Vec<u64> {
 }
 
 /// Empty if the file does not have these bytes.
-fn read(file: &File, range: Range<u64>) -> Vec<u8> {
+pub(crate) fn read(file: &File, range: Range<u64>) -> Vec<u8> {
     let mut bytes = vec![0; range.end.saturating_sub(range.start).min(1 << 26) as usize];
     if file.read_exact_at(&mut bytes, range.start).is_err() {
         bytes.clear();

@@ -18,6 +18,7 @@
 //! | `generated` | finds them in the code that a program generates |
 //! | `pauses` | decides which `pause` instructions take time |
 //! | `spin` | recognizes loops that wait for another thread without any call |
+//! | `breakpoints`, `functions` | stops threads inside their code, and finds the places for that |
 //! | `stack`, `debugging` | names the functions on a stack, and gives a debugger its breakpoints and steps |
 //! | `pin` | keeps the tracer and its programs on one core |
 //! | [`arch`] | everything that depends on x86-64 |
@@ -26,10 +27,14 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 pub mod arch;
+#[allow(missing_docs, reason = "its items are hidden")]
+mod breakpoints;
 mod copy;
 mod debugging;
 mod error;
 mod filter;
+#[allow(missing_docs, reason = "its items are hidden")]
+mod functions;
 mod generated;
 mod image;
 mod map;
@@ -46,8 +51,12 @@ mod stack;
 mod thread;
 mod vdso;
 
+#[doc(hidden)]
+pub use breakpoints::Purpose;
 pub use copy::Copier;
 pub use error::Error;
+#[doc(hidden)]
+pub use functions::{Function, Functions};
 pub use image::Image;
 pub use mappings::Mapping;
 pub use memory::Memory;

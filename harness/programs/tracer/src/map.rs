@@ -37,6 +37,9 @@ impl Thread {
         let image = is_code.then(|| Image::of(file)).flatten();
         let file = image.as_ref().map_or(Ok(file), |image| image.with_traps(file))?;
         let mapped = self.map_file(arguments, file, is_writable, tracer)?;
+        if let (true, Ok(start)) = (is_code, mapped) {
+            self.space().breakpoints.forget(&(start..start + arguments[1]));
+        }
         if is_shared && mapped.is_ok() {
             self.space().share(file, is_writable, self.memory());
         }
@@ -73,6 +76,13 @@ impl Thread {
         let reserving = (libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_NORESERVE) as u64;
         let reserved = self.call(libc::SYS_mmap, [hint, len, libc::PROT_NONE as u64, reserving, 0, 0])?;
         Ok(reserved.map(|address| (arguments[0], arguments[3]) = (address, flags | libc::MAP_FIXED as u64)))
+    }
+
+    /// Whether its process has mapped memory that other processes may change too.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn shares_writable_memory(&self) -> bool {
+        self.space().shared.values().any(|file| file.is_writable)
     }
 
     /// Removes a mapping.

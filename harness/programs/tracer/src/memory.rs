@@ -91,6 +91,15 @@ impl Memory {
         self.poke(address, u64::from_ne_bytes(word)).map(|()| old)
     }
 
+    /// Changes one byte, also in code.
+    pub(crate) fn change_byte(self, address: u64, change: impl FnOnce(&mut u8)) -> Result<(), Errno> {
+        // An aligned word lies in one page.
+        let start = address / 8 * 8;
+        let mut word = ptrace::read(self.0, start as ptrace::AddressType)?.to_ne_bytes();
+        change(&mut word[(address - start) as usize]);
+        self.poke(start, u64::from_ne_bytes(word))
+    }
+
     /// Writes a word, also in code.
     pub(crate) fn poke(self, address: u64, word: u64) -> Result<(), Errno> {
         ptrace::write(self.0, address as ptrace::AddressType, word as libc::c_long)

@@ -1,10 +1,11 @@
-//! What a copy must know about the memory of a process: the files that it shares, and whether it has given advice about `fork`.
+//! What a copy must know about the memory of a process: the files that it shares, its breakpoints, and whether it has given advice about `fork`.
 
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 use std::sync::Arc;
 
+use crate::breakpoints::Breakpoints;
 use crate::memory::Memory;
 
 /// Each file takes a descriptor. A process that shares more of them cannot be copied.
@@ -19,6 +20,7 @@ pub(crate) struct Space {
     pub(crate) shared: BTreeMap<u64, SharedFile>,
     /// Whether only the flags of its mappings tell how to copy it.
     pub(crate) is_unusual: bool,
+    pub(crate) breakpoints: Breakpoints,
     mappings: u32,
 }
 

@@ -6,19 +6,16 @@
 mod go;
 mod tables;
 
-use std::cell::OnceCell;
 use std::fs::File;
-use std::ops::Range;
-
-use elf::ElfStream;
-use elf::abi::{PF_X, PT_LOAD};
-use elf::endian::NativeEndian;
+use std::sync::Arc;
 
 use crate::arch::Frame;
+use crate::image::{Image, is_code};
+use crate::mappings::Mapping;
 use crate::memory::Memory;
 use crate::page::PAGE;
 use crate::thread::Thread;
-use tables::Tables;
+pub(crate) use tables::Tables;
 
 /// Where a program or library is in memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,41 +30,56 @@ pub enum Loaded {
 
 /// A program or library in the memory of a process.
 pub struct Module {
-    name: String,
-    file: File,
+    pub name: String,
+    pub(crate) file: File,
+    pub(crate) image: Arc<Image>,
     /// What is added to the addresses in the file.
-    bias: u64,
-    code: Vec<Range<u64>>,
-    /// They are read when a frame needs them.
-    tables: OnceCell<Tables>,
+    pub(crate) bias: u64,
 }
 
 impl Module {
     /// `None` if the file has no such code.
     #[must_use]
     pub fn new(name: String, file: File, loaded: Loaded) -> Option<Module> {
-        let elf = ElfStream::<NativeEndian, _>::open_stream(&file).ok()?;
-        let code = || elf.segments().iter().filter(|it| it.p_type == PT_LOAD && it.p_flags & PF_X != 0);
+        let image = Image::of(&file)?;
+        let code = || image.segments.iter().filter(|it| is_code(it));
         let bias = match loaded {
-            Loaded::Entry(address) => address.wrapping_sub(elf.ehdr.e_entry),
+            Loaded::Entry(address) => address.wrapping_sub(image.entry),
             Loaded::Base(address) => address,
             Loaded::Code { address, offset } => {
                 let segment = code().find(|it| it.p_offset / PAGE * PAGE == offset).or(code().next())?;
                 address.wrapping_sub(offset).wrapping_sub(segment.p_vaddr.wrapping_sub(segment.p_offset))
             }
         };
-        let code = code().map(|it| it.p_vaddr..it.p_vaddr.saturating_add(it.p_memsz)).collect();
-        Some(Module { name, bias, code, tables: OnceCell::new(), file })
+        Some(Module { name, file, image, bias })
+    }
+
+    /// Whether all its code is among these mappings. A program may have unloaded it.
+    #[must_use]
+    pub fn is_in(&self, mappings: &[Mapping]) -> bool {
+        self.image.segments.iter().filter(|it| is_code(it)).all(|segment| {
+            let address = segment.p_vaddr.wrapping_add(self.bias);
+            mappings.iter().any(|it| {
+                it.addresses.contains(&address)
+                    && it.rights & libc::PROT_EXEC != 0
+                    && it.inode != 0
+                    && it.offset + (address - it.addresses.start) == segment.p_offset
+            })
+        })
+    }
+
+    pub(crate) fn tables(&self) -> &Tables {
+        self.image.tables.get_or_init(|| Tables::read(&self.file).unwrap_or_default())
     }
 
     fn has(&self, address: u64) -> bool {
-        self.code.iter().any(|range| range.contains(&address.wrapping_sub(self.bias)))
+        let address = address.wrapping_sub(self.bias);
+        self.image.segments.iter().any(|it| is_code(it) && address.wrapping_sub(it.p_vaddr) < it.p_memsz)
     }
 
     /// The function at an address, and the frame of its caller.
     fn function(&self, address: u64, frame: Frame, memory: Memory) -> (String, Option<Frame>) {
-        let tables =
-            self.tables.get_or_init(|| Tables::read(&self.file, self.bias, memory).unwrap_or_default());
+        let tables = self.tables();
         let address = address.wrapping_sub(self.bias);
         if let Some(function) = tables.go.as_ref().and_then(|go| go.function(address)) {
             return (function.name, function.size.and_then(|size| frame.caller(size, memory)));

@@ -24,7 +24,7 @@ pub const TICK_NANOS: u64 = 20_000_000;
 pub enum Stop {
     /// It makes the system call with this number and these arguments. Linux does not execute it.
     Call(u64, [u64; 6]),
-    /// It has read the clock many times in a row.
+    /// It has read the clock many times in a row, or a breakpoint has preempted it.
     Yield,
     /// An instruction has failed.
     Fault(Fault),
@@ -101,6 +101,9 @@ pub struct Thread {
     present: Cell<Registers>,
     /// Whether Linux may have stopped it inside a system call.
     is_in_call: Cell<bool>,
+    /// The breakpoint that has stopped it, until it continues.
+    #[doc(hidden)]
+    pub preempted_at: Option<u64>,
 }
 
 /// What `waitpid` has reported.
@@ -117,8 +120,14 @@ impl Thread {
         process.threads.borrow_mut().push(id);
         process.wait(id)?;
         let registers = Registers::load(id).map_err(Error::Ptrace)?;
-        let mut thread =
-            Thread { id, process, registers, present: Cell::new(registers), is_in_call: Cell::new(false) };
+        let mut thread = Thread {
+            id,
+            process,
+            registers,
+            present: Cell::new(registers),
+            is_in_call: Cell::new(false),
+            preempted_at: None,
+        };
         // After a real call, Linux would otherwise repeat `execveat`.
         thread.registers.take_call();
         unblock_signals(id)?;
@@ -147,6 +156,7 @@ impl Thread {
     /// # Errors
     /// If its process is gone.
     pub fn resume(&mut self, tracer: &Tracer) -> Result<Stop, Error> {
+        self.pass_breakpoint()?;
         loop {
             let status;
             (status, self.registers) = self.run_from(&self.registers)?;
@@ -156,13 +166,21 @@ impl Thread {
                         self.advise(arguments)?;
                         continue;
                     }
-                    stop => return Ok(stop),
+                    stop => return self.restore_lifted().map(|()| stop),
                 },
                 Status::Signal(libc::SIGPROF) => return Ok(Stop::Tick),
                 Status::Signal(signal) => signal,
             };
             // Signals from outside the simulation are dropped.
             let Some(fault) = self.fault(signal)? else { continue };
+            let before = self.registers.instruction_pointer().wrapping_sub(1);
+            if signal == libc::SIGTRAP && self.space().breakpoints.is_hidden(before) {
+                self.registers.jump(before);
+                match self.meet_breakpoint()? {
+                    true => return Ok(Stop::Yield),
+                    false => continue,
+                }
+            }
             match arch::execute_trapped(&mut self.registers, Memory(self.id), fault, tracer.clock()) {
                 Trapped::No if self.follow_generated(fault)? => {}
                 Trapped::No => return Ok(Stop::Fault(fault)),
@@ -215,6 +233,7 @@ impl Thread {
             registers: self.registers,
             present: Cell::new(Registers::load(id).map_err(|_| Error::Lost)?),
             is_in_call: Cell::new(true),
+            preempted_at: None,
         };
         if !is_thread {
             // A new process does not inherit the timer.
@@ -245,7 +264,7 @@ impl Thread {
 
     /// Takes the registers of another thread, and what the tracer has learnt about its process.
     pub(crate) fn become_like(&mut self, other: &Thread) {
-        self.registers = other.registers;
+        (self.registers, self.preempted_at) = (other.registers, other.preempted_at);
         self.generated().clone_from(&other.generated());
         self.process.pauses.borrow_mut().clone_from(&other.process.pauses.borrow());
         self.process.longest_round.set(other.longest_round());

@@ -46,6 +46,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             known_failures: checks.known().map(|(name, runs, _)| (name, runs)).collect(),
             never_reached: reached.never(),
             reached,
+            code: serde_json::to_value(result.tally.figures.code()).ok().filter(|code| *code != json!([])),
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
             failures: result.failures.iter().map(failure).collect(),
         };
@@ -91,6 +92,9 @@ struct Line<'r> {
     reached: Reached,
     #[serde(rename = "never-reached")]
     never_reached: Vec<String>,
+    /// How much of each real program the runs have reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<Value>,
     /// The same as `virtual-time`, for older scripts.
     #[serde(rename = "virtual-seconds")]
     virtual_seconds: f64,

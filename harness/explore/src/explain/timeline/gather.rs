@@ -151,15 +151,7 @@ impl<'g> ViolationContext<'g> {
     }
 
     fn operation(&self, id: OperationId) -> Item {
-        let (history, operation) = (self.run.history, self.run.outline.operation(id));
-        let invoked = operation.invoked.at;
-        let (at, text) = match operation.completed {
-            Some(completed) => {
-                let took = completed.at.since(invoked).rounded();
-                (completed.at, format!("{}   (invoked {took} earlier)", history.line(id)))
-            }
-            None => (invoked, format!("{} invokes {}   (never completed)", operation.client, history.op(id))),
-        };
+        let (at, text) = operation(id, self.run);
         let (conflicting, named) =
             (self.violation.operations.contains(&id), self.words.operations.contains(&id));
         Item { conflicting, named, ..Item::needed(Importance::Turn, at, &"", text) }
@@ -342,6 +334,19 @@ impl<'g> ViolationContext<'g> {
         }
         step.map(|step| &self.records[step])
             .is_some_and(|step| step.kind == Kind::Start && step.at == Time::ZERO)
+    }
+}
+
+/// The time and the text of the line of an operation.
+pub(super) fn operation(id: OperationId, run: &TracedRun<'_>) -> (Time, String) {
+    let (history, operation) = (run.history, run.outline.operation(id));
+    let invoked = operation.invoked.at;
+    match operation.completed {
+        Some(completed) => {
+            let took = completed.at.since(invoked).rounded();
+            (completed.at, format!("{}   (invoked {took} earlier)", history.line(id)))
+        }
+        None => (invoked, format!("{} invokes {}   (never completed)", operation.client, history.op(id))),
     }
 }
 

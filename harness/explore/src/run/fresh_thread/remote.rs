@@ -247,6 +247,10 @@ impl Simulation for RemoteSimulation {
         self.fetched.answers.get_or_init(|| self.ask(|it| it.answers().to_vec()))
     }
 
+    fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
+        self.ask(|it| it.preemptions())
+    }
+
     fn disk(&self, node: NodeId) -> Option<&Disk> {
         let nodes = self.plan.cluster.nodes().to_vec();
         let fetch = || {

@@ -5,6 +5,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::system::HostEvent;
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, OpenFault, RollingRestart, Slow};
+use stormglass_plan::kind::OpenKind;
 
 use crate::hosts::{CrashTrigger, PendingCrash, RecoveryPosition, RepeatedCrash};
 use crate::queue::FOLLOW_UP;
@@ -21,7 +22,7 @@ impl dyn Control + '_ {
             OpenFault::Slow(Slow { factor, step, .. }) => {
                 self.parts().hosts.begin_slowdown(host, index, *factor, *step);
             }
-            OpenFault::ShortIo(_) => self.tell_short_io(host, id),
+            OpenFault::ShortIo(_) | OpenFault::Preempt(_) => self.tell_host(host, id, fault.kind()),
             // Clients have their own fault.
             _ if !self.is_node(host) => {}
             OpenFault::Crash(Crash { after_effects: None, unsynced, .. }) => {
@@ -81,7 +82,7 @@ impl dyn Control + '_ {
                 self.schedule(now, id, ControlEvent::Wake { host });
             }
             OpenFault::Slow(_) => self.parts().hosts.end_slowdown(host, index),
-            OpenFault::ShortIo(_) => self.tell_short_io(host, id),
+            OpenFault::ShortIo(_) | OpenFault::Preempt(_) => self.tell_host(host, id, fault.kind()),
             _ => {
                 self.parts().hosts.cancel_crashes(host, index);
                 self.end_downtime(index, host, id);
@@ -89,14 +90,20 @@ impl dyn Control + '_ {
         }
     }
 
-    /// Tells a node which shares of its calls are disturbed now.
-    pub(in crate::world) fn tell_short_io(&mut self, host: u32, cause: CausalId) {
+    /// Tells a node what the latest active fault of this kind does to its calls or threads, or that there is none.
+    pub(in crate::world) fn tell_host(&mut self, host: u32, cause: CausalId, kind: OpenKind) {
         if self.is_node(host) {
             let plan = self.plan();
-            let shares =
-                self.parts().faults.short_io(&plan, host).map(|(_, fault)| (fault.short, fault.interrupted));
-            let (short, interrupted) = shares.unwrap_or((Ratio::ZERO, Ratio::ZERO));
-            self.notify(host, cause, HostEvent::ShortIo { short, interrupted });
+            let event = match self.parts().faults.latest(&plan, host, kind).map(|it| &plan.faults[it].inject)
+            {
+                Some(OpenFault::ShortIo(it)) => {
+                    HostEvent::ShortIo { short: it.short, interrupted: it.interrupted }
+                }
+                Some(OpenFault::Preempt(it)) => HostEvent::Preempt(Some(it.for_host())),
+                _ if kind == OpenKind::Preempt => HostEvent::Preempt(None),
+                _ => HostEvent::ShortIo { short: Ratio::ZERO, interrupted: Ratio::ZERO },
+            };
+            self.notify(host, cause, event);
         }
     }
 

@@ -81,6 +81,9 @@ fn clone(call: &mut Call<'_>, arguments: &CloneArguments, descriptor_at: u64) ->
     if has(libc::CLONE_PIDFD) {
         call.free_descriptor(0)?;
     }
+    if !has(CLONE_VM) {
+        crate::coverage::before_fork(call.os, call.thread).map_err(Abort::Failed)?;
+    }
     let os = &mut *call.os;
     let (id, caller) = (os.tasks.new_id(), os.tasks.thread_mut(call.thread));
     let mut real = caller.real.duplicate(flags, &os.tracer)?;

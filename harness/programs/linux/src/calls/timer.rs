@@ -105,11 +105,12 @@ fn processor_timer(call: &mut Call<'_>, which: i32, new: Option<u64>, old_at: u6
 }
 
 /// Reads an interval and a first expiration: a moment on the clock `base`, or else a span.
-fn read_alarm(call: &Call<'_>, address: u64, unit: Nanos, base: Option<Base>) -> Result<Alarm, Errno> {
+fn read_alarm(call: &mut Call<'_>, address: u64, unit: Nanos, base: Option<Base>) -> Result<Alarm, Errno> {
     let [a, b, c, d] = call.memory.words(address)?;
     let (interval, first) = (span_of([a, b], unit)?, span_of([c, d], unit)?);
     let next =
         (first > 0).then(|| base.map_or_else(|| call.os.clock.after(first), |base| Deadline(base, first)));
+    next.into_iter().for_each(|next| call.os.seen.note_wait(call.os.clock.until(next)));
     Ok(Alarm { next, interval })
 }
 

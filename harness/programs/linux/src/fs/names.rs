@@ -136,6 +136,7 @@ impl FileSystem {
             self.relink(ino, libc::IN_MOVE_SELF);
         }
         self.record(&[from, to], replaced.as_slice());
+        self.events.has_renamed |= self.inode(moved).place == Place::Disk;
         replaced.into_iter().for_each(|other| self.drop_if_unused(other));
         Ok(())
     }

@@ -44,6 +44,8 @@ impl Machine {
             network: os.network.clone(),
             report: os.report.clone(),
             short_io: os.short_io.clone(),
+            preempting: os.preempting.clone(),
+            seen: os.seen.clone(),
             debugger: None,
             ..*os
         };

@@ -6,6 +6,12 @@ use crate::tasks::stacks::{self, Stacks};
 
 #[doc(hidden)]
 impl Machine {
+    /// The code that programs have reached, and the limits of their waits, as far as they are new since the last call.
+    #[doc(hidden)]
+    pub fn take_inside(&mut self) -> stormglass_core::reach::Inside {
+        std::mem::take(&mut self.os.seen.new)
+    }
+
     /// For each thread, a line with the call in which it waits, and lines with at most this many functions of its stack.
     pub fn describe_threads(&self, functions: usize) -> impl Iterator<Item = String> {
         let mut stacks = Stacks::default();

@@ -58,6 +58,7 @@ pub(crate) fn load(
                 auxiliary: stack + 8 * (count + environment.len() as u64 + 3),
                 loader,
                 libraries: Vec::new(),
+                counted: Default::default(),
             };
             return Ok(Loaded { real, program, name });
         };

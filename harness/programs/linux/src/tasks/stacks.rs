@@ -6,6 +6,7 @@ use stormglass_tracer::{Loaded, Module};
 
 use super::{Id, State};
 use crate::calls::{self, Pending, Wait};
+use crate::fs::Ino;
 use crate::os::Os;
 
 /// The number of functions in a report of a failure, and the most that are ever looked at.
@@ -76,6 +77,7 @@ pub(crate) fn activity(os: &Os, id: Id) -> String {
         }
         State::Calling(pending) => format!("calls {}", calls::text(os, id, pending)),
         State::Parked { .. } => "spins".to_owned(),
+        State::Held(_) => "is preempted".to_owned(),
         State::Ready | State::Resting(_) => "runs".to_owned(),
     };
     format!("{text} {does}").replace(char::is_control, "?")
@@ -106,14 +108,22 @@ pub(crate) fn auxiliary_vector(os: &Os, id: Id) -> Vec<[u64; 2]> {
     pairs.take_while(|[key, _]| *key != libc::AT_NULL).chain([[0; 2]]).collect()
 }
 
-fn modules(os: &Os, id: Id) -> Vec<Module> {
-    let (program, vector) = (&os.tasks.process_of(id).program, auxiliary_vector(os, id));
-    let value = |key| vector.iter().find(|pair| pair[0] == key).map_or(0, |pair| pair[1]);
-    let first = [(program.file, Loaded::Entry(value(libc::AT_ENTRY)))];
-    let loader = program.loader.map(|ino| (ino, Loaded::Base(value(libc::AT_BASE))));
-    let module = |(ino, loaded)| {
-        let file = os.fs.real_file(ino)?;
-        Module::new(os.fs.path_text(ino).rsplit('/').next()?.to_owned(), file, loaded)
-    };
-    first.into_iter().chain(loader).chain(program.libraries.iter().copied()).filter_map(module).collect()
+/// The executable, the loader and the libraries of a thread's process.
+pub(crate) fn modules(os: &Os, id: Id) -> Vec<Module> {
+    let program = &os.tasks.process_of(id).program;
+    let loader = program.loader.map(|ino| (ino, Loaded::Base(auxiliary_value(os, id, libc::AT_BASE))));
+    let others = loader.into_iter().chain(program.libraries.iter().copied());
+    executable(os, id).into_iter().chain(others.filter_map(|(ino, loaded)| module(os, ino, loaded))).collect()
+}
+
+pub(crate) fn executable(os: &Os, id: Id) -> Option<Module> {
+    module(os, os.tasks.process_of(id).program.file, Loaded::Entry(auxiliary_value(os, id, libc::AT_ENTRY)))
+}
+
+fn module(os: &Os, ino: Ino, loaded: Loaded) -> Option<Module> {
+    Module::new(os.fs.path_text(ino).rsplit('/').next()?.to_owned(), os.fs.real_file(ino)?, loaded)
+}
+
+fn auxiliary_value(os: &Os, id: Id, key: u64) -> u64 {
+    auxiliary_vector(os, id).iter().find(|pair| pair[0] == key).map_or(0, |pair| pair[1])
 }

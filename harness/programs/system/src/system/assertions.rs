@@ -21,7 +21,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 
 use super::clients::excerpt;
-use super::computer::printable;
+use super::computer::{noticing, printable};
 use super::event::Event;
 use super::given_files::HostFile;
 use super::group::interned;
@@ -256,7 +256,7 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
     );
     match kind {
         "always" if must_hit => cx.sometimes(interned(&format!("{name} is evaluated")), is_hit),
-        "sometimes" | "reachable" => cx.sometimes(interned(&name), is_hit && holds),
+        "sometimes" | "reachable" => noticing::sometimes(cx, interned(&name), is_hit && holds),
         _ => {}
     }
     if is_new && is_refuted {

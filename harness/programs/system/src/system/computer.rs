@@ -1,6 +1,7 @@
 //! Runs the machine of a node or client in the steps of the kernel.
 
 mod lines;
+pub(super) mod noticing;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -10,6 +11,7 @@ use std::sync::PoisonError;
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
+use stormglass_core::commons::Noticed;
 use stormglass_core::time::Time;
 use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Failure, Host, Job, Machine, Notice, Stream};
@@ -142,6 +144,7 @@ impl Computer {
         let shared =
             launch.container.has_shared_volumes().then(|| std::mem::take(&mut Supervisor::of(cx).files));
         let has_shared = shared.is_some();
+        let reached = (self.machine.is_none() && launch.has_coverage).then(|| cx.inside().cloned()).flatten();
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
             let boots = self.machine.is_none();
@@ -151,11 +154,9 @@ impl Computer {
                     machine
                 }
                 empty => {
-                    let booted = Machine::boot_with(
-                        launch.config(member, behaviours),
-                        host,
-                        shared.unwrap_or_default(),
-                    );
+                    let mut config = launch.config(member, behaviours);
+                    config.host.reached = reached;
+                    let booted = Machine::boot_with(config, host, shared.unwrap_or_default());
                     empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
                 }
             };
@@ -180,6 +181,7 @@ impl Computer {
             Default::default()
         });
         cx.work(step.work);
+        self.machine.iter_mut().for_each(|machine| noticing::after_step(machine, member, cx));
         let mut happenings = Vec::new();
         for notice in step.notices {
             self.notice(notice, member, launch, cx, &mut happenings);
@@ -294,6 +296,11 @@ impl Computer {
             }
             Notice::Crashed(name, exit) => {
                 out.push(Happening::Crashed(format!("a process of `{name}` {exit}"), exit));
+            }
+            Notice::Renamed => cx.commons().noticed.push(Noticed::Rename),
+            Notice::Preempted(place, span, text) => {
+                cx.commons().noticed.push(Noticed::Preempted(place, span));
+                cx.emit(Event::Preempted(printable(text.as_bytes())));
             }
             Notice::Listening(_) => out.push(Happening::Listening),
             Notice::DiskFailed => out.push(Happening::DiskFailed),

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::{Kind, PREEMPTED, Record};
 use stormglass_linux::net::Packet;
 use stormglass_subject::Detail;
 
@@ -110,6 +110,8 @@ pub(super) enum Event {
         what: String,
         evidence: Vec<String>,
     },
+    /// A thread is preempted. The text is no part of the digest, because it depends on the symbols of files.
+    Preempted(#[serde(skip)] String),
     /// The report must warn of this.
     Warning(String),
     /// The run cannot continue. This is no verdict on the programs.
@@ -191,6 +193,7 @@ impl fmt::Debug for Event {
             Event::Unhealthy(why) => write!(f, "is unhealthy: {why}"),
             Event::SetUp => f.write_str("the set-up has ended"),
             Event::Runs(command) => write!(f, "runs {command}"),
+            Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
             Event::Warning(text) => f.write_str(text),
             Event::Error(error) => write!(f, "cannot continue: {error}"),
         }

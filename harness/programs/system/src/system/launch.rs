@@ -51,6 +51,7 @@ pub(super) struct Launch {
     pub(super) health: Option<HealthCheck>,
     pub(super) container: Container,
     pub(super) has_assertions: bool,
+    pub(super) has_coverage: bool,
     has_open_input: bool,
     pub(super) files: Vec<GivenFile>,
     pub(super) mounts: Mounts,
@@ -127,6 +128,7 @@ impl Launch {
             once_ready: Vec::new(),
             health: None,
             has_assertions: written.has_assertions,
+            has_coverage: group.is_some_and(|group| group.coverage != Some(false)),
             has_open_input: group.is_some_and(|group| group.open_input),
             mounts: if container.image.is_some() {
                 Mounts::default()

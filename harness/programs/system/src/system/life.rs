@@ -4,6 +4,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::Exit;
 
+use super::computer::noticing::RecentLines;
 use super::event::{Event, Explanation};
 use super::group::Group;
 use super::programs::Cx;
@@ -48,6 +49,7 @@ pub(super) struct Life {
     pub(super) has_announced_exit: bool,
     /// Whether the first process has ended successfully, and has left others in the background.
     pub(super) is_detached: bool,
+    pub(super) lines: RecentLines,
 }
 
 impl Life {
@@ -64,6 +66,7 @@ impl Life {
             was_healthy: false,
             has_announced_exit: false,
             is_detached: false,
+            lines: RecentLines::new(),
         }
     }
 

@@ -280,6 +280,7 @@ impl Node<Programs> for ProgramNode {
                 input.machine.abort_syncs();
             }
             HostEvent::ShortIo { short, interrupted } => input.machine.set_short_io(short, interrupted),
+            HostEvent::Preempt(fault) => input.machine.set_preemption(fault, input.host),
             HostEvent::Paused => input.machine.set_paused(true),
             HostEvent::Resumed => input.machine.set_paused(false),
             HostEvent::Reset(peers) => input.machine.reset(&peers.into_iter().map(ip_of).collect::<Vec<_>>()),

@@ -41,7 +41,7 @@ pub(crate) fn must_trap(code: &[u8], index: usize, begins_with_function: bool) -
 }
 
 /// Whether compilers never emit an instruction with this first byte: it is invalid, or uses ports, segments or far jumps.
-fn is_implausible(instruction: Code, first: u8) -> bool {
+pub(super) fn is_implausible(instruction: Code, first: u8) -> bool {
     instruction == Code::INVALID
         || matches!(first, 0x6c..=0x6f | 0x8c | 0x8e | 0xa0..=0xa3 | 0xc8 | 0xca | 0xcb | 0xcf | 0xd7)
         || matches!(first, 0xe0..=0xe2 | 0xe4..=0xe7 | 0xec..=0xef | 0xf1 | 0xfa | 0xfb)

@@ -9,17 +9,27 @@ pub const TELL_JSON: u16 = 0x5347;
 /// Another one. Its argument is the address of the number of a program's arguments, which their addresses follow.
 pub const TELL_WORDS: u16 = 0x5348;
 
+/// The program has a module with instrumentation. The arguments are its number of edges and the address of its name. The result is the
+/// number of its first edge.
+pub const TELL_MODULE: u16 = 0x5349;
+/// The same for a compiler's instrumentation. The arguments are the start and the end of a list, into which the numbers are written.
+pub const TELL_GUARDS: u16 = 0x534a;
+/// The process has reached the edge with this number for the first time.
+pub const TELL_EDGE: u16 = 0x534b;
+/// The numbers of edges are below this.
+pub const MOST_EDGES: u32 = 1 << 25;
+
 const PAGE: u64 = 4096;
 const HEADER: usize = 64;
 const SEGMENT: usize = 56;
 const SYMBOL: u64 = 24;
 /// Where the program is loaded.
 const BASE: u64 = 0x40_0000;
+/// Where the library has its memory without a file.
+const SEEN: u64 = 2 * PAGE;
 
 /// `xor eax, eax; ret`
 const RETURN_ZERO: &[u8] = &[0x31, 0xc0, 0xc3];
-/// `mov eax, TELL_JSON; syscall; ret`
-const JSON: &[u8] = &[0xb8, TELL_JSON as u8, (TELL_JSON >> 8) as u8, 0, 0, 0x0f, 0x05, 0xc3];
 /// `push rax; mov rdi, rsp; mov esi, 8; xor edx, edx; mov eax, SYS_getrandom; syscall; pop rax; ret`
 const RANDOM: &[u8] =
     &[0x50, 0x48, 0x89, 0xe7, 0xbe, 8, 0, 0, 0, 0x31, 0xd2, 0xb8, 0x3e, 1, 0, 0, 0x0f, 0x05, 0x58, 0xc3];
@@ -47,15 +57,38 @@ const WORDS: &[u8] = &[
 ];
 
 /// The functions that the SDKs of Antithesis look for.
-const FUNCTIONS: [(&str, &[u8]); 7] = [
-    ("fuzz_json_data", JSON),
+const FUNCTIONS: [(&str, &[u8]); 5] = [
+    ("fuzz_json_data", &calling(TELL_JSON)),
     ("fuzz_get_random", RANDOM),
     ("fuzz_flush", RETURN_ZERO),
-    ("init_coverage_module", RETURN_ZERO),
-    ("notify_coverage", RETURN_ZERO),
-    ("__sanitizer_cov_trace_pc_guard_init", RETURN_ZERO),
-    ("__sanitizer_cov_trace_pc_guard_internal", RETURN_ZERO),
+    ("init_coverage_module", &calling(TELL_MODULE)),
+    ("__sanitizer_cov_trace_pc_guard_init", &calling(TELL_GUARDS)),
 ];
+/// Those that report an edge, each with the code that finds its number. `mov edi, [rdi]` reads it from a guard.
+const EDGE_FUNCTIONS: [(&str, &[u8]); 3] = [
+    ("notify_coverage", &[]),
+    ("__sanitizer_cov_trace_pc_guard", &[0x8b, 0x3f]),
+    ("__sanitizer_cov_trace_pc_guard_internal", &[0x8b, 0x3f]),
+];
+
+/// `mov eax, number; syscall; ret`
+const fn calling(number: u16) -> [u8; 8] {
+    [0xb8, number as u8, (number >> 8) as u8, 0, 0, 0x0f, 0x05, 0xc3]
+}
+
+/// The function that reports the edge in its argument once, and returns false. It has a bit for each edge at [`SEEN`].
+fn edge(address: u64) -> Vec<u8> {
+    let distance = (SEEN - address - 13) as u32;
+    [
+        &[0x81, 0xe7][..], // and edi, MOST_EDGES - 1
+        &(MOST_EDGES - 1).to_le_bytes(),
+        &[0x48, 0x8d, 0x35], // lea rsi, [SEEN]
+        &distance.to_le_bytes(),
+        &[0x31, 0xc0, 0x0f, 0xab, 0x3e, 0x72, 0x07], // xor eax, eax; bts [rsi], edi; jc to the ret
+        &calling(TELL_EDGE),
+    ]
+    .concat()
+}
 
 /// The file of a program that passes its arguments to the simulation.
 #[must_use]
@@ -68,7 +101,7 @@ pub fn messenger() -> Vec<u8> {
 /// The file `libvoidstar.so`.
 #[must_use]
 pub fn sdk_library() -> Vec<u8> {
-    let (start, count) = ((HEADER + 4 * SEGMENT) as u64, FUNCTIONS.len() as u32 + 1);
+    let (start, count) = ((HEADER + 5 * SEGMENT) as u64, (FUNCTIONS.len() + EDGE_FUNCTIONS.len()) as u32 + 1);
     let (mut body, mut names, mut symbols) =
         (Vec::new(), b"\0libvoidstar.so\0".to_vec(), vec![0; SYMBOL as usize]);
     let mut append = |bytes: &[u8]| {
@@ -77,10 +110,15 @@ pub fn sdk_library() -> Vec<u8> {
         body.resize(body.len().next_multiple_of(16), 0);
         at
     };
-    for (name, code) in FUNCTIONS {
+    let mut functions = FUNCTIONS.map(|(name, code)| (name, append(code), code.len())).to_vec();
+    for (name, first) in EDGE_FUNCTIONS {
+        let code = [first, &edge(append(&[]) + first.len() as u64)].concat();
+        functions.push((name, append(&code), code.len()));
+    }
+    for (name, address, len) in functions {
         // Any section will do, except that of undefined symbols.
         let kind = u64::from(abi::STB_GLOBAL << 4 | abi::STT_FUNC) << 32 | 1 << 48;
-        symbols.extend(words(&[names.len() as u64 | kind, append(code), code.len() as u64]));
+        symbols.extend(words(&[names.len() as u64 | kind, address, len as u64]));
         names.extend(name.bytes().chain([0]));
     }
     // The table of hashes has one bucket, in which each symbol leads to the one before it.
@@ -99,7 +137,9 @@ pub fn sdk_library() -> Vec<u8> {
     // Loaders write into the dynamic section, so the page is mapped a second time.
     let writable = |kind| segment(kind, abi::PF_R | abi::PF_W, [at, PAGE + at, dynamic.len() as u64]);
     let code = segment(abi::PT_LOAD, abi::PF_R | abi::PF_X, [0, 0, at]);
-    [header(abi::ET_DYN, 0, &[code, writable(abi::PT_LOAD), writable(abi::PT_DYNAMIC), stack()]), body]
+    let kind = u64::from(abi::PT_LOAD) | u64::from(abi::PF_R | abi::PF_W) << 32;
+    let seen = words(&[kind, 0, SEEN, SEEN, 0, u64::from(MOST_EDGES / 8), PAGE]);
+    [header(abi::ET_DYN, 0, &[code, writable(abi::PT_LOAD), seen, writable(abi::PT_DYNAMIC), stack()]), body]
         .concat()
 }
 

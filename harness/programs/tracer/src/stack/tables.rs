@@ -1,55 +1,114 @@
 //! The symbols of a file, and its tables for unwinding.
 
+use std::fmt;
 use std::fs::File;
 use std::ops::Range;
+use std::sync::{Arc, OnceLock};
 
 use elf::ElfStream;
 use elf::abi::STT_FUNC;
 use elf::endian::NativeEndian;
 use elf::string_table::StringTable;
 use elf::symbol::SymbolTable;
-use gimli::{BaseAddresses, CfaRule, EhFrame, EhFrameHdr, RegisterRule, UnwindContext, UnwindSection};
+use gimli::{
+    BaseAddresses, CfaRule, CieOrFde, EhFrame, EhFrameHdr, RegisterRule, UnwindContext, UnwindSection,
+};
 
 use super::go::GoTable;
 use crate::arch::Frame;
+use crate::functions::Function;
+use crate::image::{Image, is_code, read};
 use crate::memory::Memory;
 
 type Elf<'f> = ElfStream<NativeEndian, &'f File>;
 
 /// Templates of C++ have names of any length.
 const LONGEST_NAME: usize = 200;
+/// A function has at most this many names.
+const MOST_NAMES: usize = 16;
+/// BoringSSL and its forks have this text if they check their own code when they start.
+const SELF_CHECK: &[u8] = b"FIPS integrity test";
 
 #[derive(Default)]
-pub(super) struct Tables {
-    functions: Vec<(Range<u64>, String)>,
+pub(crate) struct Tables {
+    /// In the order of their addresses.
+    symbols: Vec<(Range<u64>, String)>,
+    functions: OnceLock<Arc<[Function]>>,
+    /// Where the constants are in the file.
+    constants: Range<u64>,
     /// `.eh_frame` and its index, each with its address.
     frames: (u64, Vec<u8>),
     index: (u64, Vec<u8>),
     pub(super) go: Option<GoTable>,
 }
 
+impl fmt::Debug for Tables {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Tables")
+    }
+}
+
 impl Tables {
-    pub(super) fn read(file: &File, bias: u64, memory: Memory) -> Option<Tables> {
+    pub(super) fn read(file: &File) -> Option<Tables> {
         let mut elf = Elf::open_stream(file).ok()?;
-        let mut functions = functions_of(elf.symbol_table().ok().flatten());
-        functions.extend(functions_of(elf.dynamic_symbol_table().ok().flatten()));
+        let mut symbols = functions_of(elf.symbol_table().ok().flatten());
+        symbols.extend(functions_of(elf.dynamic_symbol_table().ok().flatten()));
+        symbols.sort_by_key(|(range, _)| range.start);
         let go = section(&mut elf, ".gopclntab").or_else(|| section(&mut elf, ".data.rel.ro.gopclntab"));
-        let go = go.and_then(|(address, bytes)| {
-            let by_symbol = functions.iter().find(|(_, name)| name == "runtime.text").map(|it| it.0.start);
-            let text = by_symbol.or(elf.section_header_by_name(".text").ok()?.map(|it| it.sh_addr))?;
-            GoTable::new(bytes, text, |offset| {
-                let [word] = memory.words(address.wrapping_add(bias) + offset).ok()?;
-                word.checked_sub(bias)
-            })
+        let go = go.and_then(|(_, bytes)| {
+            let by_symbol = symbols.iter().find(|(_, name)| name == "runtime.text").map(|it| it.0.start);
+            let (start, code) = section(&mut elf, ".text")?;
+            GoTable::new(bytes, by_symbol, (start, &code))
         });
         let [frames, index] =
             [".eh_frame", ".eh_frame_hdr"].map(|it| section(&mut elf, it).unwrap_or_default());
-        Some(Tables { functions, frames, index, go })
+        let constants = elf.section_header_by_name(".rodata").ok().flatten();
+        let constants = constants.map_or(0..0, |it| it.sh_offset..it.sh_offset.saturating_add(it.sh_size));
+        Some(Tables { symbols, functions: OnceLock::new(), constants, frames, index, go })
+    }
+
+    /// The functions that can have breakpoints, in order.
+    pub(crate) fn functions(&self, image: &Image, file: &File) -> Arc<[Function]> {
+        let list = || {
+            if memchr::memmem::find(&read(file, self.constants.clone()), SELF_CHECK).is_some() {
+                return Arc::default();
+            }
+            let mut all: Vec<Function> = self.go.iter().flat_map(GoTable::functions).collect();
+            all.extend(self.unwound().into_iter().map(|addresses| Function::new(addresses, false)));
+            all.retain(|Function { addresses, .. }| {
+                let mut code = image.segments.iter().filter(|it| is_code(it));
+                !addresses.is_empty()
+                    && code
+                        .any(|it| it.p_vaddr <= addresses.start && addresses.end - it.p_vaddr <= it.p_filesz)
+            });
+            all.sort_by_key(|function| function.addresses.start);
+            all.dedup_by_key(|function| function.addresses.start);
+            all.into()
+        };
+        self.functions.get_or_init(list).clone()
+    }
+
+    /// The code that the tables for unwinding describe, without the return from a signal, whose bytes unwinders compare.
+    fn unwound(&self) -> Vec<Range<u64>> {
+        let frames = EhFrame::new(&self.frames.1, gimli::NativeEndian);
+        let bases = BaseAddresses::default().set_eh_frame(self.frames.0);
+        let (mut entries, mut all) = (frames.entries(&bases), Vec::new());
+        while let Ok(Some(entry)) = entries.next() {
+            if let CieOrFde::Fde(partial) = entry
+                && let Ok(entry) = partial.parse(EhFrame::cie_from_offset)
+                && !entry.is_signal_trampoline()
+            {
+                all.push(entry.initial_address()..entry.end_address());
+            }
+        }
+        all
     }
 
     /// Of several names, the public one is shortest.
     pub(super) fn name(&self, address: u64) -> Option<String> {
-        let names = self.functions.iter().filter(|(range, _)| range.contains(&address)).map(|(_, name)| name);
+        let earlier = &self.symbols[..self.symbols.partition_point(|(range, _)| range.start <= address)];
+        let near = &earlier[earlier.len().saturating_sub(MOST_NAMES)..];
+        let names = near.iter().filter(|(range, _)| range.contains(&address)).map(|(_, name)| name);
         let name = names.min_by_key(|name| (name.starts_with('_'), name.len()))?;
         let of_cpp = || {
             let options = cpp_demangle::DemangleOptions::new().no_params().no_return_type();

@@ -31,6 +31,7 @@
 
 mod observed;
 mod polish;
+mod races;
 mod sketch;
 mod suspects;
 mod timing;
@@ -111,6 +112,7 @@ pub(crate) fn shrink(
                 keeps_timeline: false,
             };
             costly.cut();
+            costly.isolate_race();
             costly.remove();
             let ended = costly.search.cut_short;
             costly.polish();
@@ -239,7 +241,10 @@ impl CostlySearch<'_> {
     }
 
     fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> OpenPlan {
-        let mut plan = sketch.plan(kept, style, self.ready());
+        self.behind_boot(sketch.plan(kept, style, self.ready()))
+    }
+
+    fn behind_boot(&self, mut plan: OpenPlan) -> OpenPlan {
         if self.has_boots {
             plan.end_boot_at(plan.faults.first().map_or(self.started, |fault| fault.at.min(self.started)));
         }

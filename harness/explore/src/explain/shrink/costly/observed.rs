@@ -5,7 +5,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
-use stormglass_kernel::Answer;
+use stormglass_kernel::{Answer, Preempted};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::OpenFault;
 use stormglass_plan::plan::OpenPlan;
@@ -24,6 +24,7 @@ pub(crate) struct Observed {
     pub(super) first_success: Option<Time>,
     /// The answers to the operations that succeeded.
     pub(super) answers: SortedMap<u64, Answer>,
+    pub(super) preemptions: Vec<Preempted>,
     /// Conflicting operations, each with an operation that wrote what it returned.
     pub(super) sources: Vec<(u64, u64)>,
     /// The faults that began.
@@ -49,7 +50,7 @@ impl Observed {
         plan: &OpenPlan,
         judged: &JudgedRun,
         ids: &[Option<u64>],
-        answers: &[Answer],
+        (answers, preemptions): (&[Answer], Vec<Preempted>),
         violation: Option<&Violation>,
     ) -> Observed {
         let (run, operations) = (&judged.run, judged.outline.operations());
@@ -71,6 +72,7 @@ impl Observed {
             completed: completed.collect(),
             first_success: successes.map(|completed| completed.at).min(),
             answers: answers.iter().map(|&answer| (answer.operation, answer)).collect(),
+            preemptions,
             sources: sources.filter_map(|(reader, writer)| ids[reader.0].zip(ids[writer.0])).collect(),
             faults: run.injected_faults.iter().map(fault).collect(),
         }

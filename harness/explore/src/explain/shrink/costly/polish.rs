@@ -22,6 +22,7 @@ impl CostlySearch<'_> {
     pub(super) fn polish(&mut self) {
         self.search.grant(RUNS * RUN);
         self.remove_unused();
+        self.narrow_preemptions();
         self.anchor();
         self.remove_changes();
         if !self.keeps_timeline {

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
-use stormglass_kernel::Answer;
+use stormglass_kernel::{Answer, Preempted};
 use stormglass_plan::fault::{Crash, CrashAtPoint, OpenFault, Target};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
-use stormglass_plan::trigger::Trigger;
+use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::observed::{Observed, ObservedFault};
 use super::timing::{stops_nodes, with_end};
@@ -27,6 +27,8 @@ const LEAD: Duration = Duration::from_millis(500);
 const NODE_DELAY: Duration = Duration::from_secs(1);
 const NETWORK_DELAY: Duration = Duration::from_millis(20);
 
+/// An event may come this much earlier in another run.
+const EVENT_LEAD: Duration = Duration::from_millis(300);
 /// An operation follows another one at once if it began at most this long after its end.
 const CHAIN_GAP: Duration = Duration::from_secs(1);
 
@@ -54,6 +56,8 @@ pub(super) struct Sketch {
     pinned: OpenPlan,
     /// The crashes of the best plan that wait for a position in a step.
     positioned: Vec<OpenPlannedFault>,
+    /// The faults of the best plan that wait for an event of a node.
+    waiting: Vec<OpenPlannedFault>,
     /// The number of operations and faults that had not begun at the violation. No candidate has them.
     unused: usize,
     conflicting: Vec<u64>,
@@ -93,6 +97,7 @@ impl Sketch {
         Sketch {
             pinned,
             positioned: best.faults.iter().filter(is_positioned).cloned().collect(),
+            waiting: best.faults.iter().filter(|it| event_of(it).is_some()).cloned().collect(),
             unused,
             conflicting: finding.conflicting.clone(),
             violated,
@@ -198,10 +203,18 @@ impl Sketch {
         if let Some(end) = self.end {
             plan = with_end(&plan, end);
         }
-        let anchors = self.anchors(&plan, style);
-        for fault in &mut plan.faults {
+        let mut anchors = self.anchors(&plan, style);
+        let heal = plan.timeline.heal;
+        for (index, fault) in plan.faults.iter_mut().enumerate() {
             fault.after = None;
-            self.aim(fault, style);
+            match self.waiting_again(fault.id, style, kept) {
+                Some(planned) if planned.at < heal => {
+                    *fault = planned;
+                    fault.until = fault.until.min(heal);
+                    anchors.retain(|&(anchored, _)| anchored != index);
+                }
+                _ => self.aim(fault, style),
+            }
         }
         for (index, answer) in anchors {
             anchor(&mut plan, index, answer, style);
@@ -284,6 +297,28 @@ impl Sketch {
         }
     }
 
+    /// The fault with this id, if it is to keep waiting for its event. A rare event marks its moment better than a time does. Other faults
+    /// may have caused earlier ones, so it waits for the first since shortly before that moment.
+    fn waiting_again(&self, id: u64, style: Style, kept: &Selection) -> Option<OpenPlannedFault> {
+        let mut planned = self.waiting.iter().find(|planned| planned.id == id)?.clone();
+        let (lasts, begun) = (planned.until.since(planned.at), self.begun(id)?);
+        let Some(Trigger::Event { kind, nth, delay, .. }) = &mut planned.after else { return None };
+        let is_rare = !matches!(
+            kind,
+            NodeEvent::Reply | NodeEvent::Sync | NodeEvent::UnsyncedWrite | NodeEvent::UnusualLine
+        );
+        let has_all = self.faults().iter().all(|fault| kept.contains(&Element::Fault(fault.id)));
+        if *nth > 1 && !has_all || !is_rare || style == Style::Faithful && !has_all {
+            return None;
+        }
+        if *nth == 1 {
+            let happened = begun.at.since(Time::ZERO).saturating_sub(*delay + EVENT_LEAD);
+            planned.at = planned.at.max(Time::ZERO + happened);
+        }
+        planned.until = planned.at + lasts;
+        Some(planned)
+    }
+
     /// Replaces a target that is drawn at random by the nodes that it meant, or by the leader.
     fn aim(&self, fault: &mut OpenPlannedFault, style: Style) {
         let Some(begun) = self.begun(fault.id).filter(|begun| !begun.nodes.is_empty()) else { return };
@@ -325,11 +360,16 @@ impl Sketch {
         Vec::from_iter(others.into_iter().filter(|pair| rank(pair).is_some()).min_by_key(rank))
     }
 
+    /// The preemptions before the violation, in order.
+    pub(super) fn preemptions(&self) -> impl DoubleEndedIterator<Item = Preempted> {
+        self.observed.iter().flat_map(|it| &it.preemptions).copied().filter(|it| it.at <= self.violated)
+    }
+
     fn answer(&self, operation: u64) -> Option<&Answer> {
         self.observed.as_ref()?.answers.get(&operation)
     }
 
-    fn completed(&self, operation: u64) -> Option<(Time, bool)> {
+    pub(super) fn completed(&self, operation: u64) -> Option<(Time, bool)> {
         self.observed.as_ref()?.completed.get(&operation).copied()
     }
 
@@ -370,6 +410,10 @@ fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
         fault.inject = Crash { target: target.clone(), after_effects: None, unsynced }.into();
     }
     fault.after = Some(Trigger::answer(answer.operation, answer.message));
+}
+
+fn event_of(fault: &OpenPlannedFault) -> Option<NodeEvent> {
+    fault.after.as_ref()?.node_event()
 }
 
 fn set_target(fault: &mut OpenFault, target: Target) {

@@ -9,8 +9,10 @@ use crate::explain::shrink::search::Search;
 pub(super) fn simplify(search: &mut Search<'_>) {
     for index in 0..search.best.faults.len() {
         let best = search.best.clone();
-        let Some(Trigger::Event { kind, nth, .. }) = best.faults[index].after else { continue };
-        let earlier = (1..nth.min(8)).map(|nth| Some(Trigger::event(kind, nth)));
+        let Some(Trigger::Event { kind, nth, delay, name: None, .. }) = best.faults[index].after else {
+            continue;
+        };
+        let earlier = (1..nth.min(8)).map(|nth| Some(Trigger::event(kind, nth).delayed(delay)));
         search.first(std::iter::once(None).chain(earlier).map(|trigger| {
             let mut plan = OpenPlan::clone(&best);
             plan.faults[index].after = trigger;

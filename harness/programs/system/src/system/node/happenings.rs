@@ -5,7 +5,7 @@ use stormglass_linux::{Exit, Stream};
 
 use super::ProgramNode;
 use super::service::{Action, Stage};
-use crate::system::computer::{Happening, printable};
+use crate::system::computer::{Happening, noticing, printable};
 use crate::system::event::Event;
 use crate::system::programs::Cx;
 use crate::system::supervisor::Supervisor;
@@ -101,13 +101,14 @@ impl ProgramNode {
         let (group, life) = (&self.member.programs.groups[self.group], &mut self.service.life);
         life.has_announced_exit |= group.launch().announces_exit(&line);
         life.note_line(&line, group, cx.elapsed());
+        life.lines.add(&line, cx);
         let forbidden = life.forbidden(&line, group);
         let is_running = matches!(self.service.stage, Stage::Running(_));
         let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
         let is_ready =
             is_running && !life.is_ready && group.ready.as_ref().is_some_and(|ready| ready.matches(&line));
         for (condition, pattern) in &group.sometimes {
-            cx.sometimes(condition, pattern.matches(&line));
+            noticing::sometimes(cx, condition, pattern.matches(&line));
         }
         self.computer.log(line, cx);
         forbidden.into_iter().for_each(|event| cx.emit(event));

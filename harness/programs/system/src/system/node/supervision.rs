@@ -245,7 +245,7 @@ impl ProgramNode {
         } else {
             Outcome::Fail(exit.to_string().into())
         });
-        cx.sometimes(interned(&commands::condition(&name)), has_passed);
+        crate::system::computer::noticing::sometimes(cx, interned(&commands::condition(&name)), has_passed);
         if !has_passed {
             let explanation = self.service.life.disk_explanation(Some(exit));
             cx.emit(Event::CommandFailed {

@@ -1,0 +1,153 @@
+//! `hunt`: as many seeds as fit into a time, with one minimized plan for each cause of their failures.
+//!
+//! The time decides only how many seeds run. Each is an ordinary seed of the scenario, and its failure is grouped in the order of seeds.
+
+mod causes;
+mod record;
+mod search;
+
+use std::io::Write;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use clap::Args;
+use stormglass_core::time::Duration;
+use stormglass_explore::Case;
+use stormglass_explore::shrink::Effort;
+use stormglass_files::Override;
+use stormglass_report::reach::Reached;
+
+use crate::app::App;
+use crate::args::Jobs;
+use crate::exit::{ExitStatus, UsageError};
+use crate::output::{count, notice, print};
+use crate::{containers, files, progress, stop};
+use causes::Explainer;
+use record::Record;
+use search::Search;
+
+/// Run new seeds of a scenario for a time, and minimize one failure of each cause. The same command continues the hunt
+#[derive(Debug, Args)]
+pub(crate) struct Hunt {
+    /// The name of a scenario, or the path of a scenario or Compose file
+    scenario: String,
+    /// How long to search and minimize, such as 90s, 10m or 8h
+    #[arg(long = "for", value_name = "TIME", value_parser = time)]
+    time: Duration,
+    /// Change a value of the scenario: cluster.nodes=5
+    #[arg(long, value_name = "KEY=VALUE")]
+    set: Vec<Override>,
+    #[command(flatten)]
+    jobs: Jobs,
+    /// How much work to spend on minimizing each failure: a multiple of the default, or `more` for ten times the default
+    #[arg(long, value_name = "EFFORT")]
+    effort: Option<Effort>,
+    /// The folder for the plans and for what is needed to continue [default: one for this scenario in target/stormglass/hunts]
+    #[arg(long, value_name = "FOLDER")]
+    output: Option<PathBuf>,
+}
+
+fn time(text: &str) -> Result<Duration, String> {
+    let time = text.parse::<Duration>().map_err(|error| error.to_string())?;
+    if time.is_zero() { Err("a hunt needs some time".to_owned()) } else { Ok(time) }
+}
+
+impl Hunt {
+    pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        let loaded = app.library.load(&self.scenario, &app.registry)?.overridden(&self.set, &app.registry)?;
+        containers::unpack_images(&loaded.scenario.params, &mut std::io::stderr())?;
+        let case: Arc<dyn Case> = Arc::from(loaded.case(&app.registry)?);
+        let folder = self.output.clone().unwrap_or_else(|| record::usual_folder(&loaded.scenario));
+        files::check_folder(&folder)?;
+        let (mut record, _lock) = Record::open(&folder, &loaded.scenario)?;
+        let has_changed = record.begin_again_if_changed(&*case, &loaded.scenario);
+        if has_changed {
+            notice("the code under test has changed, so the hunt begins again with its first seed");
+        }
+        let stoppable = stop::stoppable();
+        let search = Search::begin(Arc::clone(&case), app, &loaded, &record, (self.time, self.jobs.get()));
+        let explainer = Explainer {
+            app,
+            loaded: &loaded,
+            case: &*case,
+            folder: &folder,
+            effort: self.effort.unwrap_or_default(),
+            jobs: self.jobs.get(),
+            stop: search.is_over(),
+        };
+        explainer.review(&mut record.causes, has_changed)?;
+        let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
+        loop {
+            let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
+            record.save(&folder)?;
+            for find in std::mem::take(&mut record.waiting) {
+                if let Some(cause) = explainer.add(&find, &mut record.causes)? {
+                    notice(&format!("found {cause}"));
+                }
+            }
+            record.save(&folder)?;
+            if has_ended {
+                break;
+            }
+            let (runs, causes) = (record.summary.seeds as usize, record.causes.len());
+            progress.show(&format!(
+                "{}: {}, {}",
+                loaded.scenario.name,
+                count(runs, "run"),
+                count(causes, "cause")
+            ));
+        }
+        drop(progress);
+        let status = report(&record, &loaded.scenario, out)?;
+        let stopped = if stoppable.requested() { "stopped; " } else { "" };
+        print(
+            out,
+            &format!(
+                "{stopped}the same command continues with seed {}, in {}",
+                record.next_seed,
+                folder.display()
+            ),
+        )?;
+        Ok(if stoppable.requested() { status.max(ExitStatus::Undecided) } else { status })
+    }
+}
+
+/// Prints the causes, what the runs have not tested, and the totals.
+fn report(
+    record: &Record,
+    scenario: &stormglass_plan::scenario::Scenario,
+    out: &mut dyn Write,
+) -> Result<ExitStatus, UsageError> {
+    for cause in &record.causes {
+        print(out, &format!("{}\n", cause.page))?;
+    }
+    let (name, tally) = (&scenario.name, record.tally());
+    let mut remarks =
+        Vec::from_iter(tally.figures.code_table().map(|table| format!("code of {name}\n{table}\n")));
+    let (never, checked) = (Reached::of(scenario, &tally).never(), tally.checked());
+    remarks.extend((!never.is_empty()).then(|| format!("never reached: {}", never.join("; "))));
+    remarks.extend(
+        (!checked.idle().is_empty()).then(|| format!("judged nothing: {}", checked.idle().join(", "))),
+    );
+    remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
+    let missing = if tally.runs == 0 {
+        Some("no run has ended in this time".to_owned())
+    } else {
+        tally.missing(scenario)
+    };
+    remarks.extend(missing.iter().map(|missing| format!("UNKNOWN: {missing}")));
+    remarks.extend(record.causes.iter().enumerate().map(|(index, cause)| format!("{}. {cause}", index + 1)));
+    remarks.iter().try_for_each(|remark| print(out, remark))?;
+    let found = if record.causes.is_empty() {
+        "nothing failed".to_owned()
+    } else {
+        count(record.causes.len(), "cause")
+    };
+    let time = Duration::from_millis(record.millis).rough();
+    print(out, &format!("\n{name}: {} in {time}; {found}", count(tally.runs as usize, "run")))?;
+    Ok(match record.causes.iter().map(|cause| cause.first.is_violation).max() {
+        Some(true) => ExitStatus::Violated,
+        None if missing.is_none() => ExitStatus::Ok,
+        _ => ExitStatus::Undecided,
+    })
+}

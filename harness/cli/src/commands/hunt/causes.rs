@@ -1,0 +1,227 @@
+//! Groups the failures of a hunt by their causes, and minimizes one of each.
+//!
+//! A *symptom* is the violated check with the form of its message. For programs, it also has the most telling line of their log. A *cause* is a
+//! symptom with the sorts of faults that its minimized plan needs. A failure joins a cause if it has that symptom and all of those sorts. So two bugs with
+//! one symptom and the same faults are one cause until the first is mended, and a bug with two symptoms is two.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use serde::{Deserialize, Serialize};
+use stormglass_console::minimizing::check_to_minimize;
+use stormglass_console::single_run::SingleRun;
+use stormglass_core::random::Seed;
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::report::ALERTS;
+use stormglass_explore::shrink::{Effort, EndReason, Options, Signature};
+use stormglass_explore::{Case, Report, audited};
+use stormglass_plan::kind::{Family, OpenKind};
+use stormglass_plan::scenario::Expect;
+use stormglass_report::{Failure, failure_page};
+
+use crate::app::App;
+use crate::exit::UsageError;
+use crate::library::Loaded;
+use crate::output::{count, notice};
+use crate::{plan_file, progress};
+
+/// Further failures with the same symptom join the last of this many causes.
+const CAUSES_PER_SYMPTOM: usize = 3;
+/// The words that make a line of a log telling, the strongest first.
+const TELLING: [&str; 5] = ["panic", "fatal", "assert", "exception", "error"];
+/// A symptom has this many words of such a line.
+const WORDS: usize = 16;
+
+/// A seed that has failed, or is undecided.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) struct Find {
+    seed: Seed,
+    pub(super) is_violation: bool,
+    /// The check for which it can be minimized.
+    check: Option<String>,
+    symptom: String,
+    /// The sorts of its faults. For the first failure of a cause, those of its minimized plan.
+    faults: BTreeSet<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) struct Cause {
+    pub(super) first: Find,
+    /// The number of its failures.
+    seeds: u64,
+    /// Whether no minimizing is left to do.
+    is_finished: bool,
+    /// Whether the folder has its plan.
+    has_plan: bool,
+    pub(super) page: String,
+}
+
+impl Find {
+    /// `None` if the run has passed.
+    pub(super) fn of(report: &Report, has_logs: bool) -> Option<Find> {
+        let symptom = match &report.verdict {
+            Verdict::Ok => return None,
+            Verdict::Unknown(undecided) => format!("{} could not decide", undecided.check),
+            // Any operation can show that a history is wrong.
+            Verdict::Violated(it) if !it.operations.is_empty() => it.check.clone(),
+            Verdict::Violated(it) => {
+                let line = telling_line(it).filter(|_| has_logs).map(|line| format!(" ({line})"));
+                format!("{}: {}{}", it.check, Signature::of(it).shape, line.unwrap_or_default())
+            }
+        };
+        let check =
+            check_to_minimize(report, &Expect::Ok).filter(|&check| check != ALERTS).map(str::to_owned);
+        let is_violation = report.verdict.violation().is_some();
+        Some(Find { seed: report.seed, is_violation, check, symptom, faults: sorts(report) })
+    }
+}
+
+/// The words of a quoted line of the log, without those that have digits.
+fn telling_line(violation: &Violation) -> Option<String> {
+    let lines = || violation.evidence.iter().filter(|line| line.starts_with("  "));
+    let telling =
+        TELLING.iter().find_map(|word| lines().find(|line| line.to_ascii_lowercase().contains(word)));
+    let line = telling.or(lines().next().filter(|_| violation.evidence.len() == 1))?;
+    let words = line.split(|letter: char| !letter.is_alphanumeric());
+    let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
+    Some(words.take(WORDS).collect::<Vec<_>>().join(" "))
+}
+
+fn sorts(report: &Report) -> BTreeSet<String> {
+    let sort = |kind: &OpenKind| match (kind, kind.family()) {
+        (OpenKind::Preempt, _) => "preemption",
+        (OpenKind::ShortIo, _) => "short calls",
+        (OpenKind::Pause | OpenKind::Slow, _) => "a slow node",
+        (OpenKind::SlowDisk | OpenKind::StallDisk | OpenKind::ReorderSyncs, _) => "a slow disk",
+        (OpenKind::RegionOutage | OpenKind::ZoneOutage, _) | (_, Family::Process) => "a crash",
+        (_, Family::Disk) => "a bad disk",
+        (_, Family::Network | Family::Region) => "a bad network",
+        (_, Family::Clock) => "a wrong clock",
+        (_, Family::Load) => "a fault of clients",
+    };
+    report.all_effects().keys().map(|kind| sort(kind).to_owned()).collect()
+}
+
+/// `linearizable; with a crash and a slow disk; 3 seeds, first 17`.
+impl fmt::Display for Cause {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Find { seed, symptom, faults, .. } = &self.first;
+        let needs = match Vec::from_iter(faults.iter().map(String::as_str)) {
+            _ if !self.is_finished => "; not minimized yet".to_owned(),
+            _ if !self.has_plan => String::new(),
+            sorts if sorts.is_empty() => "; needs no fault".to_owned(),
+            sorts => format!("; with {}", sorts.join(" and ")),
+        };
+        write!(f, "{symptom}{needs}; {}, first {seed}", count(self.seeds as usize, "seed"))
+    }
+}
+
+/// Finds the causes of failures.
+pub(super) struct Explainer<'e> {
+    pub(super) app: &'e App,
+    pub(super) loaded: &'e Loaded,
+    pub(super) case: &'e dyn Case,
+    pub(super) folder: &'e Path,
+    pub(super) effort: Effort,
+    pub(super) jobs: usize,
+    /// Ends minimizing.
+    pub(super) stop: &'e AtomicBool,
+}
+
+impl Explainer<'_> {
+    /// Continues minimizing the causes of an earlier part of the hunt. If the code has changed, only those stay that still fail.
+    pub(super) fn review(&self, causes: &mut Vec<Cause>, has_changed: bool) -> Result<(), UsageError> {
+        for mut cause in std::mem::take(causes) {
+            let name = self.file(&cause.first).display().to_string();
+            let saved = plan_file::open(&name)?.filter(|_| cause.has_plan);
+            let saved =
+                saved.map(|source| SingleRun::saved(self.app.console(), &name, &source)).transpose()?;
+            let case = saved.as_ref().map_or(self.case, |saved| &*saved.case);
+            if has_changed && self.run(case, cause.first.seed)?.verdict == Verdict::Ok {
+                notice(&format!("passes now, and is no longer listed: {cause}"));
+                continue;
+            }
+            cause.seeds = if has_changed { 1 } else { cause.seeds };
+            if !cause.is_finished {
+                self.minimize(case, &mut cause)?;
+            }
+            causes.push(cause);
+        }
+        Ok(())
+    }
+
+    /// Counts a failure for its cause. Returns the cause if it is new.
+    pub(super) fn add<'c>(
+        &self,
+        find: &Find,
+        causes: &'c mut Vec<Cause>,
+    ) -> Result<Option<&'c Cause>, UsageError> {
+        let mut similar: Vec<&mut Cause> =
+            causes.iter_mut().filter(|it| it.first.symptom == find.symptom).collect();
+        let explains =
+            |it: &&mut Cause| !it.is_finished || !it.has_plan || it.first.faults.is_subset(&find.faults);
+        let known = similar
+            .iter()
+            .position(explains)
+            .or((similar.len() >= CAUSES_PER_SYMPTOM).then(|| similar.len() - 1));
+        if let Some(index) = known {
+            similar[index].seeds += u64::from(similar[index].first.seed != find.seed);
+            return Ok(None);
+        }
+        let mut cause =
+            Cause { first: find.clone(), seeds: 1, is_finished: false, has_plan: false, page: String::new() };
+        self.minimize(self.case, &mut cause)?;
+        // An earlier plan with more sorts of faults has only been minimized less.
+        let is_same = |old: &mut Cause| {
+            cause.has_plan
+                && old.first.symptom == find.symptom
+                && cause.first.faults.is_subset(&old.first.faults)
+        };
+        let same: u64 = causes.extract_if(.., is_same).map(|old| old.seeds).sum();
+        causes.push(Cause { seeds: same + 1, ..cause });
+        Ok(causes.last().filter(|_| same == 0))
+    }
+
+    /// Minimizes the first failure of a cause in the time that is left, and gives it a page.
+    fn minimize(&self, case: &dyn Case, cause: &mut Cause) -> Result<(), UsageError> {
+        let (seed, scenario, file) = (cause.first.seed, &self.loaded.scenario, self.file(&cause.first));
+        let options = Options { effort: self.effort, jobs: self.jobs, stop: self.stop, watch: &|_| () };
+        let has_time = !self.stop.load(Ordering::Relaxed);
+        let shrink = |check| {
+            progress::during(&format!("minimizing seed {seed}"), || case.shrink(seed, check, &options))
+        };
+        let check = cause.first.check.as_deref().filter(|_| case.repeats());
+        let Some(minimized) = check.filter(|_| has_time).and_then(|check| shrink(check).ok().flatten())
+        else {
+            cause.is_finished = has_time || check.is_none();
+            if cause.page.is_empty() {
+                let replay = self.app.line(&format!("replay {} --seed {seed}", self.loaded.called));
+                cause.page = failure_page(&Failure::new(scenario, &self.run(case, seed)?, &replay));
+            }
+            return Ok(());
+        };
+        let title =
+            format!("# Minimized from {}, seed {seed}: {}: ", scenario.name, minimized.signature.check);
+        plan_file::save(&file, &plan_file::minimized(&title, seed, &minimized))?;
+        let [replay, keep] =
+            ["replay", "keep"].map(|command| self.app.console().caller.line_for(command, &file));
+        let first = Report { seed, ..minimized.report.clone() };
+        let failure = Failure::new(scenario, &first, &replay);
+        cause.page = failure_page(&Failure { minimized: Some(&minimized), keep: Some(&keep), ..failure });
+        (cause.is_finished, cause.has_plan) = (minimized.ended != EndReason::Stopped, true);
+        cause.first.faults = sorts(&minimized.report);
+        Ok(())
+    }
+
+    fn run(&self, case: &dyn Case, seed: Seed) -> Result<Report, UsageError> {
+        audited(case, seed).map_err(|problem| self.loaded.error(&problem))
+    }
+
+    fn file(&self, find: &Find) -> std::path::PathBuf {
+        self.folder.join(format!("seed-{}.toml", find.seed))
+    }
+}

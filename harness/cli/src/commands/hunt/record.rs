@@ -1,0 +1,117 @@
+//! The file from which a hunt continues.
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use stormglass_console::invocation::failures_folder;
+use stormglass_core::random::{Seed, mix};
+use stormglass_explore::Case;
+use stormglass_plan::scenario::Scenario;
+use stormglass_report::{Summary, Tally};
+
+use super::causes::{Cause, Find};
+use crate::exit::UsageError;
+use crate::files;
+
+const FORMAT: u32 = 1;
+const FILE: &str = "hunt.json";
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) struct Record {
+    format: u32,
+    /// The checksum of the scenario.
+    scenario: String,
+    /// The checksum of the code under test.
+    code: String,
+    pub(super) next_seed: u64,
+    /// The time that all parts of the hunt have taken.
+    pub(super) millis: u64,
+    pub(super) summary: Summary,
+    pub(super) causes: Vec<Cause>,
+    /// The failures that have no cause yet, in the order of their seeds.
+    pub(super) waiting: Vec<Find>,
+}
+
+/// A changed scenario gets another folder.
+pub(super) fn usual_folder(scenario: &Scenario) -> PathBuf {
+    failures_folder().with_file_name("hunts").join(format!(
+        "{}-{}",
+        files::stem(&scenario.name),
+        checksum(scenario)
+    ))
+}
+
+fn checksum(scenario: &Scenario) -> String {
+    checksum_of(&stormglass_files::scenario_text::write(scenario).unwrap_or_else(|_| format!("{scenario:?}")))
+}
+
+fn checksum_of(text: &str) -> String {
+    format!("{:06x}", text.bytes().fold(0, |hash, byte| mix(hash, byte.into())) >> 40)
+}
+
+impl Record {
+    /// The record in a folder, or a new one. No other hunt can use the folder while the returned file is open.
+    pub(super) fn open(folder: &Path, scenario: &Scenario) -> Result<(Record, File), UsageError> {
+        let (file, lock) = (folder.join(FILE), folder.join("lock"));
+        let refused =
+            |why: &str| UsageError::new(format!("`{}` {why}; choose another `--output`", file.display()));
+        let created = std::fs::create_dir_all(folder).and_then(|()| File::create(&lock));
+        let lock = created.map_err(|error| files::not_written(&lock, &error))?;
+        if matches!(lock.try_lock(), Err(std::fs::TryLockError::WouldBlock)) {
+            return Err(refused("belongs to a hunt that is running"));
+        }
+        let record = match std::fs::read(&file) {
+            Ok(text) => {
+                serde_json::from_slice::<Record>(text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&text))
+                    .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?
+            }
+            Err(error) if error.kind() == ErrorKind::NotFound => Record {
+                format: FORMAT,
+                scenario: checksum(scenario),
+                code: String::new(),
+                next_seed: scenario.seed_range().start,
+                millis: 0,
+                summary: Summary::default(),
+                causes: Vec::new(),
+                waiting: Vec::new(),
+            },
+            Err(error) => return Err(refused(&format!("cannot be read: {error}"))),
+        };
+        match () {
+            () if record.format != FORMAT => Err(refused("was written by a newer release")),
+            () if record.scenario != checksum(scenario) => {
+                Err(refused("belongs to another scenario, or to other values"))
+            }
+            () => Ok((record, lock)),
+        }
+    }
+
+    /// Runs that have passed say nothing about other code. That is this program, and the real files that the first seed reads.
+    pub(super) fn begin_again_if_changed(&mut self, case: &dyn Case, scenario: &Scenario) -> bool {
+        let (own, first) =
+            (std::env::current_exe().and_then(std::fs::metadata).ok(), scenario.seed_range().start);
+        let own = own.map(|about| (about.len(), about.modified().ok()));
+        let code = checksum_of(&format!("{own:?} {:?}", case.file(Seed(first)).ok()));
+        let old = std::mem::replace(&mut self.code, code);
+        let has_changed = old != self.code && !old.is_empty();
+        if has_changed {
+            (self.next_seed, self.millis, self.summary, self.waiting) =
+                (first, 0, Summary::default(), Vec::new());
+        }
+        has_changed
+    }
+
+    pub(super) fn save(&self, folder: &Path) -> Result<(), UsageError> {
+        let (file, text) = (folder.join(FILE), serde_json::to_string(self).expect("all keys are text"));
+        files::replace_quickly(&file, &text).map_err(|error| files::not_written(&file, &error))
+    }
+
+    /// The counts of all runs, without their failures.
+    pub(super) fn tally(&self) -> Tally {
+        let Summary { seeds, operations, faults, effects, figures, .. } = self.summary.clone();
+        Tally { runs: seeds, operations, faults, effects, figures, ..Tally::default() }
+    }
+}

@@ -1,0 +1,111 @@
+//! Runs seeds in the background until the time is up, also while failures are minimized.
+
+use std::ops::ControlFlow;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+use stormglass_explore::{Case, Sweep};
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Expect;
+use stormglass_report::{Summary, Tally};
+
+use super::causes::Find;
+use super::record::Record;
+use crate::app::App;
+use crate::library::Loaded;
+use crate::{progress, stop};
+
+/// How often the results are collected.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+pub(super) struct Search {
+    shared: Arc<Shared>,
+    sweep: JoinHandle<()>,
+    began: Instant,
+    /// The milliseconds of the earlier parts of the hunt.
+    earlier: u64,
+}
+
+#[derive(Default)]
+struct Shared {
+    is_over: AtomicBool,
+    results: Mutex<Results>,
+}
+
+/// What has not been collected yet.
+#[derive(Default)]
+struct Results {
+    tally: Tally,
+    finds: Vec<Find>,
+    problem: Option<Problem>,
+}
+
+impl Search {
+    #[allow(clippy::disallowed_methods, reason = "the user gives it real time")]
+    pub(super) fn begin(
+        case: Arc<dyn Case>,
+        app: &App,
+        loaded: &Loaded,
+        record: &Record,
+        (time, jobs): (stormglass_core::time::Duration, usize),
+    ) -> Search {
+        let (shared, began) = (Arc::<Shared>::default(), Instant::now());
+        let (own, time) = (Arc::clone(&shared), Duration::from_nanos(time.as_nanos()));
+        thread::spawn(move || {
+            while began.elapsed() < time
+                && !stop::REQUESTED.load(Ordering::Relaxed)
+                && !own.is_over.load(Ordering::Relaxed)
+            {
+                thread::sleep(progress::REFRESH);
+            }
+            own.is_over.store(true, Ordering::Relaxed);
+        });
+        let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
+        let has_logs = app.facts_of(&loaded.scenario).has_operating_system;
+        let sweep = thread::spawn(move || {
+            let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
+            let ended = sweep.run(&*case, |report| {
+                let mut results = results();
+                results.finds.extend(Find::of(&report, has_logs));
+                results.tally.add(report, &Expect::Ok);
+                if own.is_over.load(Ordering::Relaxed) {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                }
+            });
+            results().problem = ended.err();
+        });
+        Search { shared, sweep, began, earlier: record.millis }
+    }
+
+    /// Set when the time is up, or the user has asked to stop.
+    pub(super) fn is_over(&self) -> &AtomicBool {
+        &self.shared.is_over
+    }
+
+    /// Waits a moment, and adds the new results to the record. Returns whether they are the last ones.
+    #[allow(clippy::disallowed_methods, reason = "the user gives it real time")]
+    pub(super) fn collect(&self, record: &mut Record) -> Result<bool, Problem> {
+        let (has_ended, called) = (|| self.sweep.is_finished() || stop::is_overdue(), Instant::now());
+        while !has_ended() && called.elapsed() < INTERVAL {
+            thread::sleep(progress::REFRESH);
+        }
+        let has_ended = has_ended();
+        let Results { tally, finds, problem } =
+            std::mem::take(&mut *self.shared.results.lock().unwrap_or_else(PoisonError::into_inner));
+        record.next_seed = record.next_seed.saturating_add(tally.runs);
+        record.millis = self.earlier.saturating_add(self.began.elapsed().as_millis() as u64);
+        record.summary.merge(Summary { kinds: Vec::new(), ..Summary::of(&tally) });
+        record.waiting.extend(finds);
+        problem.map_or(Ok(has_ended), Err)
+    }
+}
+
+impl Drop for Search {
+    fn drop(&mut self) {
+        self.shared.is_over.store(true, Ordering::Relaxed);
+    }
+}

@@ -1,0 +1,54 @@
+//! Selects the preemptions that a timeline shows: the last ones before the violation, and first those during its operations.
+
+use stormglass_core::history::OperationId;
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::trace::Record;
+use stormglass_core::verdict::Violation;
+
+use super::{TracedRun, gather, kind_of};
+use crate::report::Line;
+
+const LINES: usize = 3;
+/// Of the other operations that were open at the first of them, this many are shown. One of them is that of the thread.
+const OPEN: usize = 2;
+
+/// Adds a line for each of a few different places.
+pub(super) fn add_to(timeline: &mut Vec<Line>, all: &[&Record], violation: &Violation, run: &TracedRun<'_>) {
+    let Some(until) = timeline.last().map(|line| line.at) else { return };
+    let is_during_conflict = |record: &Record| {
+        let mut operations = violation.operations.iter().map(|&id| run.outline.operation(id));
+        operations.any(|it| it.invoked.at <= record.at && it.completed.is_none_or(|end| record.at <= end.at))
+    };
+    let mut candidates: Vec<&Record> =
+        all.iter().copied().filter(|record| record.at <= until).rev().collect();
+    sort_by_key(&mut candidates, |record| !is_during_conflict(record));
+    if let Some(first) = candidates.first() {
+        let is_open = |id: &OperationId| {
+            let it = run.outline.operation(*id);
+            !violation.operations.contains(id)
+                && it.invoked.at <= first.at
+                && it.completed.is_some_and(|end| (first.at..=until).contains(&end.at))
+        };
+        for id in (0..run.outline.operations().len()).rev().map(OperationId).filter(is_open).take(OPEN) {
+            let (at, text) = gather::operation(id, run);
+            let line = Line { at, text, conflicting: false };
+            timeline.extend(
+                (!timeline.iter().any(|shown| shown.at == at && shown.text.contains(&run.history.line(id))))
+                    .then_some(line),
+            );
+        }
+    }
+    let mut kinds = Vec::new();
+    for record in candidates {
+        let (Some(host), kind) = (record.address, kind_of(record)) else { continue };
+        if kinds.len() < LINES && !kinds.contains(&kind) {
+            kinds.push(kind);
+            timeline.push(Line {
+                at: record.at,
+                text: format!("{host}  {}", record.text),
+                conflicting: false,
+            });
+        }
+    }
+    sort_by_key(timeline, |line| line.at);
+}

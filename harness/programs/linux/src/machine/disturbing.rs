@@ -1,0 +1,27 @@
+//! The faults that act on the calls and threads of a machine, and what they have done.
+
+use stormglass_core::random::Ratio;
+use stormglass_core::system::Preemption;
+
+use super::Machine;
+use crate::interface::Host;
+use crate::scheduler::preemption;
+
+impl Machine {
+    /// From now on, this share of the reads and writes of connections is short, and this share of waits is interrupted.
+    pub const fn set_short_io(&mut self, short: Ratio, interrupted: Ratio) {
+        (self.os.short_io.short, self.os.short_io.interrupted) = (short, interrupted);
+    }
+
+    /// How many calls were short or interrupted since the last time that this was asked.
+    pub fn take_disturbed_calls(&mut self) -> u64 {
+        std::mem::take(&mut self.os.short_io.calls)
+    }
+
+    /// From now on, threads are preempted like this.
+    #[doc(hidden)]
+    pub fn set_preemption(&mut self, fault: Option<Preemption>, host: &mut Host<'_>) {
+        self.advance(host);
+        preemption::set(&mut self.os, fault);
+    }
+}

@@ -1,0 +1,163 @@
+//! Preempts threads between their system calls, at breakpoints in a chosen part of their code.
+//!
+//! Computing takes no virtual time, so hardly ever is another thread ready at that moment. A preempted thread is therefore held back for a
+//! while, unless the host already holds one: a race needs another thread that runs freely. A place holds its first visitors and ever
+//! fewer later ones, so rare code gets as much attention as frequent code.
+//!
+//! The numbers of the places depend only on the fault and the file, so minimizing can keep one of them.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::random::mix;
+use stormglass_core::system::Preemption;
+use stormglass_core::time::Duration;
+use stormglass_tracer::{Module, Purpose};
+
+use crate::clock::{MILLISECOND, Nanos};
+use crate::fs::Ino;
+use crate::interface::{Failure, Notice};
+use crate::os::Os;
+use crate::tasks::{Id, State, stacks};
+
+/// Of a larger file, only about this many functions have places. Each must be decoded.
+const MOST_FUNCTIONS: u64 = 2_000;
+/// The same for standard libraries, which only one fault in four uses. Their callers tell more about a race.
+const MOST_STANDARD_FUNCTIONS: u64 = 200;
+const STANDARD_ODDS: u64 = 4;
+const STANDARD_LIBRARIES: [&str; 7] = ["ld-", "libc.", "libc-", "libm.", "libpthread", "libgcc", "libstdc++"];
+/// Each place holds this many threads. After n chances, it uses this many in n.
+const SURE_HOLDS: u64 = 2;
+/// Each stop costs real time. A place is removed after the most visits, or after the fewest while the host has had more stops than these.
+const FEWEST_VISITS: u64 = 8;
+const MOST_VISITS: u64 = 512;
+const FIRST_STOPS: u64 = 500;
+const STOPS_PER_MILLISECOND: u64 = 2;
+/// A report names this many functions of a thread.
+const FUNCTIONS: usize = 3;
+const MILLION: u32 = 1_000_000;
+
+/// The state of the fault on a host.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Preempting {
+    fault: Option<Preemption>,
+    /// How often the fault has changed.
+    changes: u64,
+    since: Nanos,
+    stops: u64,
+    /// By the program and the address.
+    places: BTreeMap<(Ino, u64), Visited>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Visited {
+    number: u32,
+    visits: u64,
+    /// The visits at which it could have held the thread.
+    chances: u64,
+}
+
+/// Begins, changes or ends the fault. All held threads continue.
+pub(crate) fn set(os: &mut Os, fault: Option<Preemption>) {
+    let changes = os.preempting.changes;
+    if fault == os.preempting.fault {
+        return;
+    }
+    os.preempting = Preempting { fault, changes: changes + 1, since: os.clock.now, ..Default::default() };
+    for thread in os.tasks.threads.values_mut().filter(|it| matches!(it.state, State::Held(_))) {
+        thread.state = State::Ready;
+    }
+}
+
+/// A thread is about to compute. Gives its process the right breakpoints.
+pub(super) fn prepare(os: &mut Os, id: Id) -> Result<(), Failure> {
+    if os.preempting.changes == 0 {
+        return Ok(());
+    }
+    let (thread, process) = (os.tasks.thread(id), os.tasks.process_of(id));
+    let present = thread.real.preemptions_version();
+    let can_race = || thread.real.shares_writable_memory() || os.tasks.threads_of(thread.process).len() > 1;
+    let fault = os.preempting.fault.filter(|_| present != 0 || can_race());
+    let wanted = fault.map_or(0, |_| os.preempting.changes << 24 | process.program.libraries.len() as u64);
+    if present != wanted {
+        let mut places = BTreeMap::new();
+        if let Some(fault) = fault {
+            let mappings = thread.real.memory().mappings();
+            for module in stacks::modules(os, id).iter().filter(|module| module.is_in(&mappings)) {
+                choose(module, fault, &mut places);
+            }
+        }
+        thread.real.replace_preemptions(&Vec::from_iter(places.keys().copied()), wanted)?;
+        for (address, number) in places {
+            os.preempting.places.entry((process.program.file, address)).or_default().number = number;
+        }
+    }
+    Ok(())
+}
+
+/// Adds the places that the fault has in a module, with their numbers.
+fn choose(
+    module: &Module,
+    Preemption { choice, share, place, .. }: Preemption,
+    places: &mut BTreeMap<u64, u32>,
+) {
+    let is_library = STANDARD_LIBRARIES.iter().any(|name| module.name.starts_with(name));
+    let most_standard =
+        MOST_STANDARD_FUNCTIONS * u64::from(mix(choice.into(), 0).is_multiple_of(STANDARD_ODDS));
+    if is_library && most_standard == 0 {
+        return;
+    }
+    let functions = module.functions();
+    let standard = functions.all().iter().filter(|it| is_library || it.is_standard).count() as u64;
+    for function in functions.all() {
+        let (count, most) = match is_library || function.is_standard {
+            true => (standard, most_standard),
+            false => (functions.all().len() as u64 - standard, MOST_FUNCTIONS),
+        };
+        let key = mix(choice.into(), function.addresses.start);
+        if key % count < most {
+            for &offset in module.places(function) {
+                let number = mix(key, offset.into()) as u32;
+                if place.map_or(number % MILLION < share.ppm(), |only| number == only) {
+                    places.insert(functions.entry(function) + u64::from(offset), number);
+                }
+            }
+        }
+    }
+}
+
+/// A thread has stopped at the breakpoint with this address. It `has_rivals` if another thread is ready.
+pub(super) fn stopped(os: &mut Os, id: Id, address: u64, has_rivals: bool) -> Result<(), Failure> {
+    let (program, state) = (os.tasks.process_of(id).program.file, &mut os.preempting);
+    let Some(Preemption { hold, place: only, .. }) = state.fault else { return Ok(()) };
+    let place = state.places.entry((program, address)).or_default();
+    (place.visits, state.stops) = (place.visits + 1, state.stops + 1);
+    let allowed = FIRST_STOPS + STOPS_PER_MILLISECOND * ((os.clock.now - state.since) / MILLISECOND) as u64;
+    if place.visits >= if state.stops > allowed { FEWEST_VISITS } else { MOST_VISITS } {
+        os.tasks.thread(id).real.remove_breakpoints(&[address], Purpose::Preemption)?;
+    }
+    os.report.digest_word(u64::from(place.number) << 32 | id as u64);
+    if hold.is_zero() && !has_rivals
+        || os.tasks.threads.values().any(|thread| matches!(thread.state, State::Held(_)))
+    {
+        return Ok(());
+    }
+    place.chances += 1;
+    if os.draws.below(place.chances) < SURE_HOLDS {
+        let span = if only.is_some() { hold } else { hold / 100 * os.draws.between(1, 100) };
+        let number = place.number;
+        let text = describe(os, id, span);
+        os.report.notices.push(Notice::Preempted(number, span, text));
+        if !span.is_zero() {
+            os.tasks.thread_mut(id).state = State::Held(os.clock.after(span.as_nanos() as Nanos));
+        }
+    }
+    Ok(())
+}
+
+/// `thread 102 of store for 15ms in put ← serve`.
+fn describe(os: &Os, id: Id, span: Duration) -> String {
+    let mut functions = stacks::Stacks::default().of(os, id, FUNCTIONS);
+    while functions.len() > 1 && functions.pop_if(|name| name.contains("+0x")).is_some() {}
+    let held = if span.is_zero() { String::new() } else { format!(" for {}", span.rounded()) };
+    format!("{}{held} in {}", os.tasks.describe(id), functions.join(" ← "))
+}

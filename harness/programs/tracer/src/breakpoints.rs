@@ -1,0 +1,206 @@
+//! The breakpoints in the code of a process. Each is hit at the same point of every run, and needs no privilege.
+//!
+//! | purpose | when a thread hits it |
+//! |---|---|
+//! | coverage | It is noted and removed. The thread goes on, so the run is the same as without it. |
+//! | preemption | The thread stops with [`Stop::Yield`](crate::Stop::Yield) before the instruction, and passes it when it continues. |
+//! | debugger | The debugger learns of it first. |
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
+
+use crate::arch::{BREAK, LOCK};
+use crate::error::Error;
+use crate::memory::Memory;
+use crate::page::PAGE;
+use crate::thread::Thread;
+
+/// Why a breakpoint is there. One address can have all three.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    Coverage = 1,
+    Preemption = 2,
+    Debugger = 4,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Breakpoints {
+    sites: BTreeMap<u64, Site>,
+    /// A breakpoint for preemption that a thread is passing. It returns at the next call or preemption, which saves a single step.
+    lifted: Option<u64>,
+    reached: Vec<u64>,
+    /// Which breakpoints for preemption the owner has set.
+    version: u64,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Site {
+    /// The byte that it replaces.
+    byte: u8,
+    purposes: u8,
+}
+
+impl Breakpoints {
+    /// The addresses are in order.
+    fn add(&mut self, memory: Memory, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+        edit(memory, addresses, &mut |address, byte| {
+            if *byte != BREAK {
+                self.sites.insert(address, Site { byte: std::mem::replace(byte, BREAK), purposes: 0 });
+            }
+            // Without a site, the program has a breakpoint of its own there.
+            if let Some(site) = self.sites.get_mut(&address) {
+                site.purposes |= purpose as u8;
+            }
+        })
+    }
+
+    fn remove(&mut self, memory: Memory, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+        let mut is_unused = |address: &u64| {
+            self.sites.get_mut(address).is_some_and(|site| {
+                site.purposes &= !(purpose as u8);
+                site.purposes == 0
+            })
+        };
+        let unused: Vec<u64> = addresses.iter().copied().filter(|it| is_unused(it)).collect();
+        let mut restored = unused.clone();
+        if unused.len() > 1 {
+            // The program may have unloaded a library, and keep data in its place.
+            let mut code = memory.mappings();
+            code.retain(|mapping| mapping.rights & libc::PROT_EXEC != 0);
+            restored.retain(|address| code.iter().any(|mapping| mapping.addresses.contains(address)));
+        }
+        edit(memory, &restored, &mut |address, byte| {
+            if *byte == BREAK {
+                *byte = self.sites[&address].byte;
+            }
+        })?;
+        unused.iter().for_each(|address| _ = self.sites.remove(address));
+        Ok(())
+    }
+
+    pub(crate) fn has(&self, address: u64, purpose: Purpose) -> bool {
+        self.sites.get(&address).is_some_and(|site| site.purposes & purpose as u8 != 0)
+    }
+
+    /// Whether the tracer has a breakpoint here that the program must not notice.
+    pub(crate) fn is_hidden(&self, address: u64) -> bool {
+        self.sites.contains_key(&address) && !self.has(address, Purpose::Debugger)
+    }
+
+    /// Other code has been mapped here.
+    pub(crate) fn forget(&mut self, addresses: &Range<u64>) {
+        self.sites.extract_if(addresses.clone(), |_, _| true).for_each(drop);
+        self.lifted.take_if(|address| addresses.contains(address));
+    }
+}
+
+impl Thread {
+    /// Sets breakpoints in its process, at the starts of instructions. The addresses are in order.
+    #[doc(hidden)]
+    pub fn add_breakpoints(&self, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+        self.space().breakpoints.add(self.memory(), addresses, purpose)
+    }
+
+    #[doc(hidden)]
+    pub fn remove_breakpoints(&self, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+        self.space().breakpoints.remove(self.memory(), addresses, purpose)
+    }
+
+    /// Replaces all breakpoints for preemption in its process, and remembers a number for the new ones.
+    #[doc(hidden)]
+    pub fn replace_preemptions(&self, addresses: &[u64], version: u64) -> Result<(), Error> {
+        let (memory, breakpoints) = (self.memory(), &mut self.space().breakpoints);
+        let old = breakpoints.sites.iter().filter(|(_, site)| site.purposes & Purpose::Preemption as u8 != 0);
+        let old: Vec<u64> = old.map(|(&address, _)| address).collect();
+        (breakpoints.lifted, breakpoints.version) = (None, version);
+        breakpoints.remove(memory, &old, Purpose::Preemption)?;
+        breakpoints.add(memory, addresses, Purpose::Preemption)
+    }
+
+    /// That number, or 0.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn preemptions_version(&self) -> u64 {
+        self.space().breakpoints.version
+    }
+
+    /// The addresses of the breakpoints for coverage that its process has hit since the last call.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn take_reached(&self) -> Vec<u64> {
+        std::mem::take(&mut self.space().breakpoints.reached)
+    }
+
+    /// Reads memory as it would be without breakpoints.
+    #[doc(hidden)]
+    pub fn read_original(&self, address: u64, buffer: &mut [u8]) -> Result<(), nix::errno::Errno> {
+        self.memory().read(address, buffer)?;
+        for (at, site) in self.space().breakpoints.sites.range(address..address + buffer.len() as u64) {
+            buffer[(at - address) as usize] = site.byte;
+        }
+        Ok(())
+    }
+
+    /// The thread has come to the next instruction. Returns whether it is preempted there.
+    pub(crate) fn meet_breakpoint(&mut self) -> Result<bool, Error> {
+        let address = self.registers().instruction_pointer();
+        if self.space().breakpoints.has(address, Purpose::Coverage) {
+            self.space().breakpoints.reached.push(address);
+            self.remove_breakpoints(&[address], Purpose::Coverage)?;
+        }
+        let is_preempted = self.space().breakpoints.has(address, Purpose::Preemption);
+        if is_preempted {
+            self.preempted_at = Some(address);
+            self.restore_lifted()?;
+        }
+        Ok(is_preempted)
+    }
+
+    /// Lets a preempted thread execute its instruction. Returns whether it was preempted.
+    pub(crate) fn pass_breakpoint(&mut self) -> Result<bool, Error> {
+        let here = self.registers().instruction_pointer();
+        // The handler of a signal may come first. The thread then hits the breakpoint again.
+        if self.preempted_at.take() != Some(here) || !self.space().breakpoints.has(here, Purpose::Preemption)
+        {
+            return Ok(false);
+        }
+        if self.space().breakpoints.sites[&here].byte == LOCK {
+            // No other thread runs, so the instruction is atomic without its prefix.
+            self.registers_mut().jump(here + 1);
+        } else {
+            self.restore_lifted()?;
+            self.space().breakpoints.lifted = Some(here);
+            self.remove_breakpoints(&[here], Purpose::Preemption)?;
+        }
+        Ok(true)
+    }
+
+    /// Call this only at a point that is the same in every run.
+    pub(crate) fn restore_lifted(&self) -> Result<(), Error> {
+        let lifted = self.space().breakpoints.lifted.take();
+        self.add_breakpoints(lifted.as_slice(), Purpose::Preemption)
+    }
+}
+
+/// Changes single bytes of code, whose addresses are in order. Those that are not mapped are left out.
+fn edit(memory: Memory, addresses: &[u64], change: &mut dyn FnMut(u64, &mut u8)) -> Result<(), Error> {
+    const WHAT: &str = "set breakpoints in a program";
+    match *addresses {
+        [] => {}
+        [address] => _ = memory.change_byte(address, |byte| change(address, byte)),
+        _ => {
+            let file = File::options().read(true).write(true).open(format!("/proc/{}/mem", memory.0));
+            let (file, mut page) = (file.map_err(Error::io(WHAT))?, [0; PAGE as usize]);
+            for near in addresses.chunk_by(|one, next| one / PAGE == next / PAGE) {
+                let bytes = &mut page[..=(near[near.len() - 1] - near[0]) as usize];
+                if file.read_exact_at(bytes, near[0]).is_ok() {
+                    near.iter().for_each(|&at| change(at, &mut bytes[(at - near[0]) as usize]));
+                    file.write_all_at(bytes, near[0]).map_err(Error::io(WHAT))?;
+                }
+            }
+        }
+    }
+    Ok(())
+}
