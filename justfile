@@ -87,8 +87,14 @@ alerts-test:
 # Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers under target, and starts no service.
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools servers npm gdb tshark registry
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
+    .ci/tools servers npm gdb tshark registry go
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: races::the_general images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
+
+# Runs 500 seeds of the correct versions of the stores with a lost update, in C, Rust and Go.
+[group('test')]
+races-test:
+    .ci/tools go
+    cargo test -q --workspace --test suite -- --ignored races::the_correct
 
 # Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.
 [group('test')]

@@ -75,6 +75,7 @@ nav:
       - page.md
       - faults.md
       - storms.md
+      - hunt.md
       - checks.md
       - measures.md
       - ci.md

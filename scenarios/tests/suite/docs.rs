@@ -203,6 +203,11 @@ fn the_guides_to_storms_and_measures_work() {
 }
 
 #[test]
+fn the_guide_to_hunts_works() {
+    follow("hunt.md");
+}
+
+#[test]
 fn the_guides_to_ci_and_engines_work() {
     follow("ci.md");
     follow("engines.md");

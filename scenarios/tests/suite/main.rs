@@ -26,6 +26,7 @@ mod fleet;
 mod former_names;
 mod formulas;
 mod generated_drills;
+mod hunt;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod images;
 mod incident;
@@ -55,6 +56,8 @@ mod process;
 mod programs;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod servers;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod races;
 mod raft;
 mod rare_backups;
 mod reach;

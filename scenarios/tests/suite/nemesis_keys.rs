@@ -64,6 +64,11 @@ fn a_system_in_rust_says_why_it_cannot_have_the_faults_of_programs() {
             "nemesis.faults=['crash', 'short-io']",
             "this `short-io` cannot be injected into raft: it makes no system calls",
         ),
+        ("fault=[{ at = '2s', inject.preempt.target = 'one' }]", "its steps have no threads"),
+        (
+            "fault=[{ at = '2s', after.event.kind = 'rename', inject.crash.target = 'one' }]",
+            "runs no real program",
+        ),
         ("fault=[{ at = '2s', inject.reject.side = 'one' }]", "no connection that could be refused"),
         (
             "fault=[{ at = '2s', inject.only = { port = 80, inject.loss.rate = 0.5 } }]",

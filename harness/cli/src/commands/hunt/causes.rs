@@ -106,7 +106,7 @@ fn sorts(report: &Report) -> BTreeSet<String> {
     report.all_effects().keys().map(|kind| sort(kind).to_owned()).collect()
 }
 
-/// `linearizable; with a crash and a slow disk; 3 seeds, first 17`.
+/// `linearizable; with a crash, a slow disk; 3 seeds, first 17`.
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Find { seed, symptom, faults, .. } = &self.first;
@@ -114,7 +114,7 @@ impl fmt::Display for Cause {
             _ if !self.is_finished => "; not minimized yet".to_owned(),
             _ if !self.has_plan => String::new(),
             sorts if sorts.is_empty() => "; needs no fault".to_owned(),
-            sorts => format!("; with {}", sorts.join(" and ")),
+            sorts => format!("; with {}", sorts.join(", ")),
         };
         write!(f, "{symptom}{needs}; {}, first {seed}", count(self.seeds as usize, "seed"))
     }

@@ -9,6 +9,7 @@
 //!
 //! An `always` that is false and an `unreachable` that is reached violate the check `assertions`. No fault excuses that. `sometimes` and `reachable` are
 //! conditions, and so is the evaluation of an `always` that must be reached. The message identifies an assertion. Other events become lines of the log, and guidance is not used.
+//! The library counts the edges of instrumented code.
 
 use std::collections::BTreeMap;
 

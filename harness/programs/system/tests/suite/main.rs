@@ -13,6 +13,7 @@ mod reports;
 mod supervision;
 mod support;
 mod test_commands;
+mod triggers;
 mod volumes;
 mod workloads;
 mod faults;

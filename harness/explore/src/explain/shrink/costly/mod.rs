@@ -63,6 +63,9 @@ const RUNS: u64 = 28;
 const RUN: u64 = 1_000_000;
 /// The numbers of nearest faults with which the witness is tried.
 const NEAREST_FAULTS: [usize; 3] = [1, 2, 4];
+/// A fault that loses an answered write mostly begins within this time. Removing fewer later faults than these is not worth a run.
+const AFTERMATH: Duration = Duration::from_millis(500);
+const FEW_FAULTS: usize = 4;
 /// A candidate runs at most this often while its trigger is corrected.
 const AIMS: usize = 3;
 /// How long a cut run continues after the violation.
@@ -112,7 +115,7 @@ pub(crate) fn shrink(
                 keeps_timeline: false,
             };
             costly.cut();
-            costly.isolate_race();
+            costly.calm_after_witness();
             costly.remove();
             let ended = costly.search.cut_short;
             costly.polish();
@@ -187,13 +190,34 @@ impl CostlySearch<'_> {
         }
     }
 
+    /// Removes the faults that began well after an answer of the witness. The run stays the same until then, so no luck is needed.
+    fn calm_after_witness(&mut self) {
+        let (best, sketch) = (self.search.best.clone(), self.sketch());
+        let without_later = |moment: Time| {
+            let is_later = |id| sketch.faults().iter().all(|it| it.id != id || it.at > moment + AFTERMATH);
+            let mut plan = OpenPlan::clone(&best);
+            plan.faults.retain(|fault| !is_later(fault.id));
+            (plan.faults.len() + FEW_FAULTS <= best.faults.len()).then_some(plan)
+        };
+        let mut moments = sketch.moments();
+        moments.retain(|&moment| self.search.finding.at.is_some_and(|at| moment + AFTERMATH < at));
+        if let Some(plan) = moments.last().copied().and_then(without_later) {
+            self.first(vec![plan]);
+        }
+    }
+
     /// Removes operations and faults until each of the rest is very likely needed.
     fn remove(&mut self) {
         let mut sketch = self.sketch();
         let mut suspects = Suspects::new(&sketch);
         let mut guesses = self.guesses(&sketch, &suspects, &NEAREST_FAULTS);
         let mut style = Style::Faithful;
+        let mut may_be_race = true;
         while !self.search.is_over() {
+            if guesses.is_empty() && std::mem::take(&mut may_be_race) && self.isolate_race(&sketch) {
+                sketch = self.sketch();
+                suspects = Suspects::new(&sketch);
+            }
             let select =
                 || suspects.next_selection().map(|kept| (self.candidate(&sketch, &kept, style), kept));
             let Some((plan, kept)) = guesses.pop().or_else(select) else { return };

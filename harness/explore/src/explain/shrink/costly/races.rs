@@ -19,17 +19,14 @@ const PLACES: usize = 8;
 const MARGIN: Duration = Duration::from_millis(50);
 
 impl CostlySearch<'_> {
-    /// Tries the witness with one preemption and nothing else.
-    pub(super) fn isolate_race(&mut self) {
-        let sketch = self.sketch();
-        for preempted in suspects(&sketch) {
+    /// Tries the witness with one preemption and nothing else. Returns whether there is a new best plan.
+    pub(super) fn isolate_race(&mut self, sketch: &Sketch) -> bool {
+        suspects(sketch).into_iter().any(|preempted| {
             let plans =
-                [false, true].map(|all| self.behind_boot(alone(&sketch, preempted, all, self.ready())));
-            self.search.grant(RUN / 2);
-            if self.first(plans.to_vec()) {
-                return;
-            }
-        }
+                [false, true].map(|all| self.behind_boot(alone(sketch, preempted, all, self.ready())));
+            self.search.grant(RUN);
+            self.first(plans.to_vec())
+        })
     }
 
     /// Leaves a fault that the race needs only one of its places.
@@ -54,19 +51,18 @@ pub(super) fn held(sketch: &Sketch) -> impl Iterator<Item = u64> {
     sketch.operations().iter().filter(is_held).map(|it| it.id)
 }
 
-/// The last preemption at each of a few places, and first those during the witness.
+/// The last preemption at each of a few places during the witness, and first those that span one of its operations.
 fn suspects(sketch: &Sketch) -> Vec<Preempted> {
     let witness = || sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));
     let mut all: Vec<Preempted> = sketch.preemptions().rev().collect();
+    all.retain(|it| {
+        sketch.witness().is_empty() || witness().any(|operation| overlaps(sketch, operation, it))
+    });
     sort_by_key(&mut all, |it| {
         let spans = |operation: &PlannedOperation| {
             it.at <= operation.at && end(sketch, operation) <= it.until + MARGIN
         };
-        (
-            !witness().any(|operation| overlaps(sketch, operation, it)),
-            it.at == it.until,
-            !witness().any(spans),
-        )
+        (it.at == it.until, !witness().any(spans))
     });
     let mut chosen: Vec<Preempted> = Vec::new();
     for preempted in all {

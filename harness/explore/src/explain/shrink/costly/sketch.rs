@@ -398,15 +398,18 @@ fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
     // A node is down for as long as before. Any other fault ends when it did before.
     let begins = if stops_nodes(&fault.inject) { fault.at } else { answer.sent };
     (fault.at, fault.until) = (operation.at, operation.at + fault.until.since(begins.min(fault.until)));
-    if let OpenFault::Crash(Crash { target, unsynced, .. })
-    | OpenFault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) = &fault.inject
-    {
+    let crash = match &fault.inject {
+        OpenFault::Crash(Crash { target, unsynced, .. })
+        | OpenFault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) => Some((target, *unsynced)),
+        OpenFault::CrashInRecovery(it) if style == Style::Robust => {
+            Some((&it.target, it.first_unsynced.unwrap_or(it.unsynced)))
+        }
+        _ => None,
+    };
+    if let Some((target, unsynced)) = crash {
         // Which sectors survive would be a matter of chance.
-        let unsynced = if style == Style::Robust && unsynced.is_power_loss() {
-            CrashLoss::Everything
-        } else {
-            *unsynced
-        };
+        let unsynced =
+            if style == Style::Robust && unsynced.is_power_loss() { CrashLoss::Everything } else { unsynced };
         fault.inject = Crash { target: target.clone(), after_effects: None, unsynced }.into();
     }
     fault.after = Some(Trigger::answer(answer.operation, answer.message));

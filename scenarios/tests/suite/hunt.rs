@@ -1,0 +1,57 @@
+//! `hunt`. No test depends on how many seeds fit into a time: each continues its hunt until it has what it needs.
+
+use std::fs;
+
+use stormglass::cli::exit::ExitStatus;
+use tempfile::{TempDir, tempdir};
+
+use crate::support::stormglass;
+
+fn hunt(folder: &TempDir, words: &str) -> Result<(String, ExitStatus), String> {
+    let options = ["hunt", "--for", "300ms", "--jobs", "1", "--output", folder.path().to_str().unwrap()];
+    stormglass(&Vec::from_iter(options.into_iter().chain(words.split(' '))))
+}
+
+fn record(folder: &TempDir) -> serde_json::Value {
+    serde_json::from_slice(&fs::read(folder.path().join("hunt.json")).unwrap()).unwrap()
+}
+
+#[test]
+fn a_continued_hunt_counts_like_one_sweep_and_minimizes_one_failure_of_a_cause() {
+    let (folder, name) = (tempdir().unwrap(), "raft/bug-read-local-leader --set expect='ok'");
+    let is_done = |(text, _): &(String, _)| !text.contains("not minimized") && text.contains("seeds, first");
+    let (text, status) = (0..500).map(|_| hunt(&folder, name).unwrap()).find(is_done).unwrap();
+    let record = record(&folder);
+    let sweep = format!("run {name} --seeds {} --no-shrink --format json", record["next-seed"]);
+    let (sweep, _) = stormglass(&Vec::from_iter(sweep.split(' '))).unwrap();
+    let sweep: serde_json::Value = serde_json::from_str(&sweep).unwrap();
+    let causes = record["causes"].as_array().unwrap();
+    assert_eq!(record["summary"]["events"], sweep["events"]);
+    assert_eq!(causes.iter().map(|cause| cause["seeds"].as_u64().unwrap()).sum::<u64>(), sweep["violated"]);
+    assert!(status == ExitStatus::Violated && causes.len() <= 3 && text.contains(" shrunk "), "{text}");
+    let plan = folder.path().join(format!("seed-{}.toml", causes[0]["first"]["seed"]));
+    assert_eq!(stormglass(&["replay", plan.to_str().unwrap()]).unwrap().1, ExitStatus::Violated);
+}
+
+#[test]
+fn a_hunt_begins_again_if_the_code_has_changed() {
+    let folder = tempdir().unwrap();
+    assert!(hunt(&folder, "raft/storm").unwrap().0.contains("nothing failed"));
+    let mut changed = record(&folder);
+    (changed["code"], changed["next-seed"]) = ("other".into(), 1_000_000_000.into());
+    fs::write(folder.path().join("hunt.json"), changed.to_string()).unwrap();
+    hunt(&folder, "raft/storm").unwrap();
+    assert_eq!(record(&folder)["next-seed"], record(&folder)["summary"]["seeds"]);
+}
+
+#[test]
+fn a_record_that_does_not_fit_is_refused_and_kept() {
+    let folder = tempdir().unwrap();
+    hunt(&folder, "raft/storm").unwrap();
+    let before = record(&folder);
+    let error = hunt(&folder, "raft/storm --set cluster.nodes=5").unwrap_err();
+    assert!(error.contains("belongs to another scenario") && record(&folder) == before, "{error}");
+    fs::write(folder.path().join("hunt.json"), "{\n").unwrap();
+    let error = hunt(&folder, "raft/storm").unwrap_err();
+    assert!(error.contains("hunt.json` is no record of a hunt") && error.contains("line 2"), "{error}");
+}

@@ -1,0 +1,111 @@
+//! Breakpoints in real programs: the races that preemption finds, and the code that a sweep reaches.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::{Value, json};
+use tempfile::{TempDir, tempdir};
+
+use crate::installed::{read, run};
+
+/// A folder with the storm, and with one of the programs as `store`.
+fn built(source: &str) -> TempDir {
+    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../harness/programs/system/tests/races");
+    let folder = tempdir().unwrap();
+    fs::copy(sources.join("storm.toml"), folder.path().join("storm.toml")).unwrap();
+    let words: &[&str] = match source.rsplit('.').next().unwrap() {
+        "c" => &["cc", "-O2", "-fno-inline", "-pthread"],
+        "rs" => &["rustc", "-O", "--edition=2024"],
+        _ => &["go", "build"],
+    };
+    let mut compiler = Command::new(words[0]);
+    compiler.args(&words[1..]).arg("-o").arg(folder.path().join("store")).arg(sources.join(source));
+    assert!(compiler.status().unwrap().success());
+    folder
+}
+
+const RACY: &str = "--set program.store.command=['./store','racy']";
+const SHORT: &str = "--set phases={chaos='1s',idle='0s',settle='0s',finish='200ms'}";
+
+fn report(folder: &TempDir, line: &str, code: i32) -> Value {
+    let output = run(folder, &format!("{line} --no-shrink --format json"), code);
+    serde_json::from_str(output.lines().find(|line| line.starts_with('{')).expect(&output)).unwrap()
+}
+
+#[test]
+fn only_preemption_finds_a_lost_update_without_a_call() {
+    let folder = built("store.c");
+    let sweep = |version: &str, inject: &str, code| {
+        let fault =
+            format!("--set fault=[{{at='1s',inject.{inject}}}] --set nemesis={{faults=['clock-drift']}}");
+        report(&folder, &format!("run storm.toml --seeds 4 {SHORT} {fault} {version}"), code)
+    };
+    let preempt = "preempt={target='all',hold='40ms'}";
+    assert_eq!(sweep(RACY, preempt, 1)["failures"][0]["check"], "linearizable");
+    assert!(sweep("-j 2", preempt, 0)["more-effects"]["preempt"][1]["inputs"].as_u64().unwrap() > 20);
+    sweep(RACY, "slow={target='all',step='5ms'}", 0);
+}
+
+/// The general storm finds the race. Its story names the function, and its plan one place.
+#[test]
+#[ignore = "needs Go, and runs many real processes: just servers-test"]
+fn the_general_storm_finds_and_explains_a_lost_update_in_three_languages() {
+    for (source, function) in [("store.c", "in put"), ("store.rs", "store::"), ("store.go", "in main.put")] {
+        let folder = built(source);
+        let found = run(&folder, &format!("run storm.toml --seeds 100 --set expect='violated' {RACY}"), 0);
+        let seed = found.split("--seed ").nth(1).unwrap().split_whitespace().next().unwrap();
+        let story =
+            run(&folder, &format!("replay storm.toml --seed {seed} {RACY} --shrink --save small.toml"), 1);
+        assert!(story.lines().any(|line| line.contains("preempted") && line.contains(function)), "{story}");
+        let plan: toml::Table = read(&folder, "small.toml").parse().unwrap();
+        let [faults, operations] = ["faults", "operations"].map(|list| plan[list].as_array().unwrap());
+        assert!(faults.len() == 1 && operations.len() <= 10, "{story}");
+        assert!(faults[0]["inject"]["preempt"].get("place").is_some(), "{story}");
+    }
+}
+
+#[test]
+#[ignore = "needs Go, and takes a quarter of an hour: just races-test"]
+fn the_correct_versions_pass() {
+    for source in ["store.c", "store.rs", "store.go"] {
+        run(&built(source), "run storm.toml --seeds 500", 0);
+    }
+}
+
+const EDGES: &str = "name = 'edges'\nabout = 'It runs.'\nsystem = 'programs'
+phases = { warm-up = '999ms', chaos = '1s', idle = '0s', settle = '0s', finish = '1s' }
+[program.a]\nnodes = 2\ncommand = ['./store']\nready = 'up'\nassertions = true\n";
+
+#[test]
+fn a_sweep_counts_the_functions_and_edges_that_it_reaches() {
+    let folder = built("edges.c");
+    fs::write(folder.path().join("edges.toml"), EDGES).unwrap();
+    let code = report(&folder, "run edges.toml --seeds 2", 0)["code"].clone();
+    let of = |name: &str| {
+        let row = code.as_array().unwrap().iter().find(|row| row["of"] == name).expect(name);
+        ["reached", "total", "by-one-run"].map(|field| row[field].as_u64().unwrap())
+    };
+    assert_eq!((of("edges of go-app"), of("edges of store")), ([3, 10, 0], [2, 40, 0]));
+    // Another node calls one more function.
+    let [reached, total, _] = of("functions of store");
+    let both = "--set program.b={nodes=1,command=['./store','x'],assertions=true}";
+    let with_both = report(&folder, &format!("run edges.toml --seeds 1 {both}"), 0);
+    let row =
+        with_both["code"].as_array().unwrap().iter().find(|row| row["of"] == "functions of store").cloned();
+    assert_eq!(row.map(|row| json!([row["reached"], row["total"]])), Some(json!([reached + 1, total])));
+}
+
+#[test]
+fn counting_functions_does_not_change_a_run() {
+    let folder = built("store.c");
+    let trace = |more: &str| {
+        let output = run(&folder, &format!("replay storm.toml --seed 4 --trace {SHORT} {more}"), 0);
+        Vec::from_iter(output.lines().filter(|line| !line.contains("storm.toml")).map(str::to_owned))
+    };
+    let counted = trace("--set program.store.coverage=true");
+    assert!(counted.len() > 500 && counted == trace("--set program.store.coverage=false"));
+    let off =
+        report(&folder, &format!("run storm.toml --seeds 1 {SHORT} --set program.store.coverage=false"), 0);
+    assert_eq!(off.get("code"), None);
+}
