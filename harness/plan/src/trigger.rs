@@ -89,7 +89,7 @@ pub enum NodeEvent {
 impl NodeEvent {
     /// Whether only real programs do this.
     #[must_use]
-    pub const fn needs_programs(self) -> bool {
+    pub const fn needs_operating_system(self) -> bool {
         matches!(self, NodeEvent::Rename | NodeEvent::UnusualLine | NodeEvent::Condition)
     }
 }

@@ -8,7 +8,12 @@ use tempfile::{TempDir, tempdir};
 use crate::support::stormglass;
 
 fn hunt(folder: &TempDir, words: &str) -> Result<(String, ExitStatus), String> {
-    let options = ["hunt", "--for", "300ms", "--jobs", "1", "--output", folder.path().to_str().unwrap()];
+    hunt_for(100, folder, words)
+}
+
+fn hunt_for(millis: u64, folder: &TempDir, words: &str) -> Result<(String, ExitStatus), String> {
+    let time = format!("{millis}ms");
+    let options = ["hunt", "--for", &time, "--jobs", "1", "--output", folder.path().to_str().unwrap()];
     stormglass(&Vec::from_iter(options.into_iter().chain(words.split(' '))))
 }
 
@@ -18,9 +23,10 @@ fn record(folder: &TempDir) -> serde_json::Value {
 
 #[test]
 fn a_continued_hunt_counts_like_one_sweep_and_minimizes_one_failure_of_a_cause() {
-    let (folder, name) = (tempdir().unwrap(), "raft/bug-read-local-leader --set expect='ok'");
+    let (folder, name) = (tempdir().unwrap(), "raft/bug-even-quorum --set expect='ok'");
     let is_done = |(text, _): &(String, _)| !text.contains("not minimized") && text.contains("seeds, first");
-    let (text, status) = (0..500).map(|_| hunt(&folder, name).unwrap()).find(is_done).unwrap();
+    let (text, status) =
+        (0..10).map(|turn| hunt_for(200 << turn, &folder, name).unwrap()).find(is_done).unwrap();
     let record = record(&folder);
     let sweep = format!("run {name} --seeds {} --no-shrink --format json", record["next-seed"]);
     let (sweep, _) = stormglass(&Vec::from_iter(sweep.split(' '))).unwrap();

@@ -95,7 +95,8 @@ pub(super) fn check_triggers(
     list: &str,
     triggers: &mut dyn Iterator<Item = Option<&Trigger>>,
 ) -> Result<(), Problem> {
-    let is_unknown = |event: &NodeEvent| event.needs_programs() && !system.facts().has_operating_system;
+    let is_unknown =
+        |event: &NodeEvent| event.needs_operating_system() && !system.facts().has_operating_system;
     let unknown =
         triggers.enumerate().find_map(|(index, it)| Some((index, it?.node_event().filter(is_unknown)?)));
     unknown.map_or(Ok(()), |(index, event)| {

@@ -25,7 +25,7 @@ fn crashed(report: &Report) -> Option<f64> {
 
 #[test]
 fn a_fault_begins_just_after_its_event() {
-    let failing = "{ at = '1s', inject.fail-sync.target = 'all' }";
+    let failing = "{ at = '1s', inject.fail-sync-once.target = 'all' }";
     for (event, other, line, after) in [
         ("kind = 'rename'", "", "tick 6", 0.0),
         ("kind = 'unusual-line'", "", "moved", 0.0),

@@ -41,16 +41,6 @@ impl CostlySearch<'_> {
     }
 }
 
-/// The operations that were open during the whole of a hold, if all holds are at one place.
-pub(super) fn held(sketch: &Sketch) -> impl Iterator<Item = u64> {
-    let only =
-        Some(suspects(sketch)).filter(|places| places.len() == 1).and_then(|places| places.first().copied());
-    let is_held = move |it: &&PlannedOperation| {
-        only.is_some_and(|hold| it.at <= hold.at && end(sketch, it) >= hold.until)
-    };
-    sketch.operations().iter().filter(is_held).map(|it| it.id)
-}
-
 /// The last preemption at each of a few places during the witness, and first those that span one of its operations.
 fn suspects(sketch: &Sketch) -> Vec<Preempted> {
     let witness = || sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));

@@ -1,21 +1,21 @@
 //! The best plan as it really happened, and candidates that consist of some of its operations and faults.
 
+mod aiming;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use stormglass_core::disk::CrashLoss;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::{Answer, Preempted};
-use stormglass_plan::fault::{Crash, CrashAtPoint, OpenFault, Target};
-use stormglass_plan::kind::Family;
+use stormglass_plan::fault::{Crash, OpenFault};
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
-use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::observed::{Observed, ObservedFault};
 use super::timing::{stops_nodes, with_end};
 use crate::explain::shrink::Finding;
 use crate::explain::shrink::pass::earlier;
 use crate::explain::shrink::search::forget_order;
+use aiming::{anchor, event_of};
 
 /// The largest number of operations in the witness.
 const WITNESS: usize = 4;
@@ -23,12 +23,7 @@ const WITNESS: usize = 4;
 const SLACK: Duration = Duration::from_secs(2);
 /// How long a system runs before the first element of a robust candidate, after it has started.
 const LEAD: Duration = Duration::from_millis(500);
-/// A fault is anchored to an answer if it began at most this long after it: a fault that stops a node, and a fault of the network.
-const NODE_DELAY: Duration = Duration::from_secs(1);
-const NETWORK_DELAY: Duration = Duration::from_millis(20);
-
-/// An event may come this much earlier in another run.
-const EVENT_LEAD: Duration = Duration::from_millis(300);
+const FEW_HOLDS: usize = 3;
 /// An operation follows another one at once if it began at most this long after its end.
 const CHAIN_GAP: Duration = Duration::from_secs(1);
 
@@ -244,34 +239,6 @@ impl Sketch {
         plan
     }
 
-    /// A candidate whose trigger fits what this run of it has shown. `None` if it has shown nothing new.
-    pub(super) fn aimed_again(&self, candidate: &OpenPlan, run: &Observed) -> Option<OpenPlan> {
-        let mut plan = candidate.clone();
-        for (index, fault) in candidate.faults.iter().enumerate() {
-            let Some(Trigger::Answer { operation, .. }) = fault.after else {
-                continue;
-            };
-            let Some(answer) = run.answers.get(&operation) else {
-                // If the fault has begun and there is no answer, it has come too early. A run in which it never begins shows the answer.
-                if run.faults.contains_key(&fault.id) {
-                    plan.faults[index].after = Some(Trigger::answer(operation, u32::MAX));
-                }
-                continue;
-            };
-            plan.faults[index].after = Some(Trigger::answer(operation, answer.message));
-            let hit_sender = |nodes: &[_], answer: &Answer| nodes == [answer.from];
-            let did = self
-                .begun(fault.id)
-                .zip(self.answer(operation))
-                .is_some_and(|(begun, old)| hit_sender(&begun.nodes, old));
-            let does = run.faults.get(&fault.id).is_none_or(|begun| hit_sender(&begun.nodes, answer));
-            if did && !does {
-                set_target(&mut plan.faults[index].inject, Target::Nodes(vec![answer.from]));
-            }
-        }
-        (plan != *candidate).then_some(plan)
-    }
-
     /// Lets each operation of the witness that began soon after another one had ended begin at once then. With less load, that one ends
     /// at another time, and a fixed time would miss the moment after it. A faithful candidate only keeps the order that it has.
     fn chain(&self, plan: &mut OpenPlan, style: Style) {
@@ -297,72 +264,21 @@ impl Sketch {
         }
     }
 
-    /// The fault with this id, if it is to keep waiting for its event. A rare event marks its moment better than a time does. Other faults
-    /// may have caused earlier ones, so it waits for the first since shortly before that moment.
-    fn waiting_again(&self, id: u64, style: Style, kept: &Selection) -> Option<OpenPlannedFault> {
-        let mut planned = self.waiting.iter().find(|planned| planned.id == id)?.clone();
-        let (lasts, begun) = (planned.until.since(planned.at), self.begun(id)?);
-        let Some(Trigger::Event { kind, nth, delay, .. }) = &mut planned.after else { return None };
-        let is_rare = !matches!(
-            kind,
-            NodeEvent::Reply | NodeEvent::Sync | NodeEvent::UnsyncedWrite | NodeEvent::UnusualLine
-        );
-        let has_all = self.faults().iter().all(|fault| kept.contains(&Element::Fault(fault.id)));
-        if *nth > 1 && !has_all || !is_rare || style == Style::Faithful && !has_all {
-            return None;
-        }
-        if *nth == 1 {
-            let happened = begun.at.since(Time::ZERO).saturating_sub(*delay + EVENT_LEAD);
-            planned.at = planned.at.max(Time::ZERO + happened);
-        }
-        planned.until = planned.at + lasts;
-        Some(planned)
-    }
-
-    /// Replaces a target that is drawn at random by the nodes that it meant, or by the leader.
-    fn aim(&self, fault: &mut OpenPlannedFault, style: Style) {
-        let Some(begun) = self.begun(fault.id).filter(|begun| !begun.nodes.is_empty()) else { return };
-        let named = Target::Nodes(begun.nodes.clone());
-        let target = match (fault.inject.targets().first(), style) {
-            (None | Some(Target::All | Target::Clients(_)), _) => return,
-            _ if matches!(fault.inject, OpenFault::StaleClient(_)) => return,
-            (_, Style::Robust) if begun.hit_leader && self.pinned.cluster.nodes().len() > 1 => Target::Leader,
-            (Some(Target::Follower | Target::Role(_)), Style::Robust) => return,
-            _ => named,
-        };
-        set_target(&mut fault.inject, target);
-    }
-
-    /// The faults of a candidate that wait for an answer, by index: those that already did, or else the one that began soonest after
-    /// an answer.
-    fn anchors(&self, plan: &OpenPlan, style: Style) -> Vec<(usize, &Answer)> {
-        let answers = plan.operations.iter().filter_map(|operation| self.answer(operation.id));
-        let pairs = answers.flat_map(|answer| (0..plan.faults.len()).map(move |index| (index, answer)));
-        let (anchored, others): (Vec<_>, Vec<_>) = pairs.partition(|&(index, answer)| {
-            let pinned = self.pinned.faults.iter().find(|fault| fault.id == plan.faults[index].id);
-            pinned.and_then(|fault| fault.after.as_ref()?.operation()) == Some(answer.operation)
-        });
-        if !anchored.is_empty() || style == Style::Faithful {
-            return anchored;
-        }
-        let rank = |&(index, answer): &(usize, &Answer)| {
-            let OpenPlannedFault { at, inject, .. } = &plan.faults[index];
-            let longest = match inject.kind().family() {
-                _ if stops_nodes(inject) => NODE_DELAY,
-                Family::Network | Family::Region => NETWORK_DELAY,
-                _ => return None,
-            };
-            let is_conflicting = self.is_conflicting(answer.operation);
-            let longest = if is_conflicting { longest } else { NETWORK_DELAY };
-            (answer.sent <= *at && at.since(answer.sent) <= longest)
-                .then(|| (!is_conflicting, at.since(answer.sent)))
-        };
-        Vec::from_iter(others.into_iter().filter(|pair| rank(pair).is_some()).min_by_key(rank))
-    }
-
     /// The preemptions before the violation, in order.
     pub(super) fn preemptions(&self) -> impl DoubleEndedIterator<Item = Preempted> {
         self.observed.iter().flat_map(|it| &it.preemptions).copied().filter(|it| it.at <= self.violated)
+    }
+
+    /// The operations that were open during the whole of a hold, if there were only a few holds.
+    pub(super) fn held(&self) -> impl Iterator<Item = u64> {
+        let holds: Vec<Preempted> = self.preemptions().take(FEW_HOLDS + 1).collect();
+        let is_held = move |it: &&PlannedOperation| {
+            let spans = |hold: &Preempted| {
+                it.at <= hold.at && self.completed(it.id).is_some_and(|(end, _)| end >= hold.until)
+            };
+            holds.len() <= FEW_HOLDS && holds.iter().any(spans)
+        };
+        self.operations().iter().filter(is_held).map(|it| it.id)
     }
 
     fn answer(&self, operation: u64) -> Option<&Answer> {
@@ -386,41 +302,5 @@ fn pin(fault: &mut OpenPlannedFault, begun: &ObservedFault, heal: Time) {
     {
         fault.at = (crashed + Duration::from_nanos(1)).min(fault.until);
         *effects = None;
-    }
-}
-
-/// Makes the fault with this index wait for an answer.
-fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
-    let Some(operation) = plan.operations.iter().find(|operation| operation.id == answer.operation) else {
-        return;
-    };
-    let fault = &mut plan.faults[index];
-    // A node is down for as long as before. Any other fault ends when it did before.
-    let begins = if stops_nodes(&fault.inject) { fault.at } else { answer.sent };
-    (fault.at, fault.until) = (operation.at, operation.at + fault.until.since(begins.min(fault.until)));
-    let crash = match &fault.inject {
-        OpenFault::Crash(Crash { target, unsynced, .. })
-        | OpenFault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) => Some((target, *unsynced)),
-        OpenFault::CrashInRecovery(it) if style == Style::Robust => {
-            Some((&it.target, it.first_unsynced.unwrap_or(it.unsynced)))
-        }
-        _ => None,
-    };
-    if let Some((target, unsynced)) = crash {
-        // Which sectors survive would be a matter of chance.
-        let unsynced =
-            if style == Style::Robust && unsynced.is_power_loss() { CrashLoss::Everything } else { unsynced };
-        fault.inject = Crash { target: target.clone(), after_effects: None, unsynced }.into();
-    }
-    fault.after = Some(Trigger::answer(answer.operation, answer.message));
-}
-
-fn event_of(fault: &OpenPlannedFault) -> Option<NodeEvent> {
-    fault.after.as_ref()?.node_event()
-}
-
-fn set_target(fault: &mut OpenFault, target: Target) {
-    if let Some(first) = fault.targets_mut().into_iter().next() {
-        *first = target;
     }
 }

@@ -19,7 +19,7 @@ const CERTAIN: f64 = 0.9;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Group {
     Witness,
-    /// An operation that wrote what the witness returned, that reveals its loss, or whose thread the only preemption has held.
+    /// An operation that wrote what the witness returned, that reveals its loss, or whose thread one of a few preemptions has held.
     Source,
     /// An operation that may have chosen the server of a client of the witness.
     Connecting,
@@ -64,8 +64,7 @@ impl Suspects {
         let in_witness =
             sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));
         let keys: Vec<Option<u64>> = in_witness.map(|operation| operation.op.key()).collect();
-        let sources: Vec<u64> =
-            sketch.sources().chain(sketch.revealing()).chain(super::races::held(sketch)).collect();
+        let sources: Vec<u64> = sketch.sources().chain(sketch.revealing()).chain(sketch.held()).collect();
         let connecting = sketch.connecting();
         let mut groups: SortedMap<Group, Vec<(Duration, Element)>> = SortedMap::new();
         for OpenPlannedFault { id, at, until, .. } in sketch.faults() {
