@@ -59,7 +59,7 @@ impl Candidates<'_> {
         }
         let CheckResult { finding, cause, mut work, observed } = resume_check(&trial, check, resume);
         let mut finding =
-            finding.filter(|found| found.signature == *self.original && cause.preserves(&self.cause));
+            finding.filter(|found| self.is_alike(&found.signature) && cause.preserves(&self.cause));
         if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
             let mut plan = OpenPlan::clone(plan);
             plan.bug = None;
@@ -68,6 +68,15 @@ impl Candidates<'_> {
             finding = finding.filter(|_| !correct.is_ok_and(|correct| correct.finding.is_some()));
         }
         (Attempt { finding, work }, observed)
+    }
+
+    /// A message may leave out a small number. A costly search has too few runs to wait for one with the same wording.
+    fn is_alike(&self, found: &Signature) -> bool {
+        let words = |signature: &Signature| signature.shape.replace("# ", "");
+        found == self.original
+            || self.trial.system.facts().is_costly
+                && found.check == self.original.check
+                && words(found) == words(self.original)
     }
 }
 

@@ -154,6 +154,11 @@ impl<'s> Search<'s> {
         self.cut_short.take_if(|reason| *reason == EndReason::Spent);
     }
 
+    /// Adds to the budget.
+    pub(super) const fn extend(&mut self, work: u64) {
+        self.budget = self.budget.saturating_add(work);
+    }
+
     /// Runs a pass. Candidates that do not fail under their own seed run under other seeds, up to this many events
     /// each.
     pub(crate) fn run(&mut self, pass: Pass, other_seeds: u64) {

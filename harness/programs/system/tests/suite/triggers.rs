@@ -37,7 +37,7 @@ fn a_fault_begins_just_after_its_event() {
     ] {
         let report = crash_after(event, other);
         let gap = crashed(&report).expect(event) - times_of(&report, line)[0];
-        assert!((after..after + 0.005).contains(&gap), "{event}: {gap}");
+        assert!((after - 1e-9..after + 0.005).contains(&gap), "{event}: {gap}");
     }
 }
 

@@ -7,25 +7,31 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::Preempted;
 use stormglass_plan::fault::OpenFault;
-use stormglass_plan::plan::{OpenPlan, PlannedOperation};
+use stormglass_plan::plan::{OpenPlan, PlannedOperation, Timeline};
 
 use super::sketch::{Element, Sketch, Style};
 use super::suspects::Suspects;
 use super::{CostlySearch, RUN};
 
-/// So many places are tried.
-const PLACES: usize = 8;
-/// A candidate holds its thread this much longer, because its messages take other times.
-const MARGIN: Duration = Duration::from_millis(50);
+/// So many places are tried, each with so many operations that its thread may have served.
+const PLACES: usize = 6;
+const HELD: usize = 3;
+/// The time between the steps of a candidate. A message and a new connection mostly take less.
+const STEP: Duration = Duration::from_millis(60);
+/// Threads that were ready at once take about this long to answer.
+const ANSWERING: Duration = Duration::from_micros(100);
 
 impl CostlySearch<'_> {
     /// Tries the witness with one preemption and nothing else. Returns whether there is a new best plan.
     pub(super) fn isolate_race(&mut self, sketch: &Sketch) -> bool {
         suspects(sketch).into_iter().any(|preempted| {
-            let plans =
-                [false, true].map(|all| self.behind_boot(alone(sketch, preempted, all, self.ready())));
-            self.search.grant(RUN);
-            self.first(plans.to_vec())
+            let is_held =
+                |it: &&PlannedOperation| it.at <= preempted.at && preempted.until <= served(sketch, it);
+            let held = sketch.operations().iter().rev().filter(is_held).take(HELD);
+            let plans: Vec<_> =
+                held.map(|it| self.behind_boot(alone(sketch, preempted, it.id, self.ready()))).collect();
+            self.search.extend(RUN * plans.len() as u64 / 2);
+            self.first(plans)
         })
     }
 
@@ -34,25 +40,22 @@ impl CostlySearch<'_> {
         let best = self.search.best.clone();
         let candidates = suspects(&self.sketch()).into_iter().map(|preempted| {
             let mut plan = OpenPlan::clone(&best);
-            narrow(&mut plan, preempted, Duration::ZERO);
+            narrow(&mut plan, preempted, preempted.until.since(preempted.at));
             plan
         });
         self.first(candidates.collect());
     }
 }
 
-/// The last preemption at each of a few places during the witness, and first those that span one of its operations.
+/// The last preemption at each of a few places during the witness, and first those in which one of its operations was answered.
 fn suspects(sketch: &Sketch) -> Vec<Preempted> {
     let witness = || sketch.operations().iter().filter(|operation| sketch.witness().contains(&operation.id));
     let mut all: Vec<Preempted> = sketch.preemptions().rev().collect();
     all.retain(|it| {
-        sketch.witness().is_empty() || witness().any(|operation| overlaps(sketch, operation, it))
+        sketch.witness().is_empty() || witness().any(|own| own.at <= it.until && it.at <= served(sketch, own))
     });
     sort_by_key(&mut all, |it| {
-        let spans = |operation: &PlannedOperation| {
-            it.at <= operation.at && end(sketch, operation) <= it.until + MARGIN
-        };
-        (it.at == it.until, !witness().any(spans))
+        !witness().any(|own| (it.at..=it.until + ANSWERING).contains(&served(sketch, own)))
     });
     let mut chosen: Vec<Preempted> = Vec::new();
     for preempted in all {
@@ -63,54 +66,56 @@ fn suspects(sketch: &Sketch) -> Vec<Preempted> {
     chosen
 }
 
-/// The operation that spans the hold begins with it, the others meet it in the middle, and later ones wait for all of them.
-/// Unless it `keeps_all`, the others are only those of the witness.
-fn alone(sketch: &Sketch, preempted: Preempted, keeps_all: bool, ready: Time) -> OpenPlan {
-    let is_held = |it: &PlannedOperation| it.at <= preempted.at && end(sketch, it) >= preempted.until;
+/// A candidate with four steps: the operations before the hold, the one that is `held`, those that overtake it, and the later ones.
+fn alone(sketch: &Sketch, preempted: Preempted, held: u64, ready: Time) -> OpenPlan {
+    let step = |it: &PlannedOperation| match served(sketch, it) {
+        _ if it.id == held => 1,
+        at if at < preempted.at => 0,
+        at if at <= preempted.until + ANSWERING => 2,
+        _ => 3,
+    };
     let mut kept = Suspects::new(sketch).witness_with(0);
-    let is_kept =
-        |it: &PlannedOperation| keeps_all || is_held(it) || kept.contains(&Element::Operation(it.id));
-    let during: Vec<&PlannedOperation> =
-        sketch.operations().iter().filter(|it| overlaps(sketch, it, &preempted) && is_kept(it)).collect();
-    kept.extend(during.iter().map(|it| Element::Operation(it.id)).chain([Element::Fault(preempted.fault)]));
+    let overtaking = sketch.operations().iter().filter(|it| sketch.witness().is_empty() && step(it) == 2);
+    kept.extend(
+        overtaking
+            .map(|it| it.id)
+            .chain([held])
+            .map(Element::Operation)
+            .chain([Element::Fault(preempted.fault)]),
+    );
     let mut plan = sketch.plan(&kept, Style::Faithful, ready);
+    let original = |id: u64| sketch.operations().iter().find(|it| it.id == id);
+    let (begin, span) = (preempted.at + STEP, preempted.until.since(preempted.at));
+    let hold = span + STEP * 2;
     plan.order.clear();
-    let span = preempted.until.since(preempted.at);
     for operation in &mut plan.operations {
-        match during.iter().find(|it| it.id == operation.id) {
-            Some(_) if span.is_zero() => {}
-            Some(own) if is_held(own) => operation.at = preempted.at,
-            Some(own) => operation.at = own.at.max(preempted.at) + MARGIN / 2,
-            None if operation.at > preempted.at => {
-                operation.at += MARGIN;
-                plan.order.extend(during.iter().map(|earlier| [earlier.id, operation.id]));
-            }
-            None => {}
-        }
+        let Some(own) = original(operation.id) else { continue };
+        let later = own.at.max(preempted.at).since(preempted.at);
+        operation.at = [own.at, begin, begin + STEP + later, begin + hold + STEP + later][step(own)];
+        plan.order.extend((step(own) == 3).then_some([held, own.id]));
     }
     sort_by_key(&mut plan.operations, |operation| operation.at);
-    narrow(&mut plan, preempted, if span.is_zero() { span } else { MARGIN });
-    for fault in plan.faults.iter_mut().filter(|_| !span.is_zero()) {
-        (fault.at, fault.after) = (preempted.at.min(plan.timeline.heal), None);
-        fault.until = (preempted.until + MARGIN * 20).min(plan.timeline.heal);
+    narrow(&mut plan, preempted, hold);
+    let (Timeline { chaos, heal, settle, end, .. }, until) = (&mut plan.timeline, begin + hold);
+    // The run may have ended soon after the hold.
+    [chaos, heal, settle, end].into_iter().filter(|it| **it >= preempted.at).for_each(|it| *it += STEP * 4);
+    for fault in &mut plan.faults {
+        (fault.at, fault.after) = (begin.min(plan.timeline.heal), None);
+        fault.until = (until + STEP).min(plan.timeline.heal);
     }
     plan
 }
 
-fn narrow(plan: &mut OpenPlan, preempted: Preempted, longer: Duration) {
+fn narrow(plan: &mut OpenPlan, preempted: Preempted, hold: Duration) {
     for fault in plan.faults.iter_mut().filter(|fault| fault.id == preempted.fault) {
         if let OpenFault::Preempt(preempt) = &mut fault.inject {
-            (preempt.place, preempt.hold) =
-                (Some(preempted.place), preempted.until.since(preempted.at) + longer);
+            (preempt.place, preempt.hold) = (Some(preempted.place), hold);
         }
     }
 }
 
-fn overlaps(sketch: &Sketch, operation: &PlannedOperation, preempted: &Preempted) -> bool {
-    operation.at <= preempted.until && preempted.at <= end(sketch, operation)
-}
-
-/// An operation that never completes counts only for a moment.
-fn end(sketch: &Sketch, operation: &PlannedOperation) -> Time {
-    sketch.completed(operation.id).map_or(operation.at + MARGIN, |(at, _)| at)
+/// When a node answered an operation, or else when its client gave up.
+fn served(sketch: &Sketch, operation: &PlannedOperation) -> Time {
+    let answered = sketch.answer(operation.id).map(|answer| answer.sent);
+    answered.or(sketch.completed(operation.id).map(|(at, _)| at)).unwrap_or(Time::MAX)
 }

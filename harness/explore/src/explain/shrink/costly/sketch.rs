@@ -281,7 +281,7 @@ impl Sketch {
         self.operations().iter().filter(is_held).map(|it| it.id)
     }
 
-    fn answer(&self, operation: u64) -> Option<&Answer> {
+    pub(super) fn answer(&self, operation: u64) -> Option<&Answer> {
         self.observed.as_ref()?.answers.get(&operation)
     }
 
