@@ -11,10 +11,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
+use stormglass_alerts::AlertCheck;
 use stormglass_core::time::Duration;
 use stormglass_explore::Case;
 use stormglass_explore::shrink::Effort;
 use stormglass_files::Override;
+use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 
 use crate::app::App;
@@ -98,7 +100,7 @@ impl Hunt {
             ));
         }
         drop(progress);
-        let status = report(&record, &loaded.scenario, out)?;
+        let status = report(&record, &loaded.scenario, case.engine(), out)?;
         let stopped = if stoppable.requested() { "stopped; " } else { "" };
         print(
             out,
@@ -115,7 +117,8 @@ impl Hunt {
 /// Prints the causes, what the runs have not tested, and the totals.
 fn report(
     record: &Record,
-    scenario: &stormglass_plan::scenario::Scenario,
+    scenario: &Scenario,
+    engine: &str,
     out: &mut dyn Write,
 ) -> Result<ExitStatus, UsageError> {
     for cause in &record.causes {
@@ -128,6 +131,11 @@ fn report(
     remarks.extend((!never.is_empty()).then(|| format!("never reached: {}", never.join("; "))));
     remarks.extend(
         (!checked.idle().is_empty()).then(|| format!("judged nothing: {}", checked.idle().join(", "))),
+    );
+    remarks.extend(checked.omissions().iter().map(|(what, how)| format!("warning: {name}: {what} {how}")));
+    remarks.extend(
+        AlertCheck::why_unchecked(scenario, engine, &(scenario.seed_range().start..record.next_seed))
+            .map(|why| format!("warning: {name}: the alerts were NOT CHECKED: {why}")),
     );
     remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
     let missing = if tally.runs == 0 {
