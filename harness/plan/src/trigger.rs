@@ -8,7 +8,7 @@
 //! | `after = { answer = { operation = 17 } }` | It waits until a node has sent the answer to the operation with the id 17. It begins at the end of that step, while the answer is in flight. |
 //! | `after = { answer = { operation = 17, message = 2 } }` | The same for the second message that nodes send to the client during this operation. Acknowledgements of TCP do not count (`System::has_payload`). |
 //! | `after = { event = { kind = "reply", nth = 2 } }` | It waits for an event of a node: see [`nemesis`](crate::nemesis). A fault of a scenario can have this too. |
-//! | `after = { event = { kind = "condition", name = "sent a snapshot", delay = "5ms" } }` | It begins 5 ms after this condition of a program has held. |
+//! | ``after = { event = { kind = "condition", name = "db logs `sent a snapshot`", delay = "5ms" } }`` | It begins 5 ms after this condition of a program has held. The name is the one that reports show. |
 //!
 //! Only the kernel runs faults that wait for an answer. The minimizer writes them for any system that sets `System::COSTLY`.
 

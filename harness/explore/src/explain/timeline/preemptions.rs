@@ -15,13 +15,18 @@ const OPEN: usize = 2;
 /// Adds a line for each of a few different places.
 pub(super) fn add_to(timeline: &mut Vec<Line>, all: &[&Record], violation: &Violation, run: &TracedRun<'_>) {
     let Some(until) = timeline.last().map(|line| line.at) else { return };
-    let is_during_conflict = |record: &Record| {
-        let mut operations = violation.operations.iter().map(|&id| run.outline.operation(id));
-        operations.any(|it| it.invoked.at <= record.at && it.completed.is_none_or(|end| record.at <= end.at))
+    let mut conflicting: Vec<_> = violation.operations.iter().map(|&id| run.outline.operation(id)).collect();
+    sort_by_key(&mut conflicting, |it| it.invoked.at);
+    // The last operation usually only reveals the harm that was done during an earlier one.
+    let rank = |record: &Record| {
+        let during = conflicting
+            .iter()
+            .position(|it| it.invoked.at <= record.at && it.completed.is_none_or(|end| record.at <= end.at));
+        during.map_or(2, |index| u8::from(index + 1 == conflicting.len()))
     };
     let mut candidates: Vec<&Record> =
         all.iter().copied().filter(|record| record.at <= until).rev().collect();
-    sort_by_key(&mut candidates, |record| !is_during_conflict(record));
+    sort_by_key(&mut candidates, |record| rank(record));
     if let Some(first) = candidates.first() {
         let is_open = |id: &OperationId| {
             let it = run.outline.operation(*id);

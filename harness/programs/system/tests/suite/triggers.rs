@@ -33,7 +33,7 @@ fn a_fault_begins_just_after_its_event() {
         ("kind = 'sync'", "", "tick 9", 0.02),
         ("kind = 'failed-sync', delay = '50ms'", failing, "tick 9", 0.07),
         ("kind = 'condition'", "", "tick 5", 0.0),
-        ("kind = 'condition', name = 'sent a snap'", "", "sent a snapshot", 0.0),
+        ("kind = 'condition', name = 'a logs `sent a snap`'", "", "sent a snapshot", 0.0),
     ] {
         let report = crash_after(event, other);
         let gap = crashed(&report).expect(event) - times_of(&report, line)[0];
