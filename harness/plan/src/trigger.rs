@@ -49,7 +49,7 @@ pub enum Trigger {
         /// Which of these events it is, from 1. Those of all nodes count, from the time of the fault on.
         #[serde(default = "first", skip_serializing_if = "is_first")]
         nth: u32,
-        /// For `condition`: the condition, such as a pattern of `sometimes`. Default: any.
+        /// For `condition`: the condition, by the name that reports show. Default: any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<String>,
         /// How long after the event the fault begins.
