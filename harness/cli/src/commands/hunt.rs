@@ -44,7 +44,7 @@ pub(crate) struct Hunt {
     /// How much work to spend on minimizing each failure: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT")]
     effort: Option<Effort>,
-    /// The folder for the plans and for what is needed to continue [default: one for this scenario in target/stormglass/hunts]
+    /// The folder for the plans and for what is needed to continue [default: one for this scenario in target/hunts]
     #[arg(long, value_name = "FOLDER")]
     output: Option<PathBuf>,
 }
