@@ -150,6 +150,12 @@ pub trait System: Clone + Send + Sync + 'static {
         Vec::new()
     }
 
+    /// The settings that may differ from node to node, unless the scenario sets them. A quarter of the seeds of a storm with the fault
+    /// `rolling-restart` draw them a second time, and restart some nodes with these values. Clients and checks keep the first ones.
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
     /// The names of the conditions that a storm should reach with these settings: see [`Context::sometimes`]. A sweep names those that
     /// no run has reached.
     fn conditions(&self) -> Vec<&'static str> {

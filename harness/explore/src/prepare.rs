@@ -71,6 +71,12 @@ impl Prepared {
         let mut modes = modes::DrawnModes::default();
         if !scenario.modes.is_empty() {
             let mut with_modes = OpenScenario::clone(scenario);
+            if setup.engine.is_some() {
+                with_modes
+                    .modes
+                    .values_mut()
+                    .for_each(|modes| modes.retain(|_, mode| mode.change.is_empty()));
+            }
             modes = modes::DrawnModes::draw(&mut with_modes, seed, system.facts());
             closed = Arc::new(with_modes.into());
             system = setup
@@ -82,7 +88,8 @@ impl Prepared {
         let drawn = system.draw(&closed, seed)?;
         system.check_cluster(&drawn).map_err(|it| modes.blame(it, seed))?;
         let mut plan = drawn.open()?;
-        if plan.params != system_settings::<toml::Table>(&closed.params)? {
+        if plan.params != system_settings::<toml::Table>(&closed.params)? || !plan.changes.versions.is_empty()
+        {
             system = setup.subject.configure(&drawn.params, drawn.bug.as_deref())?;
         }
 

@@ -10,7 +10,9 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::change::{Addressees, CHECK, Change, Changes, DEFAULT_VERSION, Nodes, Rollback};
+use stormglass_plan::change::{
+    Addressees, CHECK, Change, Changes, DEFAULT_VERSION, DRAWN_VERSION, Nodes, Rollback,
+};
 
 /// The time after which a command that has not finished is repeated.
 pub(crate) const REPEAT: Duration = Duration::from_millis(100);
@@ -21,6 +23,8 @@ const RESTART: &str = "restart";
 pub(crate) struct Operator {
     pub(crate) jobs: Vec<Job>,
     versions: SortedMap<NodeId, String>,
+    /// Whether a storm has drawn the restarts. They differ from seed to seed, so they have no figures.
+    is_drawn: bool,
     /// Monitors see each restart as a short fault.
     pub(crate) restarts: Vec<KnownFault>,
     /// The changes whose commands nodes execute when they start again, in order.
@@ -61,7 +65,14 @@ impl Operator {
             Job { change, stages, began: None, done: Vec::new(), changed: Vec::new(), state }
         };
         let jobs = changes.steps.iter().cloned().enumerate().map(job).collect();
-        Box::new(Operator { jobs, versions: SortedMap::new(), restarts: Vec::new(), deferred: Vec::new() })
+        let is_drawn = changes.versions.contains_key(DRAWN_VERSION);
+        Box::new(Operator {
+            jobs,
+            versions: SortedMap::new(),
+            is_drawn,
+            restarts: Vec::new(),
+            deferred: Vec::new(),
+        })
     }
 
     /// Whether a command waits for an earlier one with the same `on`. A command whose nodes take turns holds no other one back.
@@ -112,7 +123,10 @@ impl Operator {
     pub(crate) fn figures(&self) -> Vec<Figure> {
         let (mut figures, mut rollbacks) = (Vec::new(), Vec::new());
         for (index, Job { change, state, .. }) in self.jobs.iter().enumerate() {
-            if let State::Done(end) | State::RolledBack(end, _) = state {
+            let is_drawn = change.restart.is_some() && self.is_drawn;
+            if let State::Done(end) | State::RolledBack(end, _) = state
+                && !is_drawn
+            {
                 figures.push(
                     Figure::time(&format!("change[{index}]"), end.since(change.at))
                         .about(format!("to {change}")),

@@ -188,6 +188,10 @@ impl<P: Protocol> System for Replicated<P> {
         self.settings().drawn()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.settings().mixed()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         P::conditions(self.settings())
     }

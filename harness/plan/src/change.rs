@@ -54,6 +54,9 @@ pub use stages::{Addressees, Nodes};
 
 /// The version that has the settings of `[params]`.
 pub const DEFAULT_VERSION: &str = "default";
+/// The version whose settings a storm has drawn.
+#[doc(hidden)]
+pub const DRAWN_VERSION: &str = "drawn";
 /// The check that all changes of a run have finished.
 pub const CHECK: &str = "changes-finish";
 
@@ -141,6 +144,15 @@ impl Changes {
         let steps = table.get("change").map(|steps| read_value("change", steps)).transpose()?;
         let versions = table.get("versions").map(|versions| read_value("versions", versions)).transpose()?;
         Ok(Changes { steps: steps.unwrap_or_default(), versions: versions.unwrap_or_default() })
+    }
+
+    /// Keeps these steps, and the versions as long as a node restarts.
+    #[doc(hidden)]
+    pub fn retain(&mut self, keeps: impl FnMut(&Change) -> bool) {
+        self.steps.retain(keeps);
+        if self.steps.iter().all(|step| step.restart.is_none()) {
+            self.versions.clear();
+        }
     }
 }
 

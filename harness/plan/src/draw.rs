@@ -19,6 +19,7 @@ use crate::{buggify, environment};
 /// What a system declares that influences plans.
 struct Declared<'s> {
     settings: Vec<DrawnSetting>,
+    mixed_settings: Vec<DrawnSetting>,
     /// Whether a node of the system can be a leader. `true` if the system declares no roles.
     leaders: bool,
     /// Whether its messages have checksums.
@@ -38,6 +39,7 @@ struct Declared<'s> {
 pub fn plan<O: Operations>(scenario: &Scenario, seed: Seed) -> Result<Plan, Problem> {
     let declared = Declared {
         settings: Vec::new(),
+        mixed_settings: Vec::new(),
         leaders: true,
         checksums: false,
         has_conditions: false,
@@ -62,6 +64,7 @@ where
     let leaders = roles.is_empty() || roles.contains(&Role::LEADER);
     let declared = Declared {
         settings: system.drawn_settings(),
+        mixed_settings: system.mixed_settings(),
         leaders,
         checksums: system.checksum().is_some(),
         has_conditions: S::OPERATING_SYSTEM && !system.conditions().is_empty(),
@@ -121,6 +124,7 @@ fn draw(
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
+    let mut changes = scenario.changes.clone();
     if let Some(nemesis) = &scenario.nemesis {
         let nodes = cluster.nodes().len() as u32;
         // Without checksums, only a scenario that names `corrupt` gets it.
@@ -130,10 +134,10 @@ fn draw(
         let participants =
             Participants { nodes, clients, leaders, facts, has_conditions, may_lose_a_copy, features };
         let kinds = &nemesis.kinds_for(&participants);
-        faults.extend(
-            FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() }
-                .draw(),
-        );
+        let source =
+            FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() };
+        faults.extend(source.draw());
+        source.roll_out(scenario, &system.mixed_settings, &mut changes);
     }
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
         faults.extend(outages.draw(topology, seed, &timeline));
@@ -164,7 +168,7 @@ fn draw(
         params: environment::settings(scenario, &system.settings, storm.drawn_thirds(seed), seed),
         buggify: points.into_iter().map(|(point, rate)| (point.to_owned(), rate)).collect(),
         quiet_end: scenario.network.is_none() && !network.link.loss.is_zero(),
-        changes: scenario.changes.clone(),
+        changes,
         network,
         disk: environment::disk(scenario, seed),
         wire: scenario.wire,

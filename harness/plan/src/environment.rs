@@ -32,23 +32,37 @@ pub(crate) fn settings(
     }
     for DrawnSetting { name, range } in open {
         let mut draws = draws(seed, &format!("params.{name}"));
-        if draws.below(3) >= thirds {
-            continue;
+        if draws.below(3) < thirds {
+            set_if_open(&mut settings, name, value(range, &mut draws));
         }
-        let value = match range {
-            SettingRange::Span(range) => {
-                let span = log_uniform_span(&mut draws, *range.start(), *range.end()).rounded();
-                span.clamp(*range.start(), *range.end()).to_string().into()
-            }
-            SettingRange::Count(range) => {
-                let count = log_uniform(&mut draws, (*range.start()).into(), (*range.end()).into());
-                toml::Value::Integer(count as i64)
-            }
-            SettingRange::Switch => (draws.below(2) == 0).into(),
-        };
-        set_if_open(&mut settings, name, value);
     }
     settings
+}
+
+/// New values for all of these settings that the scenario leaves open.
+pub(crate) fn other_settings(scenario: &OpenScenario, mixed: &[DrawnSetting], seed: Seed) -> toml::Table {
+    let mut settings = toml::Table::new();
+    for DrawnSetting { name, range } in mixed {
+        let mut path = name.split('.');
+        let first = path.next().and_then(|key| scenario.params.get(key));
+        if path.fold(first, |table, key| table?.get(key)).is_none() {
+            set_if_open(&mut settings, name, value(range, &mut draws(seed, name)));
+        }
+    }
+    settings
+}
+
+fn value(range: &SettingRange, draws: &mut Draws) -> toml::Value {
+    match range {
+        SettingRange::Span(range) => {
+            let span = log_uniform_span(draws, *range.start(), *range.end()).rounded();
+            span.clamp(*range.start(), *range.end()).to_string().into()
+        }
+        SettingRange::Count(range) => {
+            toml::Value::Integer(log_uniform(draws, (*range.start()).into(), (*range.end()).into()) as i64)
+        }
+        SettingRange::Switch => (draws.below(2) == 0).into(),
+    }
 }
 
 /// Sets a setting that has no value yet. The settings of embedded parts have a path: `raft.pre-vote`.

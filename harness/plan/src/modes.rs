@@ -12,6 +12,9 @@
 //! Use modes for features and for settings that belong together. A single number or switch that may have any value in a range is simpler in
 //! `System::drawn_settings`, where the settings of an embedded part have a path: `raft.pre-vote`.
 //!
+//! A mode can also have steps of an operator in `change`, and faults at fixed times in `fault`. They follow those of the scenario, and the drawn faults
+//! surround them. If a command needs a setting, give the mode this setting too, and name its group so that it is drawn after the group that chooses the setting.
+//!
 //! A system that cannot survive a damaged disk may still promise to notice the damage and stop. Give it a mode in which `System::survives` allows
 //! the damage, and whose `except` lists what it cannot notice. `checkpoint/storm` does this for flipped bits.
 
@@ -21,10 +24,12 @@ use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::Duration;
 use toml::{Table, Value};
 
+use crate::change::Change;
+use crate::configure::to_value;
 use crate::kind::OpenKind;
 use crate::nemesis::{ClockBounds, Storm};
 use crate::plan::is_zero;
-use crate::scenario::{OpenScenario, is_false};
+use crate::scenario::{Budget, OpenScenario, OpenTimedFault, is_false};
 use crate::{environment, random};
 
 pub use crate::compat::storm::{Mode, Modes};
@@ -56,6 +61,15 @@ pub struct OpenMode {
     /// The largest errors of clocks in this mode. Default: those of the nemesis.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clocks: Option<ClockBounds>,
+    /// Steps of the operator, as in `[[change]]`. Other engines than the kernel do not draw such a mode.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub change: Vec<Change>,
+    /// Faults at fixed times, as in `[[fault]]`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub fault: Vec<OpenTimedFault>,
+    /// Whether faults may destroy more data than the system promises to survive. Default: the `budget` of the scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub budget: Option<Budget>,
 }
 
 impl Default for OpenMode {
@@ -68,7 +82,19 @@ impl Default for OpenMode {
             wire: false,
             except: Vec::new(),
             clocks: None,
+            change: Vec::new(),
+            fault: Vec::new(),
+            budget: None,
         }
+    }
+}
+
+impl OpenMode {
+    /// Whether it has faults or changes of its own.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn has_steps(&self) -> bool {
+        !self.change.is_empty() || !self.fault.is_empty()
     }
 }
 
@@ -79,7 +105,12 @@ impl OpenScenario {
         if groups.is_empty() {
             return names;
         }
-        let nodes = environment::node_count(&Storm::draw(self, seed, facts).members, seed);
+        let count = |scenario: &OpenScenario| {
+            environment::node_count(&Storm::draw(scenario, seed, facts).members, seed)
+        };
+        // Steps at fixed times lead to another storm, whose cluster may be smaller.
+        let with_steps = groups.values().flat_map(|modes| modes.values()).find(|mode| mode.has_steps());
+        let nodes = with_steps.map_or(u32::MAX, |mode| count(&self.with_steps_of(mode))).min(count(self));
         let written = self.params.clone();
         for (group, modes) in &groups {
             let fits = |mode: &OpenMode| mode.min_nodes <= nodes.into() && agree(&self.params, &mode.params);
@@ -97,6 +128,8 @@ impl OpenScenario {
                 names.push(name);
             }
         }
+        self.changes.retain(|_| true);
+        self.hand_over_changes(facts);
         names
     }
 
@@ -110,7 +143,31 @@ impl OpenScenario {
         })
     }
 
+    /// The scenario without modes, but with the faults and changes of this one after its own.
+    pub(crate) fn with_steps_of(&self, mode: &OpenMode) -> OpenScenario {
+        let mut scenario = OpenScenario { modes: Default::default(), ..self.clone() };
+        scenario.add_steps(mode);
+        scenario
+    }
+
+    fn add_steps(&mut self, mode: &OpenMode) {
+        self.changes.steps.extend_from_slice(&mode.change);
+        self.faults.extend_from_slice(&mode.fault);
+        self.budget = mode.budget.unwrap_or(self.budget);
+    }
+
+    /// Hosts of programs have their changes among their settings.
+    fn hand_over_changes(&mut self, facts: Facts) {
+        if facts.has_operating_system
+            && !self.changes.steps.is_empty()
+            && let Value::Array(own) = self.params.entry("change").or_insert(Value::Array(Vec::new()))
+        {
+            own.extend(self.changes.steps.drain(..).filter_map(|step| to_value(&step)));
+        }
+    }
+
     fn apply(&mut self, mode: &OpenMode) {
+        self.add_steps(mode);
         merge(&mut self.params, &mode.params);
         self.wire |= mode.wire;
         let Some(nemesis) = &mut self.nemesis else { return };

@@ -23,6 +23,12 @@
 //! Some kinds of faults are never drawn where they cannot apply: a ring of fewer than four nodes, a cut between the nodes of a cluster of one, and
 //! crash points in programs. Only programs get `reject`, `short-io` and `preempt`. A profile that leaves out a kind also leaves out its variations with `reject`, `only` and `preempt`. If `faults` names no other kind, the report warns that they had no effect. Faults that the budget spares are only in spread seeds, so that the report can warn of them.
 //!
+//! # Nodes with different settings
+//!
+//! If a system names `mixed_settings`, and the nemesis has the fault `rolling-restart`, a quarter of the seeds draw these settings a second time, as the version `drawn`.
+//! Some nodes have it from the start, or an operator restarts some or all nodes in it, one after another. A quarter of these rollouts are taken back.
+//! Scenarios with `[availability]`, `[alerts]` or versions of their own get none, and neither do other engines than the kernel.
+//!
 //! # Timers
 //!
 //! The timers of a system are all durations among its settings, including their defaults. If your timeouts are constants in the code, name them in
@@ -86,6 +92,7 @@ mod lasting;
 mod late_messages;
 mod long;
 mod profile;
+mod rollout;
 mod shape;
 mod spread;
 mod targets;

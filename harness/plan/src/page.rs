@@ -64,6 +64,9 @@ impl Display for Page<'_> {
             let heading = if index == 0 { "changes" } else { "" };
             writeln!(f, "{heading:<9} at {} {change}", change.at)?;
         }
+        for (name, version) in plan.changes.versions.iter().filter(|(_, it)| !it.params.is_empty()) {
+            writeln!(f, "          version {name} has {}", toml::Value::from(version.params.clone()))?;
+        }
         self.operations(f)
     }
 }

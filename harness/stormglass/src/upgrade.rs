@@ -159,6 +159,10 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
         Vec::new()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         let mut conditions = self.old.conditions();
         let added: Vec<_> = self.new.conditions().into_iter().filter(|it| !conditions.contains(it)).collect();

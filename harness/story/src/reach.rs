@@ -101,7 +101,9 @@ impl Reached {
         counts.into_iter().map(|(name, runs)| vec![name, runs.to_string(), note(runs).to_owned()]).collect()
     }
 
-    fn counts(&self) -> impl Iterator<Item = (String, u64)> {
+    /// Each condition and point, with the number of runs that reached it.
+    #[doc(hidden)]
+    pub fn counts(&self) -> impl Iterator<Item = (String, u64)> {
         let conditions = self.conditions.iter().map(|(name, &runs)| (name.clone(), runs));
         let points = self.points.iter().map(|(name, &runs)| (name, runs));
         let points = points.chain(self.unlisted_points.iter().map(|name| (name, 0)));

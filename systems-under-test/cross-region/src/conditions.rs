@@ -11,13 +11,16 @@ pub(crate) const REWINDS: &str = "a region rewinds its stream";
 pub(crate) const TOO_FAR_AHEAD: &str =
     "a serving primary has more unconfirmed records than a failover may lose";
 pub(crate) const PROMOTED_WITHOUT_QUORUM: &str = "a region is promoted without fencing a quorum";
+pub(crate) const TRIMS: &str = "a region trims its stream";
+pub(crate) const TRANSFERS: &str = "a region loads the state of another one";
 
 /// The conditions of the store and of its Raft, for a system that embeds it.
 #[must_use]
 pub fn conditions(settings: &StoreSettings) -> Vec<&'static str> {
     let (mode, mut names) =
         (settings.mode, stormglass_consensus::raft::conditions_without_clients(&settings.raft));
-    names.extend([BEYOND_ONE_BATCH, OLD_CURSOR]);
+    names.extend([BEYOND_ONE_BATCH, OLD_CURSOR, TRANSFERS]);
+    names.extend((settings.raft.snapshot_after > 0).then_some(TRIMS));
     if mode != Mode::ActiveActive {
         names.extend([OLD_SHIPMENT, FETCHES, TAKEOVER_OVERTAKEN, REWINDS]);
     }

@@ -7,6 +7,7 @@ mod contact;
 mod link;
 mod shipping;
 mod takeover;
+mod recovery;
 mod rejoining;
 mod serving;
 
@@ -14,11 +15,12 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 
 use crate::{
-    Appointment, CrossRegionBug, Epoch, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
+    Appointment, CrossRegionBug, Epoch, Lineage, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
     StoreEvent, StoreMessage, StoreSetup, Takeover, conditions,
 };
 use contact::Contact;
 use link::Link;
+use recovery::Recovery;
 use rejoining::Rejoining;
 use serving::Service;
 use takeover::Progress;
@@ -73,10 +75,19 @@ pub(crate) struct Gateway {
     /// Whether a failover has replaced its region while it served. Others then found it too slow or unsteady.
     is_suspect: bool,
     rejoining: Rejoining,
+    recovery: Recovery,
 }
 
 impl Gateway {
+    /// `has_past` says that its node has started later than the store.
+    pub(crate) fn new(has_past: bool) -> Gateway {
+        Gateway { recovery: Recovery::new(has_past), ..Gateway::default() }
+    }
+
     pub(crate) fn step(&mut self, input: Input, step: &mut Step<'_>) {
+        if self.recovery.is_needed(step) {
+            return self.recover(input, step);
+        }
         match input {
             Input::Applied => self.on_applied(step),
             Input::Heartbeat if step.state.is_appointed() => {
@@ -94,6 +105,30 @@ impl Gateway {
             self.service.advance(&self.links, is_complete, step);
         } else if step.state.is_appointed() {
             self.takeover.advance(&self.links, step);
+        }
+    }
+
+    /// The step of a region that neither confirms nor accepts records.
+    fn recover(&mut self, input: Input, step: &mut Step<'_>) {
+        match input {
+            Input::Applied => {
+                self.on_applied(step);
+                step.messages.retain(|(_, message)| matches!(message, StoreMessage::Reply { .. }));
+            }
+            Input::Heartbeat => self.recovery.ask(&self.links, step),
+            Input::Message(from, StoreMessage::Ship(shipment)) => {
+                self.observe(shipment.appointment, step);
+                let (region, is_answer) =
+                    (from.node().and_then(|node| step.regions.of(node)), shipment.records.is_empty());
+                if let Some((region, base)) = region.zip(shipment.base).filter(|_| is_answer) {
+                    self.recovery.on_answer(region, shipment.appointment.epoch, base);
+                }
+            }
+            Input::Message(_, StoreMessage::Cursor(appointment, _)) => self.observe(appointment, step),
+            Input::Message(from, message) => self.on_message(from, message, step),
+        }
+        if self.proposed <= self.epoch && self.recovery.is_needed(step) {
+            self.recovery.advance(step);
         }
     }
 
@@ -171,6 +206,7 @@ impl Gateway {
             StoreMessage::Query => {
                 return step.messages.push((from, StoreMessage::Status(self.status(step.state))));
             }
+            StoreMessage::Appoint(_) if step.setup.settings.mode == Mode::ActiveActive => return,
             StoreMessage::Appoint(appointment) => return self.observe(appointment, step),
             StoreMessage::Ship(ref shipment) => shipment.appointment,
             StoreMessage::Cursor(appointment, _) | StoreMessage::Fetch(appointment, _) => appointment,
@@ -186,7 +222,15 @@ impl Gateway {
         }
         let is_active_active = step.setup.settings.mode == Mode::ActiveActive;
         match message {
-            StoreMessage::Fetch(..) if is_active_active => rejoining::send_state(link, step),
+            StoreMessage::Fetch(_, lineage) if is_active_active || is_recovery(&lineage, step) => {
+                recovery::send_state(link, step);
+            }
+            _ if self.recovery.is_needed(step) => {}
+            StoreMessage::Ship(_)
+                if is_active_active && appointment.epoch < self.proposed.max(self.epoch) =>
+            {
+                shipping::send_cursor(link, step);
+            }
             StoreMessage::Ship(shipment) if is_active_active => {
                 self.rejoining.on_shipment(link, &shipment, step);
                 shipping::on_shipment(link, &shipment, step);
@@ -213,8 +257,7 @@ impl Gateway {
     /// Proposes to enter a later epoch.
     fn observe(&mut self, appointment: Appointment, step: &mut Step<'_>) {
         let Appointment { epoch, primary, takeover } = appointment;
-        let possible = step.setup.settings.mode != Mode::ActiveActive && primary < step.regions.count();
-        if possible && epoch > self.epoch.max(self.proposed) {
+        if primary < step.regions.count() && epoch > self.epoch.max(self.proposed) {
             if step.state.is_appointed() && !step.state.is_active() {
                 step.reached.push(conditions::TAKEOVER_OVERTAKEN);
             }
@@ -222,6 +265,11 @@ impl Gateway {
             step.commands.push(RegionCommand::Appoint { epoch, primary: primary as u64, takeover });
         }
     }
+}
+
+/// Whether a region with this lineage fetches records for its recovery, and not for a takeover.
+fn is_recovery(lineage: &Lineage, step: &Step<'_>) -> bool {
+    lineage.last().position == 0 && step.setup.settings.recovers_from_all(step.regions)
 }
 
 /// Whether another region has records of this primary that it has lost with its disks. New records would get their numbers again.

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::op::kv::KvOp;
 use stormglass_core::random::mix;
 
-use crate::state::DELETED;
-use crate::{Record, RecordId, RegionState};
+use crate::state::{DELETED, OPERATOR};
+use crate::{Record, RecordId, RegionState, Request};
 
 /// The values of a region, or those that have changed since an earlier image. It can also have the records that wrote them.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -30,6 +31,18 @@ impl Image {
     /// All keys with their values, in order.
     pub fn values(&self) -> impl Iterator<Item = (u64, u64)> {
         self.values.iter().map(|(&key, &value)| (key, value)).filter(|&(_, value)| value != DELETED)
+    }
+
+    /// The keys and values that its records may have written, each with whether a client has asked for it.
+    #[doc(hidden)]
+    pub fn writes(&self) -> impl Iterator<Item = (u64, Option<u64>, bool)> {
+        self.records.iter().filter_map(|record| match *record {
+            Record::Operation(
+                Request { client, op: KvOp::Write { key, value } | KvOp::Cas { key, value, .. }, .. },
+                _,
+            ) => Some((key, (value != DELETED).then_some(value), client != OPERATOR)),
+            _ => None,
+        })
     }
 
     /// Equal to [`RegionState::values_digest`] if the values are equal.

@@ -18,7 +18,7 @@
 //! Each epoch has one primary region. A switchover loses nothing. All regions converge when faults have ended.
 //!
 //! **Assumptions.** A controller makes at most one [`Appointment`] for each epoch. Disks keep what they have synced, unless
-//! one whole region loses them. `rpo` is measured by
+//! one whole region loses them. That region counts as down until it has reached all others. `rpo` is measured by
 //! the monotonic clock of the primary's leader; `rpo-writes` needs no clock. A [`Takeover::Forced`] gives up both bounds.
 //!
 //! Sources: Junqueira et al., *Zab* (DSN 2011), for the takeover; Kafka's KIP-101 for truncation by epochs; Amazon Aurora's managed RPO
@@ -26,7 +26,8 @@
 //!
 //! [`Store`] is a part that any system can embed, with its [`monitors()`]. [`CrossRegion`] adds clients and a small controller.
 //!
-//! Not included: deletes, and trimming of streams. A region keeps all records, and rewinds by executing them again.
+//! With `store.raft.snapshot-after`, streams drop the records that all regions have. A region that has lost its disks then gets what these records have done.
+//! A region rewinds by executing its remaining records again. Clients cannot delete keys.
 //!
 //! # Lose a region
 //!

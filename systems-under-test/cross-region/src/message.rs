@@ -38,7 +38,7 @@ pub enum StoreMessage {
     Ship(Box<Shipment>),
     /// The epoch of a region, and which records it has committed.
     Cursor(Appointment, Lineage),
-    /// A new primary with this lineage asks for the records that it lacks.
+    /// A region with this lineage asks for the records that it lacks: a new primary, or one that has lost its disks.
     Fetch(Appointment, Lineage),
 }
 

@@ -2,6 +2,7 @@
 
 mod fenced;
 mod streams;
+mod transfers;
 mod conflicts;
 mod loss;
 mod losses;
@@ -46,6 +47,7 @@ pub fn monitors_with_detection<S: Embeds<Store> + Embeds<RegionRaft>>(
         conflicts::Conflicts::new(settings).lift(&Group::ALL),
         losses::Losses::new(settings, detection.max(AFTERMATH)).lift(&Group::ALL),
         convergence::Convergence::new(settings).lift(&Group::ALL),
+        transfers::TransfersComplete::default().lift(&Group::ALL),
     ];
     monitors.extend(groups(regions).each::<RegionRaft, S>(RegionRaft::monitors(&settings.raft, &Group::ALL)));
     monitors

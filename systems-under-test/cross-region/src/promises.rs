@@ -43,7 +43,8 @@ impl StoreSettings {
     }
 
     /// Whether a check holds after these faults have destroyed data. The store is meant for the loss of one of several regions with all its
-    /// disks. Only the Raft of that region, which begins anew, does not keep its promises then.
+    /// disks. Only the Raft of that region, which begins anew, does not keep its promises then, and the RTO holds
+    /// only if no other fault hinders its return.
     #[doc(hidden)]
     #[must_use]
     pub fn holds_after_loss<S: Embeds<RegionRaft>>(
@@ -73,7 +74,22 @@ impl StoreSettings {
             }
             _ => false,
         };
+        // The region returns only when it has reached all others, and the fault models of the RTO do not know that.
+        let delays_return = |wipe: &&Disturbance| {
+            let ends = wipe.fault.until.unwrap_or(Time::MAX);
+            let recovered = ends + self.raft.election_timeout_max + self.link_timeout;
+            faults.iter().any(|it| {
+                it.hinders()
+                    && !it.does(Harm::Wipes)
+                    && it.fault.at <= recovered
+                    && it.is_recent(ends, Duration::ZERO)
+            })
+        };
+        let is_late = check.ends_with("within-rto")
+            && self.recovers_from_all(regions)
+            && damaging.iter().any(delays_return);
         is_meant
+            && !is_late
             && damaging.iter().all(|it| it.does(Harm::Wipes))
             && RegionRaft::monitors::<S>(&self.raft, &Group::ALL)
                 .iter()

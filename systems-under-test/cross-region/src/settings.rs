@@ -7,7 +7,7 @@ use stormglass_core::settings::{SettingsError, all_of, in_table, nonzero_counts,
 use stormglass_core::time::Duration;
 use stormglass_kit::Protocol;
 
-use crate::{Appointment, CrossRegionBug, RegionRaft, Takeover};
+use crate::{Appointment, CrossRegionBug, RegionRaft, Regions, Takeover};
 
 /// Where operations are accepted, and when they are acknowledged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -106,6 +106,12 @@ impl StoreSettings {
             ),
             in_table("raft", RegionRaft::check(&self.raft)),
         ])
+    }
+
+    /// Whether a region that has lost its disks needs all others to return. One of two regions is never part of a majority without the other,
+    /// and a forced failover gives up the bounds anyway.
+    pub(crate) fn recovers_from_all(&self, regions: &Regions) -> bool {
+        regions.count() > if self.mode == Mode::ActiveActive { 1 } else { 2 } && !self.force_failover
     }
 
     /// Whether the primary of this appointment needs no other region.

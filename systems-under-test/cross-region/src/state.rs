@@ -229,10 +229,14 @@ impl RegionState {
             && !self.streams[0].lineage.contains(stream.lineage.last())
         {
             (self.streams[0], self.base, self.data) = (stream, data.clone(), data);
+            for (position, record) in self.streams[0].numbered().collect::<Vec<_>>() {
+                self.execute(0, position, record);
+            }
         }
     }
 
-    /// Takes the longer one of each stream, and what the trimmed records have done. The greatest stamp wins in any order.
+    /// Takes the longer one of each stream, and what the trimmed records have done. The greatest stamp wins in any order. The own records
+    /// restore the sessions.
     fn merge(&mut self, streams: Vec<Stream>, trimmed: &Data) {
         for (&key, &(stamp, value)) in trimmed.values.iter() {
             self.set(key, stamp, value);
@@ -243,6 +247,13 @@ impl RegionState {
         for (index, stream) in streams.into_iter().enumerate().take(self.streams.len()) {
             if stream.len() > self.streams[index].len() {
                 stream.numbered().for_each(|(position, record)| self.execute(index, position, record));
+                for (position, record) in
+                    stream.numbered().filter(|_| index == self.region).collect::<Vec<_>>()
+                {
+                    if let Record::Operation(request, _) = record {
+                        self.remember(request, KvRet::Written, position);
+                    }
+                }
                 self.streams[index] = stream;
             }
         }

@@ -32,6 +32,8 @@ pub struct Store {
     has_resigned: bool,
     /// See [`Store::trimming`].
     trims: bool,
+    /// Whether this node has started later than the store, as after a crash.
+    has_past: bool,
     /// The number of applied commands that the gateway has seen.
     applied: u64,
 }
@@ -72,6 +74,7 @@ impl Store {
             resigns_while_active: false,
             has_resigned: false,
             trims: false,
+            has_past: false,
             applied: 0,
         }
     }
@@ -126,6 +129,7 @@ impl Store {
 
     /// The node boots.
     pub fn on_start<S: Embeds<Store> + Embeds<RegionRaft>>(&mut self, cx: &mut Context<'_, S>) {
+        self.has_past = cx.elapsed() > Time::ZERO;
         self.raft.on_start(cx);
         self.follow_raft(cx);
     }
@@ -242,7 +246,7 @@ impl Store {
             && state.applied != self.applied
         {
             self.applied = state.applied;
-            self.gateway.get_or_insert_default();
+            self.gateway.get_or_insert_with(|| Gateway::new(self.has_past));
             self.step(Input::Applied, cx);
         }
     }

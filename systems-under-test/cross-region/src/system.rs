@@ -64,7 +64,7 @@ impl System for CrossRegion {
 
     fn node(&self, id: NodeId, cluster: &Cluster) -> RegionNode {
         let setup = StoreSetup { settings: self.settings.store, bug: self.bug, raft_bug: self.raft_bug };
-        RegionNode::new(self.settings, Store::new(setup, id, &regions(cluster)))
+        RegionNode::new(self.settings, Store::new(setup, id, &regions(cluster)).trimming())
     }
 
     fn client(&self, id: ClientId, cluster: &Cluster) -> RegionClient {
@@ -79,8 +79,12 @@ impl System for CrossRegion {
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
+        [self.settings.drawn(), self.mixed_settings()].concat()
+    }
+
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
         let batch = vec![DrawnSetting::count("store.batch", 64..=256)];
-        [self.settings.drawn(), batch, stormglass_consensus::drawn_in!("store.raft")].concat()
+        [batch, stormglass_consensus::drawn_in!("store.raft")].concat()
     }
 
     fn checksum(&self) -> Option<Checksum> {

@@ -14,8 +14,8 @@ use crate::{Epoch, RegionCommand, RegionState};
 /// The client under whose name the pieces are logged.
 pub(crate) const LOADER: ClientId = ClientId(u32::MAX - 2);
 
-/// The state of a region just after its last trimmed record. For an active region, it also has the records that follow.
-#[derive(Clone, Serialize, Deserialize)]
+/// The state of a region just after its last trimmed record. It can also have the records that follow.
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Base {
     pub(crate) streams: Vec<Stream>,
     pub(crate) data: Data,
@@ -28,7 +28,7 @@ impl Base {
         Base { streams: vec![stream], data: state.base.clone() }
     }
 
-    /// All streams of an active region.
+    /// With all records of all streams.
     pub(crate) fn whole(state: &RegionState) -> Base {
         Base { streams: state.streams.clone(), data: state.base.clone() }
     }

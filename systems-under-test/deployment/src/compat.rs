@@ -158,6 +158,10 @@ impl System for Deployment {
         self.open.drawn_settings()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.open.mixed_settings()
+    }
+
     fn monitors(&self) -> Vec<Box<dyn Monitor<Deployment>>> {
         self.open.monitors().into_iter().map(|monitor| Box::new(ClosedMonitor(monitor)) as _).collect()
     }

@@ -2,6 +2,8 @@
 
 use stormglass_cross_region::Mode;
 
+use crate::settings::{Settings, Standby};
+
 pub(crate) const ANSWER_WITHOUT_LEADER: &str = "a name server answers with records while it knows no leader";
 pub(crate) const SHARED_REPLY: &str = "several workers of a server wait for the same reply";
 
@@ -17,8 +19,12 @@ pub(crate) const SECOND_DRAIN: &str = "a controller drains a region while anothe
 pub(crate) const DRAIN_WITHHELD: &str = "a failed region is not drained because no other active one answers";
 pub(crate) const REGION_RESTORED: &str = "a controller restores a drained region";
 
-pub(crate) fn of(mode: Mode) -> Vec<&'static str> {
-    let mut names = vec![ANSWER_WITHOUT_LEADER, SHARED_REPLY];
+pub(crate) const RESTORE_FINISHED: &str = "an operator returns keys to the values of a backup";
+pub(crate) const STANDBY_SEEDED: &str = "a standby region loads its first data from a backup";
+
+pub(crate) fn of(&Settings { replication: mode, standby, .. }: &Settings) -> Vec<&'static str> {
+    let mut names = vec![ANSWER_WITHOUT_LEADER, SHARED_REPLY, RESTORE_FINISHED];
+    names.extend((standby == Standby::Backup).then_some(STANDBY_SEEDED));
     if mode == Mode::ActiveActive {
         names.extend([SECOND_DRAIN, DRAIN_WITHHELD, REGION_RESTORED]);
     } else {

@@ -7,6 +7,7 @@ mod fails_back;
 mod pages;
 mod backups;
 mod restores;
+mod restored_data;
 mod recent_copy;
 mod late_data;
 mod parts;
@@ -41,6 +42,7 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
     ];
     monitors.extend(parts::monitors(system));
     monitors.push(Box::new(fails_back::FailsBack::new(system)));
+    monitors.push(Box::new(restored_data::RestoredData::new(system)));
     monitors
 }
 

@@ -36,7 +36,7 @@ pub(crate) struct DeploymentNode {
     pub(crate) backups: Backups,
     power: Power,
     seed: Option<Box<Seed>>,
-    edit: Option<Box<Edit>>,
+    pub(crate) edit: Option<Box<Edit>>,
 }
 
 impl DeploymentNode {

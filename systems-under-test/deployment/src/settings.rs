@@ -48,7 +48,7 @@ pub(crate) struct Settings {
     pub(crate) copy_age: Option<Duration>,
     /// The heartbeat interval of the store. Its timeouts and those of the directory are multiples of it.
     pub(crate) heartbeat: Duration,
-    /// How many entries a replica of the store applies between two snapshots, which replace its log. With 0, its memory grows without end.
+    /// How many entries a replica of the store applies between two snapshots, which replace its log; a controller applies a sixteenth as many. With 0, their memory grows without end.
     pub(crate) snapshot_after: u32,
     /// Whether nodes emit only the events that the types in `compat` have.
     #[serde(skip)]
@@ -303,6 +303,7 @@ impl Settings {
         raft::Settings {
             pre_vote: self.pre_vote,
             check_quorum: self.pre_vote,
+            snapshot_after: self.snapshot_after.div_ceil(16),
             ..raft_with(self.heartbeat * 2)
         }
     }

@@ -105,6 +105,14 @@ impl System for Deployment {
         ]
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        let workers = self.settings.workers;
+        vec![
+            DrawnSetting::count("snapshot-after", 32..=2_048),
+            DrawnSetting::count("workers", workers..=workers * 2),
+        ]
+    }
+
     fn monitors(&self) -> Vec<Box<dyn Monitor<Deployment>>> {
         monitors::all(self)
     }
@@ -130,7 +138,7 @@ impl System for Deployment {
         let store = stormglass_cross_region::conditions(&settings.store());
         let fleet = balancer::conditions(&settings.balancing());
         let backups = stormglass_backup::conditions(&StoreSettings::default());
-        [conditions::of(settings.replication), store, fleet, backups].concat()
+        [conditions::of(settings), store, fleet, backups].concat()
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {

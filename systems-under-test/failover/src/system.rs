@@ -69,6 +69,10 @@ impl System for Failover {
         [self.settings.drawn(), stormglass_consensus::drawn_in!("raft")].concat()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        stormglass_consensus::drawn_in!("raft")
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         [conditions::ALL, &conditions_without_clients(&self.settings.raft)].concat()
     }

@@ -75,6 +75,10 @@ impl System for Lock {
         [self.settings.drawn(), stormglass_consensus::drawn_in!("raft")].concat()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        stormglass_consensus::drawn_in!("raft")
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         [conditions::ALL, &Raft::<LockTable>::conditions(&self.settings.raft)].concat()
     }

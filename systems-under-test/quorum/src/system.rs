@@ -50,6 +50,10 @@ impl System for Quorum {
         self.settings.drawn()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.settings.drawn()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         conditions::all(self.settings.mode)
     }

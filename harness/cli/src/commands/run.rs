@@ -10,6 +10,7 @@ use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_files::Override;
 use stormglass_logging::Directives;
+use stormglass_report::reach::Reached;
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -52,6 +53,9 @@ pub(crate) struct Run {
     /// Measure and print the availability of each system: outages, and the distributions of failover times and latencies
     #[arg(long)]
     availability: bool,
+    /// Be undecided (exit code 3) if a system lists a condition or point that none of its scenarios has reached
+    #[arg(long, requires = "scenarios")]
+    all_conditions: bool,
 }
 
 impl Run {
@@ -111,7 +115,13 @@ impl Run {
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
-        let least = if side_failures.is_empty() { ExitStatus::Ok } else { ExitStatus::Violated };
+        let unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
+        self.warn(&unreached, out)?;
+        let least = match (&side_failures[..], &unreached[..]) {
+            ([], []) => ExitStatus::Ok,
+            ([], _) => ExitStatus::Undecided,
+            _ => ExitStatus::Violated,
+        };
         let status = exit_status(&results, least, stopped || results.is_empty());
         if is_shipped_tour && status == ExitStatus::Ok {
             tour::print_next_steps(app, out)?;
@@ -220,6 +230,21 @@ impl Run {
         print(out, &format!("{}{more}\n", tour::introduction(sweeps)))?;
         kept::judge_all(app, out)
     }
+}
+
+/// A line for each condition and point of a system that no run of these sweeps has reached.
+fn unreached(results: &[SweepResult]) -> Vec<String> {
+    let mut runs: BTreeMap<(&str, String), u64> = BTreeMap::new();
+    for result in results {
+        let scenario = &result.scenario;
+        for (name, count) in Reached::of(scenario, &result.tally).counts() {
+            *runs.entry((&scenario.system, name)).or_default() += count;
+        }
+    }
+    runs.retain(|_, runs| *runs == 0);
+    runs.into_keys()
+        .map(|(system, name)| format!("UNDECIDED: no run of {system} has reached: {name}"))
+        .collect()
 }
 
 fn why_unchecked(sweep: &PreparedSweep) -> Option<&'static str> {

@@ -1,5 +1,7 @@
 //! Checks the modes of a scenario against its system, and tells which of them a seed has drawn.
 
+use std::sync::Arc;
+
 use stormglass_core::facts::Facts;
 use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
@@ -7,6 +9,8 @@ use stormglass_core::reach::Reach;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::AnySystem;
+
+use super::Prepared;
 
 /// A mode that is invalid alone must be valid with the other modes of one of this many seeds.
 const SEEDS: u64 = 200;
@@ -26,6 +30,32 @@ pub(super) fn check(system: &dyn AnySystem, scenario: &OpenScenario, facts: Fact
             {
                 return Err(Problem { path: format!("modes.{name}.{}", problem.path), ..problem });
             }
+        }
+    }
+    Ok(())
+}
+
+/// Checks the faults and changes of each mode as those of a scenario, in a seed that draws it.
+pub(super) fn check_steps(
+    subject: &Arc<dyn AnySystem>,
+    scenario: &OpenScenario,
+    facts: Facts,
+) -> Result<(), Problem> {
+    for (group, modes) in &scenario.modes {
+        for (name, mode) in modes.iter().filter(|(_, mode)| mode.has_steps()) {
+            let (name, mut alone) = (format!("{group}.{name}"), scenario.clone());
+            alone.modes.values_mut().flat_map(|modes| modes.values_mut()).for_each(|other| {
+                if other != mode {
+                    (other.change, other.fault) = Default::default();
+                }
+            });
+            let with_mode = (0..SEEDS).find_map(|seed| {
+                let mut drawn = alone.clone();
+                drawn.draw_modes(Seed(seed), facts).contains(&name).then_some(drawn)
+            });
+            let Some(drawn) = with_mode else { continue };
+            Prepared::of_scenario(subject, &OpenScenario::into(drawn))
+                .map_err(|problem| scenario.in_mode(&format!("modes.{name}"), &problem).unwrap_or(problem))?;
         }
     }
     Ok(())

@@ -54,6 +54,7 @@ impl Prepared {
             subject.configure(&closed.params, None)?;
         }
         modes::check(&**subject, &scenario, system.facts())?;
+        modes::check_steps(subject, &scenario, system.facts())?;
         let chaos = scenario.phases.chaos;
         let unfollowed = |timer| {
             format!("no storm follows the timer {timer}, because it does not fit a chaos phase of {chaos}")

@@ -10,8 +10,8 @@ use stormglass_subject::{AnySystem, ConfiguredSystem};
 
 use super::{Setup, Trial};
 
-/// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, and
-/// the faults of a profile whose kinds are newer than the engine. Returns whether there were any.
+/// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, the
+/// restarts that only the kernel executes, and the faults of a profile whose kinds are newer than the engine. Returns whether there were any.
 pub(super) fn leave_out_absent(
     plan: &mut OpenPlan,
     scenario: &OpenScenario,
@@ -19,7 +19,9 @@ pub(super) fn leave_out_absent(
     setup: &Setup,
 ) -> bool {
     let count = |plan: &OpenPlan| {
-        plan.buggify.len() + plan.faults.iter().map(|it| 1 + usize::from(it.after.is_some())).sum::<usize>()
+        plan.buggify.len()
+            + plan.changes.steps.len()
+            + plan.faults.iter().map(|it| 1 + usize::from(it.after.is_some())).sum::<usize>()
     };
     let before = count(plan);
     if let Some(engine) =
@@ -27,6 +29,9 @@ pub(super) fn leave_out_absent(
     {
         let is_unknown = |kind: OpenKind| kind.closed().is_none() && engine.lacks_kind(kind).is_some();
         plan.faults.retain(|fault| fault.timed().is_some() || !is_unknown(fault.inject.kind()));
+    }
+    if setup.engine.is_some() && scenario.changes.steps.is_empty() {
+        plan.changes = Default::default();
     }
     if !plan.buggify.is_empty() {
         let listed = system.buggify_points();

@@ -21,6 +21,11 @@ pub trait ProtocolSettings:
     /// The settings that a storm draws at random for each seed. The protocol is correct with every combination.
     fn drawn(&self) -> Vec<DrawnSetting>;
 
+    /// The settings that may differ from node to node: see `System::mixed_settings`.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        Vec::new()
+    }
+
     /// The timeouts of clients.
     fn client_timeouts(&self) -> ClientTimeouts;
 }

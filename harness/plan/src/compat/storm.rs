@@ -201,12 +201,14 @@ impl Features {
 
 impl From<Mode> for OpenMode {
     fn from(Mode { params, weight, min_nodes, wire, except, clocks }: Mode) -> OpenMode {
-        OpenMode { params, weight, min_nodes, wire, except: open(except), clocks }
+        OpenMode { params, weight, min_nodes, wire, except: open(except), clocks, ..OpenMode::default() }
     }
 }
 
 impl Mode {
-    pub(super) fn part_of(OpenMode { params, weight, min_nodes, wire, except, clocks }: OpenMode) -> Mode {
+    pub(super) fn part_of(
+        OpenMode { params, weight, min_nodes, wire, except, clocks, .. }: OpenMode,
+    ) -> Mode {
         Mode { params, weight, min_nodes, wire, except: closed(except), clocks }
     }
 }

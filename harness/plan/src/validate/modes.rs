@@ -4,6 +4,23 @@ use crate::problem::Problem;
 use crate::scenario::OpenScenario;
 
 impl OpenScenario {
+    /// Places a problem of a fault or change that follows those of the scenario in the mode at `path`. `None` for all other problems.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_mode(&self, path: &str, problem: &Problem) -> Option<Problem> {
+        let ((list, rest), own) = (problem.path.split_once('[')?, self.params.get("change"));
+        let (list, written) = match list {
+            "fault" => (list, self.faults.len()),
+            "change" => {
+                (list, self.changes.steps.len() + own.and_then(|it| it.as_array()).map_or(0, Vec::len))
+            }
+            _ => return None,
+        };
+        let (index, rest) = rest.split_once(']')?;
+        let index = index.parse::<usize>().ok()?.checked_sub(written)?;
+        Some(Problem { path: format!("{path}.{list}[{index}]{rest}"), ..problem.clone() })
+    }
+
     pub(super) fn check_modes(&self, problems: &mut Vec<Problem>) {
         for (group, modes) in &self.modes {
             if modes.is_empty() {
@@ -31,6 +48,10 @@ impl OpenScenario {
                         "this mode leaves no kind of fault to draw from",
                     );
                     problems.push(problem.help("allow a kind here, or add one to the nemesis"));
+                }
+                if mode.has_steps() {
+                    let found = self.with_steps_of(mode).problems().into_iter();
+                    problems.extend(found.filter_map(|problem| self.in_mode(&path, &problem)));
                 }
                 if let Some(clocks) = mode.clocks {
                     super::scenario::check_clocks(&format!("{path}.clocks"), clocks, problems);

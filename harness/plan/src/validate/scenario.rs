@@ -31,7 +31,10 @@ impl OpenScenario {
         }
         self.check_expectations(&mut problems);
         self.check_modes(&mut problems);
-        problems.extend(self.changes.problems());
+        let of_modes = self.modes.values().flat_map(|modes| modes.values()).flat_map(|mode| &mode.change);
+        let may_restart = of_modes.into_iter().any(|change| change.restart.is_some());
+        problems
+            .extend(self.changes.problems().into_iter().filter(|it| !may_restart || it.path != "versions"));
         self.check_members(&mut problems);
         self.check_topology(&mut problems);
         self.check_workload(&mut problems);

@@ -88,6 +88,10 @@ impl System for Backup {
         monitors::all(&self.settings)
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        vec![DrawnSetting::count("part-size", 128..=1_024), DrawnSetting::count("store.page-size", 8..=1_000)]
+    }
+
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         let mut drawn = vec![
             DrawnSetting::count("increments-per-base", 1..=8),

@@ -45,6 +45,10 @@ impl System for ObjectStores {
         ObjectClient::new(*self, cluster.nodes())
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.drawn_settings()
+    }
+
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
         vec![
             DrawnSetting::count("page-size", 1..=16),

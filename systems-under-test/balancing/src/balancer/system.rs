@@ -62,6 +62,10 @@ impl System for Balancing {
         self.settings.drawn()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        vec![DrawnSetting::count("queue", 8..=64)]
+    }
+
     fn frequent_kind(event: &Event) -> Option<u8> {
         <FleetNode as stormglass_kit::Part>::frequent_kind(event)
     }

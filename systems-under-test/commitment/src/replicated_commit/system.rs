@@ -79,6 +79,10 @@ impl System for ReplicatedCommit {
         [self.settings.drawn(), stormglass_consensus::drawn_in!("raft")].concat()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.drawn_settings()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         [conditions::ALL, &conditions_without_clients(&self.settings.raft)].concat()
     }

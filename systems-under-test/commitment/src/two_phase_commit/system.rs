@@ -62,6 +62,10 @@ impl System for TwoPhaseCommit {
         self.settings.drawn()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.settings.drawn()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         conditions::ALL.to_vec()
     }

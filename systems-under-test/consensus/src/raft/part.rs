@@ -16,7 +16,7 @@ use super::event::Event;
 use super::membership::Members;
 use super::message::{Message, MessageOf, Timer};
 use super::monitors;
-use super::replica::Replica;
+use super::replica::{Replica, RoleState};
 use super::settings::Settings;
 use super::types::{Command, Index, Term};
 
@@ -58,6 +58,24 @@ impl<M: StateMachine> Raft<M> {
     #[must_use]
     pub fn command(&self, index: Index) -> Option<Command<M::Command>> {
         self.replica.running()?.log.entry(index).map(|entry| entry.command)
+    }
+
+    /// Whether this server has neither entries nor a snapshot.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_blank(&self) -> bool {
+        self.replica.running().is_some_and(|replica| replica.log.last_index() == Index::ZERO)
+    }
+
+    /// Lets a leader forget what a follower has acknowledged. Otherwise it would never send these entries again.
+    #[doc(hidden)]
+    pub fn forget_progress_of(&mut self, follower: NodeId) {
+        if let Boot::Running(replica) = &mut self.replica
+            && let RoleState::Leader(leader) = &mut replica.role
+            && let Some(peer) = leader.peer(follower)
+        {
+            leader.peers[peer].match_index = Index::ZERO;
+        }
     }
 
     /// The term in which this server is leader; `None` if it is not.

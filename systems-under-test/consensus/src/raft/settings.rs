@@ -91,6 +91,11 @@ impl ProtocolSettings for Settings {
         }
     }
 
+    /// A lease is safe only if no follower has a shorter election timeout than its leader.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        self.drawn().into_iter().filter(|it| !self.lease_reads || it.name != "election-timeout-min").collect()
+    }
+
     fn drawn(&self) -> Vec<DrawnSetting> {
         let (min, max) = (self.election_timeout_min, self.election_timeout_max);
         let mut drawn = vec![

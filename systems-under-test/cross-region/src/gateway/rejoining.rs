@@ -1,4 +1,4 @@
-//! How an active region that has lost its disks rejoins the others.
+//! How an active region gets the records that it still lacks after its [recovery](super::recovery).
 //!
 //! It must not serve before it has its own records back, because it would number new ones like old ones, and the others would ignore them.
 //! So it fetches the whole state of a region that has them, and merges it with its own.
@@ -7,8 +7,7 @@ use stormglass_core::time::Time;
 
 use super::Step;
 use super::link::Link;
-use crate::transfer::Base;
-use crate::{RecordId, Shipment, StoreMessage};
+use crate::{Shipment, StoreMessage, conditions};
 
 /// What the leader of an active region has done to complete its state.
 #[derive(Clone, Debug, Default)]
@@ -46,6 +45,7 @@ impl Rejoining {
     pub(super) fn on_shipment(&mut self, link: &Link, shipment: &Shipment, step: &mut Step<'_>) {
         match &shipment.base {
             Some(base) if base.is_ahead_of(step.state) => {
+                step.reached.push(conditions::TRANSFERS);
                 base.add_pieces(shipment.appointment.epoch, &mut step.commands);
             }
             None if shipment.after.position > step.state.streams[link.region].len() => self.ask(link, step),
@@ -60,11 +60,4 @@ impl Rejoining {
             source.send(StoreMessage::Fetch(step.state.appointment, own), step);
         }
     }
-}
-
-/// Answers a region that has asked for the state of this one.
-pub(super) fn send_state(link: &Link, step: &mut Step<'_>) {
-    let (appointment, base) = (step.state.appointment, Some(Base::whole(step.state)));
-    let shipment = Shipment { appointment, after: RecordId::default(), records: Vec::new(), base };
-    link.send(StoreMessage::Ship(Box::new(shipment)), step);
 }

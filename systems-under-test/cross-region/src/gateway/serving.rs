@@ -4,7 +4,7 @@
 //! younger than `rpo`. A new leader does not know the age of its records, and waits until all are confirmed.
 
 use stormglass_core::id::Address;
-use stormglass_core::op::kv::KvRet;
+use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::{Duration, Time};
 
 use super::Step;
@@ -112,15 +112,18 @@ impl Service {
         let state = step.state;
         self.waiting.retain(|&(to, request)| match state.data.sessions.get(&request.client) {
             Some(session) if session.sequence == request.sequence && session.position <= up_to => {
+                // An active region ships a swap as a write, and may have restored the session from that.
+                let is_swap = session.ret == KvRet::Written && matches!(request.op, KvOp::Cas { .. });
+                let ret = if is_swap { KvRet::Swapped(true) } else { session.ret };
                 step.events.push(StoreEvent::Acknowledged(Box::new(Acknowledgement {
                     region: state.region,
                     appointment: state.appointment,
                     request,
-                    ret: session.ret,
+                    ret,
                     record: state.own_stream().lineage.at(session.position),
                     clock: step.elapsed,
                 })));
-                reply(to, request, Ok(session.ret), step);
+                reply(to, request, Ok(ret), step);
                 false
             }
             session => session.is_none_or(|session| session.sequence <= request.sequence),

@@ -62,6 +62,7 @@ pub(super) fn trim(links: &[Link], step: &mut Step<'_>) {
         .map(|region| links[region].cursor)
         .fold(stream.len(), u64::min);
     if many > 0 && step.state.is_active() && confirmed > stream.trimmed + many {
+        step.reached.push(conditions::TRIMS);
         step.commands.push(RegionCommand::Request { client: TRIMMER, sequence: confirmed, version: 0 });
         step.commands.push(RegionCommand::Read { key: confirmed });
     }
@@ -119,6 +120,7 @@ pub(super) fn propose_copies(from: Region, shipment: &Shipment, skip: usize, ste
         && skip == 0
         && !step.state.own_stream().lineage.contains(after)
     {
+        step.reached.push(conditions::TRANSFERS);
         base.add_pieces(shipment.appointment.epoch, &mut step.commands);
     }
     step.commands.push(match step.setup.settings.mode {

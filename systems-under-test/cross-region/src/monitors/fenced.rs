@@ -1,6 +1,7 @@
 //! Epochs and fencing.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::PartMonitor;
@@ -29,7 +30,7 @@ impl Fenced {
     }
 
     /// The region that has broken a rule with this event, and how.
-    fn mistake(&mut self, event: &StoreEvent, nodes: Nodes<'_>) -> Option<(Region, String)> {
+    fn mistake(&mut self, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Option<(Region, String)> {
         match *event {
             StoreEvent::Entered(region, appointment) => {
                 self.judged += u64::from(self.epochs.contains_key(&appointment.epoch));
@@ -41,6 +42,12 @@ impl Fenced {
             StoreEvent::Stored { region, epoch, origin, last } => {
                 let fence = self.epochs.get_mut(&epoch)?;
                 let before = *fence.regions.entry(region).or_insert(last);
+                // A region that has lost its disks is party to no takeover until it has recovered.
+                let is_wiped = || nodes.disturbances().iter().any(|it| it.does_to(Harm::Wipes, node));
+                if last != before && last.position.min(before.position) == 0 && is_wiped() {
+                    fence.regions.insert(region, last);
+                    return None;
+                }
                 let is_fenced = region != origin && !fence.begun;
                 self.judged += u64::from(is_fenced);
                 let leaks = is_fenced && last != before;
@@ -89,8 +96,8 @@ impl PartMonitor<Store> for Fenced {
         !matches!(event, StoreEvent::Raft(_))
     }
 
-    fn on_event(&mut self, at: Time, _node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
-        match self.mistake(event, nodes) {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &StoreEvent, nodes: Nodes<'_>) -> Verdict {
+        match self.mistake(node, event, nodes) {
             Some((region, mistake)) => {
                 violation(self.name(), at, format!("region {region}"), format!("region {region} {mistake}"))
             }

@@ -107,14 +107,18 @@ impl Losses {
         let lost_at = replaced.filter(|_| write.at == at).map_or(at, |&(at, _)| at);
         let loss = self.lost.entry((lost_at, appointment.epoch)).or_insert_with(|| {
             let promoted = later().next().map_or(at, |promotion| promotion.at);
-            Loss::new(write, cause(&write, promoted, at, self.aftermath, nodes), nodes)
+            let wipes_it = |it: &Disturbance| it.does_to(Harm::Wipes, write.node) && it.fault.at >= write.at;
+            let wipe = nodes.disturbances().into_iter().find(wipes_it);
+            Loss::new(write, wipe.or_else(|| cause(&write, promoted, at, self.aftermath, nodes)), nodes)
         });
         loss.add(write);
         loss.forced |= self.settings.is_forced(appointment) || later().any(|promotion| promotion.unbounded);
         let stored = self.stored.range((appointment.epoch, 0)..=(appointment.epoch, Region::MAX));
         let copies = stored.filter(|&(_, &position)| position >= record.position).count();
         let planned = Takeover::Switchover { from: region };
-        let why = if later().all(|it| it.fenced.contains(&region) || it.appointment.takeover == planned) {
+        let why = if later().all(|it| it.fenced.contains(&region) || it.appointment.takeover == planned)
+            && !loss.is_wipe()
+        {
             format!("it was a party to the takeover of epoch {latest}")
         } else if loss.cause.is_none() {
             "no fault explains it".to_owned()

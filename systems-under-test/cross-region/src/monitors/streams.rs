@@ -11,10 +11,10 @@ use crate::{Record, Region, Store, StoreEvent};
 /// How many states are remembered. A region that is further behind is compared when it has caught up.
 const STATES: usize = 1 << 13;
 
-/// For each digest of cursors, the digest of the values and the region that had them first.
+/// For each digest of cursors: the digest of the values, the region that had them first, and whether another one has had them too.
 #[derive(Clone, Default)]
 pub(super) struct RegionsMatch {
-    seen: BTreeMap<u64, (u64, Region)>,
+    seen: BTreeMap<u64, (u64, Region, bool)>,
     /// The keys of `seen`, the oldest first.
     order: VecDeque<u64>,
     judged: u64,
@@ -40,8 +40,14 @@ impl PartMonitor<Store> for RegionsMatch {
             self.excused += 1;
             return Verdict::Ok;
         };
+        // A region that has lost its disks numbers new records like those that it never shipped.
+        if state.position() == 0 {
+            self.seen.retain(|_, &mut (_, first, is_shared)| first != region || is_shared);
+        }
         let known = self.seen.len();
-        let (digest, other) = *self.seen.entry(state.cursors_digest()).or_insert((state.data.digest, region));
+        let seen = self.seen.entry(state.cursors_digest()).or_insert((state.data.digest, region, false));
+        seen.2 |= seen.1 != region;
+        let (digest, other, _) = *seen;
         self.judged += u64::from(self.seen.len() == known);
         self.order.extend((self.seen.len() > known).then(|| state.cursors_digest()));
         if self.order.len() > STATES

@@ -1,16 +1,20 @@
 //! The monitor of the controllers: after faults, the first region is primary again, and does not serve alone.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
+use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::{Degradation, intact_since};
 
 use super::{CrossRegion, Settings};
-use crate::{Appointment, StoreEvent, Takeover};
+use crate::{Appointment, Region, StoreEvent, Takeover};
 
 /// Tracks the latest appointment.
 #[derive(Clone, Debug)]
 pub(super) struct FailsBack {
     latest: Appointment,
+    /// The latest appointment of each region.
+    entered: SortedMap<Region, Appointment>,
     degradation: Degradation,
 }
 
@@ -19,6 +23,7 @@ impl FailsBack {
     pub(super) fn new(settings: &Settings) -> FailsBack {
         FailsBack {
             latest: Appointment::FIRST,
+            entered: SortedMap::new(),
             degradation: Degradation::at_most(settings.rto + settings.failback_after),
         }
     }
@@ -46,14 +51,18 @@ impl Monitor<CrossRegion> for FailsBack {
     fn on_event(
         &mut self,
         at: Time,
-        _node: NodeId,
+        node: NodeId,
         event: &StoreEvent,
-        _world: &dyn View<CrossRegion>,
+        world: &dyn View<CrossRegion>,
     ) -> Verdict {
-        if let StoreEvent::Entered(_, appointment) = *event
-            && appointment.epoch > self.latest.epoch
-        {
-            self.latest = appointment;
+        if let StoreEvent::Entered(region, appointment) = *event {
+            // A region that loses its disks forgets an epoch that no other one has entered.
+            let is_wiped = || world.disturbances().iter().any(|it| it.does_to(Harm::Wipes, node));
+            let known = self.entered.entry(region).or_insert(appointment);
+            if appointment.epoch > known.epoch || is_wiped() {
+                *known = appointment;
+            }
+            self.latest = self.entered.values().copied().max_by_key(|it| it.epoch).unwrap_or(appointment);
             self.degradation.sample(at, self.degraded().is_some());
         }
         Verdict::Ok

@@ -1,6 +1,6 @@
 //! A controller: an observer, a name server and a replica of the directory. The leader of the directory runs the loop.
 
-use stormglass_consensus::raft::{Raft, RaftSetup};
+use stormglass_consensus::raft::{self, Raft, RaftSetup};
 use stormglass_core::change::Progress;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::metric::Metric;
@@ -27,6 +27,8 @@ use crate::{DeploymentBug, conditions};
 pub(crate) struct Controller {
     me: NodeId,
     pub(crate) directory: Raft<Directory>,
+    /// Whether this node has started later than the deployment, as after a crash.
+    has_past: bool,
     observer: Observer,
     answers: AnswerLog,
     last_answers: SortedMap<Name, Answer>,
@@ -65,6 +67,7 @@ impl Controller {
         Some(Controller {
             me,
             directory,
+            has_past: cx.elapsed().as_nanos() > 0,
             observer: Observer::new(layout, number, cx.elapsed()),
             answers: AnswerLog::default(),
             last_answers: SortedMap::new(),
@@ -80,7 +83,15 @@ impl Controller {
     pub(crate) fn on_message(&mut self, from: Address, message: Message, layout: &Layout, cx: &mut Cx<'_>) {
         let now = cx.elapsed();
         match (from, message) {
+            // It may have lost its disk, and with it entries that a majority had. So it votes only after a leader has sent them again.
+            (_, Message::Directory(raft::Message::RequestVote { last, .. }))
+                if self.has_past && self.directory.is_blank() && last.index.0 > 0 => {}
             (_, Message::Directory(message)) => {
+                if let (Address::Node(node), raft::Message::Refused { conflict, .. }) = (from, &message)
+                    && (conflict.term.0, conflict.index.0) == (0, 1)
+                {
+                    self.directory.forget_progress_of(node);
+                }
                 self.directory.on_message(from, message, cx);
                 self.follow_appointment(layout, cx);
             }

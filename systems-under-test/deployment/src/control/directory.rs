@@ -181,7 +181,22 @@ impl StateMachine for Directory {
         None
     }
 
+    /// The first plan of each name is not replicated. Each controller derives it from its own settings, until a leader publishes another one.
     fn digest(&self) -> u64 {
-        digest_encoded(self)
+        let plans = (0..).map(Name).map_while(|name| self.zone.active(name));
+        let published: Vec<_> = plans.map(|plan| (plan.0 > Version(1)).then_some(plan)).collect();
+        let Directory { appointment, verified, drained, zone: _, alerts, pages, home, held, standby_started } =
+            self;
+        digest_encoded(&(
+            appointment,
+            verified,
+            drained,
+            published,
+            alerts,
+            pages,
+            home,
+            held,
+            standby_started,
+        ))
     }
 }

@@ -1,6 +1,6 @@
 //! A restore returns what the store really had.
 
-use stormglass_backup::{Event as BackupEvent, Target};
+use stormglass_backup::{Event as BackupEvent, Job, Target};
 use stormglass_core::clock::EPOCH;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
@@ -18,6 +18,8 @@ pub(super) struct Restores {
     layout: Option<Layout>,
     /// For each object store, the digests of the values that its region has had, with the wall clock of the leader.
     states: SortedMap<NodeId, Vec<(Time, u64)>>,
+    /// For each object store: the node and term of the leader whose backups have been complete since this index of `states`.
+    unbroken: SortedMap<NodeId, ((NodeId, u64), usize)>,
     /// The longest restore of each priority.
     took: SortedMap<u32, Duration>,
     judged: u64,
@@ -25,7 +27,24 @@ pub(super) struct Restores {
 
 impl Restores {
     pub(super) const fn new(system: Deployment) -> Restores {
-        Restores { system, layout: None, states: SortedMap::new(), took: SortedMap::new(), judged: 0 }
+        Restores {
+            system,
+            layout: None,
+            states: SortedMap::new(),
+            unbroken: SortedMap::new(),
+            took: SortedMap::new(),
+            judged: 0,
+        }
+    }
+
+    /// A leader that has made the backups since before the target knows every change up to it.
+    fn is_too_old(&self, store: NodeId, leader: (NodeId, u64), time: Time, digest: u64) -> bool {
+        let Some(&(_, since)) = self.unbroken.get(&store).filter(|&&(own, _)| own == leader) else {
+            return false;
+        };
+        let states = self.states.get(&store).map_or(&[][..], |states| &states[since..]);
+        let due = states.iter().rfind(|&&(at, _)| at <= time);
+        states.is_sorted_by_key(|&(at, _)| at) && due.is_some_and(|&(_, due)| due != digest)
     }
 
     /// What is wrong with the values that a restore has returned.
@@ -48,7 +67,7 @@ impl Monitor<Deployment> for Restores {
     }
 
     fn about(&self) -> &'static str {
-        "restores and drills return values that the store had at one moment, which is not after their target"
+        "restores and drills return values that the store had at one moment, which is not after their target, nor before it without need"
     }
 
     fn reads(&self, event: &Event) -> bool {
@@ -71,9 +90,26 @@ impl Monitor<Deployment> for Restores {
                 *longest = took.max(*longest);
             }
             Event::Backup(event) => {
-                let BackupEvent::Restored { store, target, digest, .. } = **event else { return Verdict::Ok };
+                let term = world.node(node).and_then(|own| own.store.as_ref()?.raft().leads());
+                let leader = (node, term.map_or(0, |term| term.0));
+                if let BackupEvent::Saved { store, .. } = **event
+                    && self.unbroken.get(&store).is_none_or(|&(own, _)| own != leader)
+                {
+                    self.unbroken.insert(store, (leader, self.states.get(&store).map_or(0, Vec::len)));
+                }
+                let BackupEvent::Restored { store, job, target, digest, .. } = **event else {
+                    return Verdict::Ok;
+                };
                 self.judged += 1;
-                if let Some(mistake) = self.mistake(store, target, digest) {
+                let too_old = || match target {
+                    Target::Time(time)
+                        if job == Job::Restore && self.is_too_old(store, leader, time, digest) =>
+                    {
+                        Some(format!("no longer had at the target {}", time.since(EPOCH).rounded()))
+                    }
+                    _ => None,
+                };
+                if let Some(mistake) = self.mistake(store, target, digest).or_else(too_old) {
                     let summary = format!("{node} has restored values from {store} that the store {mistake}");
                     return violation(self.name(), at, store.to_string(), summary);
                 }

@@ -15,6 +15,7 @@ use stormglass_cross_region::{RegionState, Request, Store};
 
 use super::{Leadership, leadership};
 use crate::backups::{setup, unpack};
+use crate::conditions;
 use crate::control::{PROBED_KEY, is_probe};
 use crate::event::Event;
 use crate::layout::Layout;
@@ -79,6 +80,14 @@ impl Edit {
     /// Whether the node still leads as it did at the start.
     pub(crate) fn is_current(&self, store: &Store) -> bool {
         leadership(store) == self.leadership
+    }
+
+    /// Its keys, and all values of the backup, once that is read.
+    pub(crate) fn loading(&self) -> Option<(Keys, &[(u64, u64)])> {
+        match &self.step {
+            Step::Loading(values, _) => Some((self.keys, values)),
+            _ => None,
+        }
     }
 
     /// Probes pass, so that a restore causes no failover. So does everything until the backup is read, because its object store may be down.
@@ -153,6 +162,7 @@ impl Edit {
                     self.served += 1;
                 }
                 if self.served == settings.data.classes() {
+                    cx.sometimes(conditions::RESTORE_FINISHED, true);
                     return Progress::Done;
                 }
                 if cx.elapsed().since(*since) >= settings.restore_time_of(self.keys, self.served + 1) {

@@ -12,6 +12,7 @@ use stormglass_cross_region::{Image, Request, Store};
 
 use super::{Leadership, leadership, remember};
 use crate::backups::{setup, unpack};
+use crate::conditions;
 use crate::control::is_probe;
 use crate::event::Event;
 use crate::layout::Layout;
@@ -90,6 +91,7 @@ impl Seed {
         }
         let is_done = self.loaded == layout.settings().data.classes() && self.is_imported(store);
         if is_done {
+            cx.sometimes(conditions::STANDBY_SEEDED, true);
             remember(FILE, cx);
         }
         is_done

@@ -82,6 +82,10 @@ impl System for Dns {
         [own, stormglass_consensus::drawn_in!("raft")].concat()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        stormglass_consensus::drawn_in!("raft")
+    }
+
     fn frequent_kind(event: &Event) -> Option<u8> {
         match event {
             Event::Zone(event) => Some(Raft::<Zone>::frequent_kind(event)? + 1),

@@ -64,6 +64,11 @@ impl ProtocolSettings for Settings {
     }
 
     /// The settings that a storm draws at random for each seed. The system is correct with every combination.
+    /// The window decides from which instance on a new set of acceptors counts.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        self.drawn().into_iter().filter(|it| it.name != "window").collect()
+    }
+
     fn drawn(&self) -> Vec<DrawnSetting> {
         let (min, max) = (self.election_timeout_min, self.election_timeout_max);
         vec![

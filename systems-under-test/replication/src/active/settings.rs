@@ -60,6 +60,11 @@ impl ProtocolSettings for Settings {
         ])
     }
 
+    /// Safety depends on no timeout.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        self.drawn()
+    }
+
     fn drawn(&self) -> Vec<DrawnSetting> {
         let shorter = |span: Duration| span * 3 / 5..=span;
         vec![

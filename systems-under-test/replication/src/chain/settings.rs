@@ -65,6 +65,11 @@ impl ProtocolSettings for Settings {
         ])
     }
 
+    /// All members must agree on the lease.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        self.drawn().into_iter().filter(|it| it.name != "lease").collect()
+    }
+
     fn drawn(&self) -> Vec<DrawnSetting> {
         let shorter = |span: Duration| span * 3 / 5..=span;
         vec![

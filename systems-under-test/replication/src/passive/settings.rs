@@ -81,6 +81,11 @@ impl ProtocolSettings for Settings {
     }
 
     /// The settings that a storm draws at random for each seed. The system is correct with every combination.
+    /// All nodes must agree on when a primary is replaced.
+    fn mixed(&self) -> Vec<DrawnSetting> {
+        self.drawn().into_iter().filter(|it| it.name != "failover-after").collect()
+    }
+
     fn drawn(&self) -> Vec<DrawnSetting> {
         let shorter = |span: Duration| span * 3 / 5..=span;
         vec![

@@ -142,6 +142,10 @@ impl<M: StateMachine> System for Checkpointed<M> {
         vec![DrawnSetting::count("checkpoint-after", 1..=128)]
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.drawn_settings()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         conditions::all(&self.0.settings)
     }

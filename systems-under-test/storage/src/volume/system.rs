@@ -161,6 +161,10 @@ impl<S: System> System for OnVolume<S> {
         self.inner.drawn_settings()
     }
 
+    fn mixed_settings(&self) -> Vec<DrawnSetting> {
+        self.inner.mixed_settings()
+    }
+
     fn conditions(&self) -> Vec<&'static str> {
         [conditions::all(&self.volume), self.inner.conditions()].concat()
     }

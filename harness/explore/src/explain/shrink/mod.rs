@@ -119,6 +119,7 @@ pub(crate) fn shrink_open(
 }
 
 fn all_passes(mut search: Search<'_>) -> Smallest {
+    search.run(pass::changes, 0);
     search.run(pass::cut, 0);
     try_own_seed(&mut search);
     search.run(pass::window, OTHER_SEEDS);

@@ -12,7 +12,9 @@ use crate::{Region, Request};
 #[derive(Clone, Default)]
 pub(super) struct Moves {
     /// By the origin of a stream and a region: how many of its records this region has.
-    pub(super) copied: SortedMap<(Region, Region), u64>,
+    copied: SortedMap<(Region, Region), u64>,
+    /// The same, without the records that an origin has added since a wipe and before its next answer.
+    pub(super) surviving: SortedMap<(Region, Region), u64>,
     /// The acknowledged writes of each region that some other region lacks, in order.
     uncopied: SortedMap<Region, VecDeque<Write>>,
     /// The region that answered each client last.
@@ -24,6 +26,9 @@ pub(super) struct Moves {
 impl Moves {
     /// A region has the stream of an origin up to a position.
     pub(super) fn on_stored(&mut self, origin: Region, region: Region, position: u64) {
+        if !self.shortened.contains(&origin) || self.copied.get(&(origin, origin)) < Some(&position) {
+            self.surviving.insert((origin, region), position);
+        }
         if self.copied.insert((origin, region), position) > Some(position) && origin == region {
             self.shortened.push(region);
         }

@@ -89,7 +89,7 @@ impl Losses {
         let regions = regions_of(nodes)?;
         regions.others(ack.region).find(|&other| {
             let stored = match self.settings.mode {
-                Mode::ActiveActive => self.moves.copied.get(&(ack.region, other)),
+                Mode::ActiveActive => self.moves.surviving.get(&(ack.region, other)),
                 _ => self.stored.get(&(ack.record.epoch, other)),
             };
             stored >= Some(&ack.record.position)

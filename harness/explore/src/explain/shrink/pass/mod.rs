@@ -2,6 +2,7 @@
 
 use super::search::Pass;
 
+mod changes;
 mod cut;
 mod faults;
 mod gaps;
@@ -17,6 +18,7 @@ mod values;
 mod weaker;
 mod window;
 
+pub(super) use changes::remove as changes;
 pub(super) use cut::{cut, ending};
 pub(super) use faults::remove as faults;
 pub(super) use gaps::earlier;
@@ -50,7 +52,8 @@ pub(super) enum OtherSeeds {
 pub(super) const EASY: [Pass; 6] = [window, faults, start_times, operations, cut, gaps::shorten];
 
 /// The passes that remove something.
-pub(super) const REMOVING: [(OtherSeeds, Pass); 8] = [
+pub(super) const REMOVING: [(OtherSeeds, Pass); 9] = [
+    (OtherSeeds::Later, changes),
     (OtherSeeds::Later, cut),
     (OtherSeeds::Always, window),
     (OtherSeeds::Later, points::turn_off),

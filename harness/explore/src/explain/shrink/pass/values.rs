@@ -1,4 +1,4 @@
-//! Makes values easy to read: round times, small keys, default settings, no operator, consecutive node names.
+//! Makes values easy to read: round times, small keys, default settings, consecutive node names.
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
@@ -12,7 +12,6 @@ use crate::explain::shrink::search::Search;
 
 /// Simplifies values without removing anything.
 pub(super) fn simplify(search: &mut Search<'_>) {
-    search.first([changed(&*search.best, |plan| plan.changes = Default::default())]);
     settings(search);
     operations(search);
     names(search);
@@ -66,6 +65,11 @@ fn names(search: &mut Search<'_>) {
             if let Target::Nodes(nodes) = target {
                 nodes.iter_mut().for_each(|node| *node = new(*node));
             }
+        }
+    }
+    for step in &mut plan.changes.steps {
+        if let Some(&node) = old.iter().find(|node| node.to_string() == step.on) {
+            step.on = new(node).to_string();
         }
     }
     search.first([plan]);

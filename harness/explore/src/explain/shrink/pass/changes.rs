@@ -1,0 +1,18 @@
+//! Removes the steps of the operator that the violation does not need. They hold the phases and their nodes in place.
+
+use super::changed;
+use crate::explain::shrink::search::Search;
+
+/// Tries to remove all steps, and then each one.
+pub(in crate::explain::shrink) fn remove(search: &mut Search<'_>) {
+    if search.best.changes.steps.is_empty() {
+        return;
+    }
+    search.first([changed(&*search.best, |plan| plan.changes = Default::default())]);
+    for index in (0..search.best.changes.steps.len()).rev() {
+        search.first([changed(&*search.best, |plan| {
+            plan.changes.steps.remove(index);
+            plan.changes.retain(|_| true);
+        })]);
+    }
+}
