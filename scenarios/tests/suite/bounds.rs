@@ -24,7 +24,7 @@ fn changed(line: &str, before: &str, after: &str, expected: ExitStatus) -> Strin
 }
 
 #[track_caller]
-fn written(line: &str, scenario: &str, expected: ExitStatus) -> String {
+pub(crate) fn written(line: &str, scenario: &str, expected: ExitStatus) -> String {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("drill.toml");
     std::fs::write(&file, scenario).unwrap();

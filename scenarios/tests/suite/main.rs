@@ -19,6 +19,7 @@ mod determinism;
 mod docs;
 mod downtime;
 mod drawn;
+mod drawn_changes;
 mod elections;
 mod exec;
 mod false_alarms;

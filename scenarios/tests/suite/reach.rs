@@ -1,9 +1,26 @@
 //! The conditions and `buggify` points of the shipped systems.
 
 use serde_json::Value;
+use stormglass::cli::exit::ExitStatus;
 
 use crate::drawn::storms;
 use crate::support::stormglass;
+use crate::verdicts::output;
+
+#[test]
+fn all_conditions_must_be_reached_in_one_of_the_scenarios_if_a_sweep_asks_for_that() {
+    let snapshot = "no run has reached what raft/storm lists: a Raft follower installs a snapshot";
+    let text = output(
+        "run raft/storm --seeds 2 --set params.snapshot-after=0 --all-conditions",
+        ExitStatus::Undecided,
+    );
+    assert!(text.contains(snapshot), "{text}");
+    output("run raft/storm --seeds 2 --set params.snapshot-after=0", ExitStatus::Ok);
+    assert!(
+        !output("run raft/storm failover/storm --seeds 8 --all-conditions", ExitStatus::Undecided)
+            .contains(snapshot)
+    );
+}
 
 /// A point that is listed but never visited would test nothing, and so would one that is visited but not listed.
 #[test]
@@ -17,6 +34,8 @@ fn every_storm_reaches_conditions_and_fires_all_its_points() {
             reached[of].as_object().unwrap().values().filter_map(Value::as_u64).collect()
         };
         assert!(runs("conditions").iter().any(|&runs| runs > 0), "{}: {reached}", storm.name);
+        let installs = &reached["conditions"]["a Raft follower installs a snapshot"];
+        assert!(installs != 0, "{}: {reached}", storm.name);
         assert!(!runs("points").contains(&0), "{}: {reached}", storm.name);
         assert_eq!(reached["unlisted-points"], Value::Array(Vec::new()), "{}", storm.name);
     }

@@ -25,7 +25,8 @@ pub fn conditions(settings: &StoreSettings) -> Vec<&'static str> {
         names.extend([OLD_SHIPMENT, FETCHES, TAKEOVER_OVERTAKEN, REWINDS]);
     }
     if mode == Mode::Asynchronous {
-        names.extend([TOO_FAR_AHEAD, PROMOTED_WITHOUT_QUORUM]);
+        names.push(TOO_FAR_AHEAD);
+        names.extend(settings.force_failover.then_some(PROMOTED_WITHOUT_QUORUM));
     }
     names
 }

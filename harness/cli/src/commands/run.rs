@@ -53,7 +53,7 @@ pub(crate) struct Run {
     /// Measure and print the availability of each system: outages, and the distributions of failover times and latencies
     #[arg(long)]
     availability: bool,
-    /// Be undecided (exit code 3) if a system lists a condition or point that none of its scenarios has reached
+    /// Be undecided (exit code 3) if a listed condition or point is reached in none of the scenarios
     #[arg(long, requires = "scenarios")]
     all_conditions: bool,
 }
@@ -232,18 +232,17 @@ impl Run {
     }
 }
 
-/// A line for each condition and point of a system that no run of these sweeps has reached.
+/// A line for each condition and point that no run of these sweeps has reached. Systems that embed the same part share its conditions.
 fn unreached(results: &[SweepResult]) -> Vec<String> {
-    let mut runs: BTreeMap<(&str, String), u64> = BTreeMap::new();
-    for result in results {
-        let scenario = &result.scenario;
-        for (name, count) in Reached::of(scenario, &result.tally).counts() {
-            *runs.entry((&scenario.system, name)).or_default() += count;
+    let mut runs: BTreeMap<String, (&str, u64)> = BTreeMap::new();
+    for SweepResult { scenario, tally, .. } in results {
+        for (name, count) in Reached::of(scenario, tally).counts() {
+            runs.entry(name).or_insert((&scenario.name, 0)).1 += count;
         }
     }
-    runs.retain(|_, runs| *runs == 0);
-    runs.into_keys()
-        .map(|(system, name)| format!("UNDECIDED: no run of {system} has reached: {name}"))
+    let never = runs.into_iter().filter(|(_, (_, runs))| *runs == 0);
+    never
+        .map(|(name, (scenario, _))| format!("UNKNOWN: no run has reached what {scenario} lists: {name}"))
         .collect()
 }
 

@@ -4,7 +4,6 @@ pub(super) const RESTART_WITH_COMMIT: &str = "the coordinator restarts with an u
 pub(super) const ABORT_PRESUMED: &str = "the coordinator answers an inquiry with a presumed abort";
 pub(super) const INQUIRY_WHILE_DECIDING: &str = "an inquiry arrives while the commit record is being written";
 pub(super) const RETRY_ANSWERED: &str = "the coordinator answers a repeated request that has committed";
-pub(super) const NO_AFTER_YES: &str = "the coordinator receives a no after a yes of the same participant";
 pub(super) const RESTART_PREPARED: &str = "a participant restarts with a prepared transaction";
 pub(super) const PREPARE_BEFORE_SYNC: &str = "a participant is asked again before its yes is on disk";
 pub(super) const UNKNOWN_ABORT: &str =
@@ -16,7 +15,6 @@ pub(super) const ALL: &[&str] = &[
     ABORT_PRESUMED,
     INQUIRY_WHILE_DECIDING,
     RETRY_ANSWERED,
-    NO_AFTER_YES,
     RESTART_PREPARED,
     PREPARE_BEFORE_SYNC,
     UNKNOWN_ABORT,

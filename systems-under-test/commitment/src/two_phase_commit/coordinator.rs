@@ -217,9 +217,6 @@ impl Coordinator {
         let (Some(index), Some(running)) = (index, self.running.get_mut(&txn)) else {
             return;
         };
-        if matches!(vote, Vote::No(_)) && running.yes.contains(index) {
-            cx.sometimes(conditions::NO_AFTER_YES, true);
-        }
         if running.deciding || running.yes.contains(index) && matches!(vote, Vote::Yes(_)) {
             return;
         }

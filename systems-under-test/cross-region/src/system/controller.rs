@@ -88,7 +88,9 @@ impl Controller {
         let wants_switchover =
             if own.region == primary { takeover == Takeover::Forced } else { own.region == 0 };
         let takeover = if now.since(self.trusted) > settings.detection + settings.detection * rank / 2 {
-            if has_majority { Takeover::Failover } else { Takeover::Forced }
+            // Regions that report may not hear this one, so a takeover that has failed is not tried in the same way again.
+            let has_failed = settings.store.force_failover && own.region == primary;
+            if has_majority && !has_failed { Takeover::Failover } else { Takeover::Forced }
         } else if wants_switchover && now.since(self.disturbed) > settings.failback_after {
             Takeover::Switchover { from: primary }
         } else {
