@@ -35,7 +35,7 @@ fn a_storm_without_rolling_restarts_restarts_no_node_in_another_version() {
 #[test]
 fn only_the_seeds_of_a_mode_have_its_steps_and_minimizing_keeps_the_one_that_matters() {
     let scenario = format!(
-        "{RAFT}versions.broken.bug = 'read-local-leader'\nversions.slow.params.heartbeat-interval = '60ms'\n\
+        "{RAFT}versions.broken.bug = 'even-quorum'\nversions.slow.params.heartbeat-interval = '60ms'\n\
          modes.operator.none = {{}}\n\
          modes.operator.rollout.change = [{{ at = '1s', on = 'n1', restart = 'slow' }}, {{ at = '2s', on = 'all', restart = 'broken' }}]\n\
          [nemesis]\nfaults = ['partition']"
@@ -50,7 +50,7 @@ fn only_the_seeds_of_a_mode_have_its_steps_and_minimizing_keeps_the_one_that_mat
         page.contains("operator.rollout")
     };
     assert!((2..9).contains(&(0..10).filter(|&seed| has_steps(seed)).count()));
-    let page = written("run FILE --seeds 10 --set workload.kv.rate=40", &scenario, Violated);
+    let page = written("run FILE --seeds 10 --set cluster.nodes=4", &scenario, Violated);
     assert_has(&page, &["change[0] restarts n1", "in version broken"]);
     assert!(!page.contains("version slow"), "{page}");
 }

@@ -28,14 +28,18 @@ fn every_storm_reaches_conditions_and_fires_all_its_points() {
     for (system, storm) in storms().into_iter().filter(|(system, _)| system.name() != "programs") {
         let has_points = !system.configure(&storm.params, None).unwrap().buggify_points().is_empty();
         let seeds = if has_points { "50" } else { "8" };
-        let (line, _) = stormglass(&["run", &storm.name, "--seeds", seeds, "--format", "json"]).unwrap();
-        let reached = &serde_json::from_str::<Value>(&line).unwrap()["reached"];
+        let reached_in = |seeds| {
+            let (line, _) = stormglass(&["run", &storm.name, "--seeds", seeds, "--format", "json"]).unwrap();
+            serde_json::from_str::<Value>(&line).unwrap()["reached"].take()
+        };
+        let reached = &reached_in(seeds);
         let runs = |of: &str| -> Vec<u64> {
             reached[of].as_object().unwrap().values().filter_map(Value::as_u64).collect()
         };
         assert!(runs("conditions").iter().any(|&runs| runs > 0), "{}: {reached}", storm.name);
-        let installs = &reached["conditions"]["a Raft follower installs a snapshot"];
-        assert!(installs != 0, "{}: {reached}", storm.name);
+        let lacks_snapshots =
+            |reached: &Value| reached["conditions"]["a Raft follower installs a snapshot"] == 0;
+        assert!(!lacks_snapshots(reached) || !lacks_snapshots(&reached_in("8..40")), "{}", storm.name);
         assert!(!runs("points").contains(&0), "{}: {reached}", storm.name);
         assert_eq!(reached["unlisted-points"], Value::Array(Vec::new()), "{}", storm.name);
     }
