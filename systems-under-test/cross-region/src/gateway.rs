@@ -15,8 +15,8 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 
 use crate::{
-    Appointment, CrossRegionBug, Epoch, Lineage, Mode, RecordId, RegionCommand, RegionState, Regions, Status,
-    StoreEvent, StoreMessage, StoreSetup, Takeover, conditions,
+    Appointment, CrossRegionBug, Epoch, Lineage, Mode, RecordId, RegionCommand, RegionState, Regions,
+    Request, Status, StoreEvent, StoreMessage, StoreSetup, Takeover, conditions,
 };
 use contact::Contact;
 use link::Link;
@@ -141,6 +141,10 @@ impl Gateway {
         !self.is_serving()
             && step.regions.nodes(step.state.region).len() > 1
             && (self.is_suspect || self.contact.is_lost(&self.links, has_resigned, step))
+    }
+
+    pub(crate) fn waiting(&self) -> impl Iterator<Item = Request> {
+        self.service.waiting.iter().map(|&(_, request)| request)
     }
 
     pub(crate) const fn is_serving(&self) -> bool {

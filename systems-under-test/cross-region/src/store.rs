@@ -103,6 +103,12 @@ impl Store {
         self.gateway.as_ref().is_some_and(Gateway::is_serving)
     }
 
+    /// The requests that this node has accepted and not answered yet.
+    #[doc(hidden)]
+    pub fn waiting(&self) -> impl Iterator<Item = Request> {
+        self.gateway.iter().flat_map(Gateway::waiting)
+    }
+
     /// The leader of the region, as far as this node knows.
     #[must_use]
     pub fn leader(&self) -> Option<NodeId> {

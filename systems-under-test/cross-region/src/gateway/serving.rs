@@ -24,7 +24,7 @@ pub(super) struct Service {
     /// When each later record was committed.
     committed: Vec<Time>,
     /// The requests without a reply, with their senders.
-    waiting: Vec<(Address, Request)>,
+    pub(super) waiting: Vec<(Address, Request)>,
 }
 
 impl Service {

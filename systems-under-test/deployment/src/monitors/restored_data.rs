@@ -4,8 +4,7 @@ use stormglass_backup::{Event as BackupEvent, Job};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_cross_region::{Acknowledgement, Appointment, Imager, RegionState, StoreEvent};
-use stormglass_kit::Sequence;
+use stormglass_cross_region::{Acknowledgement, Appointment, Imager, RegionState, Request, StoreEvent};
 use stormglass_kit::monitors::violation;
 
 use crate::control::{PROBED_KEY, is_probe};
@@ -40,8 +39,8 @@ struct Edit {
     /// What others have written since; `None` if these records are no longer known.
     written: Option<Vec<(u64, Option<u64>)>>,
     imager: Imager,
-    /// The request of each client that the store may have accepted before.
-    accepted: SortedMap<ClientId, Sequence>,
+    /// The requests that the store had accepted before.
+    accepted: Vec<Request>,
     /// How many classes of data are back.
     restored: usize,
 }
@@ -78,7 +77,7 @@ impl RestoredData {
         let mut imager = Imager::new(true);
         imager.changes(state);
         let (saved, before) = (saved.iter().copied().collect(), state.values().collect());
-        let (written, accepted) = (Some(Vec::new()), SortedMap::new());
+        let (written, accepted) = (Some(Vec::new()), own.store.as_ref()?.waiting().collect());
         self.edits.insert(node, Edit { keys, since, saved, before, written, imager, accepted, restored: 0 });
         Some(())
     }
@@ -138,22 +137,11 @@ impl RestoredData {
     }
 
     /// Whether a leader has answered for a key that an operator is restoring.
-    fn answers_during_edit(
-        &mut self,
-        at: Time,
-        node: NodeId,
-        ack: &Acknowledgement,
-        world: World<'_>,
-    ) -> Option<String> {
-        let (edit, key) = (self.edits.get_mut(&node)?, ack.request.op.key());
-        let is_old =
-            *edit.accepted.entry(ack.request.client).or_insert(ack.request.sequence) >= ack.request.sequence;
+    fn answers_during_edit(&self, node: NodeId, request: Request) -> Option<String> {
+        let (edit, key) = (self.edits.get(&node)?, request.op.key());
         let is_away = edit.keys.contains(key) && self.settings.data.class_of(key) >= edit.restored;
-        // While a fault holds up its answers, a store collects several requests of one client.
-        let span = own_time(at, node, world).since(edit.since) + self.settings.client_deadline;
-        let is_held_up = || world.disturbances().iter().any(|it| it.hinders() && it.is_recent(at, span));
-        (is_away && !is_old && !is_probe(ack.request) && !is_held_up())
-            .then(|| format!("{node} has answered {:?} while this key is being restored", ack.request))
+        (is_away && !is_probe(request) && !edit.accepted.contains(&request))
+            .then(|| format!("{node} has answered {request:?} while this key is being restored"))
     }
 
     /// Whether a standby that began with a backup has answered too early.
@@ -204,7 +192,7 @@ impl Monitor<Deployment> for RestoredData {
                 None
             }),
             Event::Store(StoreEvent::Acknowledged(ref ack)) => {
-                self.answers_during_edit(at, node, ack, world).or_else(|| {
+                self.answers_during_edit(node, ack.request).or_else(|| {
                     (has_seed && ack.region != first)
                         .then(|| self.answers_during_seed(at, node, ack, world))?
                 })
