@@ -1,13 +1,13 @@
 """Finds and minimizes the failure of each scenario that expects one, and prints what that takes.
 
 Usage: server_bugs.py STORMGLASS PATTERN... If a scenario `known-NAME` has a `fixed-NAME`, all seeds of that one must pass.
+The minimized plans stay in target/server-bugs.
 """
 
 import fnmatch
 import json
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +15,7 @@ import tomllib
 from real_time import children_cpu
 
 SERVERS = Path(__file__).parents[4] / "systems-under-test/servers"
+PLANS = Path(__file__).parents[4] / "target/server-bugs"
 
 
 def execute(stormglass: str, *arguments: str, status: int = 0) -> tuple[str, float]:
@@ -35,10 +36,11 @@ def sweep(stormglass: str, name: str) -> tuple[dict[str, Any], float]:
 def row(stormglass: str, name: str) -> list[str]:
     report, searching = sweep(stormglass, name)
     found = report["found"]
-    with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder) / "plan.toml"
-        _, minimizing = execute(stormglass, "replay", name, f"--seed={found['seed']}", "--shrink", f"--save={file}", status=1)
-        plan = tomllib.loads(file.read_text())
+    file = PLANS / f"{name}.toml"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.unlink(missing_ok=True)
+    _, minimizing = execute(stormglass, "replay", name, f"--seed={found['seed']}", "--shrink", f"--save={file}", status=1)
+    plan = tomllib.loads(file.read_text())
     size = [str(len(plan[part])) for part in ("operations", "faults")]
     later = name.replace("/known-", "/fixed-")
     fixed = f"{sweep(stormglass, later)[0]['ok']} seeds" if later != name and (SERVERS / f"{later}.toml").exists() else ""
