@@ -13,7 +13,6 @@ pub(super) const SNAPSHOT_INSTALLED: &str = "a Multi-Paxos server installs a sna
 
 pub(super) const ACCEPTORS_CHANGE: &str =
     "a Multi-Paxos leader gives up its ballot because the acceptors change";
-/// It is not listed, because thousands of seeds do not reach it. A sweep that does still shows it.
 pub(super) const CHOSEN_COMMAND_KEPT: &str =
     "a Multi-Paxos acceptor keeps a chosen command against an outdated leader";
 
@@ -29,7 +28,7 @@ pub(super) fn all(is_administered: bool) -> Vec<&'static str> {
         SNAPSHOT_INSTALLED,
     ];
     if is_administered {
-        all.push(ACCEPTORS_CHANGE);
+        all.extend([ACCEPTORS_CHANGE, CHOSEN_COMMAND_KEPT]);
     }
     all
 }
