@@ -146,10 +146,9 @@ impl Changes {
         Ok(Changes { steps: steps.unwrap_or_default(), versions: versions.unwrap_or_default() })
     }
 
-    /// Keeps these steps, and the versions as long as a node restarts.
+    /// Removes the versions if no node restarts.
     #[doc(hidden)]
-    pub fn retain(&mut self, keeps: impl FnMut(&Change) -> bool) {
-        self.steps.retain(keeps);
+    pub fn drop_unused_versions(&mut self) {
         if self.steps.iter().all(|step| step.restart.is_none()) {
             self.versions.clear();
         }

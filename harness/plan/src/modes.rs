@@ -128,7 +128,7 @@ impl OpenScenario {
                 names.push(name);
             }
         }
-        self.changes.retain(|_| true);
+        self.changes.drop_unused_versions();
         self.hand_over_changes(facts);
         names
     }

@@ -77,7 +77,6 @@ fn a_wrong_step_of_a_mode_is_reported_at_its_place() {
     }
 }
 
-/// Before the store had a recovery, every fifteenth of these seeds lost writes or diverged.
 #[test]
 fn a_wiped_region_loads_the_state_of_the_others_under_any_faults() {
     let result = json("cross-region/storm-with-wipe --seeds 40..50", Ok);

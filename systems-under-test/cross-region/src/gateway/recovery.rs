@@ -26,7 +26,7 @@ pub(super) struct Recovery {
     answers: SortedMap<Region, Base>,
     /// The epoch that an active region has begun.
     fence: Option<Epoch>,
-    /// When it proposed to load one of them.
+    /// When it proposed to load one of the answers.
     loading: Option<Time>,
 }
 

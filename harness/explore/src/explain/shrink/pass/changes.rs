@@ -12,7 +12,7 @@ pub(in crate::explain::shrink) fn remove(search: &mut Search<'_>) {
     for index in (0..search.best.changes.steps.len()).rev() {
         search.first([changed(&*search.best, |plan| {
             plan.changes.steps.remove(index);
-            plan.changes.retain(|_| true);
+            plan.changes.drop_unused_versions();
         })]);
     }
 }
