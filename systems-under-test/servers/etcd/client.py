@@ -5,6 +5,7 @@ Its argument lists the members. READS=serializable and FENCING=off in the enviro
 
 import json
 import os
+import subprocess
 import sys
 import threading
 import time
@@ -136,7 +137,13 @@ class Client:
         if hold is None or hold.lock != lock:
             return {"refused": True}
         fence = [equal(f"lock/{lock}", "CREATE", create_revision=hold.token)] if HAS_FENCING else []
-        return {"token": hold.token, "refused": not self.commit(fence, [put(f"resource/{lock}", hold.token)]).succeeded}
+        write = put(f"resource/{lock}", hold.token)
+        write.request_put.prev_kv = True
+        response = self.commit(fence, [write])
+        # The history cannot show this if the use began before the client's pause, and so before the use with the later token.
+        if any(int(it.response_put.prev_kv.value or 0) > hold.token for it in response.responses):
+            subprocess.run(["stormglass-assert", "unreachable", "the resource has accepted an older token"], check=True)
+        return {"token": hold.token, "refused": not response.succeeded}
 
     def release(self, lock: int, _: None) -> Fields:
         hold, self.hold = self.hold, None
