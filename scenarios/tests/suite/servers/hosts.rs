@@ -120,6 +120,16 @@ fn a_configuration_of_redis_needs_no_last_newline() {
     run(&folder, "run redis-sentinel/failover --seeds 1..2 --no-shrink", 0);
 }
 
+/// On Debian 12, this package needs a C library that conflicts with the installed compiler.
+#[test]
+#[ignore = "downloads dqlite: just servers-test"]
+fn a_package_of_a_later_release_brings_its_libraries() {
+    let folder = tempdir().unwrap();
+    run(&folder, "unpack debian:go-dqlite/trixie", 0);
+    let help = run(&folder, "exec --package debian:go-dqlite/trixie -- dqlite-demo --help", 0);
+    assert!(help.contains("--join"), "{help}");
+}
+
 #[test]
 #[ignore = "downloads Unbound and dnsmasq: just servers-test"]
 fn a_failover_by_dns_is_as_slow_as_its_ttl() {

@@ -60,20 +60,7 @@ pub(super) fn unpack(
         release.map_or(Ok(()), |release| add_release(release, work))?;
         tools::run(apt_get(work).args(["update", "--error-on=any"]), CURE)?;
     }
-    let install =
-        ["install", "--download-only", "--reinstall", "--allow-downgrades", "--no-install-recommends"];
-    tools::run(apt_get(work).args(install).arg(request), CURE)?;
-    let planned = tools::run(
-        apt_get(work)
-            .arg("--simulate")
-            .args(install.iter().filter(|&&it| it != "--download-only"))
-            .arg(request),
-        CURE,
-    )?;
-    let order: Vec<String> = planned
-        .lines()
-        .filter_map(|line| Some(line.strip_prefix("Conf ")?.split([' ', ':']).next()?.to_owned()))
-        .collect();
+    let order = download(request, release, work)?;
     let (mut versions, control) = (Vec::new(), tempfile::tempdir_in(work)?);
     for entry in archives.read_dir()? {
         let archive = entry?.path();
@@ -104,6 +91,25 @@ pub(super) fn unpack(
         None => scripts::run(&order, control.path(), folder)?,
     };
     Ok((versions, warnings))
+}
+
+/// Downloads a package and the dependencies that the computer lacks. Returns their names in the order of their scripts.
+fn download(request: &str, release: Option<&str>, work: &Path) -> io::Result<Vec<String>> {
+    let install = |action: &str, options: &[&str]| {
+        let install = ["install", "--reinstall", "--allow-downgrades", "--no-install-recommends"];
+        tools::run(apt_get(work).args(install).arg(action).args(options).arg(request), CURE)
+    };
+    let (planned, options) = match (install("--simulate", &[]), release) {
+        // The libraries of another release can conflict with installed packages. Then all dependencies come from that release.
+        (Err(_), Some(release)) => {
+            let options = vec!["--target-release", release, "-o", "Dir::State::status=/dev/null"];
+            (install("--simulate", &options)?, options)
+        }
+        (planned, _) => (planned?, Vec::new()),
+    };
+    install("--download-only", &options)?;
+    let name = |line: &str| Some(line.strip_prefix("Conf ")?.split([' ', ':']).next()?.to_owned());
+    Ok(planned.lines().filter_map(name).collect())
 }
 
 /// Adds a release to the sources, from the computer's mirror of Debian. Dependencies come from it only if the computer's own do not suffice.
