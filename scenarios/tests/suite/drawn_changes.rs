@@ -78,6 +78,40 @@ fn a_wrong_step_of_a_mode_is_reported_at_its_place() {
 }
 
 #[test]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+fn a_wrong_step_of_a_mode_of_programs_is_reported_at_its_place() {
+    let head = "name = 'storm'\nabout = 'A storm.'\nsystem = 'programs'\nprogram.a = { nodes = 1, command = ['sleep', '99'] }\n\
+                change = [{ at = '1s', on = 'a', run = ['true'] }]\nmodes.steps.none.weight = 9\n";
+    for (step, why) in [
+        ("at = '2s', on = 'b', run = ['true']", "`b`"),
+        ("at = '2s', on = 'a', restart = 'newest'", "version"),
+        ("at = '1h', on = 'a', run = ['true']", "the run ends"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("storm.toml");
+        std::fs::write(&file, format!("{head}modes.steps.some.change = [{{ {step} }}]")).unwrap();
+        let error = stormglass(&["explain", file.to_str().unwrap(), "--seed", "0"]).unwrap_err();
+        assert_has(&error, &["storm.toml:7:", why]);
+    }
+}
+
+#[test]
+fn a_version_that_serves_restored_keys_before_they_can_be_loaded_fails() {
+    let scenario = |rate: &str| {
+        format!(
+            "name = 'restore'\nabout = 'A restore.'\nsystem = 'deployment'\nworkload.kv.rate = 5\nchecks = ['restores-complete']\n\
+             topology.regions = [{{ name = 'east', zones = 3, nodes = 6, clients = 1 }}, {{ name = 'west', zones = 3, nodes = 6 }}]\n\
+             topology.latency.east.west = '5ms'\nversions.new.params.restore-rate = '{rate}'\n\
+             params = {{ restore-rate = '1GB/s', data = [{{ priority = 1, size = '1GB' }}] }}\n\
+             change = [{{ at = '1s', on = 'all', restart = 'new' }}, {{ at = '8s', on = 'leader', run = ['restore', '0..4', '7900ms'] }}]"
+        )
+    };
+    written("replay FILE --seed 0", &scenario("1GB/s"), Ok);
+    let page = written("replay FILE --seed 0", &scenario("10GB/s"), Violated);
+    assert_has(&page, &["restores-complete", "loading it takes 1s"]);
+}
+
+#[test]
 fn a_wiped_region_loads_the_state_of_the_others_under_any_faults() {
     let result = json("cross-region/storm-with-wipe --seeds 40..50", Ok);
     assert!(

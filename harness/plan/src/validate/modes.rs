@@ -11,8 +11,8 @@ impl OpenScenario {
         let ((list, rest), own) = (problem.path.split_once('[')?, self.params.get("change"));
         let (list, written) = match list {
             "fault" => (list, self.faults.len()),
-            "change" => {
-                (list, self.changes.steps.len() + own.and_then(|it| it.as_array()).map_or(0, Vec::len))
+            "change" | "params.change" => {
+                ("change", self.changes.steps.len() + own.and_then(|it| it.as_array()).map_or(0, Vec::len))
             }
             _ => return None,
         };
@@ -48,6 +48,12 @@ impl OpenScenario {
                         "this mode leaves no kind of fault to draw from",
                     );
                     problems.push(problem.help("allow a kind here, or add one to the nemesis"));
+                }
+                let end = self.phases.timeline().end;
+                if let Some(index) = mode.change.iter().position(|change| change.at >= end) {
+                    let problem =
+                        Problem::new(format!("{path}.change[{index}].at"), format!("the run ends at {end}"));
+                    problems.push(problem.help("choose an earlier time, or lengthen `phases.chaos`"));
                 }
                 if mode.has_steps() {
                     let found = self.with_steps_of(mode).problems().into_iter();

@@ -80,3 +80,17 @@ impl PartMonitor<Store> for TransfersComplete {
         Some(Coverage::new("transfers and rewinds", self.judged, 0))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_state_with_the_right_digest_and_a_missing_value_is_a_mistake() {
+        let mut state = RegionState::default();
+        state.data.digest = mix(!1, 7);
+        assert!(TransfersComplete::default().mistake(&state).is_some());
+        state.data.values.insert(1, ((1, 0), 7));
+        assert_eq!(TransfersComplete::default().mistake(&state), None);
+    }
+}
