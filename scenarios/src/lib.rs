@@ -81,6 +81,7 @@ pub fn registry() -> Registry {
 ///
 /// Each engine compiles every system again, so callers should add only one.
 #[must_use]
+#[allow(unused_variables, reason = "a build may have no crate of systems")]
 pub fn registry_on(engines: &impl AddEngines) -> Registry {
     registry_of(of_each_crate!(systems_on(engines)))
 }
