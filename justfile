@@ -87,14 +87,14 @@ alerts-test:
 # Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers under target, and starts no service.
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools servers npm gdb tshark registry go
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: races::the_general images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
+    .ci/tools servers npm gdb tshark registry
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
 
-# Runs 500 seeds of the correct versions of the stores with a lost update, in C, Rust and Go.
+# Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version.
 [group('test')]
 races-test:
     .ci/tools go
-    cargo test -q --workspace --test suite -- --ignored races::the_correct
+    cargo test -q --workspace --test suite -- --ignored races::
 
 # Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.
 [group('test')]
@@ -199,10 +199,21 @@ engines *arguments:
 # Tests the other engines: madsim, turmoil and real sockets. `just engines-test -p stormglass-madsim` tests one of them. STORMGLASS_REPEATED_SEEDS=200 tests determinism on more seeds.
 [group('engines')]
 [working-directory: 'harness/engines']
-engines-test *arguments:
+engines-test *arguments: engines-lint
+    cargo test --workspace {{arguments}}
+
+# Tests only their adapters, which need no build of the shipped systems.
+[group('engines')]
+[working-directory: 'harness/engines']
+adapters-test *arguments: engines-lint
+    cargo test -p stormglass-engine-driver -p stormglass-madsim -p stormglass-turmoil -p stormglass-tokio {{arguments}}
+
+# Checks formatting and lints in the workspace of the engines.
+[group('engines')]
+[working-directory: 'harness/engines']
+engines-lint:
     cargo fmt --all --check
     cargo clippy --workspace --all-targets -- -D warnings
-    cargo test --workspace {{arguments}}
 
 # Runs every kind of fault and every bug of Raft on all engines, and compares the verdicts. Each bug gets this many runs in real time. Fails if a difference has no known reason.
 [group('engines')]

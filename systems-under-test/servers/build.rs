@@ -8,7 +8,9 @@ fn main() -> io::Result<()> {
     let mut files = Vec::new();
     for entry in fs::read_dir(".")? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        if Path::new(&name).is_dir() && !["src", "tests", "target", "reported"].contains(&&name[..]) {
+        if Path::new(&name).is_dir()
+            && !["src", "tests", "target", "further", "reported"].contains(&&name[..])
+        {
             collect(&name, &mut files)?;
         }
     }

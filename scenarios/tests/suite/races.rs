@@ -48,7 +48,7 @@ fn only_preemption_finds_a_lost_update_without_a_call() {
 }
 
 #[test]
-#[ignore = "needs Go, and runs many real processes: just servers-test"]
+#[ignore = "needs Go, and runs many real processes: just races-test"]
 fn the_general_storm_finds_and_explains_a_lost_update_in_three_languages() {
     for (source, function) in [("store.c", "in put"), ("store.rs", "store::"), ("store.go", "in main.put")] {
         let folder = built(source);
@@ -61,7 +61,7 @@ fn the_general_storm_finds_and_explains_a_lost_update_in_three_languages() {
 
 /// It needs a first write, two that race, and a read. A race that also needs luck at a system call stays larger.
 #[test]
-#[ignore = "runs many real processes: just servers-test"]
+#[ignore = "runs many real processes: just races-test"]
 fn the_general_storm_has_a_race_that_is_minimized_to_one_place() {
     let folder = built("store.c");
     let report = report(&folder, &format!("run storm.toml --seeds 20 {RACY}"), 1);
