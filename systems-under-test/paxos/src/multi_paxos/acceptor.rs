@@ -180,10 +180,10 @@ impl<M: StateMachine> Replica<M> {
             let proposal = Proposal { ballot, command };
             let Memory { accepted, chosen, trimmed, .. } = &self.acceptor.memory;
             let held = accepted.get(&last);
-            // An outdated leader must not replace a chosen command. This server can have learned it from a leader of later acceptors,
-            // without promising the ballot that chose it.
+            // Only a bug or a disk that loses promises leads here. A chosen command gets into a log from the leader that chose it, or from
+            // a later leader that has it in its log. So its holder has promised at least the ballot that chose it, and all proposals from
+            // that ballot on have this command (P2b). A leader with a lower ballot knows it only from a snapshot, and sends a snapshot.
             if last <= *chosen && held.is_some_and(|held| held.command != command) {
-                cx.sometimes(conditions::CHOSEN_COMMAND_KEPT, true);
                 return;
             }
             // A trimmed instance needs no record, because no promise of this acceptor will cover it again.

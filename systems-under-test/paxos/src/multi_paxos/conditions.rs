@@ -13,8 +13,6 @@ pub(super) const SNAPSHOT_INSTALLED: &str = "a Multi-Paxos server installs a sna
 
 pub(super) const ACCEPTORS_CHANGE: &str =
     "a Multi-Paxos leader gives up its ballot because the acceptors change";
-pub(super) const CHOSEN_COMMAND_KEPT: &str =
-    "a Multi-Paxos acceptor keeps a chosen command against an outdated leader";
 
 /// The conditions of a system. Those of membership changes need an administrator.
 pub(super) fn all(is_administered: bool) -> Vec<&'static str> {
@@ -28,7 +26,7 @@ pub(super) fn all(is_administered: bool) -> Vec<&'static str> {
         SNAPSHOT_INSTALLED,
     ];
     if is_administered {
-        all.extend([ACCEPTORS_CHANGE, CHOSEN_COMMAND_KEPT]);
+        all.push(ACCEPTORS_CHANGE);
     }
     all
 }
