@@ -10,7 +10,7 @@ from pathlib import Path
 
 name, addresses = sys.argv[1], sys.argv[2].split(",")
 records = Path("/run/records")
-records.mkdir()
+records.mkdir(exist_ok=True)
 
 
 def is_healthy(address: str) -> bool:

@@ -12,7 +12,7 @@ const EARLIER_ERRORS: usize = 3;
 const OF_EACH_KIND: usize = 3;
 const ERRORS: [&str; 7] = ["error", "fatal", "panic", "emerg", "alert", "exception", "denied"];
 /// Every program looks in vain for files with this in their paths.
-const PROBED: [&str; 14] = [
+const PROBED: [&str; 15] = [
     ".so",
     "/locale/",
     "/gconv/",
@@ -21,6 +21,7 @@ const PROBED: [&str; 14] = [
     "/localtime",
     ".py",
     "pybuilddir",
+    "pyvenv.cfg",
     "/lib/",
     "/bin/",
     "/sbin/",

@@ -36,4 +36,6 @@ for line in sys.stdin:
         out["value"] = None
     except (BotoCoreError, ClientError) as error:
         out, turn = {"type": "fail" if op["f"] == "read" else "info", "error": str(error)[:100]}, turn + 1
+    # A connection that outlives a crash of its server would fail the next request, however late that comes.
+    s3.close()
     print(json.dumps({"id": op["id"], **out}), flush=True)
