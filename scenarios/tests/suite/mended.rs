@@ -178,3 +178,8 @@ fn a_client_that_searches_all_regions_finds_the_last_balancer_within_the_rto() {
 fn a_flapping_leader_resigns_when_its_region_is_replaced() {
     replays("deployment/storm-synchronous", "8200001048");
 }
+
+#[test]
+fn a_server_with_a_longer_queue_is_judged_by_its_own_limit() {
+    passes(include_str!("../../../snapshots/mended/longer-queue.plan"));
+}

@@ -44,6 +44,11 @@ pub trait Member: Part<Event = Event> {
 
     /// How many jobs wait for a worker, if the node is a server.
     fn queued(&self) -> Option<usize>;
+
+    /// The setting `queue` of this server, if it can differ from that of the fleet.
+    fn queue_limit(&self) -> Option<u32> {
+        None
+    }
 }
 
 /// New monitors of one fleet, for one run. The group has all its balancers and servers.

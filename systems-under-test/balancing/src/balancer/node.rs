@@ -85,6 +85,10 @@ impl Member for FleetNode {
     fn queued(&self) -> Option<usize> {
         Some(self.server()?.queue.queued())
     }
+
+    fn queue_limit(&self) -> Option<u32> {
+        Some(self.server()?.system.settings.queue)
+    }
 }
 
 impl Embeds<FleetNode> for Balancing {

@@ -31,7 +31,7 @@ pub(super) struct Job {
 /// The state of a server.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
-    system: Balancing,
+    pub(super) system: Balancing,
     pub(super) reporter: Reporter,
     pub(super) queue: Queue<Job>,
     /// The servers that it shares load with.

@@ -46,6 +46,7 @@ impl<N: Member> PartMonitor<N> for Shedding {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         let in_flight = || balancer(fleet, node).map(|balancer| balancer.in_flight.len());
         let queued = || fleet.part(node)?.queued();
+        let queue = || fleet.part(node).and_then(N::queue_limit).map_or(self.queue, |own| own as usize);
         let max = self.in_flight;
         self.judged += u64::from(match event {
             Event::Queued { .. }
@@ -58,20 +59,20 @@ impl<N: Member> PartMonitor<N> for Shedding {
         let summary = match *event {
             Event::Queued { ahead, delay } | Event::Shed { ahead, delay } => {
                 let shed = matches!(event, Event::Shed { .. });
-                if shed == (ahead >= self.queue || self.delay.is_some_and(|limit| delay > limit)) {
+                if shed == (ahead >= queue() || self.delay.is_some_and(|limit| delay > limit)) {
                     return Verdict::Ok;
                 }
                 format!(
                     "{node} {} a request with {ahead} in its queue and a delay of {}; it allows {}{}",
                     if shed { "refused" } else { "accepted" },
                     delay.rounded(),
-                    self.queue,
+                    queue(),
                     self.delay.map(|limit| format!(" and {limit}")).unwrap_or_default()
                 )
             }
             // One request has just left the queue.
-            Event::Served { .. } if queued().is_some_and(|count| count >= self.queue) => {
-                format!("{node} had more than {} requests in its queue", self.queue)
+            Event::Served { .. } if queued().is_some_and(|count| count >= queue()) => {
+                format!("{node} had more than {} requests in its queue", queue())
             }
             Event::Sent { .. } if in_flight().is_some_and(|count| count > max) => {
                 format!("{node} has more than {max} attempts in flight")
