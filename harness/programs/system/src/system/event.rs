@@ -147,6 +147,8 @@ pub(super) fn detail(record: &Record) -> Detail<'_> {
     match record.kind {
         Kind::Timer if record.text != "Timeout" => Detail::Routine,
         Kind::Send | Kind::Deliver if record.text.starts_with(ROUTINE) => Detail::Routine,
+        // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
+        Kind::Event if record.text.starts_with("made the unsupported call the file /") => Detail::Routine,
         Kind::Event => record.text.strip_prefix(OUTPUT).map_or(Detail::Usual, Detail::Output),
         _ => Detail::Usual,
     }
