@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import sys
 from collections import Counter
+from functools import partial
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -46,12 +47,16 @@ SYSTEMS = {
     "storage/src/volume": "raft-on-volume",
 }
 
+# The store is a program, and has a sample of its own. Its storm gets this many CPU seconds for each mutant.
+STORE = "systems-under-test/store/"
+STORE_SECONDS = 60
+
 # Checks and what only they read, figures, declarations and texts are not protocol code.
 OTHER_FILES = re.compile(
     r"monitor|judge|measurement|/(lib|compat|system|parts?|settings|bugs|conditions|event|operation|no_effect|checks"
     r"|prediction|latency|client_recovery|promises|fails_back)\.rs$"
 )
-OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequent_kind)$")
+OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequent_kind|trusts_itself)$")
 # Neither are the lines that plant a bug or name a condition.
 OTHER_LINES = re.compile(r"Bug::|sometimes\(")
 
@@ -79,18 +84,19 @@ def path_of(mutant: str) -> str:
     return next(fits, "")
 
 
-def protocol_mutants() -> list[str]:
-    """The names of all mutants of protocol code, in order."""
+def protocol_mutants(of_store: bool) -> dict[str, str]:
+    """The diffs of all mutants of protocol code, by name."""
     command = ["cargo", "mutants", "--list", "--json", "--workspace", "--file=systems-under-test/**"]
-    names = []
+    diffs = {}
     for mutant in json.loads(subprocess.check_output(command, cwd=TREE)):
         file, function = mutant["file"], mutant["function"] or {}
-        if not path_of(file) or OTHER_FILES.search(file) or OTHER_FUNCTIONS.search(function.get("function_name", "")):
+        is_chosen = file.startswith(STORE) and not file.endswith("options.rs") if of_store else path_of(file)
+        if not is_chosen or OTHER_FILES.search(file) or OTHER_FUNCTIONS.search(function.get("function_name", "")):
             continue
         line = (TREE / file).read_text().splitlines()[mutant["span"]["start"]["line"] - 1]
         if mutant["genre"] == "FnValue" or not OTHER_LINES.search(line):
-            names.append(mutant["name"])
-    return sorted(names)
+            diffs[mutant["name"]] = mutant["diff"]
+    return diffs
 
 
 def try_mutants(mutants: list[str], path: str, seeds: int, output: Path, baseline: bool) -> dict[str, str]:
@@ -118,23 +124,53 @@ def try_mutants(mutants: list[str], path: str, seeds: int, output: Path, baselin
     return {name: it for it, names in lists.items() for name in names if name in mutants}
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="just mutants", description=__doc__)
-    parser.add_argument("--count", type=int, default=100, help="how many mutants must compile")
-    parser.add_argument("--sample", type=int, default=1, help="the seed of the sample")
-    parser.add_argument("--seeds", type=int, default=1500, help="the seeds of each storm")
-    parser.add_argument("--only", type=re.compile, default="", help="a pattern for the names of mutants")
-    parser.add_argument("--no-baseline", action="store_true", help="trust that the correct systems pass these seeds")
-    options = parser.parse_args()
-    if min(options.count, options.seeds) < 1:
-        parser.error("--count and --seeds must be at least 1")
+def cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def storm_of_store(log: Path) -> str:
+    """Builds the store as it is in the copy, and runs seeds until one fails or the time is spent."""
+    with log.open("w") as output:
+        run = partial(subprocess.call, cwd=TREE, stdout=output, stderr=output)
+        if run(["cargo", "build", "--release", "--package=stormglass-store", f"--target-dir={WORK / 'store'}"]):
+            return "unviable"
+        command = [str(WORK / "store/release/stormglass"), "run", "programs/storm", "--no-shrink", "--jobs=1"]
+        end, first, code = cpu_seconds() + STORE_SECONDS, 0, 0
+        while not code:
+            code = run([*command, f"--seeds={first}..{first + 3}"])
+            first += 3
+            if cpu_seconds() > end:
+                return "late" if code else "missed"
+    return {1: "caught", 3: "undecided"}.get(code, "refused")
+
+
+def try_store(mutants: dict[str, str], count: int, output: Path, baseline: bool) -> Counter[str]:
+    """Tries mutants of the store until `count` of them have compiled."""
+    subprocess.check_call(["cargo", "build", "--release", "--no-default-features", "--package=stormglass-scenarios"], cwd=ROOT)
+    for folder in [output, WORK / "store/release"]:
+        folder.mkdir(parents=True, exist_ok=True)
+    # The command finds a program in its own folder.
+    shutil.copy(ROOT / "target/release/stormglass", WORK / "store/release")
+    if baseline and storm_of_store(output / "baseline.log") != "missed":
+        sys.exit(f"error: the unchanged store does not pass: see {output / 'baseline.log'}")
+    counts: Counter[str] = Counter()
+    for number, (name, diff) in enumerate(mutants.items()):
+        if counts.total() - counts["unviable"] == count:
+            break
+        file = name.split(":")[0]
+        (output / f"{number}.diff").write_text(diff)
+        subprocess.run(["patch", "--silent", file], input=diff, text=True, cwd=TREE, check=True)
+        outcome = storm_of_store(output / f"{number}.log")
+        shutil.copy(ROOT / file, TREE / file)
+        print(f"{outcome:10}{name}", flush=True)
+        counts[outcome] += 1
+    return counts
+
+
+def try_protocols(rest: list[str], options: argparse.Namespace) -> Counter[str]:
+    """Tries mutants of the systems in Rust until enough of them have compiled."""
     resource.setrlimit(resource.RLIMIT_DATA, (MEMORY, MEMORY))
-    copy_tree()
-    rest = [name for name in protocol_mutants() if options.only.search(name)]
-    if not rest:
-        parser.error("--only matches no mutant")
-    print(f"a sample of {len(rest)} mutants", flush=True)
-    random.Random(options.sample).shuffle(rest)
     counts: Counter[str] = Counter()
     passed = set(SYSTEMS) if options.no_baseline else set()
     while rest and (lacking := options.count - counts.total() + counts["unviable"]):
@@ -148,9 +184,36 @@ def main() -> None:
             if path == "cross-region" and (missed := [name for name in outcomes if outcomes[name] == "missed"]):
                 outcomes |= try_mutants(missed, "deployment", options.seeds, output / "deployment", path not in passed)
             for name, outcome in outcomes.items():
-                print(f"{outcome:9}{name}", flush=True)
+                print(f"{outcome:10}{name}", flush=True)
                 counts[outcome] += 1
             passed.add(path)
+    return counts
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="just mutants", description=__doc__)
+    parser.add_argument("--count", type=int, default=100, help="how many mutants must compile")
+    parser.add_argument("--sample", type=int, default=1, help="the seed of the sample")
+    kind = parser.add_mutually_exclusive_group()
+    kind.add_argument("--seeds", type=int, default=1500, help="the seeds of each storm")
+    kind.add_argument("--store", action="store_true", help=f"change the store, and run its storm for {STORE_SECONDS} CPU seconds")
+    parser.add_argument("--only", type=re.compile, default="", help="a pattern for the names of mutants")
+    parser.add_argument("--no-baseline", action="store_true", help="trust that the correct systems pass these seeds")
+    options = parser.parse_args()
+    if min(options.count, options.seeds) < 1:
+        parser.error("--count and --seeds must be at least 1")
+    copy_tree()
+    diffs = protocol_mutants(options.store)
+    rest = [name for name in sorted(diffs) if options.only.search(name)]
+    if not rest:
+        parser.error("--only matches no mutant")
+    print(f"a sample of {len(rest)} mutants", flush=True)
+    random.Random(options.sample).shuffle(rest)
+    if options.store:
+        output = WORK / f"store-{options.sample}"
+        counts = try_store({name: diffs[name] for name in rest}, options.count, output, not options.no_baseline)
+    else:
+        counts = try_protocols(rest, options)
     print(", ".join(f"{count} {outcome}" for outcome, count in sorted(counts.items())))
 
 
