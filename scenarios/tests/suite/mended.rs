@@ -183,3 +183,34 @@ fn a_flapping_leader_resigns_when_its_region_is_replaced() {
 fn a_server_with_a_longer_queue_is_judged_by_its_own_limit() {
     passes(include_str!("../../../snapshots/mended/longer-queue.plan"));
 }
+
+#[test]
+fn a_deaf_region_that_serves_alone_does_not_stop_the_others() {
+    passes(include_str!("../../../snapshots/mended/deaf-and-forced.plan"));
+    passes(include_str!("../../../snapshots/mended/deaf-and-behind.plan"));
+}
+
+#[test]
+fn a_region_without_a_quorum_is_another_incident_than_its_outage() {
+    passes(include_str!("../../../snapshots/mended/page-without-quorum.plan"));
+}
+
+#[test]
+fn the_first_backup_of_a_standby_is_not_taken_for_a_restore() {
+    passes(include_str!("../../../snapshots/mended/restore-while-seeding.plan"));
+}
+
+#[test]
+fn a_client_follows_a_late_success() {
+    passes(include_str!("../../../snapshots/mended/late-success.plan"));
+}
+
+#[test]
+fn a_leader_counts_no_acknowledgement_beyond_its_log() {
+    passes(include_str!("../../../snapshots/mended/former-life.plan"));
+}
+
+#[test]
+fn a_restarted_witness_does_not_delay_the_start_of_a_standby() {
+    passes(include_str!("../../../snapshots/mended/restarted-witness.plan"));
+}

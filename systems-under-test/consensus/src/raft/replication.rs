@@ -250,6 +250,10 @@ impl<M: StateMachine> Replica<M> {
             }
             return;
         }
+        // A group that has lost all its disks uses its terms again, so this can answer a leader of its former life.
+        if matched > self.log.last_index() && term == self.term() {
+            return;
+        }
         let RoleState::Leader(leader) = &mut self.role else {
             return;
         };

@@ -40,12 +40,12 @@ impl Controller {
         }
     }
 
-    /// The status for the other regions. A primary that does not hear them would otherwise keep their trust until its RPO stops it.
+    /// The status for the other regions. A primary that does not hear them would otherwise keep their trust until its RPO stops it,
+    /// and one that serves alone would keep it for ever.
     pub(super) fn announce(&self, own: Status) -> Status {
-        Status {
-            serving: own.serving && (!self.is_deaf || own.appointment.takeover == Takeover::Forced),
-            ..own
-        }
+        // Its own writes must not look like a takeover that catches up.
+        let position = if self.is_deaf { 0 } else { own.position };
+        Status { serving: own.serving && !self.is_deaf, position, ..own }
     }
 
     pub(super) fn decide(
@@ -61,7 +61,14 @@ impl Controller {
         }
         let is_recent = |time: Time| now.since(time) <= settings.report_interval() * 2;
         self.reports.retain(|_, &mut (_, heard)| is_recent(heard));
-        let has_majority = self.reports.len() >= regions.majority();
+        // A region that needs no other one reports no service only if it does not hear them, so it cannot help with a takeover.
+        let can_help = |Status { region, appointment, serving, .. }: Status| {
+            serving
+                || region == own.region
+                || (appointment.primary, appointment.takeover) != (region, Takeover::Forced)
+        };
+        let has_majority =
+            self.reports.values().filter(|&&(status, _)| can_help(status)).count() >= regions.majority();
         self.is_deaf = !has_majority;
         // A region that is cut off must not fence a healthy primary when it returns.
         if !has_majority && !settings.store.force_failover {

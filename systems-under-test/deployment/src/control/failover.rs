@@ -125,7 +125,12 @@ impl Failover {
         if layout.settings().standby == Standby::Hot || directory.standby_started {
             return None;
         }
+        // An observer that has just restarted cannot confirm a failure yet, and the machines can start meanwhile.
+        let is_long_gone = layout.settings().automatic_failover
+            && votes.majority(&|report| !report.regions[first].reachable)
+            && votes.reports.iter().any(|it| it.regions[first].unwritten >= layout.settings().detection * 2);
         let is_needed = [directory.home, self.appointment.primary] != [first; 2]
+            || is_long_gone
             || self.has_failed(directory, votes, cx.elapsed());
         is_needed.then(|| {
             cx.emit(Event::StartingStandby);

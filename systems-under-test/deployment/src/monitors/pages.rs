@@ -80,11 +80,20 @@ impl Invariant for OnePagePerIncident {
         };
         let in_region =
             |node: &NodeId| fault.nodes.iter().any(|&own| layout.region_of(own) == layout.region_of(*node));
+        // A region that is back cannot write while most others fail, which is an incident of its own.
+        let is_back = fault.nodes.iter().all(|&node| step.is_up(node));
+        let takes_quorum = |other: &KnownFault| {
+            let hit = layout.stacks.iter().filter(|stack| {
+                stack.replicas.iter().filter(|node| other.nodes.contains(node)).count() * 2
+                    >= stack.replicas.len()
+            });
+            hit.count() * 2 >= layout.stacks.len()
+        };
         // A node whose disk fails still tells the controllers that it is up.
         let interferes = |Disturbance { fault: other, impact, .. }: &Disturbance| {
             let matters =
                 |node| layout.controllers.contains(node) || in_region(node) && *impact != Impact::DiskFails;
-            *other != fault && other.nodes.iter().any(matters)
+            *other != fault && (other.nodes.iter().any(matters) || is_back && takes_quorum(other))
         };
         // The pages of an earlier fault may still be open, or on their way.
         let is_alone = !step.faults_within(step.at.since(fault.at) + rto).iter().any(interferes);

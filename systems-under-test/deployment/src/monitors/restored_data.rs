@@ -105,7 +105,12 @@ impl RestoredData {
         world: World<'_>,
     ) -> Option<String> {
         let (data, edit, state) = (&self.settings.data, self.edits.get_mut(&node)?, state_of(node, world)?);
-        edit.restored = 1 + (0..data.classes()).find(|&class| data.priority(class) == priority)?;
+        let class = (0..data.classes()).find(|&class| data.priority(class) == priority)?;
+        // A standby that still loads its first backup reports those classes with the same event.
+        if class < edit.restored || world.node(node)?.edit.as_ref().is_some_and(|own| own.served <= class) {
+            return None;
+        }
+        edit.restored = class + 1;
         let (took, needs) = (
             own_time(at, node, world).since(edit.since),
             self.settings.restore_time_of(edit.keys, edit.restored),

@@ -37,7 +37,7 @@ pub(crate) struct Edit {
     began: Time,
     step: Step,
     /// How many classes of data are served.
-    served: usize,
+    pub(crate) served: usize,
     /// The count of overwritten keys at which the latest writes are applied.
     writing: Option<u64>,
 }

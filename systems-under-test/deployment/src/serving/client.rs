@@ -124,6 +124,12 @@ impl Client<Deployment> for DeploymentClient {
             Message::Reply(sequence, Answer::Done(ret)) if sequence == self.sequence => {
                 self.complete(Outcome::Ok(ret), cx);
             }
+            // A late success shows a way that works, which DNS may take seconds to name again.
+            Message::Reply(_, Answer::Done(_)) if self.is_searching => {
+                if let Some(op) = self.open {
+                    cx.send(from, Message::Request(Request { client: self.id, sequence: self.sequence, op }));
+                }
+            }
             Message::GoAway => self.turns[self.layout.region_of(from)] += 1,
             Message::Dns(Packet::Reply(reply)) => {
                 let packets = self.resolver.on_reply(reply, cx.elapsed());
