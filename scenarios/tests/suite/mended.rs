@@ -214,3 +214,23 @@ fn a_leader_counts_no_acknowledgement_beyond_its_log() {
 fn a_restarted_witness_does_not_delay_the_start_of_a_standby() {
     passes(include_str!("../../../snapshots/mended/restarted-witness.plan"));
 }
+
+#[test]
+fn an_epoch_is_replaced_although_it_has_not_answered() {
+    passes(include_str!("../../../snapshots/mended/silent-epoch.plan"));
+}
+
+#[test]
+fn a_write_need_not_replace_a_version_that_was_wiped() {
+    passes(include_str!("../../../snapshots/mended/wiped-version.plan"));
+}
+
+#[test]
+fn new_leaders_of_a_deaf_primary_do_not_delay_a_failover() {
+    passes(include_str!("../../../snapshots/mended/deaf-leaders.plan"));
+}
+
+#[test]
+fn a_read_that_is_repeated_after_a_restore_may_have_either_answer() {
+    replays("deployment/storm", "9201267");
+}

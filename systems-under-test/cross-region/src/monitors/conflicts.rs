@@ -1,6 +1,7 @@
 //! The conflict rule of active–active mode.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
@@ -13,8 +14,8 @@ use crate::{Mode, Record, Region, RegionState, Store, StoreEvent, StoreSettings}
 #[derive(Clone)]
 pub(super) struct Conflicts {
     mode: Mode,
-    /// For each region and key at its latest answer: the stamp, and the length of the region's own stream.
-    seen: SortedMap<(Region, u64), (Stamp, u64)>,
+    /// For each region and key at its latest answer: the stamp, the length of the region's own stream, and the time.
+    seen: SortedMap<(Region, u64), (Stamp, u64, Time)>,
     judged: u64,
     excused: u64,
 }
@@ -48,10 +49,17 @@ impl PartMonitor<Store> for Conflicts {
             return Verdict::Ok;
         };
         let Some(&(stamp, value)) = state.data.values.get(&key) else { return Verdict::Ok };
-        match self.seen.insert((region, key), (stamp, state.own_stream().len())) {
-            Some((before, length)) if ack.is_write() && ack.record.position > length => {
+        match self.seen.insert((region, key), (stamp, state.own_stream().len(), at)) {
+            Some((before, length, since)) if ack.is_write() && ack.record.position > length => {
                 self.judged += 1;
-                if stamp > before {
+                // A region that has lost its disks since then no longer has that version.
+                let is_wiped = || {
+                    nodes
+                        .disturbances()
+                        .iter()
+                        .any(|it| it.does_to(Harm::Wipes, node) && it.fault.at >= since)
+                };
+                if stamp > before || is_wiped() {
                     return Verdict::Ok;
                 }
                 let summary = format!(

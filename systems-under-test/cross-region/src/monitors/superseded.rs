@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::history::{Answer, Retractions};
+use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
 
 use super::packed::Packed;
@@ -49,6 +50,11 @@ impl Superseded {
             self.epoch = self.epoch.max(ack.appointment.epoch);
             self.standing.push(Answered::new(at, ack));
         }
+    }
+
+    /// A later epoch serves. All before it are replaced, also one that has not answered yet.
+    pub(super) fn replace_before(&mut self, at: Time, epoch: Epoch) {
+        self.replaced.entry(Epoch(epoch.0 - 1)).or_insert(at);
     }
 
     /// The state from which the selected answers came is gone.
@@ -108,6 +114,15 @@ impl Superseded {
                 }
                 None => {}
             }
+        }
+        // A read that was repeated after a restore has two answers too.
+        if let Some(undone) = undone {
+            let valid: BTreeSet<_> = self
+                .standing()
+                .filter(|(_, ack)| !undone(ack) && matches!(ack.request.op, KvOp::Read { .. }))
+                .map(|(_, ack)| id(&ack))
+                .collect();
+            branches.values_mut().for_each(|answers| answers.retain(|(_, ack)| !valid.contains(&id(ack))));
         }
         for &(at, ack) in &self.stale {
             match lines[&id(&ack)].filter(|_| !edited.contains(&ack.request.op.key())) {

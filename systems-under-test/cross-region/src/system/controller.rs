@@ -44,7 +44,8 @@ impl Controller {
     /// and one that serves alone would keep it for ever.
     pub(super) fn announce(&self, own: Status) -> Status {
         // Its own writes must not look like a takeover that catches up.
-        let position = if self.is_deaf { 0 } else { own.position };
+        let writes_alone = self.is_deaf && own.serving && own.appointment.takeover == Takeover::Forced;
+        let position = if writes_alone { 0 } else { own.position };
         Status { serving: own.serving && !self.is_deaf, position, ..own }
     }
 
