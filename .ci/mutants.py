@@ -13,18 +13,18 @@ import shutil
 import subprocess
 import sys
 from collections import Counter
-from functools import partial
 from pathlib import Path
+from typing import TextIO
 
 ROOT = Path(__file__).resolve().parent.parent
 WORK = ROOT / "target/mutants"
 TREE = WORK / "tree"
 
-# The systems whose storms test the code below each path in systems-under-test. The first match counts.
+# The storms that test the code below each path in systems-under-test. A system stands for its `storm`. The first match counts.
 SYSTEMS = {
     "backup/src/store": "object-store backup",
     "backup": "backup",
-    "balancing/src/balancer": "balancing",
+    "balancing/src/balancer": "balancing balancing/overload-storm",
     "commitment/src/three_phase_commit": "three-phase-commit",
     "commitment/src/replicated_commit": "replicated-commit",
     "commitment/src/two_phase_commit": "two-phase-commit",
@@ -32,7 +32,7 @@ SYSTEMS = {
     "consensus": "raft raft-admin",
     "cross-region": "cross-region",
     "deployment": "deployment",
-    "detection": "detection",
+    "detection": "detection detection/heartbeats-storm detection/phi-accrual-storm detection/probes-storm",
     "dns": "dns",
     "failover": "failover",
     "lock": "lock",
@@ -46,9 +46,12 @@ SYSTEMS = {
     "storage/src/checkpoint": "checkpoint",
     "storage/src/volume": "raft-on-volume",
 }
+# The deployment embeds these, and uses features that their own storms do not.
+PARTS = {"backup", "cross-region", "detection", "dns"}
 
 # The store is a program, and has a sample of its own. Its storm gets this many CPU seconds for each mutant.
 STORE = "systems-under-test/store/"
+STORE_STORM = "programs/storm"
 STORE_SECONDS = 60
 
 # Checks and what only they read, figures, declarations and texts are not protocol code.
@@ -60,8 +63,11 @@ OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequen
 # Neither are the lines that plant a bug or name a condition.
 OTHER_LINES = re.compile(r"Bug::|sometimes\(")
 
-# A mutant may allocate without end.
+COMMAND = ["--package=stormglass-scenarios", "--no-default-features"]
+
+# A mutant may allocate or compute without end.
 MEMORY = 8 << 30
+HANG_SECONDS = 300
 
 
 def copy_tree() -> None:
@@ -99,94 +105,90 @@ def protocol_mutants(of_store: bool) -> dict[str, str]:
     return diffs
 
 
-def try_mutants(mutants: list[str], path: str, seeds: int, output: Path, baseline: bool) -> dict[str, str]:
-    """The outcomes of mutants in the storms of a key of SYSTEMS."""
-    crates = {"stormglass-" + path.split("/")[0] for path in SYSTEMS}
-    settings = [f"{crate}.{it}" for crate in sorted(crates) for it in ["incremental=true", "codegen-units=256"]]
-    cargo = ["--package=stormglass-scenarios", "--test=storms", "--no-default-features"]
-    cargo += [f"--features=stormglass-scenarios/stormglass-{path.split('/')[0]}"]
-    cargo += [f"--config=profile.release.package.{setting}" for setting in settings]
-    command = ["cargo", "mutants", "--in-place", "--workspace", "--profile=release", "--no-shuffle"]
-    command += [f"--output={output}", f"--timeout={30 + seeds // 15}", f"--baseline={'run' if baseline else 'skip'}"]
-    command += [f"--cargo-arg={argument}" for argument in cargo]
-    command += [f"--file={mutant.split(':')[0]}" for mutant in mutants]
-    command += [f"--re=^{re.escape(mutant)}$" for mutant in mutants]
-    # A seed of the deployment costs about four times as much as others.
-    command += ["--", "--", str(max(1, seeds // 4) if path == "deployment" else seeds)]
-    command += [f"{system}/storm" for system in SYSTEMS[path].split()]
-    output.mkdir(parents=True, exist_ok=True)
-    done = subprocess.run(command, cwd=TREE, check=False, capture_output=True, text=True)
-    # These codes mean that all mutants were caught, that some were missed, and that some hung.
-    if done.returncode not in (0, 2, 3):
-        sys.exit(f"{done.stdout}{done.stderr}error: the mutants of {path} could not be tried")
-    outcomes = ["caught", "timeout", "missed", "unviable"]
-    lists = {it: (output / f"mutants.out/{it}.txt").read_text().splitlines() for it in outcomes}
-    return {name: it for it, names in lists.items() for name in names if name in mutants}
-
-
 def cpu_seconds() -> float:
     usage = resource.getrusage(resource.RUSAGE_CHILDREN)
     return usage.ru_utime + usage.ru_stime
 
 
-def storm_of_store(log: Path) -> str:
-    """Builds the store as it is in the copy, and runs seeds until one fails or the time is spent."""
-    with log.open("w") as output:
-        run = partial(subprocess.call, cwd=TREE, stdout=output, stderr=output)
-        if run(["cargo", "build", "--release", "--package=stormglass-store", f"--target-dir={WORK / 'store'}"]):
-            return "unviable"
-        command = [str(WORK / "store/release/stormglass"), "run", "programs/storm", "--no-shrink", "--jobs=1"]
-        end, first, code = cpu_seconds() + STORE_SECONDS, 0, 0
-        while not code:
-            code = run([*command, f"--seeds={first}..{first + 3}"])
-            first += 3
-            if cpu_seconds() > end:
-                return "late" if code else "missed"
-    return {1: "caught", 3: "undecided"}.get(code, "refused")
+def build(log: TextIO, *arguments: str) -> bool:
+    """Builds in the copy. The crates of systems are built incrementally."""
+    crates = {"stormglass-" + path.split("/")[0] for path in SYSTEMS}
+    settings = [f"{crate}.{it}" for crate in sorted(crates) for it in ["incremental=true", "codegen-units=256"]]
+    command = ["cargo", "build", "--release", *(f"--config=profile.release.package.{it}" for it in settings), *arguments]
+    return subprocess.call(command, cwd=TREE, stdout=log, stderr=log) == 0
 
 
-def try_store(mutants: dict[str, str], count: int, output: Path, baseline: bool) -> Counter[str]:
-    """Tries mutants of the store until `count` of them have compiled."""
-    subprocess.check_call(["cargo", "build", "--release", "--no-default-features", "--package=stormglass-scenarios"], cwd=ROOT)
-    for folder in [output, WORK / "store/release"]:
-        folder.mkdir(parents=True, exist_ok=True)
-    # The command finds a program in its own folder.
-    shutil.copy(ROOT / "target/release/stormglass", WORK / "store/release")
-    if baseline and storm_of_store(output / "baseline.log") != "missed":
-        sys.exit(f"error: the unchanged store does not pass: see {output / 'baseline.log'}")
-    counts: Counter[str] = Counter()
-    for number, (name, diff) in enumerate(mutants.items()):
-        if counts.total() - counts["unviable"] == count:
-            break
-        file = name.split(":")[0]
-        (output / f"{number}.diff").write_text(diff)
-        subprocess.run(["patch", "--silent", file], input=diff, text=True, cwd=TREE, check=True)
-        outcome = storm_of_store(output / f"{number}.log")
-        shutil.copy(ROOT / file, TREE / file)
-        print(f"{outcome:10}{name}", flush=True)
-        counts[outcome] += 1
-    return counts
-
-
-def try_protocols(rest: list[str], options: argparse.Namespace) -> Counter[str]:
-    """Tries mutants of the systems in Rust until enough of them have compiled."""
+def limit_resources() -> None:
     resource.setrlimit(resource.RLIMIT_DATA, (MEMORY, MEMORY))
+    resource.setrlimit(resource.RLIMIT_CPU, (HANG_SECONDS, HANG_SECONDS))
+
+
+def passes(storm: str, seeds: range, log: TextIO) -> bool:
+    command = ["target/release/stormglass", "run", storm, "--no-shrink", f"--seeds={seeds.start}..{seeds.stop}"]
+    limits = None if storm == STORE_STORM else limit_resources
+    return subprocess.call(command, cwd=TREE, stdout=log, stderr=log, preexec_fn=limits) == 0
+
+
+def test_store(log: TextIO) -> str:
+    """Runs seeds of the store until one fails or the time is spent."""
+    if not build(log, *COMMAND) or not build(log, "--package=stormglass-store"):
+        return "unviable"
+    end, first = cpu_seconds() + STORE_SECONDS, 0
+    while passes(STORE_STORM, range(first, first + 3), log):
+        first += 3
+        if cpu_seconds() > end:
+            return "missed"
+    return "caught" if cpu_seconds() <= end else "late"
+
+
+def test(path: str, seeds: int, log: TextIO) -> str:
+    """Builds the copy as it is, and runs the storms of a key of SYSTEMS, or of the store, until a seed fails."""
+    if path == STORE:
+        return test_store(log)
+    if not build(log, *COMMAND, f"--features=stormglass-{path.split('/')[0]}"):
+        return "unviable"
+    storms = [it if "/" in it else f"{it}/storm" for it in SYSTEMS[path].split()]
+    # A seed of the deployment costs about four times as much as others.
+    first, seeds = 0, max(1, seeds // 4) if path == "deployment" else seeds
+    while first < seeds:
+        # A sweep runs all its seeds, and most mutants fail in one of the first.
+        batch = range(first, min(first * 2 + 4, first + 500, seeds))
+        if not all(passes(storm, batch, log) for storm in storms):
+            return "caught"
+        first = batch.stop
+    return "missed"
+
+
+def try_mutant(name: str, diff: str, seeds: int, output: Path, trusted: set[str]) -> str:
+    """The outcome of a mutant. The unchanged code must pass the same storms, unless their path is in `trusted`."""
+    file, own = name.split(":")[0], path_of(name) or STORE
+    paths = [own, "deployment"] if own in PARTS else [own]
+    output.with_suffix(".diff").write_text(diff)
+    with output.open("w") as log:
+        for path in paths:
+            if path not in trusted and test(path, seeds, log) != "missed":
+                sys.exit(f"error: the unchanged code does not pass: see {output}")
+            trusted.add(path)
+        subprocess.run(["patch", "--silent", file], input=diff, text=True, cwd=TREE, check=True)
+        try:
+            return next((it for path in paths if (it := test(path, seeds, log)) != "missed"), "missed")
+        finally:
+            shutil.copy(ROOT / file, TREE / file)
+
+
+def try_sample(rest: list[str], diffs: dict[str, str], options: argparse.Namespace) -> Counter[str]:
+    """Tries mutants until enough of them have compiled."""
     counts: Counter[str] = Counter()
-    passed = set(SYSTEMS) if options.no_baseline else set()
+    trusted = {*SYSTEMS, STORE} if options.no_baseline else set()
+    folder = WORK / f"{'store' if options.store else 'sample'}-{options.sample}"
+    folder.mkdir(exist_ok=True)
     while rest and (lacking := options.count - counts.total() + counts["unviable"]):
         batch, rest = rest[:lacking], rest[lacking:]
         # A crate is built again after each change of one that it uses, so Raft comes first and the deployment last.
-        for path in sorted({path_of(name) for name in batch}, key=lambda path: (path != "consensus", path == "deployment", path)):
-            output = WORK / f"sample-{options.sample}/{counts.total()}"
-            mutants = [name for name in batch if path_of(name) == path]
-            outcomes = try_mutants(mutants, path, options.seeds, output, path not in passed)
-            # Only the deployment trims the streams of the store and takes images of them.
-            if path == "cross-region" and (missed := [name for name in outcomes if outcomes[name] == "missed"]):
-                outcomes |= try_mutants(missed, "deployment", options.seeds, output / "deployment", path not in passed)
-            for name, outcome in outcomes.items():
-                print(f"{outcome:10}{name}", flush=True)
-                counts[outcome] += 1
-            passed.add(path)
+        for name in sorted(batch, key=lambda it: (path_of(it) != "consensus", path_of(it) == "deployment", it)):
+            outcome = try_mutant(name, diffs[name], options.seeds, folder / f"{counts.total()}.log", trusted)
+            print(f"{outcome:10}{name}", flush=True)
+            counts[outcome] += 1
     return counts
 
 
@@ -209,11 +211,7 @@ def main() -> None:
         parser.error("--only matches no mutant")
     print(f"a sample of {len(rest)} mutants", flush=True)
     random.Random(options.sample).shuffle(rest)
-    if options.store:
-        output = WORK / f"store-{options.sample}"
-        counts = try_store({name: diffs[name] for name in rest}, options.count, output, not options.no_baseline)
-    else:
-        counts = try_protocols(rest, options)
+    counts = try_sample(rest, diffs, options)
     print(", ".join(f"{count} {outcome}" for outcome, count in sorted(counts.items())))
 
 
