@@ -8,7 +8,7 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::op::lock::LockRet;
 use stormglass_core::system::System;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_plan::workload::Operations;
@@ -118,19 +118,25 @@ pub(super) const ABOUT_FINAL_READS: &str =
     "reads succeed at the end; otherwise lost writes would go unnoticed, and the run is undecided";
 
 const LONGER: &str = "; if the clients are only slow, lengthen `phases.finish`";
+/// A read that began this shortly before the end has not failed. Each client can have one.
+const ON_ITS_WAY: Duration = Duration::from_millis(250);
 
 /// Only a read reveals a lost write. One that fails at the very end can be chance, if another has succeeded in the last phase.
 pub(super) fn final_reads(run: &WholeRun<'_, Programs>) -> Verdict {
     let reads = run.history.operations().iter().filter(|operation| operation.op.kind() == "read");
     let (mut errors, read_is_open) =
         (Vec::new(), reads.clone().next_back().is_some_and(|it| it.completed.is_none()));
+    let mut on_their_way = 0;
     for read in reads.rev() {
+        on_their_way +=
+            usize::from(read.completed.is_none() && run.ended.since(read.invoked.at) < ON_ITS_WAY);
         match &read.outcome {
             Outcome::Fail(why) | Outcome::Info(why) => errors.push(why.as_str()),
             Outcome::Ok(_) => {
                 let since = read.invoked.at;
-                let is_enough =
-                    since >= run.plan.timeline.settle && errors.len() < FAILURES && !lacks_exact_losses(run);
+                let is_enough = since >= run.plan.timeline.settle
+                    && errors.len() < FAILURES + on_their_way
+                    && !lacks_exact_losses(run);
                 let Some(error) = errors.first().filter(|_| !is_enough) else { return unread_keys(run) };
                 let cure = if read_is_open { LONGER } else { "" };
                 let reason = format!(

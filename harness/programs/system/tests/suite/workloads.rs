@@ -126,3 +126,17 @@ fn a_saved_plan_keeps_its_workload_and_promises() {
         assert!(saved(&other).err().unwrap().to_string().contains("is no operation of the workload"));
     }
 }
+
+#[test]
+fn reads_that_are_on_their_way_at_the_end_have_not_failed() {
+    let report = run(r#"
+cluster.clients = 4
+program.server = { nodes = 1, command = ['sleep', '99'] }
+workload.kv = { rate = 200, keys = 1, mix = { read = 1, write = 0, cas = 0 } }
+client.wait = '0s'
+client.command = ['/usr/bin/python3', '-uBSc', '''
+import sys, time
+for line in sys.stdin: time.sleep(0.05); print(line.replace("invoke", "ok"), end="")''']
+"#);
+    assert_eq!(report.verdict.to_string(), "ok");
+}
