@@ -234,3 +234,8 @@ fn new_leaders_of_a_deaf_primary_do_not_delay_a_failover() {
 fn a_read_that_is_repeated_after_a_restore_may_have_either_answer() {
     replays("deployment/storm", "9201267");
 }
+
+#[test]
+fn a_late_answer_is_not_that_of_the_next_equal_read() {
+    replays("cross-region/storm", "9301909");
+}

@@ -203,7 +203,6 @@ impl PartMonitor<Store> for Losses {
                 self.latest = (appointment.epoch, lineage.clone());
                 self.takeovers.push((at, appointment.epoch));
                 self.superseded.take_back(at, |ack| !lineage.contains(ack.record));
-                self.superseded.replace_before(at, appointment.epoch);
                 let writes = std::mem::take(&mut self.kept);
                 // The last violation has the whole loss.
                 writes.iter().fold(Verdict::Ok, |verdict, write| self.judge(at, write, nodes).and(verdict))

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
+use stormglass_kit::Sequence;
 
 use super::packed::Packed;
 use crate::{Acknowledgement, Epoch, Request};
@@ -44,17 +45,12 @@ impl Superseded {
     pub(super) fn answered(&mut self, at: Time, ack: Acknowledgement, latest: Epoch) {
         if ack.appointment.epoch < latest {
             self.stale.push((at, ack));
-            let replaced = self.replaced.range(ack.appointment.epoch..).next();
-            self.superseded_at.push(replaced.map_or(Time::ZERO, |(_, &at)| at));
+            // An epoch that never answered as the latest one may have been forced on a state of any age.
+            self.superseded_at.push(self.replaced.get(&ack.appointment.epoch).copied().unwrap_or(Time::ZERO));
         } else {
             self.epoch = self.epoch.max(ack.appointment.epoch);
             self.standing.push(Answered::new(at, ack));
         }
-    }
-
-    /// A later epoch serves. All before it are replaced, also one that has not answered yet.
-    pub(super) fn replace_before(&mut self, at: Time, epoch: Epoch) {
-        self.replaced.entry(Epoch(epoch.0 - 1)).or_insert(at);
     }
 
     /// The state from which the selected answers came is gone.
@@ -107,6 +103,14 @@ impl Superseded {
         }
         let mut branches: BTreeMap<(Epoch, Time), Vec<(Time, Acknowledgement)>> = BTreeMap::new();
         for (at, ack) in self.standing() {
+            // In the history, a late answer to a read that its client has given up looks like one to the equal read after it.
+            let before =
+                Request { sequence: Sequence(ack.request.sequence.0.wrapping_sub(1)), ..ack.request };
+            if let Some(line) = lines.get_mut(&(before.client, before.sequence))
+                && self.stale.iter().any(|(_, stale)| stale.request == before)
+            {
+                *line = None;
+            }
             match lines.get_mut(&id(&ack)) {
                 Some(line) => *line = None,
                 None if undone.is_some_and(|undone| undone(&ack)) => {
