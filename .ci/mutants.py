@@ -125,8 +125,9 @@ def limit_resources() -> None:
 
 def passes(storm: str, seeds: range, log: TextIO) -> bool:
     command = ["target/release/stormglass", "run", storm, "--no-shrink", f"--seeds={seeds.start}..{seeds.stop}"]
-    limits = None if storm == STORE_STORM else limit_resources
-    return subprocess.call(command, cwd=TREE, stdout=log, stderr=log, preexec_fn=limits) == 0
+    # The processes of the store would each get a limit of their own, so its storm is bounded in real time.
+    limits, timeout = (None, HANG_SECONDS) if storm == STORE_STORM else (limit_resources, None)
+    return subprocess.call(command, cwd=TREE, stdout=log, stderr=log, preexec_fn=limits, timeout=timeout) == 0
 
 
 def test_store(log: TextIO) -> str:
@@ -134,10 +135,13 @@ def test_store(log: TextIO) -> str:
     if not build(log, *COMMAND) or not build(log, "--package=stormglass-store"):
         return "unviable"
     end, first = cpu_seconds() + STORE_SECONDS, 0
-    while passes(STORE_STORM, range(first, first + 3), log):
-        first += 3
-        if cpu_seconds() > end:
-            return "missed"
+    try:
+        while passes(STORE_STORM, range(first, first + 3), log):
+            first += 3
+            if cpu_seconds() > end:
+                return "missed"
+    except subprocess.TimeoutExpired:
+        return "late"
     return "caught" if cpu_seconds() <= end else "late"
 
 
