@@ -31,6 +31,8 @@ pub(crate) struct DeploymentClient {
     resolving: bool,
     /// Whether an operation has timed out since the last success.
     is_searching: bool,
+    /// The latest operation that has followed a late success. Following each of them would sustain an overload.
+    followed: Sequence,
 }
 
 impl DeploymentClient {
@@ -49,6 +51,7 @@ impl DeploymentClient {
             open: None,
             resolving: false,
             is_searching: false,
+            followed: Sequence(0),
         }
     }
 
@@ -125,7 +128,8 @@ impl Client<Deployment> for DeploymentClient {
                 self.complete(Outcome::Ok(ret), cx);
             }
             // A late success shows a way that works, which DNS may take seconds to name again.
-            Message::Reply(_, Answer::Done(_)) if self.is_searching => {
+            Message::Reply(_, Answer::Done(_)) if self.is_searching && self.followed != self.sequence => {
+                self.followed = self.sequence;
                 if let Some(op) = self.open {
                     cx.send(from, Message::Request(Request { client: self.id, sequence: self.sequence, op }));
                 }
