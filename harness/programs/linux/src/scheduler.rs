@@ -138,7 +138,8 @@ impl Scheduler {
         coverage::collect(os, id);
         match stop {
             Ok(Stop::Call(number, arguments)) => {
-                os.tasks.thread_mut(id).state = State::Calling(Pending::new(number, arguments));
+                let thread = os.tasks.thread_mut(id);
+                (thread.state, thread.polling.ticks) = (State::Calling(Pending::new(number, arguments)), 0);
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
             Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.preempted_at => {
@@ -208,11 +209,13 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
             return Ok(Err(round));
         }
         os.check_memory()?;
-        let most = os.config.limits.computing;
-        if ticks * TICK_NANOS > most.as_nanos() / 2 {
+        let (most, polling) = (os.config.limits.computing, &mut os.tasks.thread_mut(id).polling);
+        polling.ticks += 1;
+        let computed = polling.ticks * TICK_NANOS;
+        if computed > most.as_nanos() / 2 {
             endless.sample(os, id);
         }
-        if ticks * TICK_NANOS > most.as_nanos() {
+        if computed > most.as_nanos() {
             let thread = os.tasks.describe(id);
             let what =
                 format!("{thread} has computed for {most} without a system call, perhaps in an endless loop");
@@ -240,7 +243,7 @@ fn park(os: &mut Os, id: Id, since: Nanos, round: Round) -> Result<(), Failure> 
     }
     let until = os.clock.after((spun / 4).clamp(PARKED.0, PARKED.1));
     let thread = os.tasks.thread_mut(id);
-    thread.state = State::Parked { since, until, round };
+    (thread.state, thread.polling.ticks) = (State::Parked { since, until, round }, 0);
     abort_sequence(thread);
     Ok(())
 }

@@ -21,6 +21,8 @@ const MOST_CALLS: u32 = 1_000_000;
 pub(crate) struct Polling {
     in_vain: Nanos,
     calls: u32,
+    /// The ticks since it last made a call, or clearly waited for another thread. Readings of the clock do not count as calls.
+    pub(super) ticks: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +44,7 @@ pub(crate) fn note_turn(os: &mut Os, id: Id, turn: Turn) {
         Turn::Progress => return *polling = Polling::default(),
         Turn::Other if polling.calls < MOST_CALLS => return,
         Turn::Other | Turn::InVain => polling.in_vain += 1,
-        Turn::Paused => polling.in_vain += PAUSED_WEIGHT,
+        Turn::Paused => (polling.in_vain, polling.ticks) = (polling.in_vain + PAUSED_WEIGHT, 0),
     }
     let rest = ((polling.in_vain - PATIENCE) / TURNS_PER_MICROSECOND * MICROSECOND).min(LONGEST_REST);
     if rest > 0 {

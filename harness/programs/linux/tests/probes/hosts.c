@@ -162,6 +162,11 @@ HELPER(count_forever) {
     for (register uint64_t count = 0;; count++) __asm__ volatile("" : "+r"(count));
 }
 
+HELPER(count_and_read_the_clock) {
+    for (struct timespec now;; clock_gettime(CLOCK_MONOTONIC, &now))
+        for (register uint64_t count = 0; count < 10000; count++) __asm__ volatile("" : "+r"(count));
+}
+
 HELPER(count_with_rare_calls) {
     for (;; getppid())
         for (register uint64_t count = 0; count < 10000000; count++) __asm__ volatile("" : "+r"(count));

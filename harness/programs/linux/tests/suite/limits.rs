@@ -15,7 +15,7 @@ fn exceeded(program: &str, lower: fn(&mut Limits)) -> &'static str {
 
 #[test]
 fn an_endless_loop_exceeds_a_limit() {
-    for program in ["count_forever", "spin_forever"] {
+    for program in ["count_forever", "spin_forever", "count_and_read_the_clock"] {
         assert_eq!(exceeded(program, |limits| limits.computing = Duration::from_millis(200)), "computing");
     }
 }
