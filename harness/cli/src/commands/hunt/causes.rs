@@ -174,6 +174,8 @@ impl Explainer<'_> {
         }
         let mut cause =
             Cause { first: find.clone(), seeds: 1, is_finished: false, has_plan: false, page: String::new() };
+        // Minimizing can take minutes.
+        notice(&format!("seed {}: {}", find.seed, find.symptom));
         self.minimize(self.case, &mut cause)?;
         // An earlier plan with more sorts of faults has only been minimized less.
         let is_same = |old: &mut Cause| {
