@@ -239,3 +239,8 @@ fn a_read_that_is_repeated_after_a_restore_may_have_either_answer() {
 fn a_late_answer_is_not_that_of_the_next_equal_read() {
     replays("cross-region/storm", "9301909");
 }
+
+#[test]
+fn a_searching_client_asks_all_regions() {
+    passes(include_str!("../../../snapshots/mended/client-in-silent-regions.plan"));
+}

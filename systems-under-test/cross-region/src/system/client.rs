@@ -1,5 +1,6 @@
 //! A client starts at a random node of the nearest region, and stays with a node while it answers. It tries the nodes of a region
 //! in turn, so that it soon finds their leader. After a timeout it asks all nodes of a region at once, because more of them may be gone.
+//! After a whole operation has failed, it asks all regions: a round through the silent ones could take the rest of the RTO.
 
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
@@ -21,6 +22,8 @@ pub struct RegionClient {
     tried: Vec<Option<usize>>,
     /// Whether an attempt has timed out since the last success.
     is_searching: bool,
+    /// Whether an operation has timed out since then, and the next one may go to any region.
+    asks_everywhere: bool,
     sequence: Sequence,
     pending: Option<KvOp>,
 }
@@ -41,6 +44,7 @@ impl RegionClient {
             node: None,
             tried,
             is_searching: false,
+            asks_everywhere: false,
             sequence: Sequence(0),
             pending: None,
         }
@@ -53,7 +57,9 @@ impl RegionClient {
             let next = tried.map_or_else(|| cx.rng().below(nodes.len() as u64) as usize, |last| last + 1);
             nodes[*tried.insert(next % nodes.len())]
         });
-        for &node in nodes.iter().filter(|&&other| other == node || self.is_searching) {
+        let elsewhere = self.regions.others(self.region).filter(|_| self.asks_everywhere);
+        let here = nodes.iter().filter(|&&other| other == node || self.is_searching);
+        for &node in here.chain(elsewhere.flat_map(|region| self.regions.nodes(region))) {
             cx.send(node, StoreMessage::Request(Request { client: self.id, sequence: self.sequence, op }));
         }
         cx.set_timer(Timer::Attempt, self.settings.attempt_timeout);
@@ -107,7 +113,7 @@ impl Client<CrossRegion> for RegionClient {
         match result {
             _ if self.pending.is_none() || sequence != self.sequence => {}
             Ok(ret) => {
-                if std::mem::take(&mut self.is_searching)
+                if std::mem::take(&mut self.is_searching) | std::mem::take(&mut self.asks_everywhere)
                     && let Some(node) = from.node()
                 {
                     (self.region, self.node) = (self.regions.of(node).unwrap_or(self.region), Some(node));
@@ -129,6 +135,7 @@ impl Client<CrossRegion> for RegionClient {
         let Some(op) = self.pending else { return };
         if timer == Timer::Deadline {
             self.leave_region();
+            self.asks_everywhere = self.settings.store.mode != Mode::ActiveActive;
             let why = "no answer in time".into();
             return self.complete(
                 if matches!(op, KvOp::Read { .. }) { Outcome::Fail(why) } else { Outcome::Info(why) },
