@@ -1,5 +1,8 @@
 """Changes the code of protocols at random places, and counts the changes that the general storms catch.
 
+A mutant is `caught` if a seed fails. It is `unreached` if all pass, but none reaches a condition that is common without the change:
+`run --all-conditions` is then undecided.
+
 It works on a copy of the tracked files in target/mutants, where it also leaves the diff and the log of each mutant.
 """
 
@@ -30,7 +33,7 @@ SYSTEMS = {
     "commitment/src/two_phase_commit": "two-phase-commit",
     "commitment": "two-phase-commit three-phase-commit replicated-commit",
     "consensus": "raft raft-admin",
-    "cross-region": "cross-region",
+    "cross-region": "cross-region cross-region/storm-with-wipe",
     "deployment": "deployment",
     "detection": "detection detection/heartbeats-storm detection/phi-accrual-storm detection/probes-storm",
     "dns": "dns",
@@ -64,6 +67,9 @@ OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequen
 OTHER_LINES = re.compile(r"Bug::|sometimes\(")
 
 COMMAND = ["--package=stormglass-scenarios", "--no-default-features"]
+
+# If this many runs of the unchanged code reach a condition, chance does not explain that none does.
+COMMON = 15
 
 # A mutant may allocate or compute without end.
 MEMORY = 8 << 30
@@ -123,11 +129,17 @@ def limit_resources() -> None:
     resource.setrlimit(resource.RLIMIT_CPU, (HANG_SECONDS, HANG_SECONDS))
 
 
-def passes(storm: str, seeds: range, log: TextIO) -> bool:
-    command = ["target/release/stormglass", "run", storm, "--no-shrink", f"--seeds={seeds.start}..{seeds.stop}"]
+def passes(storm: str, seeds: range, log: TextIO, reached: Counter[str]) -> bool:
+    """Runs these seeds, and adds the numbers of runs that reach each condition."""
+    command = ["target/release/stormglass", "run", storm, "--no-shrink", "--format=json", f"--seeds={seeds.start}..{seeds.stop}"]
     # The processes of the store would each get a limit of their own, so its storm is bounded in real time.
     limits, timeout = (None, HANG_SECONDS) if storm == STORE_STORM else (limit_resources, None)
-    return subprocess.call(command, cwd=TREE, stdout=log, stderr=log, preexec_fn=limits, timeout=timeout) == 0
+    run = subprocess.run(command, cwd=TREE, stdout=subprocess.PIPE, stderr=log, preexec_fn=limits, timeout=timeout, check=False)
+    if run.returncode != 0:
+        print(run.stdout.decode(), file=log, flush=True)
+        return False
+    reached.update(json.loads(run.stdout).get("reached", {}).get("conditions", {}))
+    return True
 
 
 def test_store(log: TextIO) -> str:
@@ -136,7 +148,7 @@ def test_store(log: TextIO) -> str:
         return "unviable"
     end, first = cpu_seconds() + STORE_SECONDS, 0
     try:
-        while passes(STORE_STORM, range(first, first + 3), log):
+        while passes(STORE_STORM, range(first, first + 3), log, Counter()):
             first += 3
             if cpu_seconds() > end:
                 return "missed"
@@ -145,7 +157,7 @@ def test_store(log: TextIO) -> str:
     return "caught" if cpu_seconds() <= end else "late"
 
 
-def test(path: str, seeds: int, log: TextIO) -> str:
+def test(path: str, seeds: int, log: TextIO, reached: Counter[str]) -> str:
     """Builds the copy as it is, and runs the storms of a key of SYSTEMS, or of the store, until a seed fails."""
     if path == STORE:
         return test_store(log)
@@ -157,40 +169,44 @@ def test(path: str, seeds: int, log: TextIO) -> str:
     while first < seeds:
         # A sweep runs all its seeds, and most mutants fail in one of the first.
         batch = range(first, min(first * 2 + 4, first + 500, seeds))
-        if not all(passes(storm, batch, log) for storm in storms):
+        if not all(passes(storm, batch, log, reached) for storm in storms):
             return "caught"
         first = batch.stop
     return "missed"
 
 
-def try_mutant(name: str, diff: str, seeds: int, output: Path, trusted: set[str]) -> str:
-    """The outcome of a mutant. The unchanged code must pass the same storms, unless their path is in `trusted`."""
+def try_mutant(name: str, diff: str, seeds: int, output: Path, baselines: dict[str, Counter[str]]) -> str:
+    """The outcome of a mutant. The unchanged code must pass the same storms. `baselines` keeps what it has reached, by path."""
     file, own = name.split(":")[0], path_of(name) or STORE
     paths = [own, "deployment"] if own in PARTS else [own]
     output.with_suffix(".diff").write_text(diff)
     with output.open("w") as log:
         for path in paths:
-            if path not in trusted and test(path, seeds, log) != "missed":
+            if path not in baselines and test(path, seeds, log, baselines.setdefault(path, Counter())) != "missed":
                 sys.exit(f"error: the unchanged code does not pass: see {output}")
-            trusted.add(path)
+        original, reached = (TREE / file).read_bytes(), Counter[str]()
         subprocess.run(["patch", "--silent", file], input=diff, text=True, cwd=TREE, check=True)
         try:
-            return next((it for path in paths if (it := test(path, seeds, log)) != "missed"), "missed")
+            outcome = next((it for path in paths if (it := test(path, seeds, log, reached)) != "missed"), None)
         finally:
-            shutil.copy(ROOT / file, TREE / file)
+            (TREE / file).write_bytes(original)
+        lost = {it for path in paths for it, runs in baselines[path].items() if runs >= COMMON and not reached[it]}
+        if lost and not outcome:
+            print("never reached:", *sorted(lost), sep="\n", file=log)
+        return outcome or ("unreached" if lost else "missed")
 
 
 def try_sample(rest: list[str], diffs: dict[str, str], options: argparse.Namespace) -> Counter[str]:
     """Tries mutants until enough of them have compiled."""
     counts: Counter[str] = Counter()
-    trusted = {*SYSTEMS, STORE} if options.no_baseline else set()
+    baselines = {path: Counter[str]() for path in [*SYSTEMS, STORE] if options.no_baseline}
     folder = WORK / f"{'store' if options.store else 'sample'}-{options.sample}"
     folder.mkdir(exist_ok=True)
     while rest and (lacking := options.count - counts.total() + counts["unviable"]):
         batch, rest = rest[:lacking], rest[lacking:]
         # A crate is built again after each change of one that it uses, so Raft comes first and the deployment last.
         for name in sorted(batch, key=lambda it: (path_of(it) != "consensus", path_of(it) == "deployment", it)):
-            outcome = try_mutant(name, diffs[name], options.seeds, folder / f"{counts.total()}.log", trusted)
+            outcome = try_mutant(name, diffs[name], options.seeds, folder / f"{counts.total()}.log", baselines)
             print(f"{outcome:10}{name}", flush=True)
             counts[outcome] += 1
     return counts
@@ -204,7 +220,9 @@ def main() -> None:
     kind.add_argument("--seeds", type=int, default=1500, help="the seeds of each storm")
     kind.add_argument("--store", action="store_true", help=f"change the store, and run its storm for {STORE_SECONDS} CPU seconds")
     parser.add_argument("--only", type=re.compile, default="", help="a pattern for the names of mutants")
-    parser.add_argument("--no-baseline", action="store_true", help="trust that the correct systems pass these seeds")
+    parser.add_argument(
+        "--no-baseline", action="store_true", help="trust that the correct systems pass these seeds, and ignore conditions"
+    )
     options = parser.parse_args()
     if min(options.count, options.seeds) < 1:
         parser.error("--count and --seeds must be at least 1")
