@@ -11,6 +11,7 @@ pub(crate) const REWINDS: &str = "a region rewinds its stream";
 pub(crate) const TOO_FAR_AHEAD: &str =
     "a serving primary has more unconfirmed records than a failover may lose";
 pub(crate) const PROMOTED_WITHOUT_QUORUM: &str = "a region is promoted without fencing a quorum";
+pub(crate) const PRIMARY_RESIGNS: &str = "the leader of an appointed region resigns for lack of contact";
 pub(crate) const TRIMS: &str = "a region trims its stream";
 pub(crate) const TRANSFERS: &str = "a region loads the state of another one";
 
@@ -23,6 +24,7 @@ pub fn conditions(settings: &StoreSettings) -> Vec<&'static str> {
     names.extend((settings.raft.snapshot_after > 0).then_some(TRIMS));
     if mode != Mode::ActiveActive {
         names.extend([OLD_SHIPMENT, FETCHES, TAKEOVER_OVERTAKEN, REWINDS]);
+        names.extend((!settings.force_failover).then_some(PRIMARY_RESIGNS));
     }
     if mode == Mode::Asynchronous {
         names.push(TOO_FAR_AHEAD);

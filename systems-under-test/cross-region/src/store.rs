@@ -9,7 +9,7 @@ use crate::gateway::{Gateway, Input, Step};
 use crate::state::{DELETED, OPERATOR};
 use crate::{
     ConflictRule, Image, Refusal, RegionCommand, RegionState, Regions, Request, Status, StoreEvent,
-    StoreMessage, StoreSetup, StoreTimer,
+    StoreMessage, StoreSetup, StoreTimer, conditions,
 };
 
 /// The Raft of one region.
@@ -274,6 +274,7 @@ impl Store {
             && (self.resigns_while_active || !state.is_active())
             && gateway.should_resign(self.has_resigned, &step);
         self.has_resigned = resigns || self.has_resigned && !gateway.is_serving();
+        step.reached.extend((resigns && state.is_appointed()).then_some(conditions::PRIMARY_RESIGNS));
         if self.trims && matches!(input, Input::Heartbeat) {
             gateway.trim(&mut step);
         }

@@ -16,7 +16,7 @@ impl Endpoint {
 }
 
 /// A set of endpoints.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Endpoints(u8);
 
 impl Endpoints {

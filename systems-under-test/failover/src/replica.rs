@@ -116,6 +116,15 @@ impl Replica {
         }
     }
 
+    /// The epoch of its unanswered mount or store, for monitors.
+    pub(crate) const fn awaits(&self) -> Option<Epoch> {
+        match self.state {
+            State::Mounting(Mount { epoch, .. })
+            | State::Primary(Primary { epoch, in_flight: Some(_), .. }) => Some(epoch),
+            State::Primary(_) | State::Passive => None,
+        }
+    }
+
     pub(crate) fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Failover>) {
         match (from, message) {
             (from, Message::Probe) => cx.send(from, Message::Heartbeat { status: self.status() }),

@@ -11,6 +11,9 @@ pub(crate) const SEALED_WRITE_REFUSED: &str = "a node refuses a write with a sea
 pub(crate) const LATE_COPY_IGNORED: &str = "a node ignores a late copy of a settled version";
 pub(crate) const HINT_REPLACED: &str = "a hint is replaced during its hand-off";
 pub(crate) const STAND_IN_COUNTED: &str = "a quorum includes a node that is not a replica";
+pub(crate) const REPAIRED_AFTER_READ: &str = "a client repairs a replica after its read";
+pub(crate) const REPAIRED_BY_HINT: &str = "a hint repairs a replica";
+pub(crate) const REPAIRED_BY_ANTI_ENTROPY: &str = "anti-entropy repairs a replica";
 
 /// A `buggify` point: a client waits only half as long before it repeats a request.
 pub(crate) const EARLY_TIMEOUT: &str = "early-attempt-timeout";
@@ -23,7 +26,14 @@ pub(crate) fn all(mode: Mode) -> Vec<&'static str> {
     let mut all = vec![VERSIONS_TIE, WRITE_OVERTAKEN, WRITE_IN_DOUBT, DELETED_VALUE_SEEN];
     match mode {
         Mode::Abd => all.push(WRITTEN_BACK),
-        Mode::Strict | Mode::Sloppy => all.extend([SEALED_WRITE_REFUSED, LATE_COPY_IGNORED, HINT_REPLACED]),
+        Mode::Strict | Mode::Sloppy => all.extend([
+            SEALED_WRITE_REFUSED,
+            LATE_COPY_IGNORED,
+            HINT_REPLACED,
+            REPAIRED_AFTER_READ,
+            REPAIRED_BY_HINT,
+            REPAIRED_BY_ANTI_ENTROPY,
+        ]),
     }
     all.extend((mode == Mode::Sloppy).then_some(STAND_IN_COUNTED));
     all

@@ -125,6 +125,14 @@ impl Replica {
         if wins && !is_late {
             cx.work(cost::COMMAND);
             cx.emit(Event::Stored { key, cell, by, replaced: held });
+            match by {
+                Source::ReadRepair if self.system.settings.mode != Mode::Abd => {
+                    cx.sometimes(conditions::REPAIRED_AFTER_READ, true);
+                }
+                Source::HandOff => cx.sometimes(conditions::REPAIRED_BY_HINT, true),
+                Source::AntiEntropy => cx.sometimes(conditions::REPAIRED_BY_ANTI_ENTROPY, true),
+                Source::Write | Source::ReadRepair => {}
+            }
             self.storage.change(Change::Put(key, cell));
             if self.handed_off.remove(&key).is_some() {
                 cx.sometimes(conditions::HINT_REPLACED, true);

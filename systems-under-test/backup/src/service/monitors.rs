@@ -6,6 +6,7 @@ mod losses_explained;
 mod objectives;
 mod backups_resume;
 mod writes_accepted;
+mod standbys_ready;
 
 use stormglass_core::monitor::Monitor;
 
@@ -21,5 +22,6 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Backup>>> {
     monitors.push(Box::new(objectives::RecoveryTime::new(settings)));
     monitors.push(Box::new(backups_resume::BackupsResume::new(settings)));
     monitors.push(Box::new(writes_accepted::WritesAccepted::new(settings)));
+    monitors.push(Box::new(standbys_ready::StandbysReady::new(settings)));
     monitors
 }

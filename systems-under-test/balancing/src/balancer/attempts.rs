@@ -156,6 +156,9 @@ impl<T: Clone> Balancer<T> {
         } else if call.time_left(cx.elapsed()).is_some_and(Duration::is_zero) {
             refuse(call.request, Limit::Deadline, cx)
         } else if self.tokens.spend(failure, system) {
+            if call.retries == system.settings().retries {
+                cx.sometimes(conditions::LAST_RETRY, true);
+            }
             self.attempt(call, Some(to), cx)
         } else {
             cx.sometimes(conditions::BUDGET_SPENT, true);

@@ -90,6 +90,6 @@ fn panics(system: &Balancing, before: &Candidates, healthy: usize, accepting: us
 }
 
 /// Whether `healthy` out of `accepting` servers is below the threshold. Zero healthy servers always are.
-pub(super) fn too_few(threshold: Ratio, healthy: usize, accepting: usize) -> bool {
+fn too_few(threshold: Ratio, healthy: usize, accepting: usize) -> bool {
     healthy == 0 || (healthy as u64) * 1_000_000 < u64::from(threshold.ppm()) * accepting as u64
 }

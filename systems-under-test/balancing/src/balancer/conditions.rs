@@ -7,6 +7,7 @@ pub(crate) const PROBE_TOO_OLD: &str = "a server counts as up but its last good 
 pub(crate) const PANIC_BEGINS: &str = "a balancer that had enough healthy servers begins to panic";
 pub(crate) const ALL_DRAINING: &str = "a balancer finds that all servers are draining";
 pub(crate) const BUDGET_SPENT: &str = "the retry budget refuses a retry";
+pub(crate) const LAST_RETRY: &str = "a request gets the last retry that is allowed";
 pub(crate) const MOVED_AND_QUEUED: &str = "a moved request is served after waiting in a second queue";
 
 pub(crate) const ALL: &[&str] = &[
@@ -17,6 +18,7 @@ pub(crate) const ALL: &[&str] = &[
     PANIC_BEGINS,
     ALL_DRAINING,
     BUDGET_SPENT,
+    LAST_RETRY,
     MOVED_AND_QUEUED,
 ];
 

@@ -71,7 +71,24 @@ pub enum Event {
         to: Address,
         reply: Reply,
         stale: bool,
+        clock: Time,
     },
+    /// A resolver asks a name server.
+    Asked {
+        to: Address,
+        clock: Time,
+    },
+    /// A resolver or a client has received a reply.
+    Received(Reply),
+    /// A client begins with an empty pool.
+    Started,
+    /// A client opens a connection.
+    Connected {
+        endpoint: Endpoint,
+        clock: Time,
+    },
+    /// The request of a client has timed out on its connection.
+    ConnectionFailed,
     /// An endpoint has received a request.
     Requested {
         client: Address,
@@ -91,6 +108,11 @@ impl fmt::Debug for Event {
             Event::Answered { to, reply, .. } | Event::Resolved { to, reply, .. } => {
                 write!(f, "answers {to}: {reply:?}")
             }
+            Event::Asked { to, .. } => write!(f, "asks {to}"),
+            Event::Received(reply) => write!(f, "learns: {reply:?}"),
+            Event::Started => f.write_str("starts"),
+            Event::Connected { endpoint, .. } => write!(f, "connects to {endpoint:?}"),
+            Event::ConnectionFailed => f.write_str("loses its connection"),
             Event::Requested { client, endpoint, .. } => write!(f, "serves {client} as {endpoint:?}"),
         }
     }

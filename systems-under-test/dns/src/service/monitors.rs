@@ -4,6 +4,8 @@ mod plans;
 mod answers;
 mod connections;
 mod endpoints_return;
+mod resolvers;
+mod pools;
 
 use std::convert::Infallible;
 
@@ -64,6 +66,8 @@ pub(super) fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Dns>>> {
         Box::new(connections::ConnectionsExpire::new(settings.lifetimes)),
         Box::new(connections::ConnectionsByWeight::default()),
         Box::new(endpoints_return::EndpointsReturn::new(settings)),
+        Box::new(resolvers::AnswersKept::new(settings)),
+        Box::new(pools::ConnectionsKept::new(settings.lifetimes)),
     ];
     monitors.extend(Raft::<Zone>::monitors(&settings.raft, &Group::first(settings.name_servers as usize)));
     monitors

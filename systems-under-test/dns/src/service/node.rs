@@ -53,6 +53,7 @@ impl DnsNode {
                 if !reply.ttl.is_zero() && now.since(reply.query.sent) >= reply.ttl {
                     cx.sometimes(conditions::EXPIRED_ON_ITS_WAY, true);
                 }
+                cx.emit(Event::Received(reply));
                 resolver.on_reply(reply, now)
             }
         };
@@ -64,7 +65,9 @@ impl DnsNode {
                     Answer::ServerFailure => cx.sometimes(conditions::NO_ANSWER, true),
                     Answer::Records(..) | Answer::NoSuchName => {}
                 }
-                cx.emit(Event::Resolved { to, reply, stale });
+                cx.emit(Event::Resolved { to, reply, stale, clock: now });
+            } else {
+                cx.emit(Event::Asked { to, clock: now });
             }
             cx.send(to, Message::Dns(packet));
         }

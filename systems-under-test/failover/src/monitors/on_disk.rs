@@ -34,6 +34,13 @@ fn mounted(resource: NodeId, epoch: Epoch, boot: Boot, world: &dyn View<Failover
     Some(format!("the resource confirmed a mount in epoch {}, but its disk holds {holds}", epoch.0))
 }
 
+/// A copy that has missed the mount must fence earlier epochs from the first store on.
+fn accepted(resource: NodeId, epoch: Epoch, world: &dyn View<Failover>) -> Option<String> {
+    let (owner, _) = world.node(resource)?.resource()?.owner();
+    (owner < epoch)
+        .then(|| format!("{resource} accepted a store of epoch {epoch}, but still belongs to epoch {owner}"))
+}
+
 impl Monitor<Failover> for EpochsOnDisk {
     fn name(&self) -> &'static str {
         "epochs-on-disk"
@@ -63,6 +70,7 @@ impl Monitor<Failover> for EpochsOnDisk {
                 )
             }
             Event::Mounted { epoch, boot } => (epoch, mounted(node, epoch, boot, world)),
+            Event::Accepted { epoch, .. } => (epoch, accepted(node, epoch, world)),
             _ => return Verdict::Ok,
         };
         match wrong {

@@ -49,7 +49,7 @@ impl Monitor<Failover> for StandbysReady {
     }
 
     fn about(&self) -> &'static str {
-        "after faults have ended, the appointed primary serves, all controllers know and trust every replica, and all copies catch up"
+        "after faults have ended, the appointed primary serves, fenced ones have given up, all controllers know and trust every replica, and all copies catch up"
     }
 
     fn on_event(&mut self, at: Time, _node: NodeId, event: &Event, world: &dyn View<Failover>) -> Verdict {
@@ -82,7 +82,8 @@ fn misjudged_replica(id: NodeId, world: &dyn View<Failover>) -> Option<String> {
     let view = controller.view();
     controller.observer.opinions().iter().find_map(|opinion| {
         let replica = opinion.replica;
-        let status = world.node(replica)?.replica()?.status();
+        let state = world.node(replica)?.replica()?;
+        let status = state.status();
         if !opinion.alive {
             Some(format!("{id} still suspects {replica}"))
         } else if controller.registered(replica) != Some(status.boot.0) {
@@ -90,7 +91,8 @@ fn misjudged_replica(id: NodeId, world: &dyn View<Failover>) -> Option<String> {
         } else if view.primary.is_none_or(|primary| primary == replica && status.serves != Some(view.epoch)) {
             Some(format!("the directory of {id} names no primary that serves"))
         } else {
-            None
+            let old = state.awaits().filter(|&epoch| epoch < view.epoch)?;
+            Some(format!("{replica} still asks the resource in epoch {old}, which is over"))
         }
     })
 }

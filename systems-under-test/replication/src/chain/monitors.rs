@@ -184,8 +184,8 @@ impl<M: StateMachine> PartMonitor<Chain<M>> for EpochsKept {
         event: &Event,
         group: &dyn GroupView<Chain<M>>,
     ) -> Verdict {
-        if let Event::Started { epoch, .. } = *event
-            && let Some(&before) = self.durable.get(&node)
+        if let Event::Started { epoch, last } = *event
+            && let Some(before) = self.durable.get(&node).map(|&durable| durable.max(last.epoch))
         {
             self.judged += 1;
             if epoch < before {

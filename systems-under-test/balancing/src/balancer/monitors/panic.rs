@@ -5,7 +5,6 @@ use stormglass_core::prelude::*;
 use stormglass_kit::{GroupView, PartMonitor};
 
 use super::{violated, violation};
-use crate::balancer::candidates::too_few;
 use crate::balancer::{Event, Member, Settings};
 
 /// Compares the mode of each balancer with the number of healthy servers.
@@ -37,7 +36,8 @@ impl<N: Member> PartMonitor<N> for Panic {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
         let &Event::CandidatesChanged { accepting, healthy, panic, .. } = event else { return Verdict::Ok };
         self.judged += 1;
-        if panic == too_few(self.threshold, healthy, accepting) {
+        let needed = (u64::from(self.threshold.ppm()) * accepting as u64).div_ceil(1_000_000).max(1);
+        if panic == (needed > healthy as u64) {
             return Verdict::Ok;
         }
         let does = if panic { "ignores health" } else { "trusts health" };

@@ -8,7 +8,7 @@ use stormglass_kit::Embeds;
 use stormglass_kit::monitors::{intact_since, violation};
 use stormglass_state_machines::Transaction;
 
-use super::{Event, ReplicatedCommit, Settings, Shard, ShardCommand, Status};
+use super::{Decisions, Event, ReplicatedCommit, Settings, Shard, ShardCommand, Status};
 
 /// Looks for old transactions in the shards at the end of a run.
 #[derive(Clone, Debug)]
@@ -27,6 +27,17 @@ impl LocksReleased {
             cases: Coverage::new("prepared copies", 0, 0),
         }
     }
+
+    /// The violation if this node of the coordinator still has an old transaction.
+    fn remembered(&self, node: NodeId, at: Time, world: &dyn View<ReplicatedCommit>) -> Option<Verdict> {
+        let raft = <ReplicatedCommit as Embeds<Raft<Decisions>>>::part_of(world.node(node)?)?;
+        let (oldest, _) = raft.machine()?.transactions().next()?;
+        let (_, &since) = self.prepared.iter().find(|((txn, _), _)| *txn == oldest)?;
+        let summary =
+            format!("all faults are over, but {node} still keeps the transaction, which began at {since}");
+        (at.since(since) > self.within)
+            .then(|| violation(self.name(), at, format!("transaction {oldest}"), summary))
+    }
 }
 
 impl Monitor<ReplicatedCommit> for LocksReleased {
@@ -35,7 +46,7 @@ impl Monitor<ReplicatedCommit> for LocksReleased {
     }
 
     fn about(&self) -> &'static str {
-        "at the end of a run, long after the last fault, no shard holds the locks of an old transaction"
+        "at the end of a run, long after the last fault, no shard holds the locks of an old transaction, and the coordinator has forgotten it"
     }
 
     fn on_event(
@@ -64,7 +75,8 @@ impl Monitor<ReplicatedCommit> for LocksReleased {
                 return violation(self.name(), at, format!("transaction {txn}"), summary);
             }
         }
-        Verdict::Ok
+        let nodes = world.cluster().nodes().iter().filter(|_| had_time);
+        nodes.filter_map(|&node| self.remembered(node, at, world)).fold(Verdict::Ok, Verdict::and)
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -102,7 +102,7 @@ impl Monitor<Dns> for TtlRespected {
         if let Event::Answered { to, reply, .. } = *event {
             self.sent.insert((reply.answer, to), (at, reply.ttl));
         }
-        let Event::Resolved { to, reply, stale } = *event else { return Verdict::Ok };
+        let Event::Resolved { to, reply, stale, .. } = *event else { return Verdict::Ok };
         let extension = match reply.answer {
             Answer::ServerFailure => return Verdict::Ok,
             Answer::Records(..)

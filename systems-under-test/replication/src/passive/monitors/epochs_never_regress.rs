@@ -37,6 +37,11 @@ impl<M: StateMachine> PartMonitor<Passive<M>> for EpochsNeverRegress {
         _group: &dyn GroupView<Passive<M>>,
     ) -> Verdict {
         let (epoch, what) = match *event {
+            Event::Started { epoch, last } if epoch < last.epoch => {
+                let summary =
+                    format!("{node} restarted in epoch {epoch} with entries of epoch {}", last.epoch);
+                return violated(NAME, at, node.to_string(), summary, Vec::new());
+            }
             Event::Started { epoch, .. } => (epoch, "restarted in"),
             Event::Sealing { epoch } => (epoch, "sealed"),
             Event::Appointed { epoch, .. } => (epoch, "appointed a primary for"),
