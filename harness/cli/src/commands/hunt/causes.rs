@@ -83,9 +83,12 @@ impl Find {
 /// The words of a quoted line of the log, without those that have digits.
 fn telling_line(violation: &Violation) -> Option<String> {
     let lines = || violation.evidence.iter().filter(|line| line.starts_with("  "));
+    // A traceback of Python ends with its exception. The errors before it differ from run to run.
+    let is_traceback = lines().any(|line| line.trim_start().starts_with("File \""));
+    let exception = lines().next_back().filter(|_| is_traceback);
     let telling =
         TELLING.iter().find_map(|word| lines().find(|line| line.to_ascii_lowercase().contains(word)));
-    let line = telling.or(lines().next().filter(|_| violation.evidence.len() == 1))?;
+    let line = exception.or(telling).or(lines().next().filter(|_| violation.evidence.len() == 1))?;
     let words = line.split(|letter: char| !letter.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
     Some(words.take(WORDS).collect::<Vec<_>>().join(" "))
@@ -225,5 +228,17 @@ impl Explainer<'_> {
 
     fn file(&self, find: &Find) -> std::path::PathBuf {
         self.folder.join(format!("seed-{}.toml", find.seed))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_traceback_is_known_by_its_exception() {
+        let log = ["  ERROR: no answer in 3s", "    File \"a.py\", line 2, in run", "  Failed: no machines"];
+        let violation = Violation { evidence: log.map(str::to_owned).into(), ..Violation::new("check", "") };
+        assert_eq!(telling_line(&violation).as_deref(), Some("Failed no machines"));
     }
 }
