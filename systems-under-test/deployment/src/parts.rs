@@ -25,10 +25,10 @@
 //! | `endpoints-return`, `backups-resume` | The deployment has its own checks that traffic fails back, and that each region has a recent backup. |
 //! | `plans-take-effect` | A controller stores and publishes a plan in one command. |
 //! | `dead-endpoints-leave` | An endpoint is a whole region, and late answers to probes count, so there is no bound in true time. |
-//! | `ttl-respected`, `connections-expire`, `connections-by-weight` | Resolvers and pools run in clients, whose state monitors cannot read. Their bugs are found only if clients miss the RTO or do not recover. |
+//! | `ttl-respected`, `answers-kept`, `connections-kept`, `connections-expire`, `connections-by-weight` | Resolvers and pools run in clients, whose state monitors cannot read. Their bugs are found only if clients miss the RTO or do not recover. |
 //! | `news-moves-forward`, `boots-grow` | Controllers use no gossip, and heartbeats have no numbers. |
 //! | `detection-time`, `false-alarms` | They check bounds that only scenarios of the system `detection` can set. |
-//! | `consistent-restores`, `losses-explained`, `writes-redone`, `rpo`, `rto` | They judge the service of the system `backup`. The deployment has its own checks of restores, losses and the RTO. |
+//! | `consistent-restores`, `losses-explained`, `writes-redone`, `standbys-ready`, `rpo`, `rto` | They judge the service of the system `backup`. The deployment has its own checks of restores, losses and the RTO. |
 //! | `writes-accepted` | The deployment does not hold writes back for its backups. |
 //! | linearizability of objects | Only the operations of clients are in the history. A bug of an object store is found only if it damages a backup, and most do not. |
 //! | `within-rto`, `serves` | The deployment has its own controllers, and its own check of the RTO. |
