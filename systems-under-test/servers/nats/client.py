@@ -51,7 +51,8 @@ class Client:
         self.stream.write("\r\n".join(lines).encode())
         while True:
             self.stream.flush()
-            words = self.stream.readline().decode().split()
+            line = self.stream.readline()
+            words = line.decode().split() if line.endswith(b"\n") else []
             if not words or words[0] == "-ERR":
                 raise ConnectionError(" ".join(words) or "the server has closed the connection")
             if words[0] == "PING":
