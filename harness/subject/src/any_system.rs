@@ -14,6 +14,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::change::Change;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::operation::Op;
@@ -133,9 +134,9 @@ pub trait AnySystem: Send + Sync {
         None
     }
 
-    /// These settings without the change of an operator that has this index in them; `None` if there is none.
+    /// These settings without the change of an operator that has this index in them, and that change; `None` if there is none.
     #[doc(hidden)]
-    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<toml::Table> {
+    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<(toml::Table, Change)> {
         None
     }
 

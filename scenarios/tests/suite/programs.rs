@@ -112,3 +112,48 @@ fn a_pattern_for_all_folders_leaves_out_shipped_programs() {
     let list = run(&tempdir().unwrap(), "list scenarios */storm", 0);
     assert!(list.contains("raft/storm") && !list.contains("programs/storm"), "{list}");
 }
+
+#[test]
+fn minimizing_keeps_the_command_that_sets_a_program_up() {
+    let folder = tempdir().unwrap();
+    let scenario = r#"
+        name = "mine"
+        about = "It breaks after a restart, and also if it is never set up."
+        system = "programs"
+        checks = ["-vacuity"]
+        phases = { warm-up = "3s", chaos = "5s" }
+        change = [{ at = "1s", on = "n1", run = ["touch", "set-up"] }, { at = "3500ms", on = "n1", run = ["touch", "needless"] }]
+        fault = [{ at = "4s", lasts = "100ms", inject.crash.target = "all" }]
+        [program.mine]
+        nodes = 1
+        ready = "up"
+        never = ["broken"]
+        command = ["sh", "-c", "echo up; sleep 2; rm set-up || echo broken; sync; sleep 99"]
+    "#;
+    fs::write(folder.path().join("mine.toml"), scenario).unwrap();
+    let page = run(&folder, "replay mine.toml --seed 0 --shrink", 1);
+    assert!(page.contains("1 fault, ") && !page.contains("needless"), "{page}");
+}
+
+#[test]
+fn faults_that_begin_together_each_get_their_own_blame() {
+    let folder = tempdir().unwrap();
+    let scenario = r#"
+        name = "mine"
+        about = "It breaks if its clock jumps by two hours."
+        system = "programs"
+        checks = ["-vacuity"]
+        fault = [
+          { at = "2s", inject.clock-jump = { target = "all", by = "+70min" } },
+          { at = "2s", inject.clock-jump = { target = "all", by = "+80min" } },
+        ]
+        [program.mine]
+        nodes = 1
+        ready = "up"
+        never = ["broken"]
+        command = ["sh", "-c", "echo up; t=$(date +%s); sleep 3; test $(date +%s) -lt $((t + 7200)) || echo broken; sleep 99"]
+    "#;
+    fs::write(folder.path().join("mine.toml"), scenario).unwrap();
+    let page = run(&folder, "replay mine.toml --seed 0 --shrink", 1);
+    assert_eq!(page.lines().filter(|line| line.contains("← needed")).count(), 2, "{page}");
+}

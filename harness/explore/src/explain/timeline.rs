@@ -12,7 +12,7 @@
 mod conditions;
 mod durability;
 mod exchange;
-mod fault;
+pub(crate) mod fault;
 mod fold;
 mod gather;
 mod involved;

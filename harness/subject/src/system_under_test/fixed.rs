@@ -12,6 +12,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
+use stormglass_plan::change::Change;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::configure::system_settings;
 use stormglass_plan::operation::Op;
@@ -71,7 +72,7 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         None
     }
 
-    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<toml::Table> {
+    fn without_change(&self, _settings: &toml::Table, _index: usize) -> Option<(toml::Table, Change)> {
         None
     }
 

@@ -11,7 +11,7 @@ use std::sync::atomic::Ordering;
 
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Record;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::plan::OpenPlan;
 
 use super::blame_search::{describe, importance};
@@ -39,6 +39,8 @@ pub(crate) struct CostlyBlame<'b> {
     notable: Vec<Record>,
     /// When each fault of the plan began.
     began: Vec<Option<Time>>,
+    /// How a timeline describes each fault. Several of one kind can begin together.
+    words: Vec<String>,
     /// The number of forks that may still run.
     left: u64,
     /// What the forks of the plan have shown so far.
@@ -55,19 +57,28 @@ impl<'b> CostlyBlame<'b> {
         copies: &'b mut Copies,
     ) -> CostlyBlame<'b> {
         let start = Time::from_nanos(first_planned(&trial.plan).as_nanos().saturating_sub(1));
-        let (notable, began) = on_fitting_thread(trial, copies, |copies| {
+        let (notable, began, words) = on_fitting_thread(trial, copies, |copies| {
             let mut began = vec![None; trial.plan.faults.len()];
-            let Ok(mut run) = catch_panic(|| at(trial, start, copies)) else { return (Vec::new(), began) };
+            let mut words = Vec::from_iter(trial.plan.faults.iter().map(|it| it.inject.name().to_owned()));
+            let Ok(mut run) = catch_panic(|| at(trial, start, copies)) else {
+                return (Vec::new(), began, words);
+            };
             run.start_trace();
             // If the run panics, the records up to the panic are kept.
             drop(catch_panic(|| run.run_until(violated.unwrap_or(Time::MAX))));
-            run.injected_faults().iter().for_each(|injected| began[injected.fault] = Some(injected.at));
             let mut records = run.take_records();
+            for injected in run.injected_faults() {
+                began[injected.fault] = Some(injected.at);
+                if let Some(record) = records.iter().find(|it| it.kind == Kind::Fault && it.id == injected.id)
+                {
+                    words[injected.fault] = timeline::fault::begins(record, &trial.plan, injected);
+                }
+            }
             records.retain(|record| importance(record) <= NOTABLE);
-            (records, began)
+            (records, began, words)
         });
         let left = forks.effort.of(forks.min * QUESTIONS);
-        CostlyBlame { trial, check, forks, copies, start, notable, began, left, rates: Vec::new() }
+        CostlyBlame { trial, check, forks, copies, start, notable, began, words, left, rates: Vec::new() }
     }
 
     /// Tests every fault, and finds the decisive moment. The curve has the moments at which all forks have run.
@@ -86,10 +97,17 @@ impl<'b> CostlyBlame<'b> {
     pub(crate) fn annotate(&mut self, timeline: &mut [Line]) -> Moment {
         let faults = self.test_faults();
         for (index, FaultImpact { without, .. }) in faults.iter().enumerate() {
-            let name = format!("fault {}", self.trial.plan.faults[index].inject.name());
-            let is_its =
-                |line: &&mut Line| Some(line.at) == self.began[index] && line.text.starts_with(&name);
-            if let Some(line) = timeline.iter_mut().find(is_its) {
+            let name = format!("fault {}", self.words[index]);
+            let is_its = |line: &&mut Line| {
+                Some(line.at) == self.began[index]
+                    && line.text.starts_with(&name)
+                    && !line.text.ends_with("runs fail")
+            };
+            if let Some(line) = timeline
+                .iter_mut()
+                .filter(is_its)
+                .min_by_key(|line| line.text.split("   ").next().map(str::len))
+            {
                 let needed = if without.fails == 0 { "needed: " } else { "" };
                 line.text +=
                     &format!("   ← {needed}without it, {} of {} runs fail", without.fails, without.runs);

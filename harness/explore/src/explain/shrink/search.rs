@@ -7,6 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use stormglass_core::random::Seed;
+use stormglass_core::time::Time;
+use stormglass_plan::change::Change;
 use stormglass_plan::plan::OpenPlan;
 
 use super::effort::{Effort, USUAL_WORK};
@@ -92,6 +94,8 @@ pub(crate) struct Search<'s> {
     cost: u64,
     /// Why the search ended early.
     pub(crate) cut_short: Option<EndReason>,
+    /// The end of the warm-up in the first plan.
+    warm_up: Time,
 }
 
 /// A pass gives up after this number of runs, unless the plan has fewer elements by then.
@@ -135,6 +139,7 @@ impl<'s> Search<'s> {
             runners,
             options,
             on_best,
+            warm_up: best.timeline.warm_up,
             best,
             finding,
             runs: 1,
@@ -146,6 +151,17 @@ impl<'s> Search<'s> {
             cost: work,
             cut_short: None,
         }
+    }
+
+    /// Whether the violation is a lack of service. Any system shows that if it gets no time.
+    pub(super) fn is_about_service(&self) -> bool {
+        let check = &self.finding.signature.check[..];
+        check.ends_with("recovers") || ["availability", "vacuity", "converges", "weights"].contains(&check)
+    }
+
+    /// Whether a change must stay. Without the command that sets a cluster up or repairs it, a run fails in the same way for another reason.
+    pub(super) fn keeps(&self, change: &Change) -> bool {
+        change.run.is_some() && (change.at < self.warm_up || self.is_about_service())
     }
 
     /// Allows exactly this much further work, even if the effort is spent.

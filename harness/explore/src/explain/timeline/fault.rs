@@ -30,7 +30,7 @@ pub(super) fn words(record: &Record, plan: &OpenPlan, injected_faults: &[Injecte
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the
 /// record.
-fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault) -> String {
+pub(crate) fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault) -> String {
     let mut fault = plan.faults[injected.fault].inject.clone();
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()

@@ -19,6 +19,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::{Case, Regression, Subject};
 use stormglass_files::programs::{SYSTEM, Settings, last_change, outline, workload_name};
 use stormglass_files::{Diagnostics, Source};
+use stormglass_plan::change::Change;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
@@ -191,11 +192,11 @@ impl AnySystem for WithRealFiles {
         last_change(plan)
     }
 
-    fn without_change(&self, settings: &toml::Table, index: usize) -> Option<toml::Table> {
+    fn without_change(&self, settings: &toml::Table, index: usize) -> Option<(toml::Table, Change)> {
         let mut settings = settings.clone();
         let changes = settings.get_mut("change")?.as_array_mut().filter(|changes| index < changes.len())?;
-        changes.remove(index);
-        Some(settings)
+        let change = changes.remove(index).try_into().ok()?;
+        Some((settings, change))
     }
 
     fn record_inputs(&self, plan: &mut Plan) -> Result<(), Problem> {

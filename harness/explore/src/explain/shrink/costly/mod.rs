@@ -173,9 +173,7 @@ impl CostlySearch<'_> {
     /// Ends the run at the violation. A violation without a time is searched by halving.
     fn cut(&mut self) {
         let check = self.search.finding.signature.check.clone();
-        // Any system fails these checks if it gets no time.
-        self.keeps_timeline = check.ends_with("recovers")
-            || ["availability", "vacuity", "converges", "weights"].contains(&&check[..]);
+        self.keeps_timeline = self.search.is_about_service();
         let (best, end) = (self.search.best.clone(), self.search.best.timeline.end);
         match self.search.finding.at {
             // The measured availability depends on the length of the run.

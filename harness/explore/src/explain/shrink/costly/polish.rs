@@ -65,15 +65,17 @@ impl CostlySearch<'_> {
     /// Removes what an operator does: everything, or else one step after the other.
     fn remove_changes(&mut self) {
         let mut index = 0;
-        self.first(vec![changed(&*self.search.best, |plan| plan.changes = Default::default())]);
-        while index < self.search.best.changes.steps.len() {
+        if !self.search.best.changes.steps.iter().any(|step| self.search.keeps(step)) {
+            self.first(vec![changed(&*self.search.best, |plan| plan.changes = Default::default())]);
+        }
+        while let Some(step) = self.search.best.changes.steps.get(index) {
             let plan = changed(&*self.search.best, |plan| drop(plan.changes.steps.remove(index)));
-            index += usize::from(!self.first(vec![plan]));
+            index += usize::from(self.search.keeps(step) || !self.first(vec![plan]));
         }
         index = 0;
-        while let Some(params) = self.subject.without_change(&self.search.best.params, index) {
+        while let Some((params, step)) = self.subject.without_change(&self.search.best.params, index) {
             let plan = changed(&*self.search.best, |plan| plan.params = params);
-            index += usize::from(!self.first_or_reseeded(plan));
+            index += usize::from(self.search.keeps(&step) || !self.first_or_reseeded(plan));
         }
     }
 

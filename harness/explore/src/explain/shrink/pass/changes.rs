@@ -8,8 +8,13 @@ pub(in crate::explain::shrink) fn remove(search: &mut Search<'_>) {
     if search.best.changes.steps.is_empty() {
         return;
     }
-    search.first([changed(&*search.best, |plan| plan.changes = Default::default())]);
+    if !search.best.changes.steps.iter().any(|step| search.keeps(step)) {
+        search.first([changed(&*search.best, |plan| plan.changes = Default::default())]);
+    }
     for index in (0..search.best.changes.steps.len()).rev() {
+        if search.keeps(&search.best.changes.steps[index]) {
+            continue;
+        }
         search.first([changed(&*search.best, |plan| {
             plan.changes.steps.remove(index);
             plan.changes.drop_unused_versions();
