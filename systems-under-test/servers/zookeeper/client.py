@@ -129,7 +129,10 @@ class Client:
         try:
             self.change(self.zk.set_async(path, data))
         except NoNodeError:
-            self.change(self.zk.create_async(path, data))
+            try:
+                self.change(self.zk.create_async(path, data))
+            except NodeExistsError:
+                self.write(path, value)
 
     def cas(self, path: str, expected: int, value: int) -> bool:
         while True:
