@@ -244,3 +244,8 @@ fn a_late_answer_is_not_that_of_the_next_equal_read() {
 fn a_searching_client_asks_all_regions() {
     passes(include_str!("../../../snapshots/mended/client-in-silent-regions.plan"));
 }
+
+#[test]
+fn a_spare_follows_a_tail_that_has_rewound() {
+    passes(include_str!("../../../snapshots/mended/spare-of-a-rewound-tail.plan"));
+}

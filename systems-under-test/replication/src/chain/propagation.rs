@@ -103,7 +103,12 @@ impl<M: StateMachine> Replica<M> {
     }
 
     pub(super) fn on_mismatched(&mut self, from: NodeId, previous: Index, until: Index) {
+        let is_tail = self.is_tail();
         if let Some(stream) = self.place.streams.iter_mut().find(|stream| stream.id == from) {
+            // A spare may have acknowledged entries that a new tail has replaced since.
+            if is_tail && previous == stream.matched {
+                stream.matched = stream.matched.min(until);
+            }
             stream.on_mismatched(previous, until);
         }
     }
