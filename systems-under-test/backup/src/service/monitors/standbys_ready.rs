@@ -50,7 +50,7 @@ impl Monitor<Backup> for StandbysReady {
 
     fn on_end(&mut self, at: Time, world: &dyn View<Backup>) -> Verdict {
         let (latest, since) = self.serving;
-        // A vault that has lost its data fences nobody.
+        // A vault that has lost its data cannot fence an old primary.
         let calm = world.calm_since().filter(|_| !world.is_damaged(Layout::of(world.cluster()).vault));
         for (&node, &(epoch, claimed)) in self.claims.iter().filter(|(_, (epoch, _))| *epoch < latest) {
             let stands_by = world.node(node).is_none_or(|node| node.role() == Role::FOLLOWER);
