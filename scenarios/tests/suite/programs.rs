@@ -132,7 +132,10 @@ fn minimizing_keeps_the_command_that_sets_a_program_up() {
     "#;
     fs::write(folder.path().join("mine.toml"), scenario).unwrap();
     let page = run(&folder, "replay mine.toml --seed 0 --shrink", 1);
-    assert!(page.contains("1 fault, ") && !page.contains("needless"), "{page}");
+    let file = page.split_whitespace().find(|word| word.starts_with("target/")).unwrap();
+    let plan = fs::read_to_string(folder.path().join(file)).unwrap();
+    assert!(page.contains("1 fault, "), "{page}");
+    assert!(plan.contains(r#""set-up""#) && !plan.contains("needless"), "{plan}");
 }
 
 #[test]
