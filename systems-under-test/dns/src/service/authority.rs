@@ -5,7 +5,7 @@ use stormglass_core::op::request::{RequestRet, Tally};
 use stormglass_core::prelude::*;
 use stormglass_kit::Protocol;
 
-use super::message::{Event, Message, Timer};
+use super::message::{DnsEvent, Event, Message, Timer};
 use super::settings::{Jobs, Settings};
 use super::{Dns, SERVICE, conditions};
 use crate::{Answer, Endpoint, Endpoints, NameServer, Packet, Query, Zone, ZoneCommand};
@@ -111,7 +111,7 @@ impl Authority {
             let (_, _, answers) = &mut tally.sent[usize::from(endpoint.0)];
             *answers += 1;
         }
-        cx.emit(Event::Answered { to, reply, healthy });
+        cx.emit(DnsEvent::Public(Event::Answered { to, reply, healthy }));
         cx.send(to, Message::Dns(Packet::Reply(reply)));
     }
 

@@ -5,7 +5,7 @@ use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 use stormglass_kit::{Connection, Protocol};
 
-use super::message::{Event, Message, Timer};
+use super::message::{DnsEvent, Message, Timer};
 use super::settings::{Jobs, Settings, rotated};
 use super::{Dns, SERVICE};
 use crate::{Endpoint, Packet, Pool, Record, Records, Route, Version, Zone, ZoneCommand};
@@ -58,7 +58,7 @@ impl DnsClient {
             Route::Use(endpoint) => {
                 let connects = self.pool.connected_at() == Some(sent);
                 if connects {
-                    cx.emit(Event::Connected { endpoint, clock: sent });
+                    cx.emit(DnsEvent::Connected { endpoint, clock: sent });
                 }
                 cx.send(
                     self.jobs.endpoints[usize::from(endpoint.0)],
@@ -88,7 +88,7 @@ impl DnsClient {
 
 impl Client<Dns> for DnsClient {
     fn on_start(&mut self, cx: &mut Context<'_, Dns>) {
-        cx.emit(Event::Started);
+        cx.emit(DnsEvent::Started);
         self.zone.start(cx.elapsed());
         let longest = self.settings.lifetimes.connection_age;
         self.pool.set_age(longest - cx.first_period(longest));
@@ -103,7 +103,7 @@ impl Client<Dns> for DnsClient {
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Dns>) {
         match message {
             Message::Dns(Packet::Reply(reply)) => {
-                cx.emit(Event::Received(reply));
+                cx.emit(DnsEvent::Received { reply, clock: cx.elapsed() });
                 self.pool.on_reply(reply);
                 if let (Some((RequestOp::Serve { work }, id)), false) = (self.open, self.connected) {
                     self.request(id, work, cx);
@@ -130,7 +130,7 @@ impl Client<Dns> for DnsClient {
             Timer::Zone(_) => self.zone.on_timer(cx),
             Timer::Attempt => {
                 if self.connected {
-                    cx.emit(Event::ConnectionFailed);
+                    cx.emit(DnsEvent::ConnectionFailed);
                     self.pool.failed();
                 }
                 self.attempt(cx);

@@ -2,7 +2,7 @@
 
 use stormglass_core::prelude::*;
 
-use super::message::Event;
+use super::message::{DnsEvent, Event};
 use super::{Dns, SERVICE};
 use crate::{DnsBug, Endpoint, Record, Records, Version, ZoneCommand};
 
@@ -53,7 +53,7 @@ impl Enactor {
             return Some(ZoneCommand::Create { name, records: self.first_plan });
         };
         if self.next.is_none() && Some(version) > active {
-            cx.emit(Event::Preparing(version));
+            cx.emit(DnsEvent::Public(Event::Preparing(version)));
             self.next = Some((ZoneCommand::Publish { name, version, records }, now + self.publish_after));
         }
         None

@@ -71,24 +71,7 @@ pub enum Event {
         to: Address,
         reply: Reply,
         stale: bool,
-        clock: Time,
     },
-    /// A resolver asks a name server.
-    Asked {
-        to: Address,
-        clock: Time,
-    },
-    /// A resolver or a client has received a reply.
-    Received(Reply),
-    /// A client begins with an empty pool.
-    Started,
-    /// A client opens a connection.
-    Connected {
-        endpoint: Endpoint,
-        clock: Time,
-    },
-    /// The request of a client has timed out on its connection.
-    ConnectionFailed,
     /// An endpoint has received a request.
     Requested {
         client: Address,
@@ -108,12 +91,41 @@ impl fmt::Debug for Event {
             Event::Answered { to, reply, .. } | Event::Resolved { to, reply, .. } => {
                 write!(f, "answers {to}: {reply:?}")
             }
-            Event::Asked { to, .. } => write!(f, "asks {to}"),
-            Event::Received(reply) => write!(f, "learns: {reply:?}"),
-            Event::Started => f.write_str("starts"),
-            Event::Connected { endpoint, .. } => write!(f, "connects to {endpoint:?}"),
-            Event::ConnectionFailed => f.write_str("loses its connection"),
             Event::Requested { client, endpoint, .. } => write!(f, "serves {client} as {endpoint:?}"),
+        }
+    }
+}
+
+/// The events of the system. [`Event`] is part of the interface of a zone, so it cannot grow.
+#[derive(Clone, Serialize)]
+pub(crate) enum DnsEvent {
+    /// A resolver has received a query.
+    Queried { from: Address, clock: Time },
+    /// A resolver asks a name server.
+    Asked(Address),
+    /// A resolver or a client has received a reply.
+    Received { reply: Reply, clock: Time },
+    /// A client begins with an empty pool.
+    Started,
+    /// A client opens a connection.
+    Connected { endpoint: Endpoint, clock: Time },
+    /// The request of a client has timed out on its connection.
+    ConnectionFailed,
+    #[serde(untagged)]
+    Public(Event),
+}
+
+/// The text in timelines.
+impl fmt::Debug for DnsEvent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            DnsEvent::Queried { from, .. } => write!(f, "is asked by {from}"),
+            DnsEvent::Asked(to) => write!(f, "asks {to}"),
+            DnsEvent::Received { reply, .. } => write!(f, "learns: {reply:?}"),
+            DnsEvent::Started => f.write_str("starts"),
+            DnsEvent::Connected { endpoint, .. } => write!(f, "connects to {endpoint:?}"),
+            DnsEvent::ConnectionFailed => f.write_str("loses its connection"),
+            DnsEvent::Public(event) => event.fmt(f),
         }
     }
 }

@@ -6,7 +6,7 @@ use stormglass_kit::Protocol;
 
 use super::authority::Authority;
 use super::enactor::Enactor;
-use super::message::{Event, Message, Timer};
+use super::message::{DnsEvent, Event, Message, Timer};
 use super::settings::rotated;
 use super::{Dns, conditions};
 use crate::{Answer, DnsBug, Endpoint, Packet, Resolver};
@@ -48,12 +48,15 @@ impl DnsNode {
         let Some(resolver) = &mut self.resolver else { return };
         let now = if self.bug == Some(DnsBug::WallClockExpiry) { cx.wall_clock() } else { cx.elapsed() };
         let packets = match packet {
-            Packet::Query(query) | Packet::Forwarded(query) => resolver.on_query(from, query, now),
+            Packet::Query(query) | Packet::Forwarded(query) => {
+                cx.emit(DnsEvent::Queried { from, clock: now });
+                resolver.on_query(from, query, now)
+            }
             Packet::Reply(reply) => {
                 if !reply.ttl.is_zero() && now.since(reply.query.sent) >= reply.ttl {
                     cx.sometimes(conditions::EXPIRED_ON_ITS_WAY, true);
                 }
-                cx.emit(Event::Received(reply));
+                cx.emit(DnsEvent::Received { reply, clock: now });
                 resolver.on_reply(reply, now)
             }
         };
@@ -65,9 +68,9 @@ impl DnsNode {
                     Answer::ServerFailure => cx.sometimes(conditions::NO_ANSWER, true),
                     Answer::Records(..) | Answer::NoSuchName => {}
                 }
-                cx.emit(Event::Resolved { to, reply, stale, clock: now });
+                cx.emit(DnsEvent::Public(Event::Resolved { to, reply, stale }));
             } else {
-                cx.emit(Event::Asked { to, clock: now });
+                cx.emit(DnsEvent::Asked(to));
             }
             cx.send(to, Message::Dns(packet));
         }
@@ -91,7 +94,7 @@ impl Node<Dns> for DnsNode {
             Message::HealthCheck(sent) => cx.send(from, Message::Healthy(sent)),
             Message::Request { id, sent, work, connects } => {
                 let Some(endpoint) = self.endpoint else { return };
-                cx.emit(Event::Requested { client: from, endpoint, sent, connects });
+                cx.emit(DnsEvent::Public(Event::Requested { client: from, endpoint, sent, connects }));
                 cx.set_timer(Timer::Done(from, id), work);
             }
             Message::Plans { latest, active } => {

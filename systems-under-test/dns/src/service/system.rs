@@ -1,16 +1,16 @@
 //! The types of the system, and how it embeds Raft.
 
-use stormglass_consensus::raft::{Raft, RaftBug, RaftSetup};
+use stormglass_consensus::raft::{self, Raft, RaftBug, RaftSetup};
 use stormglass_core::milestone::{Milestone, MilestoneKind, StateOf};
 use stormglass_core::op::request::{RequestOp, RequestRet};
 use stormglass_core::prelude::*;
 use stormglass_core::system::Checksum;
-use stormglass_kit::{Command, Embeds, Index, Part as _, Protocol};
+use stormglass_kit::{Command, Embeds, Index, Part, Protocol};
 use stormglass_subject::Absence;
 
 use super::client::DnsClient;
 use super::conditions;
-use super::message::{Event, Message, Timer};
+use super::message::{DnsEvent, Event, Message, Timer};
 use super::monitors;
 use super::node::{DnsNode, ENACTOR, ENDPOINT, RESOLVER};
 use super::settings::Settings;
@@ -49,7 +49,7 @@ impl System for Dns {
     type Client = DnsClient;
     type Message = Message;
     type Timer = Timer;
-    type Event = Event;
+    type Event = DnsEvent;
     type Op = RequestOp;
     type Ret = RequestRet;
 
@@ -86,9 +86,9 @@ impl System for Dns {
         stormglass_consensus::drawn_in!("raft")
     }
 
-    fn frequent_kind(event: &Event) -> Option<u8> {
+    fn frequent_kind(event: &DnsEvent) -> Option<u8> {
         match event {
-            Event::Zone(event) => Some(Raft::<Zone>::frequent_kind(event)? + 1),
+            DnsEvent::Public(Event::Zone(event)) => Some(Raft::<Zone>::frequent_kind(event)? + 1),
             _ => Some(0),
         }
     }
@@ -110,13 +110,15 @@ impl System for Dns {
     }
 
     /// The results of health checks take effect with the next answer of a name server, so that is where they are marked.
-    fn milestone(event: &Event, _cluster: &Cluster) -> Option<Milestone> {
+    fn milestone(event: &DnsEvent, _cluster: &Cluster) -> Option<Milestone> {
         match event {
-            Event::Answered { healthy, .. } => {
+            DnsEvent::Public(Event::Answered { healthy, .. }) => {
                 let text = format!("answers with {healthy:?} as the healthy endpoints");
                 Some(Milestone::new(MilestoneKind::Dns, text).state_of(StateOf::Host))
             }
-            Event::Preparing(_) => Some(Milestone::new(MilestoneKind::Change, format!("{event:?}"))),
+            DnsEvent::Public(Event::Preparing(_)) => {
+                Some(Milestone::new(MilestoneKind::Change, format!("{event:?}")))
+            }
             _ => None,
         }
     }
@@ -137,7 +139,22 @@ impl System for Dns {
 }
 
 impl Embeds<Raft<Zone>> for Dns {
-    stormglass_kit::embed!(Raft<Zone>: Message::Zone, Timer::Zone, Event::Zone);
+    fn message(message: <Raft<Zone> as Part>::Message) -> Message {
+        Message::Zone(message)
+    }
+
+    fn timer(timer: <Raft<Zone> as Part>::Timer) -> Timer {
+        Timer::Zone(timer)
+    }
+
+    fn event(event: raft::Event) -> DnsEvent {
+        DnsEvent::Public(Event::Zone(event))
+    }
+
+    fn event_of(event: &DnsEvent) -> Option<&raft::Event> {
+        let DnsEvent::Public(Event::Zone(event)) = event else { return None };
+        Some(event)
+    }
 
     fn part_of(node: &DnsNode) -> Option<&Raft<Zone>> {
         node.authority.as_ref().map(|authority| &authority.zone)
@@ -148,14 +165,14 @@ impl Embeds<Raft<Zone>> for Dns {
         command: Command<ZoneCommand>,
         _: Option<Version>,
         _: &[(Address, Version)],
-    ) -> Option<Event> {
+    ) -> Option<DnsEvent> {
         let Command::Leader(command) = command else { return None };
-        Some(Event::Executed { index, command })
+        Some(DnsEvent::Public(Event::Executed { index, command }))
     }
 }
 
 impl Embeds<Zone> for Dns {
-    stormglass_kit::embed!(Zone: Message::Dns, no_timer);
+    stormglass_kit::embed!(Zone: Message::Dns, no_timer, DnsEvent::Public);
 
     fn part_of(node: &DnsNode) -> Option<&Zone> {
         node.authority.as_ref()?.zone.machine()

@@ -7,7 +7,7 @@ use stormglass_kit::monitors::{violated, violation};
 
 use super::with_drift;
 use crate::service::Dns;
-use crate::service::message::Event;
+use crate::service::message::{DnsEvent, Event};
 use crate::service::settings::Settings;
 use crate::{Answer, Endpoints, Lifetimes};
 
@@ -38,8 +38,8 @@ impl Monitor<Dns> for DeadEndpointsLeave {
         "a name server that knows a healthy endpoint names none that has been down for longer than `check-timeout`"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
-        let Event::Answered { reply, healthy, .. } = event else { return Verdict::Ok };
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, world: &dyn View<Dns>) -> Verdict {
+        let DnsEvent::Public(Event::Answered { reply, healthy, .. }) = event else { return Verdict::Ok };
         let servers = self.settings.jobs(world.cluster()).endpoints;
         // A node that answers was up in this step, even if it has crashed later in it.
         let down_since = |server: NodeId| {
@@ -98,11 +98,11 @@ impl Monitor<Dns> for TtlRespected {
         "a resolver never extends the life of an answer, except for stale records during `serve-stale`, whose TTL is not zero"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Dns>) -> Verdict {
-        if let Event::Answered { to, reply, .. } = *event {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, _world: &dyn View<Dns>) -> Verdict {
+        if let DnsEvent::Public(Event::Answered { to, reply, .. }) = *event {
             self.sent.insert((reply.answer, to), (at, reply.ttl));
         }
-        let Event::Resolved { to, reply, stale, .. } = *event else { return Verdict::Ok };
+        let DnsEvent::Public(Event::Resolved { to, reply, stale, .. }) = *event else { return Verdict::Ok };
         let extension = match reply.answer {
             Answer::ServerFailure => return Verdict::Ok,
             Answer::Records(..)

@@ -7,7 +7,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violated;
 
 use crate::service::Dns;
-use crate::service::message::Event;
+use crate::service::message::{DnsEvent, Event};
 use crate::{Endpoint, Lifetimes, Records};
 
 /// All times are those of the client's clock, so delays in the network do not count.
@@ -35,14 +35,16 @@ impl Monitor<Dns> for ConnectionsExpire {
         "a client opens no connection after its answer has expired, and uses an open one for at most `connection-age` longer"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Dns>) -> Verdict {
-        if let Event::Resolved { to, reply, .. } = *event {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, _world: &dyn View<Dns>) -> Verdict {
+        if let DnsEvent::Public(Event::Resolved { to, reply, .. }) = *event {
             for (endpoint, _) in reply.answer.records().iter() {
                 let expires = self.expires.entry((to, endpoint)).or_default();
                 *expires = (reply.query.sent + reply.ttl.max(self.lifetimes.query_timeout)).max(*expires);
             }
         }
-        let Event::Requested { client, endpoint, sent, connects } = *event else { return Verdict::Ok };
+        let DnsEvent::Public(Event::Requested { client, endpoint, sent, connects }) = *event else {
+            return Verdict::Ok;
+        };
         let late = sent.since(*self.expires.entry((client, endpoint)).or_default());
         self.longest = self.longest.max(late);
         let (action, limit) = match connects {
@@ -91,11 +93,13 @@ impl Monitor<Dns> for ConnectionsByWeight {
         "without faults, new connections are spread over the records of answers by weight"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
-        if let Event::Resolved { to, reply, .. } = *event {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, world: &dyn View<Dns>) -> Verdict {
+        if let DnsEvent::Public(Event::Resolved { to, reply, .. }) = *event {
             self.answers.insert(to, (reply.answer.records(), at));
         }
-        let Event::Requested { client, endpoint, connects: true, .. } = *event else { return Verdict::Ok };
+        let DnsEvent::Public(Event::Requested { client, endpoint, connects: true, .. }) = *event else {
+            return Verdict::Ok;
+        };
         let Some((records, answered)) = self.answers.remove(&client) else { return Verdict::Ok };
         if records.iter().count() < 2 {
             return Verdict::Ok;

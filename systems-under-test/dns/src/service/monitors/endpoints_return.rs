@@ -7,7 +7,7 @@ use stormglass_kit::Embeds;
 use stormglass_kit::monitors::{intact_since, violation};
 
 use crate::service::Dns;
-use crate::service::message::Event;
+use crate::service::message::{DnsEvent, Event};
 use crate::service::settings::Settings;
 use crate::{Endpoint, Endpoints, Records, Zone};
 
@@ -60,8 +60,8 @@ impl Monitor<Dns> for EndpointsReturn {
         "after faults have ended, all endpoints pass their health checks again; an answer names every healthy primary endpoint"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
-        if let Event::Answered { reply, healthy, .. } = event
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, world: &dyn View<Dns>) -> Verdict {
+        if let DnsEvent::Public(Event::Answered { reply, healthy, .. }) = event
             && let Some(zone) = world.node(node).and_then(<Dns as Embeds<Zone>>::part_of)
             && let Some((_, plan)) = zone.active(reply.query.name)
         {

@@ -6,7 +6,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::violation;
 
 use crate::service::Dns;
-use crate::service::message::Event;
+use crate::service::message::DnsEvent;
 use crate::{Endpoint, Endpoints, Lifetimes, Reply};
 
 /// All times are those of the client's clock.
@@ -66,23 +66,31 @@ impl Monitor<Dns> for ConnectionsKept {
         "a client keeps a working connection for `connection-age`, and prefers another endpoint after a failure"
     }
 
-    fn on_event(&mut self, _at: Time, _node: NodeId, _event: &Event, _world: &dyn View<Dns>) -> Verdict {
+    fn on_event(&mut self, _at: Time, _node: NodeId, _event: &DnsEvent, _world: &dyn View<Dns>) -> Verdict {
         Verdict::Ok
     }
 
-    fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<Dns>) -> Verdict {
+    fn on_client_event(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        event: &DnsEvent,
+        _: &dyn View<Dns>,
+    ) -> Verdict {
         let known = self.clients.entry(client).or_default();
         match *event {
-            Event::Started => *known = Known::default(),
-            Event::Received(reply) if known.latest.is_none_or(|it| it.query.sent < reply.query.sent) => {
+            DnsEvent::Started => *known = Known::default(),
+            DnsEvent::Received { reply, .. }
+                if known.latest.is_none_or(|it| it.query.sent < reply.query.sent) =>
+            {
                 (known.latest, known.failed_since_reply) = (Some(reply), Endpoints::NONE);
             }
-            Event::ConnectionFailed if let Some((endpoint, _)) = known.connection => {
+            DnsEvent::ConnectionFailed if let Some((endpoint, _)) = known.connection => {
                 known.connection = None;
                 known.failed_since_reply = known.failed_since_reply.with(endpoint);
                 known.failed_ever = known.failed_ever.with(endpoint);
             }
-            Event::Connected { endpoint, clock } => {
+            DnsEvent::Connected { endpoint, clock } => {
                 self.judged += 1;
                 if let Some(mistake) = known.connect(endpoint, clock, self.age) {
                     return violation(self.name(), at, client, format!("{client} {mistake}"));

@@ -7,7 +7,7 @@ use stormglass_kit::monitors::violation;
 
 use crate::Answer;
 use crate::service::Dns;
-use crate::service::message::Event;
+use crate::service::message::{DnsEvent, Event};
 use crate::service::settings::Settings;
 
 /// All times are those of the resolver's clock.
@@ -20,6 +20,8 @@ pub(super) struct AnswersKept {
 
 #[derive(Clone, Default)]
 struct Known {
+    /// When the latest packet arrived.
+    clock: Time,
     /// The answer that the resolver has passed on, and when it expires.
     cached: Option<(Answer, Time)>,
     /// The name servers that it has asked since.
@@ -31,15 +33,19 @@ impl AnswersKept {
         AnswersKept { settings: *settings, resolvers: SortedMap::new(), judged: 0 }
     }
 
-    fn mistake(&mut self, node: NodeId, event: &Event, cluster: &Cluster) -> Option<String> {
+    fn mistake(&mut self, node: NodeId, event: &DnsEvent, cluster: &Cluster) -> Option<String> {
         let known = self.resolvers.entry(node).or_default();
+        if let DnsEvent::Queried { clock, .. } | DnsEvent::Received { clock, .. } = *event {
+            known.clock = clock;
+        }
+        let clock = known.clock;
         match *event {
-            Event::Received(reply) if reply.answer != Answer::ServerFailure => known.cached = None,
-            Event::Resolved { reply, stale: false, clock, .. } => {
+            DnsEvent::Received { reply, .. } if reply.answer != Answer::ServerFailure => known.cached = None,
+            DnsEvent::Public(Event::Resolved { reply, stale: false, .. }) => {
                 known.cached = (!reply.ttl.is_zero()).then_some((reply.answer, clock + reply.ttl));
                 known.asked.clear();
             }
-            Event::Resolved { reply, clock, .. } => {
+            DnsEvent::Public(Event::Resolved { reply, .. }) => {
                 self.judged += 1;
                 let (asked, all) = (known.asked.len(), self.settings.jobs(cluster).name_servers.len());
                 if asked < all {
@@ -52,7 +58,7 @@ impl AnswersKept {
                     return Some("reported a failure although it could serve stale records".to_owned());
                 }
             }
-            Event::Asked { to, clock } => {
+            DnsEvent::Asked(to) => {
                 self.judged += 1;
                 known.asked.insert(to, ());
                 let rest = known.cached?.1.since(clock);
@@ -73,7 +79,7 @@ impl Monitor<Dns> for AnswersKept {
         "a resolver keeps an answer for its TTL, and fails only after all name servers have, and without stale records"
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Dns>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, world: &dyn View<Dns>) -> Verdict {
         let Some(mistake) = self.mistake(node, event, world.cluster()) else { return Verdict::Ok };
         violation(self.name(), at, node, format!("{node} {mistake}"))
     }
