@@ -17,6 +17,9 @@ pub(crate) const LIMITS: &str = "limits";
 /// With this many verdicts, also the monitors of continuing checks stop at their next one.
 const MAX_VERDICTS: usize = 1000;
 
+/// For one of this many events, the monitors that are left out are asked whether they read it. A prime does not fall into step with a protocol.
+const AUDITED: u64 = 61;
+
 #[derive(Clone)]
 pub(crate) struct Monitors<S: System> {
     /// Those that are still called.
@@ -92,6 +95,10 @@ impl<S: System> Monitors<S> {
             return self.observe(call);
         };
         self.findings.events += 1;
+        if self.findings.events.is_multiple_of(AUDITED) {
+            let reader = |index: usize| self.running[index].reads(event).then(|| self.running[index].name());
+            self.findings.audit(readers, self.running.len(), &reader);
+        }
         for &index in readers {
             let verdict = call(&mut *self.running[index]);
             if !matches!(verdict, Verdict::Ok) {
@@ -210,6 +217,17 @@ impl Findings {
     fn counts(&mut self, name: &'static str, plan: &OpenPlan) -> bool {
         self.muted.extend((!plan.counts(name)).then_some(name));
         plan.counts(name)
+    }
+
+    /// A check cannot pass if its monitor reads an event and is not among the `readers` of its kind.
+    fn audit(&mut self, readers: &[usize], monitors: usize, reader: &dyn Fn(usize) -> Option<&'static str>) {
+        for name in (0..monitors).filter(|index| !readers.contains(index)).filter_map(reader) {
+            let reason = "it has missed events, because `frequent_kind` gives one number to events that it reads and to others";
+            let verdict = Verdict::unknown(name, reason);
+            if !self.muted.contains(&name) && !self.verdicts.contains(&verdict) {
+                self.verdicts.push(verdict);
+            }
+        }
     }
 
     fn exceed_budget(&mut self, checks: &[(&'static str, Coverage)]) {

@@ -76,7 +76,7 @@ impl Client<Echo> for Caller {
     }
 }
 
-/// Objects to one request, and reads only those of its parity.
+/// Objects to one request, and reads only those of its parity. The one called `late` reads all but the first ones.
 #[derive(Clone)]
 struct Objects(&'static str, u64);
 
@@ -85,7 +85,7 @@ impl Monitor<Echo> for Objects {
         self.0
     }
     fn reads(&self, request: &u64) -> bool {
-        request % 2 == self.1 % 2
+        if self.0 == "late" { *request > 10 } else { request % 2 == self.1 % 2 }
     }
     fn on_event(&mut self, _at: Time, _node: NodeId, request: &u64, _world: &dyn View<Echo>) -> Verdict {
         if *request == self.1 { Violation::new(self.0, "it objects").into() } else { Verdict::Ok }
@@ -114,6 +114,9 @@ impl System for Echo {
         Some((request % 2) as u8)
     }
     fn monitors(&self) -> Vec<Box<dyn Monitor<Echo>>> {
+        if self.flaw == "mixed kinds" {
+            return vec![Box::new(Objects("late", 12))];
+        }
         let all = [Objects("a", 4), Objects("b", 4), Objects("c", 9), Objects("d", 12)];
         all.into_iter().filter(|_| self.flaw == "objections").map(|it| Box::new(it) as _).collect()
     }
@@ -210,4 +213,13 @@ fn a_promise_is_tested_although_the_settle_phase_is_longer() {
     };
     assert!(failures("hasty and slow") > 0);
     assert_eq!(failures("hasty"), 0);
+}
+
+#[test]
+fn a_monitor_that_reads_only_a_part_of_a_frequent_kind_does_not_pass() {
+    let verdicts = run(&scenario("mixed kinds"), 1).verdicts;
+    assert!(
+        matches!(&verdicts[..], [Verdict::Unknown(it)] if it.check == "late" && it.reason.contains("frequent_kind")),
+        "{verdicts:?}"
+    );
 }
