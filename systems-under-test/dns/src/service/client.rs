@@ -103,7 +103,7 @@ impl Client<Dns> for DnsClient {
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, Dns>) {
         match message {
             Message::Dns(Packet::Reply(reply)) => {
-                cx.emit(DnsEvent::Received { reply, clock: cx.elapsed() });
+                cx.emit(DnsEvent::Received(reply));
                 self.pool.on_reply(reply);
                 if let (Some((RequestOp::Serve { work }, id)), false) = (self.open, self.connected) {
                     self.request(id, work, cx);

@@ -99,12 +99,12 @@ impl fmt::Debug for Event {
 /// The events of the system. [`Event`] is part of the interface of a zone, so it cannot grow.
 #[derive(Clone, Serialize)]
 pub(crate) enum DnsEvent {
-    /// A resolver has received a query.
-    Queried { from: Address, clock: Time },
+    /// An event of a resolver, with the time of its clock.
+    Clocked(Event, Time),
     /// A resolver asks a name server.
-    Asked(Address),
+    Asked { to: Address, clock: Time },
     /// A resolver or a client has received a reply.
-    Received { reply: Reply, clock: Time },
+    Received(Reply),
     /// A client begins with an empty pool.
     Started,
     /// A client opens a connection.
@@ -119,13 +119,12 @@ pub(crate) enum DnsEvent {
 impl fmt::Debug for DnsEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            DnsEvent::Queried { from, .. } => write!(f, "is asked by {from}"),
-            DnsEvent::Asked(to) => write!(f, "asks {to}"),
-            DnsEvent::Received { reply, .. } => write!(f, "learns: {reply:?}"),
+            DnsEvent::Asked { to, .. } => write!(f, "asks {to}"),
+            DnsEvent::Received(reply) => write!(f, "learns: {reply:?}"),
             DnsEvent::Started => f.write_str("starts"),
             DnsEvent::Connected { endpoint, .. } => write!(f, "connects to {endpoint:?}"),
             DnsEvent::ConnectionFailed => f.write_str("loses its connection"),
-            DnsEvent::Public(event) => event.fmt(f),
+            DnsEvent::Public(event) | DnsEvent::Clocked(event, _) => event.fmt(f),
         }
     }
 }

@@ -48,15 +48,12 @@ impl DnsNode {
         let Some(resolver) = &mut self.resolver else { return };
         let now = if self.bug == Some(DnsBug::WallClockExpiry) { cx.wall_clock() } else { cx.elapsed() };
         let packets = match packet {
-            Packet::Query(query) | Packet::Forwarded(query) => {
-                cx.emit(DnsEvent::Queried { from, clock: now });
-                resolver.on_query(from, query, now)
-            }
+            Packet::Query(query) | Packet::Forwarded(query) => resolver.on_query(from, query, now),
             Packet::Reply(reply) => {
                 if !reply.ttl.is_zero() && now.since(reply.query.sent) >= reply.ttl {
                     cx.sometimes(conditions::EXPIRED_ON_ITS_WAY, true);
                 }
-                cx.emit(DnsEvent::Received { reply, clock: now });
+                cx.emit(DnsEvent::Received(reply));
                 resolver.on_reply(reply, now)
             }
         };
@@ -68,9 +65,9 @@ impl DnsNode {
                     Answer::ServerFailure => cx.sometimes(conditions::NO_ANSWER, true),
                     Answer::Records(..) | Answer::NoSuchName => {}
                 }
-                cx.emit(DnsEvent::Public(Event::Resolved { to, reply, stale }));
+                cx.emit(DnsEvent::Clocked(Event::Resolved { to, reply, stale }, now));
             } else {
-                cx.emit(DnsEvent::Asked(to));
+                cx.emit(DnsEvent::Asked { to, clock: now });
             }
             cx.send(to, Message::Dns(packet));
         }

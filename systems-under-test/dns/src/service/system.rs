@@ -88,7 +88,8 @@ impl System for Dns {
 
     fn frequent_kind(event: &DnsEvent) -> Option<u8> {
         match event {
-            DnsEvent::Public(Event::Zone(event)) => Some(Raft::<Zone>::frequent_kind(event)? + 1),
+            DnsEvent::Public(Event::Zone(event)) => Some(Raft::<Zone>::frequent_kind(event)? + 2),
+            DnsEvent::Public(_) => Some(1),
             _ => Some(0),
         }
     }

@@ -102,7 +102,9 @@ impl Monitor<Dns> for TtlRespected {
         if let DnsEvent::Public(Event::Answered { to, reply, .. }) = *event {
             self.sent.insert((reply.answer, to), (at, reply.ttl));
         }
-        let DnsEvent::Public(Event::Resolved { to, reply, stale, .. }) = *event else { return Verdict::Ok };
+        let DnsEvent::Clocked(Event::Resolved { to, reply, stale, .. }, _) = *event else {
+            return Verdict::Ok;
+        };
         let extension = match reply.answer {
             Answer::ServerFailure => return Verdict::Ok,
             Answer::Records(..)

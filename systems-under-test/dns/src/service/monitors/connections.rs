@@ -36,7 +36,7 @@ impl Monitor<Dns> for ConnectionsExpire {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, _world: &dyn View<Dns>) -> Verdict {
-        if let DnsEvent::Public(Event::Resolved { to, reply, .. }) = *event {
+        if let DnsEvent::Clocked(Event::Resolved { to, reply, .. }, _) = *event {
             for (endpoint, _) in reply.answer.records().iter() {
                 let expires = self.expires.entry((to, endpoint)).or_default();
                 *expires = (reply.query.sent + reply.ttl.max(self.lifetimes.query_timeout)).max(*expires);
@@ -94,7 +94,7 @@ impl Monitor<Dns> for ConnectionsByWeight {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &DnsEvent, world: &dyn View<Dns>) -> Verdict {
-        if let DnsEvent::Public(Event::Resolved { to, reply, .. }) = *event {
+        if let DnsEvent::Clocked(Event::Resolved { to, reply, .. }, _) = *event {
             self.answers.insert(to, (reply.answer.records(), at));
         }
         let DnsEvent::Public(Event::Requested { client, endpoint, connects: true, .. }) = *event else {

@@ -80,9 +80,7 @@ impl Monitor<Dns> for ConnectionsKept {
         let known = self.clients.entry(client).or_default();
         match *event {
             DnsEvent::Started => *known = Known::default(),
-            DnsEvent::Received { reply, .. }
-                if known.latest.is_none_or(|it| it.query.sent < reply.query.sent) =>
-            {
+            DnsEvent::Received(reply) if known.latest.is_none_or(|it| it.query.sent < reply.query.sent) => {
                 (known.latest, known.failed_since_reply) = (Some(reply), Endpoints::NONE);
             }
             DnsEvent::ConnectionFailed if let Some((endpoint, _)) = known.connection => {

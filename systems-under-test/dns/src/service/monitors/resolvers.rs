@@ -20,8 +20,6 @@ pub(super) struct AnswersKept {
 
 #[derive(Clone, Default)]
 struct Known {
-    /// When the latest packet arrived.
-    clock: Time,
     /// The answer that the resolver has passed on, and when it expires.
     cached: Option<(Answer, Time)>,
     /// The name servers that it has asked since.
@@ -35,17 +33,13 @@ impl AnswersKept {
 
     fn mistake(&mut self, node: NodeId, event: &DnsEvent, cluster: &Cluster) -> Option<String> {
         let known = self.resolvers.entry(node).or_default();
-        if let DnsEvent::Queried { clock, .. } | DnsEvent::Received { clock, .. } = *event {
-            known.clock = clock;
-        }
-        let clock = known.clock;
         match *event {
-            DnsEvent::Received { reply, .. } if reply.answer != Answer::ServerFailure => known.cached = None,
-            DnsEvent::Public(Event::Resolved { reply, stale: false, .. }) => {
+            DnsEvent::Received(reply) if reply.answer != Answer::ServerFailure => known.cached = None,
+            DnsEvent::Clocked(Event::Resolved { reply, stale: false, .. }, clock) => {
                 known.cached = (!reply.ttl.is_zero()).then_some((reply.answer, clock + reply.ttl));
                 known.asked.clear();
             }
-            DnsEvent::Public(Event::Resolved { reply, .. }) => {
+            DnsEvent::Clocked(Event::Resolved { reply, .. }, clock) => {
                 self.judged += 1;
                 let (asked, all) = (known.asked.len(), self.settings.jobs(cluster).name_servers.len());
                 if asked < all {
@@ -58,7 +52,7 @@ impl AnswersKept {
                     return Some("reported a failure although it could serve stale records".to_owned());
                 }
             }
-            DnsEvent::Asked(to) => {
+            DnsEvent::Asked { to, clock } => {
                 self.judged += 1;
                 known.asked.insert(to, ());
                 let rest = known.cached?.1.since(clock);
