@@ -39,6 +39,11 @@ fn stale_addresses_and_the_writes_of_a_returning_region_mislead_no_check() {
     all_keep_their_properties([36, 57, 178, 414, 1296].into_iter());
 }
 
+#[test]
+fn a_tolerated_delay_does_not_excuse_the_late_return_of_a_wiped_region() {
+    all_keep_their_properties([379, 1344].into_iter());
+}
+
 fn all_keep_their_properties(seeds: impl Iterator<Item = u64>) {
     let failure = |seed| Some((seed, properties(&Drill::draw(seed), seed).err()?));
     let failures: Vec<(u64, String)> = seeds.filter_map(failure).collect();

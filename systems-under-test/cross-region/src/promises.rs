@@ -5,8 +5,10 @@ use stormglass_core::figure::Figure;
 use stormglass_core::history::History;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::random::Ratio;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::tolerance::{Impact, Tolerance};
 use stormglass_kit::{Embeds, Group, Protocol};
 use stormglass_subject::system_under_test::is_linearizable;
 use stormglass_subject::{Judgement, Measures, WholeRun};
@@ -42,9 +44,14 @@ impl StoreSettings {
         vec![if is_bounded { rpo } else { rpo.at_most(self.rpo) }, writes]
     }
 
+    /// The loss and delay under which the RTO holds.
+    pub(crate) const fn tolerance(&self) -> Tolerance {
+        Tolerance::new(Ratio::from_percent(5), self.raft.heartbeat_interval)
+    }
+
     /// Whether a check holds after these faults have destroyed data. The store is meant for the loss of one of several regions with all its
     /// disks. Only the Raft of that region, which begins anew, does not keep its promises then, and the RTO holds
-    /// only if no other fault hinders its return.
+    /// only if the other faults at its return are a tolerated loss or delay.
     #[doc(hidden)]
     #[must_use]
     pub fn holds_after_loss<S: Embeds<RegionRaft>>(
@@ -78,12 +85,15 @@ impl StoreSettings {
         let delays_return = |wipe: &&Disturbance| {
             let ends = wipe.fault.until.unwrap_or(Time::MAX);
             let recovered = ends + self.raft.election_timeout_max + self.link_timeout;
-            faults.iter().any(|it| {
+            let meanwhile = faults.iter().filter(|it| {
                 it.hinders()
                     && !it.does(Harm::Wipes)
                     && it.fault.at <= recovered
                     && it.is_recent(ends, Duration::ZERO)
-            })
+            });
+            let impacts: Vec<Impact> = meanwhile.map(|it| it.impact_under(self.tolerance())).collect();
+            impacts.iter().any(|impact| !matches!(impact, Impact::Harmless | Impact::Degraded(..)))
+                || !self.tolerance().covers(&impacts)
         };
         let is_late = check.ends_with("within-rto")
             && self.recovers_from_all(regions)

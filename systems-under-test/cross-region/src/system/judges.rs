@@ -1,7 +1,5 @@
 //! The checks and figures of what clients observed.
 
-use stormglass_core::prelude::*;
-use stormglass_core::tolerance::Tolerance;
 use stormglass_subject::{
     FaultModel, Judgement, RecoveryObjective, SystemUnderTest, WholeRun, lost_kv_writes,
 };
@@ -45,6 +43,5 @@ fn objective<'a>(run: &'a Run<'a>) -> RecoveryObjective<'a> {
             if store.force_failover || store.mode == Mode::ActiveActive { 1 } else { regions.majority() };
         (regions.count() - lost.len() >= needed).then_some(lost)
     });
-    let tolerance = Tolerance::new(Ratio::from_percent(5), store.raft.heartbeat_interval);
-    RecoveryObjective::new(run.system.settings.rto, model.tolerating(tolerance))
+    RecoveryObjective::new(run.system.settings.rto, model.tolerating(store.tolerance()))
 }
