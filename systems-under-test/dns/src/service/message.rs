@@ -49,7 +49,7 @@ pub(crate) enum Timer {
     Deadline,
 }
 
-/// Other crates cannot name this type.
+/// Other crates see this type as the event of the part `Zone`.
 #[derive(Clone, Serialize)]
 pub enum Event {
     Zone(raft::Event),
