@@ -19,6 +19,7 @@ use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::ConfiguredSystem;
 
 pub(crate) use saved::Saved;
+pub(crate) use support::check_plan;
 pub(crate) use trial::{Contrast, Setup, Trial};
 
 /// A scenario or a saved plan that fits its system.

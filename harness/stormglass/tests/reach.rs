@@ -39,6 +39,8 @@ struct Cache {
     plain: bool,
     /// Whether an eviction panics.
     panics: bool,
+    /// Whether a node that panics is replaced. Only the check of the cluster reads it.
+    replaced: bool,
     /// Whether seeds draw `plain`.
     draws: bool,
 }
@@ -137,6 +139,11 @@ impl System for Cache {
 
     fn client(&self, _id: ClientId, _cluster: &Cluster) -> AsyncProcess<Cache> {
         AsyncProcess::new((), |cx| client(cx, self.plain))
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        let needs_spares = self.panics && !self.replaced && cluster.nodes().len() < 3;
+        if needs_spares { Err("a cache that panics needs three nodes".to_owned()) } else { Ok(()) }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Cache>>> {
@@ -278,7 +285,7 @@ fn a_minimized_plan_keeps_only_the_point_that_it_needs() {
 
 #[test]
 fn the_story_of_a_panic_has_its_point_and_the_sweep_says_that_the_run_is_not_counted() {
-    let project = Project::new("params.panics = true");
+    let project = Project::new("params = { panics = true, replaced = true }");
     let panics = &project.json("1")["violated"];
     let text = project.text(&["run", "cache/storm"]);
     assert!(
@@ -286,6 +293,15 @@ fn the_story_of_a_panic_has_its_point_and_the_sweep_says_that_the_run_is_not_cou
         "{text}"
     );
     assert!(text.contains("the cache is gone") && text.contains("n1  buggify: evict"), "{text}");
+}
+
+#[test]
+fn minimizing_keeps_a_setting_without_which_the_plan_is_invalid() {
+    let project = Project::new("params = { panics = true, replaced = true }");
+    let seed = project.for_each_seed("replay").iter().position(|page| page.contains("VIOLATED"));
+    let (seed, file) = (seed.unwrap().to_string(), project.path("plan.toml"));
+    project.text(&["replay", "cache/storm", "--seed", &seed, "--shrink", "--save", &file]);
+    assert_eq!(project.call(&["replay", &file]).map(|(_, status)| status), Ok(ExitStatus::Violated));
 }
 
 #[test]

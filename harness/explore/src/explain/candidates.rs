@@ -17,7 +17,7 @@ use super::shrink::effort::RUN_COST;
 use super::shrink::{Attempt, Finding, Signature};
 use super::single_check::{SingleCheckRun, continue_single_check, run_single_check};
 use crate::names::PANIC;
-use crate::prepare::Trial;
+use crate::prepare::{Trial, check_plan};
 use crate::run::fresh_thread;
 use crate::run::panics::Panic;
 
@@ -54,7 +54,7 @@ impl Candidates<'_> {
         let Some(Ok(trial)) = has_workload.then(|| self.trial.with_plan(plan.clone())) else {
             return (Attempt { finding: None, work: RUN_COST }, None);
         };
-        if self.trial.system.check_cluster(&trial.closed).is_err() {
+        if check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).is_err() {
             return (Attempt { finding: None, work: 0 }, None);
         }
         let CheckResult { finding, cause, mut work, observed } = resume_check(&trial, check, resume);

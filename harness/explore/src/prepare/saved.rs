@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use stormglass_files::{Diagnostics, Source};
-use stormglass_plan::configure::known_roles;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
@@ -30,18 +29,7 @@ impl Saved {
 
     fn of(subject: &Arc<dyn AnySystem>, closed: Plan, warnings: Vec<String>) -> Result<Saved, Problem> {
         let (plan, system) = (closed.open()?, subject.configure(&closed.params, closed.bug.as_deref())?);
-        system.check_cluster(&closed)?;
-        plan.check_buggify(&system.buggify_points())?;
-        support::check_faults(&**subject, &*system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
-        support::check_triggers(
-            &**subject,
-            &*system,
-            "faults",
-            &mut plan.faults.iter().map(|it| it.after.as_ref()),
-        )?;
-        let faults = closed.faults.iter().map(|fault| &fault.inject);
-        let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
-        known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))?;
+        support::check_plan(&**subject, &*system, &plan, &closed)?;
         known_checks(&subject.checks(), &subject.migrations(), plan.checks.as_deref(), plan.expect.as_ref())?;
         let setup = Setup {
             subject: subject.clone(),

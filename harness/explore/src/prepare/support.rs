@@ -1,8 +1,9 @@
 //! What an engine or a system cannot do is rejected if it was written, and left out if it was only drawn.
 
+use stormglass_plan::configure::known_roles;
 use stormglass_plan::fault::OpenFault;
 use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::OpenScenario;
 use stormglass_plan::trigger::{NodeEvent, Trigger};
@@ -77,6 +78,22 @@ pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
         }
     }
     Ok(())
+}
+
+/// Returns an error if the system, with the settings of this plan, cannot run it.
+pub(crate) fn check_plan(
+    subject: &dyn AnySystem,
+    system: &dyn ConfiguredSystem,
+    plan: &OpenPlan,
+    closed: &Plan,
+) -> Result<(), Problem> {
+    system.check_cluster(closed)?;
+    plan.check_buggify(&system.buggify_points())?;
+    check_faults(subject, system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
+    check_triggers(subject, system, "faults", &mut plan.faults.iter().map(|it| it.after.as_ref()))?;
+    let faults = closed.faults.iter().map(|fault| &fault.inject);
+    let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
+    known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))
 }
 
 /// Returns an error for the first fault that has no meaning for the system. `list` is the key of the faults in their file.
