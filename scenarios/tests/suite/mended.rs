@@ -249,3 +249,10 @@ fn a_searching_client_asks_all_regions() {
 fn a_spare_follows_a_tail_that_has_rewound() {
     passes(include_str!("../../../snapshots/mended/spare-of-a-rewound-tail.plan"));
 }
+
+#[test]
+fn a_controller_that_is_elected_during_an_outage_waits_for_no_round() {
+    for seed in ["840", "850", "9401789"] {
+        replays("deployment/storm", seed);
+    }
+}

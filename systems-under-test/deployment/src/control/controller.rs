@@ -34,6 +34,8 @@ pub(crate) struct Controller {
     last_answers: SortedMap<Name, Answer>,
     reports: SortedMap<NodeId, Report>,
     failover: Failover,
+    /// Whether it was elected when it already suspected the primary. Until that ends, it waits for no round.
+    is_late: bool,
     alerts: PendingAlerts,
     /// The directory as this controller has last announced it.
     announced: Directory,
@@ -73,6 +75,7 @@ impl Controller {
             last_answers: SortedMap::new(),
             reports: SortedMap::new(),
             failover: Failover::new(cx.elapsed()),
+            is_late: false,
             alerts: PendingAlerts::default(),
             announced: initial,
             announcements: 0,
@@ -92,8 +95,13 @@ impl Controller {
                 {
                     self.directory.forget_progress_of(node);
                 }
+                let led = self.directory.leads().is_some();
                 self.directory.on_message(from, message, cx);
                 self.follow_appointment(layout, cx);
+                if !led && self.leads_without_primary(layout) {
+                    self.is_late = true;
+                    self.poll(layout, cx);
+                }
             }
             (_, Message::Reply(probe, answer)) => {
                 self.observer.on_answer(layout.region_of(from), probe, answer, layout, cx);
@@ -113,6 +121,11 @@ impl Controller {
                 if self.reports.get(&node).is_none_or(|old| old.polled < report.polled) =>
             {
                 self.reports.insert(node, *report);
+                self.is_late &= self.leads_without_primary(layout);
+                if self.is_late {
+                    self.update_reports(layout, cx);
+                    self.act(layout, cx);
+                }
             }
             (_, Message::Store(StoreMessage::Status(status))) => {
                 self.observer.on_status(status.region, layout, now);
@@ -148,6 +161,16 @@ impl Controller {
             return;
         }
         self.poll(layout, cx);
+        self.act(layout, cx);
+    }
+
+    fn leads_without_primary(&self, layout: &Layout) -> bool {
+        self.directory.leads().is_some()
+            && !layout.settings().is_active_active()
+            && self.directory.machine().is_some_and(|it| self.observer.suspects(it.appointment.primary))
+    }
+
+    fn act(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         self.report_changes(layout, cx);
         let mut changes = self.decide(layout, cx);
         changes.iter_mut().for_each(|change| self.plant_bugs(change, layout, cx));
@@ -199,10 +222,15 @@ impl Controller {
         &self.observer.nodes
     }
 
-    fn poll(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+    fn update_reports(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         let now = cx.elapsed();
         self.reports.retain(|_, report| now.since(report.polled) < layout.settings().report_valid());
         self.reports.insert(self.me, self.observer.report(now, layout, cx));
+    }
+
+    fn poll(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        self.update_reports(layout, cx);
+        let now = cx.elapsed();
         for &other in layout.controllers.iter().filter(|&&other| other != self.me) {
             cx.send(other, Message::Poll(now));
         }
