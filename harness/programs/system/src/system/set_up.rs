@@ -137,6 +137,9 @@ fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Probl
         (None, None, None, None, None);
     calm.workload.take_if(|_| programs.promises.workload != WorkloadKind::Commands);
     (calm.faults, calm.phases.warm_up) = (Vec::new(), LONGEST);
+    for mode in calm.modes.values_mut().flat_map(BTreeMap::values_mut) {
+        (mode.fault, mode.change) = (Vec::new(), Vec::new());
+    }
     stormglass_plan::plan_for(programs, &calm.into(), Seed(0))
 }
 
