@@ -4,6 +4,7 @@ use stormglass_core::facts::Facts;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::settings::DrawnSetting;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
@@ -12,7 +13,7 @@ use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of};
 use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
-use crate::scenario::{OpenScenario, OpenTimedFault, Repeat, Scenario};
+use crate::scenario::{OpenScenario, OpenTimedFault, Phases, Repeat, Scenario};
 use crate::workload::{DrawnOperations, Operations, Schedule};
 use crate::{buggify, environment};
 
@@ -157,7 +158,7 @@ fn draw(
     let has_storm =
         scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty());
     let points = if has_storm { buggify::draw(&system.buggify_points, seed) } else { Vec::new() };
-    let plan = OpenPlan {
+    let mut plan = OpenPlan {
         format: FORMAT,
         scenario: scenario.name.clone(),
         system: scenario.system.clone(),
@@ -185,7 +186,20 @@ fn draw(
         operations,
         order: Vec::new(),
     };
+    let is_free = scenario.network.is_none() && scenario.phases.finish == Phases::default().finish;
+    if system.facts.has_operating_system && has_storm && is_free && scenario.availability.is_none() {
+        plan.timeline.end = plan.timeline.end.max(end_of_final_reads(&plan));
+    }
     Ok(plan.into())
+}
+
+/// A seed can draw many keys and a slow network. Each final read then still gets the time for two slow round trips.
+fn end_of_final_reads(plan: &OpenPlan) -> Time {
+    let Timeline { settle, end, .. } = plan.timeline;
+    let first = settle + end.since(settle) / 2;
+    let reads = || plan.operations.iter().rev().take_while(|it| it.at >= first);
+    let readers = SortedSet::from_iter(reads().map(|it| it.client)).len();
+    first + plan.network.link.latency.longest() * 4 * reads().count().div_ceil(readers.max(1)) as u64
 }
 
 /// The faults at fixed times. A repeated fault becomes several.
