@@ -16,18 +16,21 @@ pub(crate) enum Cause {
     CorrectVersion,
     /// Two machines of a fleet had different results for the same seeds.
     RepeatedRange,
+    /// No run has reached a condition, and all of them are demanded.
+    Condition,
 }
 
 impl Cause {
     /// All causes, each with its noun in the totals.
-    pub(crate) const NOUNS: [(Cause, &str); 3] = [
+    pub(crate) const NOUNS: [(Cause, &str); 4] = [
         (Cause::KeptPlan, "kept plan"),
         (Cause::CorrectVersion, "correct version"),
         (Cause::RepeatedRange, "repeated range"),
+        (Cause::Condition, "condition"),
     ];
 }
 
-/// Reports for other programs show it as a scenario of its own, whose only run has this violation.
+/// Reports for other programs show it as a scenario of its own, whose only run has this verdict.
 pub(crate) struct SideFailure {
     pub(crate) cause: Cause,
     pub(crate) page: String,
@@ -43,11 +46,17 @@ pub(crate) struct SideFailure {
 
 impl SideFailure {
     /// A failure without a page, a file and a command.
-    pub(crate) fn new(cause: Cause, scenario: Scenario, seed: Seed, violation: Violation) -> SideFailure {
-        let mut tally = Tally::default();
-        tally.add(Report::without_result(seed, violation.clone()), &Expect::Ok);
+    pub(crate) fn new(
+        cause: Cause,
+        scenario: Scenario,
+        seed: Seed,
+        verdict: impl Into<Verdict>,
+    ) -> SideFailure {
+        let (mut tally, verdict) = (Tally::default(), verdict.into());
+        let blank = Report::without_result(seed, Violation::new("", ""));
+        tally.add(Report { verdict: verdict.clone(), verdicts: vec![verdict.clone()], ..blank }, &Expect::Ok);
         let (page, replay) = (String::new(), String::new());
-        SideFailure { cause, page, file: None, replay, scenario, seed, verdict: violation.into(), tally }
+        SideFailure { cause, page, file: None, replay, scenario, seed, verdict, tally }
     }
 
     /// Adds the text that reports show, the file that they point to, and the command that shows the failure.
@@ -62,7 +71,7 @@ impl SideFailure {
             scenario,
             file: file.clone(),
             tally,
-            outcome: Outcome::Violated,
+            outcome: if verdict.violation().is_some() { Outcome::Violated } else { Outcome::Unknown },
             failures: vec![failure],
         }
     }

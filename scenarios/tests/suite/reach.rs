@@ -14,7 +14,14 @@ fn all_conditions_must_be_reached_in_one_of_the_scenarios_if_a_sweep_asks_for_th
         "run raft/storm --seeds 2 --set params.snapshot-after=0 --all-conditions",
         ExitStatus::Undecided,
     );
-    assert!(text.contains(snapshot), "{text}");
+    assert!(text.contains(snapshot) && !text.contains("everything as expected"), "{text}");
+    for (format, mark) in [("junit", "<error"), ("github", "::warning"), ("json", "reached/")] {
+        let line = format!(
+            "run raft/storm --seeds 1 --set params.snapshot-after=0 --all-conditions --format {format}"
+        );
+        let text = output(&line, ExitStatus::Undecided);
+        assert!(text.contains(snapshot) && text.contains(mark), "{text}");
+    }
     output("run raft/storm --seeds 2 --set params.snapshot-after=0", ExitStatus::Ok);
     assert!(
         !output("run raft/storm failover/storm --seeds 8 --all-conditions", ExitStatus::Undecided)

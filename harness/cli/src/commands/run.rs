@@ -8,8 +8,11 @@ use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
+use stormglass_core::random::Seed;
+use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_files::Override;
 use stormglass_logging::Directives;
+use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 
 use crate::app::App;
@@ -17,7 +20,7 @@ use crate::args::{Jobs, seeds};
 use crate::exit::{ExitStatus, UsageError};
 use crate::library::Loaded;
 use crate::output::{Output, count, notice, print};
-use crate::side_failure::SideFailure;
+use crate::side_failure::{Cause, SideFailure};
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
 use crate::sweeps::{PreparedSweep, Until, exit_status, run_announcing};
 use crate::{containers, correct_version, kept, slow_build, stop};
@@ -96,6 +99,13 @@ impl Run {
         };
         let stopped = stoppable.requested();
         side_failures.extend(correct_version::failures(app, &results)?);
+        let unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
+        let least = match (&side_failures[..], &unreached[..]) {
+            ([], []) => ExitStatus::Ok,
+            ([], _) => ExitStatus::Undecided,
+            _ => ExitStatus::Violated,
+        };
+        side_failures.extend(unreached);
         let rows = match self.is_tour() {
             true => Rows::Systems { is_shipped: is_shipped_tour },
             false => Rows::Scenarios { faults: self.faults },
@@ -115,13 +125,6 @@ impl Run {
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
-        let unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
-        self.warn(&unreached, out)?;
-        let least = match (&side_failures[..], &unreached[..]) {
-            ([], []) => ExitStatus::Ok,
-            ([], _) => ExitStatus::Undecided,
-            _ => ExitStatus::Violated,
-        };
         let status = exit_status(&results, least, stopped || results.is_empty());
         if is_shipped_tour && status == ExitStatus::Ok {
             tour::print_next_steps(app, out)?;
@@ -232,17 +235,23 @@ impl Run {
     }
 }
 
-/// A line for each condition and point that no run of these sweeps has reached. Systems that embed the same part share its conditions.
-fn unreached(results: &[SweepResult]) -> Vec<String> {
-    let mut runs: BTreeMap<String, (&str, u64)> = BTreeMap::new();
+/// Each condition and point that no run of these sweeps has reached. Systems that embed the same part share its conditions.
+fn unreached(results: &[SweepResult]) -> Vec<SideFailure> {
+    let mut runs: BTreeMap<String, (&Scenario, u64)> = BTreeMap::new();
     for SweepResult { scenario, tally, .. } in results {
         for (name, count) in Reached::of(scenario, tally).counts() {
-            runs.entry(name).or_insert((&scenario.name, 0)).1 += count;
+            runs.entry(name).or_insert((scenario, 0)).1 += count;
         }
     }
     let never = runs.into_iter().filter(|(_, (_, runs))| *runs == 0);
     never
-        .map(|(name, (scenario, _))| format!("UNKNOWN: no run has reached what {scenario} lists: {name}"))
+        .map(|(name, (scenario, _))| {
+            let reason = format!("no run has reached what {} lists: {name}", scenario.name);
+            let page = format!("UNKNOWN: {reason}");
+            let entry = Scenario::named(format!("reached/{name}")).system(&scenario.system);
+            let verdict = Verdict::Unknown(Undecided { check: "all-conditions".to_owned(), reason });
+            SideFailure::new(Cause::Condition, entry, Seed(0), verdict).shown(page, None, String::new())
+        })
         .collect()
 }
 
