@@ -18,6 +18,7 @@ use crate::Console;
 use crate::exit::UsageError;
 use crate::output::warn_about;
 use crate::plan_file::is_toml;
+use crate::single_run::checks_of;
 
 /// The files of all kept plans in a folder and its subfolders, sorted by path. The folder may be missing.
 ///
@@ -70,7 +71,8 @@ pub fn judge_with_page(
             .help("the command `keep` writes it");
         return Err(source.diagnose(&problem).to_string());
     };
-    let scenario = Scenario::named(&head.scenario).about(format!("The plan kept in {}.", file.display()));
+    let scenario = Scenario { checks: checks_of(&source, &head.system), ..Scenario::named(&head.scenario) }
+        .about(format!("The plan kept in {}.", file.display()));
     let page = |reason: &str, report: &Report| {
         let replay = console.caller.line_for("replay", file);
         format!("{}\n\n{reason}", page(&Failure::new(&scenario, report, &replay)))
@@ -90,6 +92,9 @@ pub fn judge_with_page(
     }
     if expect.is_ok() {
         warn_about(&source.file, &unchecked(&report));
+        if kept.case.is_costly() {
+            warn_about(&source.file, &Checked::in_run(&report.figures).warnings());
+        }
     }
     match kept.correct_version.map(|case| run(&*case)).transpose()? {
         Some(report) if !expect.is_ok() && report.verdict.violation().is_some() => Err(page(

@@ -17,7 +17,7 @@ use crate::{Console, files, progress};
 
 /// One seed of a scenario, or a saved plan.
 pub struct SingleRun {
-    /// Of a saved plan, it has only the name, the system and the expected result.
+    /// Of a saved plan, it has only the name, the system, the checks and the expected result.
     pub scenario: Scenario,
     /// What runs.
     pub case: Box<dyn Case>,
@@ -55,7 +55,8 @@ impl SingleRun {
         let subject = console.registry.get(&head.system).expect("the header contains a known system");
         let saved = subject.regression(source)?;
         warn_about(name, saved.case.warnings());
-        let scenario = Scenario { system: head.system, ..Scenario::named(&head.scenario) }
+        let checks = checks_of(source, &head.system);
+        let scenario = Scenario { system: head.system, checks, ..Scenario::named(&head.scenario) }
             .about(format!("The plan saved in {name}."))
             .expect(saved.expect.unwrap_or(Expect::Ok));
         let replay = console.caller.line_for("replay", name.as_ref());
@@ -128,6 +129,11 @@ impl SingleRun {
     pub fn error(&self, problem: &Problem) -> UsageError {
         UsageError::new(format!("seed {}: {problem}", self.seed))
     }
+}
+
+/// The checks to which a valid plan limits itself.
+pub(crate) fn checks_of(plan: &Source, system: &str) -> Option<Vec<String>> {
+    plan.plan_with(&[system], &|op, _| Ok(op.clone())).ok()?.checks
 }
 
 /// A minimized plan, ready to run.

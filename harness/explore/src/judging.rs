@@ -23,6 +23,7 @@ mod expected_loss;
 pub(crate) mod figures;
 pub(crate) mod known;
 pub(crate) mod outside;
+mod saved;
 pub(crate) mod written_faults;
 
 use std::sync::Arc;
@@ -79,6 +80,7 @@ impl Trial {
             return JudgedRun { outline: run.history.outline(), run, verdicts, measures, expected_loss };
         }
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
+        saved::add_warnings(self, &mut run);
         let outline = run.history.outline();
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
