@@ -92,6 +92,7 @@ impl Figures {
         let row = |Code { of, total, reached, by_one_run, runs }: Code| {
             let growth = match u64::from(by_one_run) {
                 _ if runs < 2 => "",
+                0 if runs < RUNS_PER_FIND => "",
                 0 => "no longer grows",
                 new if new * RUNS_PER_FIND < runs => "grows slowly",
                 _ => "still grows",

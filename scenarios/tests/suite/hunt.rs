@@ -50,6 +50,35 @@ fn a_hunt_begins_again_if_the_code_has_changed() {
     assert_eq!(record(&folder)["next-seed"], record(&folder)["summary"]["seeds"]);
 }
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[test]
+fn a_hunt_notices_the_change_of_a_file_that_its_first_seed_does_not_read() {
+    use crate::installed::run;
+    let folder = tempdir().unwrap();
+    let scenario = "name = 'late'\nabout = 'It restarts.'\nsystem = 'programs'\nfirst-seed = FIRST
+        phases = { warm-up = '999ms', chaos = '1s', idle = '0s', settle = '1s' }
+        modes.start = { once = {}, twice.fault = [{ at = '1s', lasts = '100ms', inject.crash.target = 'one' }] }
+        [program.a]\nnodes = 1\nready = 'up'\nassertions = true
+        command = ['sh', '-c', 'test -e old && . /project/recover.sh; touch old; sync; echo up; exec sleep 99']";
+    let write = |name: &str, text: &str| fs::write(folder.path().join(name), text).unwrap();
+    write("late.toml", &scenario.replace("FIRST", "0"));
+    let crashes =
+        |seed: u64| run(&folder, &format!("explain late.toml --seed {seed}"), 0).contains("crash one");
+    let first = (0..40).find(|&seed| !crashes(seed) && crashes(seed + 1)).unwrap();
+    write("late.toml", &scenario.replace("FIRST", &first.to_string()));
+    write("recover.sh", "true");
+    let begins_again = || run(&folder, "hunt late.toml --for 1ms -j1 --output h", 0).contains("begins again");
+    assert!(!begins_again() && !begins_again());
+    write("recover.sh", "echo");
+    assert!(begins_again());
+}
+
+#[test]
+fn a_hunt_without_its_expected_violation_is_undecided() {
+    let (text, status) = hunt(&tempdir().unwrap(), "raft/storm --set expect='violated'").unwrap();
+    assert!(status == ExitStatus::Undecided && text.contains("no run has shown the violation"), "{text}");
+}
+
 #[test]
 fn a_record_that_does_not_fit_is_refused_and_kept() {
     let folder = tempdir().unwrap();

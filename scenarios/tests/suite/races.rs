@@ -11,6 +11,10 @@ use crate::installed::{read, run};
 
 /// A folder with the storm, and with one of the programs as `store`.
 fn built(source: &str) -> TempDir {
+    built_with(source, &[])
+}
+
+fn built_with(source: &str, flags: &[&str]) -> TempDir {
     let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../harness/programs/system/tests/races");
     let folder = tempdir().unwrap();
     fs::copy(sources.join("storm.toml"), folder.path().join("storm.toml")).unwrap();
@@ -20,7 +24,12 @@ fn built(source: &str) -> TempDir {
         _ => &["go", "build"],
     };
     let mut compiler = Command::new(words[0]);
-    compiler.args(&words[1..]).arg("-o").arg(folder.path().join("store")).arg(sources.join(source));
+    compiler
+        .args(&words[1..])
+        .args(flags)
+        .arg("-o")
+        .arg(folder.path().join("store"))
+        .arg(sources.join(source));
     assert!(compiler.status().unwrap().success());
     folder
 }
@@ -45,6 +54,40 @@ fn only_preemption_finds_a_lost_update_without_a_call() {
     assert_eq!(sweep(RACY, preempt, 1)["failures"][0]["check"], "linearizable");
     assert!(sweep("-j 2", preempt, 0)["more-effects"]["preempt"][1]["inputs"].as_u64().unwrap() > 20);
     sweep(RACY, "slow={target='all',step='5ms'}", 0);
+}
+
+#[test]
+fn without_unwind_tables_symbols_give_the_places_or_the_sweep_warns() {
+    let fault = "--set fault=[{at='1s',inject.preempt={target='all',hold='40ms'}}] --set nemesis={faults=['clock-drift']}";
+    let (line, flag) =
+        (format!("run storm.toml --no-shrink {SHORT} {fault}"), "-fno-asynchronous-unwind-tables");
+    let text = run(&built_with("store.c", &[flag]), &format!("{line} --seeds 4 {RACY}"), 1);
+    assert!(!text.contains("misses most code"), "{text}");
+    let text = run(&built_with("store.c", &[flag, "-s"]), &format!("{line} --seeds 1"), 0);
+    assert!(text.contains("misses most code of store") && !text.contains("functions of store"), "{text}");
+}
+
+#[test]
+fn a_minimized_plan_warns_of_a_place_that_has_moved_and_of_a_check_that_it_leaves_out() {
+    let folder = built("store.c");
+    let fault = "--set fault=[{at='1s',inject.preempt={target='all',place=1}}] --set nemesis={faults=['clock-drift']}";
+    let exits = "--set program.other={nodes=1,command=['timeout','1.5','/project/store']} --set client.to='store' --set checks=['linearizable']";
+    run(&folder, &format!("explain storm.toml --seed 0 {SHORT} {fault} {exits} --save plan.toml"), 0);
+    fs::write(folder.path().join("plan.toml"), format!("expect = 'ok'\n{}", read(&folder, "plan.toml")))
+        .unwrap();
+    let text = run(&folder, "replay plan.toml", 0);
+    for words in ["every check that is turned on", "the race was NOT CHECKED", "leave out keeps-running"] {
+        assert!(text.contains(words), "{text}");
+    }
+}
+
+#[test]
+fn final_reads_have_time_on_a_slow_network_with_many_keys() {
+    let folder = built("store.c");
+    let page = |more| run(&folder, &format!("explain storm.toml --seed 29 --set {more}"), 0);
+    // From 29 s on, three clients read 37 keys, and a message takes up to 54.56 ms.
+    assert!(page("workload.kv={mix.cas=0}").contains("finish to 31.837s"));
+    assert!(page("workload.kv.keys=2").contains("finish to 30.000s"));
 }
 
 #[test]

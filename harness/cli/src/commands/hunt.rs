@@ -81,6 +81,10 @@ impl Hunt {
         let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
         loop {
             let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
+            #[cfg(feature = "programs")]
+            if case.is_costly() {
+                stormglass_programs::add_files_read(&mut record.files);
+            }
             record.save(&folder)?;
             for find in std::mem::take(&mut record.waiting) {
                 if let Some(cause) = explainer.add(&find, &mut record.causes)? {
@@ -140,16 +144,18 @@ fn report(
     remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
     let missing = if tally.runs == 0 {
         Some("no run has ended in this time".to_owned())
+    } else if !scenario.expect.is_ok() && record.causes.is_empty() {
+        Some("no run has shown the violation that the scenario expects".to_owned())
     } else {
         tally.missing(scenario)
     };
     remarks.extend(missing.iter().map(|missing| format!("UNKNOWN: {missing}")));
     remarks.extend(record.causes.iter().enumerate().map(|(index, cause)| format!("{}. {cause}", index + 1)));
     remarks.iter().try_for_each(|remark| print(out, remark))?;
-    let found = if record.causes.is_empty() {
-        "nothing failed".to_owned()
-    } else {
-        count(record.causes.len(), "cause")
+    let found = match (record.causes.len(), &missing) {
+        (0, None) => "nothing failed".to_owned(),
+        (0, Some(_)) => "nothing failed, but the result is UNKNOWN".to_owned(),
+        (causes, _) => count(causes, "cause"),
     };
     let time = Duration::from_millis(record.millis).rough();
     print(out, &format!("\n{name}: {} in {time}; {found}", count(tally.runs as usize, "run")))?;

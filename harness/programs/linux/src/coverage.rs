@@ -86,7 +86,10 @@ pub(crate) fn prepare(os: &mut Os, id: Id) -> Result<(), Failure> {
     };
     let functions = module.functions();
     let total = functions.all().len();
-    if total == 0 || total < TOOLS.1 && TOOLS.0.iter().any(|folder| path.starts_with(folder)) {
+    if total == 0
+        || module.is_opaque()
+        || total < TOOLS.1 && TOOLS.0.iter().any(|folder| path.starts_with(folder))
+    {
         return Ok(());
     }
     let name = (format!("functions of {}", module.name.replace(char::is_control, "?")), total as u32);

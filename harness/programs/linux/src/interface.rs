@@ -314,6 +314,9 @@ pub enum Notice {
     /// A program has synced a file in this shared volume, for the first time on this machine.
     #[doc(hidden)]
     SyncedShared(String),
+    /// Most code of the executable with this name has no places for preemption.
+    #[doc(hidden)]
+    Unpreempted(String),
     /// A program has renamed a file on the disk.
     #[doc(hidden)]
     Renamed,

@@ -1,5 +1,6 @@
 //! The system on platforms that cannot run programs.
 
+use std::collections::BTreeMap;
 use std::env::consts::{ARCH, OS};
 use std::io;
 use std::path::Path;
@@ -59,6 +60,14 @@ pub fn unpack_image(
     Err(io::Error::other(problem().message))
 }
 
+/// No run reads real files on this platform.
+pub const fn add_files_read(_: &mut BTreeMap<String, String>) {}
+
+#[must_use]
+pub const fn have_files_changed(_: &BTreeMap<String, String>) -> bool {
+    false
+}
+
 /// One command that runs without a scenario.
 #[derive(Debug)]
 pub enum Execution {}
@@ -68,7 +77,7 @@ impl Execution {
     pub fn new(
         _: &toml::Table,
         _: &[String],
-        _: std::collections::BTreeMap<String, String>,
+        _: BTreeMap<String, String>,
         _: Duration,
     ) -> Result<Execution, Problem> {
         Err(problem())

@@ -1,6 +1,6 @@
 //! The functions of a program or library, and the places in them at which a thread can be preempted.
 //!
-//! They come from the tables for exceptions and from those of Go, which stripped files have too.
+//! They come from the tables for exceptions and from those of Go, which stripped files have too. If these miss most of the code, symbols count as well.
 
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
@@ -58,6 +58,12 @@ impl Module {
     #[must_use]
     pub fn functions(&self) -> Functions {
         Functions { all: self.tables().functions(&self.image, &self.file), bias: self.bias }
+    }
+
+    /// Whether its functions miss most of its code.
+    #[must_use]
+    pub fn is_opaque(&self) -> bool {
+        self.tables().is_mostly_outside(self.functions().all())
     }
 
     /// The instructions of one of its functions before which a thread can be preempted, by their distance from its entry.

@@ -145,7 +145,12 @@ impl Explainer<'_> {
                 saved.map(|source| SingleRun::saved(self.app.console(), &name, &source)).transpose()?;
             let case = saved.as_ref().map_or(self.case, |saved| &*saved.case);
             if has_changed && self.run(case, cause.first.seed)?.verdict == Verdict::Ok {
-                notice(&format!("passes now, and is no longer listed: {cause}"));
+                // A minimized plan loses its failure more easily than its seed does.
+                let has_logs = self.app.facts_of(&self.loaded.scenario).has_operating_system;
+                match Find::of(&self.run(self.case, cause.first.seed)?, has_logs) {
+                    Some(find) => _ = self.add(&find, causes)?,
+                    None => notice(&format!("passes now, and is no longer listed: {cause}")),
+                }
                 continue;
             }
             cause.seeds = if has_changed { 1 } else { cause.seeds };

@@ -1,5 +1,6 @@
 //! The file from which a hunt continues.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -26,6 +27,9 @@ pub(super) struct Record {
     scenario: String,
     /// The checksum of the code under test.
     code: String,
+    /// The checksums of the real files that any of its runs has read.
+    #[serde(default)]
+    pub(super) files: BTreeMap<String, String>,
     pub(super) next_seed: u64,
     /// The time that all parts of the hunt have taken.
     pub(super) millis: u64,
@@ -72,6 +76,7 @@ impl Record {
                 format: FORMAT,
                 scenario: checksum(scenario),
                 code: String::new(),
+                files: BTreeMap::new(),
                 next_seed: scenario.seed_range().start,
                 millis: 0,
                 summary: Summary::default(),
@@ -89,7 +94,7 @@ impl Record {
         }
     }
 
-    /// Runs that have passed say nothing about other code. That is this program, and the real files that the first seed reads.
+    /// Runs that have passed say nothing about other code. That is this program, and the real files that they have read.
     pub(super) fn begin_again_if_changed(&mut self, case: &dyn Case, scenario: &Scenario) -> bool {
         let (own, first) =
             (std::env::current_exe().and_then(std::fs::metadata).ok(), scenario.seed_range().start);
@@ -97,7 +102,10 @@ impl Record {
         let code = checksum_of(&format!("{own:?} {:?}", case.file(Seed(first)).ok()));
         let old = std::mem::replace(&mut self.code, code);
         let has_changed = old != self.code && !old.is_empty();
+        #[cfg(feature = "programs")]
+        let has_changed = has_changed || stormglass_programs::have_files_changed(&self.files);
         if has_changed {
+            self.files.clear();
             (self.next_seed, self.millis, self.summary, self.waiting) =
                 (first, 0, Summary::default(), Vec::new());
         }

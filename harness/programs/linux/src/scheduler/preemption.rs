@@ -85,6 +85,8 @@ pub(super) fn prepare(os: &mut Os, id: Id) -> Result<(), Failure> {
             for module in stacks::modules(os, id).iter().filter(|module| module.is_in(&mappings)) {
                 choose(module, fault, &mut places);
             }
+            let opaque = stacks::executable(os, id).filter(Module::is_opaque);
+            os.report.notices.extend(opaque.map(|module| Notice::Unpreempted(module.name)));
         }
         thread.real.replace_preemptions(&Vec::from_iter(places.keys().copied()), wanted)?;
         for (address, number) in places {

@@ -312,6 +312,10 @@ impl Computer {
             Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
                 "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
             ))),
+            Notice::Unpreempted(program) => cx.emit(Event::Warning(format!(
+                "`preempt` misses most code of {}, which has neither unwind tables nor symbols, or checks its own bytes",
+                printable(program.as_bytes())
+            ))),
             Notice::Asserted(process, bytes) => {
                 for event in self.asserted.read(process, &bytes, member, cx) {
                     self.add_output(Writer::File(0), format!("{event}\n").as_bytes(), (member, launch), cx, out);
@@ -344,6 +348,7 @@ impl Computer {
                 cx,
             );
         }
+        super::inputs::note(&real);
         if let Some(opened) = &member.programs.opened {
             opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
         }

@@ -1,6 +1,6 @@
 //! The real files that a run reads. A saved plan lists them, because it repeats only while they stay the same.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -16,6 +16,27 @@ use super::programs::{Programs, RealFiles};
 
 /// A warning names at most this many files.
 const NAMED_MAX: usize = 8;
+
+/// The real files that any run of this process has read.
+static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+pub(super) fn note(real: &Path) {
+    READ.lock().unwrap_or_else(PoisonError::into_inner).insert(real.to_owned());
+}
+
+/// Adds the real files that runs of this process have read, each with its size and checksum.
+pub fn add_files_read(files: &mut BTreeMap<String, String>) {
+    let read = READ.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    for path in read.iter().filter_map(|path| path.to_str()) {
+        files.entry(path.to_owned()).or_insert_with(|| checksum(path.as_ref()).unwrap_or_default());
+    }
+}
+
+/// Whether one of these files differs now.
+#[must_use]
+pub fn have_files_changed(files: &BTreeMap<String, String>) -> bool {
+    files.iter().any(|(path, then)| checksum(path.as_ref()).unwrap_or_default() != *then)
+}
 
 /// Runs the plan, and adds the files that it has read to its `params`.
 pub(super) fn record(mut programs: Programs, plan: &mut Plan) {
@@ -98,6 +119,10 @@ fn fingerprint(path: &Path, programs: &Programs) -> io::Result<String> {
         let checksum = crc32fast::hash(names.join("/".as_ref()).as_encoded_bytes());
         return Ok(format!("{} names, CRC-32 {checksum:08x}", names.len()));
     }
+    checksum(path)
+}
+
+fn checksum(path: &Path) -> io::Result<String> {
     if !path.is_file() {
         return Err(io::ErrorKind::NotFound.into());
     }

@@ -28,6 +28,8 @@ const LONGEST_NAME: usize = 200;
 const MOST_NAMES: usize = 16;
 /// BoringSSL and its forks have this text if they check their own code when they start.
 const SELF_CHECK: &[u8] = b"FIPS integrity test";
+/// The code that a linker adds has no tables, and is shorter than this.
+const START_UP_CODE: u64 = 384;
 
 #[derive(Default)]
 pub(crate) struct Tables {
@@ -36,6 +38,8 @@ pub(crate) struct Tables {
     functions: OnceLock<Arc<[Function]>>,
     /// Where the constants are in the file.
     constants: Range<u64>,
+    /// The addresses of `.text`.
+    code: Range<u64>,
     /// `.eh_frame` and its index, each with its address.
     frames: (u64, Vec<u8>),
     index: (u64, Vec<u8>),
@@ -64,7 +68,9 @@ impl Tables {
             [".eh_frame", ".eh_frame_hdr"].map(|it| section(&mut elf, it).unwrap_or_default());
         let constants = elf.section_header_by_name(".rodata").ok().flatten();
         let constants = constants.map_or(0..0, |it| it.sh_offset..it.sh_offset.saturating_add(it.sh_size));
-        Some(Tables { symbols, functions: OnceLock::new(), constants, frames, index, go })
+        let code = elf.section_header_by_name(".text").ok().flatten();
+        let code = code.map_or(0..0, |it| it.sh_addr..it.sh_addr.saturating_add(it.sh_size));
+        Some(Tables { symbols, functions: OnceLock::new(), constants, code, frames, index, go })
     }
 
     /// The functions that can have breakpoints, in order.
@@ -75,6 +81,9 @@ impl Tables {
             }
             let mut all: Vec<Function> = self.go.iter().flat_map(GoTable::functions).collect();
             all.extend(self.unwound().into_iter().map(|addresses| Function::new(addresses, false)));
+            if self.go.is_none() && self.is_mostly_outside(&all) {
+                all.extend(self.symbols.iter().map(|(addresses, _)| Function::new(addresses.clone(), false)));
+            }
             all.retain(|Function { addresses, .. }| {
                 let mut code = image.segments.iter().filter(|it| is_code(it));
                 !addresses.is_empty()
@@ -86,6 +95,13 @@ impl Tables {
             all.into()
         };
         self.functions.get_or_init(list).clone()
+    }
+
+    /// Whether most of the code belongs to none of these functions.
+    pub(crate) fn is_mostly_outside(&self, functions: &[Function]) -> bool {
+        let inside = functions.iter().map(|it| &it.addresses).filter(|it| self.code.contains(&it.start));
+        let inside = inside.map(|it| it.end.saturating_sub(it.start)).fold(0, u64::saturating_add);
+        (self.code.end - self.code.start).saturating_sub(inside) > inside.max(START_UP_CODE)
     }
 
     /// The code that the tables for unwinding describe, without the return from a signal, whose bytes unwinders compare.
