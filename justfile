@@ -78,6 +78,11 @@ lint:
 nightly seeds="1000":
     .ci/nightly {{seeds}}
 
+# Runs the tests of drills, copies and hunts that take many runs.
+[group('test')]
+long-test:
+    cargo test -q --workspace --test suite -- --ignored generated_drills:: continued:: hunt:: bounds::
+
 # Runs the tests that need promtool.
 [group('test')]
 alerts-test:
@@ -162,7 +167,7 @@ schema-check:
 [group('test')]
 drills count="2000":
     cargo test -q --workspace --test suite --no-run
-    printf '%s\n' 0..$(({{count}} / 2)) $(({{count}} / 2))..{{count}} | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite generated_drills_keep
+    printf '%s\n' 0..$(({{count}} / 2)) $(({{count}} / 2))..{{count}} | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite -- --ignored generated_drills_keep
 
 # Checks every judge against a brute-force oracle on this many small random histories per model, and the specialized algorithms against the general search on a twentieth as many larger ones.
 [group('test')]

@@ -4,6 +4,10 @@ use std::process::ExitCode;
 
 use stormglass_scenarios::{library, registry};
 
+/// The same allocator as in the command.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> ExitCode {
     stormglass::testing::main(registry, library)
 }

@@ -287,20 +287,16 @@ fn a_minimized_plan_keeps_only_the_point_that_it_needs() {
 fn the_story_of_a_panic_has_its_point_and_the_sweep_says_that_the_run_is_not_counted() {
     let project = Project::new("params = { panics = true, replaced = true }");
     let panics = &project.json("1")["violated"];
-    let text = project.text(&["run", "cache/storm"]);
+    let text = project.text(&["run", "cache/storm", "--no-shrink"]);
     assert!(
         text.contains(&format!("not counted in the runs that panicked or aborted: {panics}\n")),
         "{text}"
     );
+    let seed = text.split("--seed ").nth(1).unwrap().split_whitespace().next().unwrap();
+    let file = project.path("plan.toml");
+    let text = project.text(&["replay", "cache/storm", "--seed", seed, "--shrink", "--save", &file]);
     assert!(text.contains("the cache is gone") && text.contains("n1  buggify: evict"), "{text}");
-}
-
-#[test]
-fn minimizing_keeps_a_setting_without_which_the_plan_is_invalid() {
-    let project = Project::new("params = { panics = true, replaced = true }");
-    let seed = project.for_each_seed("replay").iter().position(|page| page.contains("VIOLATED"));
-    let (seed, file) = (seed.unwrap().to_string(), project.path("plan.toml"));
-    project.text(&["replay", "cache/storm", "--seed", &seed, "--shrink", "--save", &file]);
+    // The panic does not need `replaced`, but the plan is invalid without it.
     assert_eq!(project.call(&["replay", &file]).map(|(_, status)| status), Ok(ExitStatus::Violated));
 }
 

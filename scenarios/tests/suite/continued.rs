@@ -51,6 +51,7 @@ fn all_of(run: &FinishedRun) -> String {
 }
 
 #[test]
+#[ignore = "takes many runs: just long-test"]
 fn a_continued_copy_equals_a_run_from_the_start() {
     let (registry, systems, mut continued) = (registry(), systems(), 0);
     for name in STORMS {

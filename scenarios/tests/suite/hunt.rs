@@ -22,6 +22,7 @@ fn record(folder: &TempDir) -> serde_json::Value {
 }
 
 #[test]
+#[ignore = "takes many runs: just long-test"]
 fn a_continued_hunt_counts_like_one_sweep_and_minimizes_one_failure_of_a_cause() {
     let (folder, name) = (tempdir().unwrap(), "raft/bug-even-quorum --set expect='ok'");
     let is_done = |(text, _): &(String, _)| !text.contains("not minimized") && text.contains("seeds, first");

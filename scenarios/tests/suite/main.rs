@@ -79,3 +79,7 @@ mod verdicts;
 mod weak;
 mod wrappers;
 mod support;
+
+/// The same allocator as in the command.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
