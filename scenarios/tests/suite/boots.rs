@@ -178,7 +178,7 @@ fn a_continued_fleet_refuses_a_changed_program() {
     let folder = folder_with(&SCENARIO.replace("test -f began", ". /project/start.sh; test -f began"));
     fs::write(folder.path().join("start.sh"), "true\n").unwrap();
     let line = "fleet run boots.toml --seeds 2 --task-seeds 16 --out sweep";
-    run(&folder, line, 0);
+    assert!(!run(&folder, line, 0).contains("only later seeds"));
     fs::remove_file(folder.path().join("sweep/results/programs/boots/0-2.json")).unwrap();
     fs::write(folder.path().join("start.sh"), "false\n").unwrap();
     for line in [line, "fleet work sweep 0"] {
@@ -186,5 +186,5 @@ fn a_continued_fleet_refuses_a_changed_program() {
         assert!(error.contains("/project/start.sh had 5 bytes"), "{error}");
     }
     fs::write(folder.path().join("start.sh"), "true\n").unwrap();
-    run(&folder, line, 0);
+    assert!(run(&folder, line, 0).contains("only later seeds"));
 }

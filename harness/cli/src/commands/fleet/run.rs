@@ -67,7 +67,15 @@ impl Run {
         self.check_options()?;
         let requests = self.requests(app)?;
         slow_build::warn(app, requests.iter().map(|request| (&request.scenario, &request.seeds)));
+        let continues_programs = Folder::open(&self.out).is_ok()
+            && requests.iter().any(|request| app.facts_of(&request.scenario).has_operating_system);
         let folder = planning::begin(&self.out, &app.registry, requests, self.task_seeds)?;
+        if continues_programs {
+            notice(
+                "warning: earlier results are kept, and files that only later seeds read were NOT CHECKED for changes; \
+                 after editing one, name another folder",
+            );
+        }
         warn_without_canary(&folder);
         match self.on {
             Scheduler::Local => return run_here(&folder, out),
