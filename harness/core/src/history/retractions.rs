@@ -17,25 +17,35 @@ pub struct Answer {
     at: Time,
     client: Option<ClientId>,
     op: Option<String>,
+    number: Option<u64>,
 }
 
 impl Answer {
     /// The answer that a node sent to this client at this time.
     #[must_use]
     pub const fn to(client: ClientId, at: Time) -> Answer {
-        Answer { at, client: Some(client), op: None }
+        Answer { at, client: Some(client), op: None, number: None }
     }
 
     /// The answer that a node sent at this time for this operation. `Debug` must print it like the operation in the history.
     #[must_use]
     pub fn of(op: &dyn Debug, at: Time) -> Answer {
-        Answer { at, client: None, op: Some(format!("{op:?}")) }
+        Answer { at, client: None, op: Some(format!("{op:?}")), number: None }
     }
 
     /// The same answer, for an operation of this client only.
     #[must_use]
     pub fn by(self, client: ClientId) -> Answer {
         Answer { client: Some(client), ..self }
+    }
+
+    /// The same answer, for the request with this number. The numbers of one client must grow.
+    ///
+    /// A late answer to a request that the client has given up looks like one to its next operation. So of the numbered answers that
+    /// fit an operation, only those with the greatest number count: see [`Retractions::add_standing`].
+    #[must_use]
+    pub fn numbered(self, number: u64) -> Answer {
+        Answer { number: Some(number), ..self }
     }
 
     /// The successful operation that it answered. There is none if the client gave up, or is not a client of the workload.
@@ -57,6 +67,7 @@ pub struct Retractions {
     losses: Vec<Vec<Answer>>,
     stale: Vec<Answer>,
     branches: Vec<(Time, Vec<Answer>)>,
+    standing: Vec<Answer>,
 }
 
 impl Retractions {
@@ -76,13 +87,29 @@ impl Retractions {
         self.branches.push((forked, answers));
     }
 
+    /// Adds a [numbered](Answer::numbered) answer that was not taken back, so that no late answer is mistaken for it.
+    pub fn add_standing(&mut self, answer: Answer) {
+        self.standing.push(answer);
+    }
+
     /// The answers of both.
     #[must_use]
     pub fn and(mut self, mut other: Retractions) -> Retractions {
         self.losses.append(&mut other.losses);
         self.stale.append(&mut other.stale);
         self.branches.append(&mut other.branches);
+        self.standing.append(&mut other.standing);
         self
+    }
+
+    /// The operations that numbered answers fit, each with these numbers, in ascending order.
+    fn numbers(&self, find: &dyn Fn(&Answer) -> Option<OperationId>) -> Vec<(OperationId, u64)> {
+        let branches = self.branches.iter().flat_map(|(_, answers)| answers);
+        let all = self.losses.iter().flatten().chain(branches).chain(&self.stale).chain(&self.standing);
+        let mut numbers: Vec<_> =
+            all.filter_map(|it| it.number.and_then(|number| Some((find(it)?, number)))).collect();
+        sort_by(&mut numbers, Ord::cmp);
+        numbers
     }
 }
 
@@ -129,6 +156,12 @@ impl<O, R> History<O, R> {
 
 impl Retracted {
     fn add(&mut self, retractions: &Retractions, find: &dyn Fn(&Answer) -> Option<OperationId>) {
+        let numbers = retractions.numbers(find);
+        let is_latest = |id, number| {
+            numbers.get(numbers.partition_point(|&it| it <= (id, number))).is_none_or(|&(next, _)| next != id)
+        };
+        let find =
+            |answer: &Answer| find(answer).filter(|&id| answer.number.is_none_or(|it| is_latest(id, it)));
         for answers in &retractions.losses {
             let mut writes: Vec<(Time, OperationId)> =
                 answers.iter().filter_map(|answer| Some((answer.at, find(answer)?))).collect();
@@ -171,5 +204,22 @@ mod tests {
         history.retract(&retractions);
         assert_eq!(history.reported_losses(), Some(&[vec![(at(12), OperationId(1))]][..]));
         assert_eq!([0, 1].map(|id| history.is_retracted(OperationId(id))), [false, true]);
+    }
+
+    #[test]
+    fn a_late_answer_takes_back_no_later_operation() {
+        let at = Time::from_nanos;
+        let answer = |number, nanos| Answer::of(&"read", at(nanos)).by(ClientId(0)).numbered(number);
+        for (stale, standing, is_retracted) in [(1, 3, false), (3, 3, true), (3, 1, true)] {
+            let mut history = History::<&str, ()>::new();
+            let id = history.invoke(ProcessId(0), ClientId(0), "read", at(10));
+            history.complete(id, Outcome::Ok(()), None, at(20));
+            let mut retractions = Retractions::default();
+            retractions.add_branch(at(5), vec![answer(stale, 12)]);
+            retractions.add_standing(answer(standing, 15));
+            history.retract(&retractions);
+            assert_eq!(history.is_retracted(id), is_retracted, "{stale}, {standing}");
+            assert_eq!(history.retracted_branches().len(), usize::from(is_retracted));
+        }
     }
 }

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
-use stormglass_kit::Sequence;
 
 use super::packed::Packed;
 use crate::{Acknowledgement, Epoch, Request};
@@ -103,14 +102,6 @@ impl Superseded {
         }
         let mut branches: BTreeMap<(Epoch, Time), Vec<(Time, Acknowledgement)>> = BTreeMap::new();
         for (at, ack) in self.standing() {
-            // In the history, a late answer to a read that its client has given up looks like one to the equal read after it.
-            let before =
-                Request { sequence: Sequence(ack.request.sequence.0.wrapping_sub(1)), ..ack.request };
-            if let Some(line) = lines.get_mut(&(before.client, before.sequence))
-                && self.stale.iter().any(|(_, stale)| stale.request == before)
-            {
-                *line = None;
-            }
             match lines.get_mut(&id(&ack)) {
                 Some(line) => *line = None,
                 None if undone.is_some_and(|undone| undone(&ack)) => {
@@ -134,14 +125,31 @@ impl Superseded {
                 None => retractions.add_stale(answer(at, &ack)),
             }
         }
+        let taken_back = self.stale.iter().chain(branches.values().flatten());
+        self.add_equal_reads(taken_back.map(|(_, ack)| ack), &mut retractions);
         for ((_, superseded), answers) in branches {
             let forked = answers.iter().map(|&(at, _)| at).fold(superseded, Time::min);
             retractions.add_branch(forked, answers.iter().map(|(at, ack)| answer(*at, ack)).collect());
         }
         retractions
     }
+
+    /// Adds the standing reads for which one of the `taken_back` answers could be mistaken. No two writes are equal.
+    fn add_equal_reads<'a>(
+        &self,
+        taken_back: impl Iterator<Item = &'a Acknowledgement>,
+        retractions: &mut Retractions,
+    ) {
+        let read = |Request { client, op, .. }| matches!(op, KvOp::Read { .. }).then(|| (client, op.key()));
+        let reads: BTreeSet<_> = taken_back.filter_map(|ack| read(ack.request)).collect();
+        for (at, ack) in
+            self.standing().filter(|(_, ack)| read(ack.request).is_some_and(|it| reads.contains(&it)))
+        {
+            retractions.add_standing(answer(at, &ack));
+        }
+    }
 }
 
 pub(super) fn answer(at: Time, ack: &Acknowledgement) -> Answer {
-    Answer::of(&ack.request.op, at).by(ack.request.client)
+    Answer::of(&ack.request.op, at).by(ack.request.client).numbered(ack.request.sequence.0)
 }
