@@ -183,7 +183,7 @@ impl Trial {
             if is_excused { until_loss } else { all }.add_to(judge, &mut run.figures);
         }
         for verdict in excused.iter().filter(|verdict| !judges.contains(&verdict.check())) {
-            Coverage::new("violations after a loss of data", 0, 1).add_to(verdict.check(), &mut run.figures);
+            Coverage::new(crate::report::AFTER_LOSS, 0, 1).add_to(verdict.check(), &mut run.figures);
         }
     }
 }

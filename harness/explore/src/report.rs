@@ -113,6 +113,10 @@ pub use stormglass_subject::WARNED;
 #[doc(hidden)]
 pub const KNOWN: &str = "runs with a known failure";
 
+/// The cases of a monitor whose violation a loss of data has excused. Other runs have no such cases.
+#[doc(hidden)]
+pub const AFTER_LOSS: &str = "violations after a loss of data";
+
 /// The figure of a run in which one kind of operation was not served within the bound on the RTO, while others were.
 #[doc(hidden)]
 pub const OUTAGE_OF_ONE_KIND: &str = "outage of one kind";

@@ -1,11 +1,11 @@
 //! What each check has judged and excused, in one run or in a sweep, and which written faults never happened.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
-use stormglass_explore::report::{KNOWN, LATE_OPERATIONS, WARNED};
+use stormglass_explore::report::{AFTER_LOSS, KNOWN, LATE_OPERATIONS, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -33,6 +33,9 @@ pub struct Checked {
     /// For each known failure, the runs without it, and as excused those with it.
     #[serde(skip)]
     known: BTreeMap<String, Counts>,
+    /// The checks that a loss of data has excused in some runs of a sweep, but not in all.
+    #[serde(skip)]
+    partly_lost: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -57,7 +60,17 @@ impl Checked {
     /// The cases of all runs of a sweep.
     #[must_use]
     pub fn in_sweep(figures: &Figures) -> Checked {
-        Checked::of(&mut figures.0.iter().map(|(name, one)| (&name[..], one.total())))
+        let mut checked = Checked::of(&mut figures.0.iter().map(|(name, one)| (&name[..], one.total())));
+        let mut runs: BTreeMap<&str, [u64; 2]> = BTreeMap::new();
+        for (name, statistics) in &figures.0 {
+            if let Key::Cases { check, of, counted: Counted::Judged } = Key::of(name) {
+                let most = &mut runs.entry(check).or_default()[usize::from(of == AFTER_LOSS)];
+                *most = statistics.samples.max(*most);
+            }
+        }
+        let partly = runs.into_iter().filter(|(_, [all, lost])| (1..*all).contains(lost));
+        checked.partly_lost = partly.map(|(check, _)| check.to_owned()).collect();
+        checked
     }
 
     fn of(figures: &mut dyn Iterator<Item = (&str, f64)>) -> Checked {
@@ -96,10 +109,9 @@ impl Checked {
     /// The checks that had cases of some kind, and excused all of them.
     #[must_use]
     pub fn all_excused(&self) -> Vec<&str> {
-        let excused = |counts: &Counts| counts.judged == 0 && counts.excused > 0;
         self.checks
             .iter()
-            .filter(|(_, kinds)| kinds.values().any(excused))
+            .filter(|(check, kinds)| kinds.iter().any(|(of, counts)| self.is_all_excused(check, of, *counts)))
             .map(|(check, _)| &check[..])
             .collect()
     }
@@ -218,11 +230,13 @@ impl Checked {
     pub fn rows(&self) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
         for (check, kinds) in &self.checks {
-            for (of, &Counts { judged, excused }) in kinds {
+            for (of, &counts @ Counts { judged, excused }) in kinds {
                 let note = match (judged == 0, excused) {
                     (true, 0) => "judged nothing".to_owned(),
-                    (true, _) => "NOT CHECKED: everything was excused".to_owned(),
-                    (false, 0) => String::new(),
+                    _ if self.is_all_excused(check, of, counts) => {
+                        "NOT CHECKED: everything was excused".to_owned()
+                    }
+                    (true, _) | (false, 0) => String::new(),
                     (false, _) => {
                         format!("{} % judged", u128::from(judged) * 100 / u128::from(judged + excused))
                     }
@@ -233,10 +247,39 @@ impl Checked {
         rows
     }
 
+    fn is_all_excused(&self, check: &str, of: &str, counts: Counts) -> bool {
+        counts.judged == 0 && counts.excused > 0 && !(of == AFTER_LOSS && self.partly_lost.contains(check))
+    }
+
     fn idle_where(&self, holds: &dyn Fn(&str, (&String, &Counts)) -> bool) -> Vec<&str> {
         let idle = self.checks.iter().filter(|(check, kinds)| {
             kinds.values().all(|counts| counts.judged == 0) && kinds.iter().any(|kind| holds(check, kind))
         });
         idle.map(|(check, _)| &check[..]).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_loss_leaves_a_check_unchecked_only_if_every_run_has_one() {
+        let unchecked = |losses: &[bool]| {
+            let mut sweep = Figures::default();
+            for &has_loss in losses {
+                let mut run = Vec::new();
+                Coverage::new("entries", 10, 0).add_to("log-kept", &mut run);
+                if has_loss {
+                    Coverage::new(AFTER_LOSS, 0, 1).add_to("log-kept", &mut run);
+                }
+                sweep.add(&run);
+            }
+            let checked = Checked::in_sweep(&sweep);
+            assert_eq!(checked.table().contains("NOT CHECKED"), !checked.all_excused().is_empty());
+            checked.all_excused() == ["log-kept"]
+        };
+        assert!(unchecked(&[true]) && unchecked(&[true, true]));
+        assert!(!unchecked(&[false]) && !unchecked(&[true, false]));
     }
 }
