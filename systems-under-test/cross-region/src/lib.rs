@@ -20,7 +20,7 @@
 //! **Assumptions.** A controller makes at most one [`Appointment`] for each epoch. Disks keep what they have synced, unless
 //! one whole region loses them. That region counts as down until it has reached all others. `rpo` is measured by
 //! the monotonic clock of the primary's leader; `rpo-writes` needs no clock. A [`Takeover::Forced`] gives up both bounds.
-//! A wiped region uses the terms of its Raft again, so a message that a network holds until after the wipe can make its replicas differ.
+//! A node without data takes the first term of its Raft from its monotonic clock, which must continue across a wipe.
 //!
 //! Sources: Junqueira et al., *Zab* (DSN 2011), for the takeover; Kafka's KIP-101 for truncation by epochs; Amazon Aurora's managed RPO
 //! for a primary that stops when it is too far ahead; Couchbase XDCR for the conflict rules.

@@ -1,6 +1,6 @@
 //! The store as a part of a system: Raft in every node, and a gateway in the leader of each region.
 
-use stormglass_consensus::raft::{Raft, RaftSetup};
+use stormglass_consensus::raft::{Raft, RaftSetup, Term};
 use stormglass_core::prelude::*;
 use stormglass_kit::{Embeds, Part, Protocol};
 
@@ -136,6 +136,8 @@ impl Store {
     /// The node boots.
     pub fn on_start<S: Embeds<Store> + Embeds<RegionRaft>>(&mut self, cx: &mut Context<'_, S>) {
         self.has_past = cx.elapsed() > Time::ZERO;
+        // The region may have lost its disks. Elections take longer than a millisecond, so it has never used this term.
+        self.raft.set_first_term(Term(cx.elapsed().since(Time::ZERO).as_millis()));
         self.raft.on_start(cx);
         self.follow_raft(cx);
     }

@@ -33,6 +33,8 @@ pub struct Raft<M: StateMachine> {
     members: Members,
     /// The state at the start of the log.
     initial: M,
+    /// The term in which a server begins if its disk has none.
+    first_term: Term,
     replica: Boot<Replica<M>>,
 }
 
@@ -41,6 +43,13 @@ impl<M: StateMachine> Raft<M> {
     #[must_use]
     pub fn starting_from(self, initial: M) -> Raft<M> {
         Raft { initial, ..self }
+    }
+
+    /// Lets this server begin in the given term if its disk has none. After a loss of all disks, that term must be greater than all
+    /// earlier ones, or a late message could pass for one of the present leader. Call it before the server starts.
+    #[doc(hidden)]
+    pub const fn set_first_term(&mut self, term: Term) {
+        self.first_term = term;
     }
 
     /// The state of the protocol, for monitors; `None` before the disk has been read.
@@ -118,7 +127,7 @@ impl<M: StateMachine> Raft<M> {
     fn recover<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {
         let configuration = Configuration::new(&self.members.group, self.setup.settings.spares as usize);
         let initial = self.initial.clone().with_configuration(configuration);
-        let replica = Replica::recover(self.setup, self.members.clone(), initial, cx);
+        let replica = Replica::recover(self.setup, self.members.clone(), initial, self.first_term, cx);
         self.replica = Boot::after(replica, S::timer(Timer::Disk), S::event(Event::Unreadable), cx);
     }
 }
@@ -183,7 +192,13 @@ impl<M: StateMachine> Protocol for Raft<M> {
     }
 
     fn new(setup: RaftSetup, me: NodeId, group: &[NodeId]) -> Raft<M> {
-        Raft { setup, members: Members::new(me, group), initial: M::default(), replica: Boot::Unread }
+        Raft {
+            setup,
+            members: Members::new(me, group),
+            initial: M::default(),
+            first_term: Term(0),
+            replica: Boot::Unread,
+        }
     }
 
     fn on_start<S: Embeds<Raft<M>>>(&mut self, cx: &mut Context<'_, S>) {

@@ -69,6 +69,7 @@ impl<M: StateMachine> Replica<M> {
         setup: RaftSetup,
         members: Members,
         machine: M,
+        first_term: Term,
         cx: &mut Context<'_, S>,
     ) -> Result<Replica<M>, RecoveryError> {
         let mut term_and_vote = TermAndVote::open(S::FOLDER, cx)?;
@@ -90,6 +91,9 @@ impl<M: StateMachine> Replica<M> {
         if term_and_vote.term() < log.last().term {
             cx.sometimes(conditions::LOG_AHEAD_OF_TERM, true);
             term_and_vote.enter(log.last().term, None);
+        }
+        if term_and_vote.term() == Term(0) && first_term > Term(0) {
+            term_and_vote.enter(first_term, None);
         }
         if term_and_vote.vote().is_some() {
             cx.sometimes(conditions::RESTART_WITH_VOTE, true);

@@ -77,7 +77,7 @@ impl PartMonitor<Store> for Convergence {
         self.copy_age.observe(at, event);
         let StoreEvent::Stored { region, epoch, origin, last } = *event else { return Verdict::Ok };
         let source = (last.epoch, origin);
-        if region == origin && last.epoch == Epoch(0) {
+        if region == origin && [epoch, Epoch(0)].contains(&last.epoch) {
             self.forget_wiped(source, last.position, node, nodes);
         }
         if region == origin && last.position > 0 && [epoch, Epoch(0)].contains(&last.epoch) {

@@ -25,6 +25,13 @@ pub(super) struct Controller {
 }
 
 impl Controller {
+    /// The primary of a new epoch gets the whole time of detection.
+    pub(super) fn enter(&mut self, epoch: Epoch, now: Time) {
+        if self.epoch != epoch {
+            (self.epoch, self.trusted, self.disturbed) = (epoch, now, now);
+        }
+    }
+
     pub(super) fn hear(&mut self, status: Status, now: Time) {
         // A late status of an earlier epoch says nothing about the present.
         if self
@@ -57,9 +64,7 @@ impl Controller {
         now: Time,
     ) -> Option<Appointment> {
         let Appointment { epoch, primary, takeover } = own.appointment;
-        if self.epoch != epoch {
-            (self.epoch, self.trusted, self.disturbed) = (epoch, now, now);
-        }
+        self.enter(epoch, now);
         let is_recent = |time: Time| now.since(time) <= settings.report_interval() * 2;
         self.reports.retain(|_, &mut (_, heard)| is_recent(heard));
         // A region that needs no other one reports no service only if it does not hear them, so it cannot help with a takeover.
@@ -90,12 +95,13 @@ impl Controller {
             self.disturbed = now;
         }
 
-        // The region after the primary tries first.
-        let count = regions.count() as u64;
-        let rank = (own.region as u64 + count - primary as u64 - 1) % count;
+        // The region after the primary tries first. A silent region has no turn, because this one would not learn of its takeover.
+        let rank_of = |region: Region| ((region + regions.count() - primary - 1) % regions.count()) as u64;
+        let rank = rank_of(own.region);
+        let turn = self.reports.keys().filter(|&&region| rank_of(region) < rank).count() as u64;
         let wants_switchover =
             if own.region == primary { takeover == Takeover::Forced } else { own.region == 0 };
-        let takeover = if now.since(self.trusted) > settings.detection + settings.detection * rank / 2 {
+        let takeover = if now.since(self.trusted) > settings.detection + settings.detection * turn / 2 {
             // Regions that report may not hear this one, so a takeover that has failed is not tried in the same way again.
             let has_failed = settings.store.force_failover && own.region == primary;
             if has_majority && !has_failed { Takeover::Failover } else { Takeover::Forced }

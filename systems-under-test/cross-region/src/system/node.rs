@@ -43,6 +43,13 @@ impl RegionNode {
         controller.decide(status, &self.settings, &self.store.regions, now);
     }
 
+    /// The time of a new primary counts from the commit of its epoch, and not from the next report.
+    fn follow_epoch(&mut self, now: Time) {
+        if let (Some(controller), Some(state)) = (&mut self.controller, self.store.state()) {
+            controller.enter(state.appointment.epoch, now);
+        }
+    }
+
     fn report_and_decide(&mut self, next: Duration, cx: &mut Context<'_, CrossRegion>) {
         cx.set_timer(Timer::Report, next);
         let (Some(status), Some(me)) = (self.store.status(), self.store.leader()) else {
@@ -87,6 +94,7 @@ impl Node<CrossRegion> for RegionNode {
             }
             _ => self.store.on_message(from, message, cx),
         }
+        self.follow_epoch(cx.elapsed());
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, CrossRegion>) {
@@ -99,6 +107,7 @@ impl Node<CrossRegion> for RegionNode {
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, CrossRegion>) {
         self.store.on_synced(sync, &result, cx);
+        self.follow_epoch(cx.elapsed());
     }
 
     fn awaits(&self) -> Option<Awaited> {
