@@ -236,8 +236,9 @@ fn a_read_that_is_repeated_after_a_restore_may_have_either_answer() {
 }
 
 #[test]
-fn a_late_answer_is_not_that_of_the_next_equal_read() {
+fn a_late_answer_is_not_that_of_a_later_equal_read() {
     replays("cross-region/storm", "9301909");
+    passes(include_str!("../../../snapshots/mended/late-read.plan"));
 }
 
 #[test]
@@ -255,4 +256,40 @@ fn a_controller_that_is_elected_during_an_outage_waits_for_no_round() {
     for seed in ["840", "850", "9401789"] {
         replays("deployment/storm", seed);
     }
+}
+
+#[test]
+fn restarts_of_observers_do_not_delay_a_failover() {
+    passes(include_str!("../../../snapshots/mended/restarted-observers.plan"));
+}
+
+#[test]
+fn a_drained_server_is_the_last_resort() {
+    passes(include_str!("../../../snapshots/mended/last-server-drained.plan"));
+}
+
+#[test]
+fn a_region_that_a_second_fault_takes_down_gets_its_own_page() {
+    passes(include_str!("../../../snapshots/mended/zone-and-disk.plan"));
+}
+
+#[test]
+fn a_region_does_not_wait_for_the_turn_of_a_silent_one() {
+    passes(include_str!("../../../snapshots/mended/lone-primary.plan"));
+    replays("cross-region/storm", "9209837");
+}
+
+#[test]
+fn a_record_that_a_wipe_has_destroyed_is_due_nowhere() {
+    passes(include_str!("../../../snapshots/mended/wiped-in-its-epoch.plan"));
+}
+
+#[test]
+fn a_wiped_region_ignores_the_messages_of_its_former_terms() {
+    passes(include_str!("../../../snapshots/mended/former-term.plan"));
+}
+
+#[test]
+fn the_flap_limit_does_not_hold_back_an_operator() {
+    replays("deployment/storm", "23385");
 }

@@ -11,10 +11,11 @@
 //!
 //! **Promise.** A balancer sends nothing to a server that has been down or draining for longer than the *detection
 //! bound* (`fall` probes and one timeout). This holds under late messages and pauses of the balancer. If fewer servers
-//! than the panic threshold seem healthy, the balancer ignores health checks instead of refusing requests. Every
-//! available server gets its share by weight, also while others come and go. The counters of requests in flight are
-//! exact. Under overload, retries stay within their budget, no attempt outlasts its deadline, breakers take failing
-//! servers out, and balancers and servers refuse what they cannot serve in time.
+//! than the panic threshold seem healthy, the balancer ignores health checks instead of refusing requests, and
+//! it uses draining servers if no other is healthy. Every available server gets its share by weight, also while
+//! others come and go. The counters of requests in flight are exact. Under overload, retries stay within their budget,
+//! no attempt outlasts its deadline, breakers take failing servers out, and balancers and servers refuse what they
+//! cannot serve in time.
 //!
 //! **Assumptions.** Monotonic clocks run at about the same rate (200 ppm). Nothing is durable. A request may be served
 //! twice or not at all, and the client gets an honest outcome.

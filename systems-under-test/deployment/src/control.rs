@@ -26,7 +26,7 @@
 //! |---|---|---|---|
 //! | monitor | Each controller writes a probe through every region, on the path of clients. | `probe-interval` | |
 //! | detect | A region has failed when a majority of the controllers have had no successful probe of it for `detection`. A late answer counts as a success. The loss of one of a region's three zones causes no failover. | `detection` | `failover-justified`, `zone-loss-absorbed` |
-//! | decide | The directory commits the next epoch. Its controllers have different election timeouts, so that they do not split their votes repeatedly. After `flap-limit` appointments within `flap-window`, failbacks wait and detection takes twice as long. | `flap-limit`, `flap-window` | `epochs-committed`, `no-flapping` |
+//! | decide | The directory commits the next epoch. Its controllers have different election timeouts, so that they do not split their votes repeatedly. After `flap-limit` appointments within `flap-window`, failbacks wait unless an operator asks for one, and detection takes twice as long. | `flap-limit`, `flap-window` | `epochs-committed`, `no-flapping` |
 //! | fail over | The new primary fences the old one. DNS moves clients to regions with room. | `rpo`, `ttl`, `workers` | `loss-within-rpo`, `traffic-follows`, `within-capacity` |
 //! | verify | If probes do not succeed in time, and the takeover no longer advances, the next region is appointed. | `takeover`, `rto` | `served-within-rto` |
 //! | fail back | The first region must be stable and have caught up. Nothing is lost. | `failback-after` | `no-flapping`, `loss-within-rpo` |

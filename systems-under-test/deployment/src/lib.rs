@@ -26,6 +26,7 @@ mod settings;
 mod layout;
 mod message;
 mod event;
+mod notes;
 mod serving;
 mod control;
 mod backups;

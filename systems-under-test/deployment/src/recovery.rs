@@ -24,7 +24,6 @@ mod edit;
 
 use stormglass_cross_region::{Epoch, Store};
 
-use crate::system::Cx;
 pub(crate) use edit::{Edit, EditKind};
 pub(crate) use power::Power;
 pub(crate) use seed::Seed;
@@ -34,11 +33,4 @@ type Leadership = (u64, Epoch);
 
 fn leadership(store: &Store) -> Option<Leadership> {
     Some((store.raft().leads()?.0, store.status()?.appointment.epoch))
-}
-
-/// Notes on the disk that a step is done. If the note is lost, the node only repeats the step.
-fn remember(file: &str, cx: &mut Cx<'_>) {
-    if cx.disk().open(file).is_ok() {
-        cx.disk().sync_directory();
-    }
 }

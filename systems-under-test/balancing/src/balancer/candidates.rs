@@ -4,6 +4,9 @@
 //! When most servers seem dead, the cause is more likely a problem with the probes or the network. And if the servers
 //! are really dead, sending all requests to the few others would overload them. So below the panic threshold health is
 //! ignored.
+//!
+//! Draining servers are the last resort, as terminating endpoints are in Kubernetes: the healthy ones get requests if no other server is
+//! healthy, and all of them do if there is no other server.
 
 use stormglass_core::id::NodeId;
 use stormglass_core::random::Ratio;
@@ -35,23 +38,19 @@ impl Candidates {
         before: &Candidates,
         now: Time,
     ) -> Candidates {
-        let mut accepting: Vec<(NodeId, u64, bool)> = health
-            .servers()
-            .filter(|(_, state)| !state.draining)
-            .map(|(server, state)| {
-                (server, state.weight, health.is_healthy(state, now) && breakers.allows(server, now, system))
-            })
-            .collect();
-        let count = accepting.len();
-        let healthy = accepting.iter().filter(|&&(.., healthy)| healthy).count();
-        // If all servers are draining, requests go to all of them.
-        if accepting.is_empty() {
-            accepting = health.servers().map(|(server, state)| (server, state.weight, false)).collect();
+        let works = |server, state| health.is_healthy(state, now) && breakers.allows(server, now, system);
+        let (mut accepting, mut healthy) = (0, 0);
+        for (server, state) in health.servers().filter(|(_, state)| !state.draining) {
+            accepting += 1;
+            healthy += usize::from(works(server, state));
         }
-        let panic = panics(system, before, healthy, count);
-        accepting.retain(|&(.., healthy)| healthy || panic);
-        let servers = accepting.into_iter().map(|(server, weight, _)| (server, weight)).collect();
-        Candidates { servers, panic, accepting: count, healthy }
+        let panic = panics(system, before, healthy, accepting);
+        let chosen = health.servers().filter(|&(server, state)| match state.draining {
+            false => panic || works(server, state),
+            true => panic && (accepting == 0 || healthy == 0 && works(server, state)),
+        });
+        let servers = chosen.map(|(server, state)| (server, state.weight)).collect();
+        Candidates { servers, panic, accepting, healthy }
     }
 
     /// Whether the balancer chooses differently than with `other`.

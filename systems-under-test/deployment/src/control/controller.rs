@@ -70,7 +70,7 @@ impl Controller {
             me,
             directory,
             has_past: cx.elapsed().as_nanos() > 0,
-            observer: Observer::new(layout, number, cx.elapsed()),
+            observer: Observer::new(layout, number, cx),
             answers: AnswerLog::default(),
             last_answers: SortedMap::new(),
             reports: SortedMap::new(),
@@ -128,7 +128,7 @@ impl Controller {
                 }
             }
             (_, Message::Store(StoreMessage::Status(status))) => {
-                self.observer.on_status(status.region, layout, now);
+                self.observer.on_status(status.region, layout, cx);
                 self.failover.on_status(status, layout, now);
             }
             (_, Message::Dns(Packet::Forwarded(query))) => {
@@ -185,6 +185,7 @@ impl Controller {
             Control::FailOver(region)
                 if directory.appointment.primary != region || !directory.is_verified() =>
             {
+                self.failover.ordered = Some(region).filter(|&it| it != directory.appointment.primary);
                 return Progress::Waiting("the region to pass its probes and take over");
             }
             Control::Drain(region) if directory.active(layout) == [region] => {

@@ -31,6 +31,8 @@ pub(super) struct Failover {
     goal: Option<(u64, Time)>,
     /// When the home region last reached such a position.
     caught_up: Option<Time>,
+    /// The region for which an operator waits. The flap limit holds back only automatic decisions.
+    pub(super) ordered: Option<Region>,
     /// The verified epoch when this controller last followed. Only a planted bug reads it.
     pub(super) inherited: Epoch,
 }
@@ -45,6 +47,7 @@ impl Failover {
             recent: Vec::new(),
             goal: None,
             caught_up: None,
+            ordered: None,
             inherited: Epoch(0),
         }
     }
@@ -55,6 +58,7 @@ impl Failover {
         if is_new {
             (self.appointment, self.since, self.goal, self.caught_up) = (appointment, now, None, None);
             self.takeover = None;
+            self.ordered.take_if(|region| *region == appointment.primary);
             self.recent.push(now);
         }
         is_new
@@ -204,7 +208,7 @@ impl Failover {
         {
             return None;
         }
-        if self.is_flapping(layout) {
+        if self.is_flapping(layout) && self.ordered != Some(self.home) {
             cx.sometimes(conditions::FAILBACK_DAMPED, true);
             return None;
         }
@@ -213,8 +217,8 @@ impl Failover {
             tell_store(self.home, &StoreMessage::Query, layout, cx);
             return None;
         }
-        let event =
-            if self.home == Appointment::FIRST.primary { Event::FailingBack } else { Event::SwitchingOver };
+        let is_failback = self.home == Appointment::FIRST.primary && !self.is_flapping(layout);
+        let event = if is_failback { Event::FailingBack } else { Event::SwitchingOver };
         cx.emit(event(layout.name(self.home)));
         let abrupt = layout.has(DeploymentBug::FailbackAsFailover);
         Some(self.appoint(self.home, if abrupt { Takeover::Failover } else { Takeover::Switchover { from } }))

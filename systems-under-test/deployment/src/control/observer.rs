@@ -2,6 +2,9 @@
 //!
 //! A probe is a write that takes the path of a client's request. No probe waits for another one, and a late answer counts like any
 //! other: a slow region is not a failed one.
+//!
+//! An observer notes on its disk which regions it suspects. After a restart, one unanswered probe confirms such a suspicion. Otherwise
+//! restarts of the controllers could delay a failover again and again.
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::{ClientId, NodeId};
@@ -17,6 +20,7 @@ use crate::DeploymentBug;
 use crate::event::Event;
 use crate::layout::{Layout, Stack};
 use crate::message::{Answer, Message};
+use crate::notes::{forget, remember};
 use crate::settings::{Settings, Standby};
 use crate::system::Cx;
 
@@ -84,6 +88,8 @@ struct Target {
     dormant: bool,
     detector: Detector,
     suspected: bool,
+    /// It was suspected before the observer restarted, and has not passed a probe since.
+    was_suspected: bool,
     written: Time,
     answered: Option<Time>,
     /// The first and the last of the latest good answers without a gap.
@@ -91,11 +97,20 @@ struct Target {
 }
 
 impl Target {
-    fn passed(&mut self, observed: Time, now: Time, settings: &Settings) {
+    fn passed(&mut self, region: Region, observed: Time, settings: &Settings, cx: &mut Cx<'_>) {
+        let now = cx.elapsed();
         self.detector.heard(observed);
-        self.suspected = false;
+        if self.suspected || self.was_suspected {
+            forget(&note_of(region), cx);
+        }
+        (self.suspected, self.was_suspected) = (false, false);
         let streak = self.streak.filter(|&(_, last)| now.since(last) < settings.detection);
         self.streak = Some((streak.map_or(now, |(first, _)| first), now));
+    }
+
+    /// Whether a suspicion from before the restart is confirmed.
+    const fn is_still_lost(&self) -> bool {
+        self.was_suspected && self.suspected
     }
 
     fn is_off(&self, layout: &Layout) -> bool {
@@ -104,14 +119,15 @@ impl Target {
 }
 
 impl Observer {
-    pub(super) fn new(layout: &Layout, number: usize, now: Time) -> Observer {
-        let Settings { probe_interval, detection, .. } = *layout.settings();
-        let target = |stack: &Stack| Target {
+    pub(super) fn new(layout: &Layout, number: usize, cx: &mut Cx<'_>) -> Observer {
+        let (Settings { probe_interval, detection, .. }, now) = (*layout.settings(), cx.elapsed());
+        let target = |(region, stack): (Region, &Stack)| Target {
             dormant: layout.starts_off(stack.balancers[0]),
             turn: number,
             waiting: false,
             detector: Detector::timeout(detection, now),
             suspected: false,
+            was_suspected: cx.disk().exists(&note_of(region)),
             written: now,
             answered: None,
             streak: None,
@@ -120,7 +136,7 @@ impl Observer {
             number,
             round: 0,
             is_restarted: now > Time::ZERO,
-            targets: layout.stacks.iter().map(target).collect(),
+            targets: layout.stacks.iter().enumerate().map(target).collect(),
             nodes: Watcher::new(&layout.cluster, probe_interval, detection, layout.system.detection_bug, now),
             silent: Vec::new(),
             appointment: (Appointment::FIRST, sequence_at(now)),
@@ -139,9 +155,11 @@ impl Observer {
             }
             if !target.suspected
                 && !target.is_off(layout)
-                && target.detector.suspects(self.nodes.clock().read(cx.elapsed()))
+                && (target.detector.suspects(self.nodes.clock().read(cx.elapsed()))
+                    || target.was_suspected && target.waiting)
             {
                 target.suspected = true;
+                remember(&note_of(region), cx);
                 cx.emit(Event::Suspected(layout.name(region)));
             }
             let unanswered = std::mem::replace(&mut target.waiting, true);
@@ -179,7 +197,7 @@ impl Observer {
         if answer == Answer::Suspended {
             return;
         }
-        target.passed(self.nodes.clock().read(now), now, settings);
+        target.passed(region, self.nodes.clock().read(now), settings, cx);
         if let Answer::Done(_) = answer {
             target.written = self.nodes.clock().read(now);
             let (appointment, first_probe) = self.appointment;
@@ -190,10 +208,10 @@ impl Observer {
     }
 
     /// A pilot light cannot be probed, so the status of its store counts instead.
-    pub(super) fn on_status(&mut self, region: Region, layout: &Layout, now: Time) {
+    pub(super) fn on_status(&mut self, region: Region, layout: &Layout, cx: &mut Cx<'_>) {
         let target = &mut self.targets[region];
         if target.dormant && !target.is_off(layout) {
-            target.passed(self.nodes.clock().read(now), now, layout.settings());
+            target.passed(region, self.nodes.clock().read(cx.elapsed()), layout.settings(), cx);
         }
     }
 
@@ -214,8 +232,9 @@ impl Observer {
         let (observed, settings) = (self.nodes.clock().read(now), layout.settings());
         let recent = |at: Time| now.since(at) < settings.detection / 2;
         let opinion = |target: &Target| Opinion {
-            unwritten: observed.since(target.written),
-            suspected: target.detector.suspects(observed),
+            unwritten: observed.since(target.written)
+                + settings.detection * u64::from(target.is_still_lost()),
+            suspected: target.detector.suspects(observed) || target.is_still_lost(),
             off: target.is_off(layout),
             reachable: target.answered.is_some_and(recent),
             stable: target.streak.is_some_and(|(first, last)| {
@@ -246,6 +265,11 @@ impl Observer {
         });
         healthy.map(|(region, _)| Endpoint(region)).collect()
     }
+}
+
+/// The file that exists while a region is suspected.
+fn note_of(region: Region) -> String {
+    format!("suspects-{region}")
 }
 
 /// Probes are numbered by the monotonic clock, so that their numbers grow across restarts.

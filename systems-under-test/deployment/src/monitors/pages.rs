@@ -10,6 +10,7 @@ use super::audit::Audit;
 use super::{Invariant, Step};
 use crate::control::Alert;
 use crate::event::Event;
+use crate::layout::majority;
 use crate::message::Answer;
 
 #[derive(Clone, Default)]
@@ -89,11 +90,19 @@ impl Invariant for OnePagePerIncident {
             });
             hit.count() * 2 >= layout.stacks.len()
         };
+        // The loss of a zone leaves a majority of replicas, unless another fault hits one of them.
+        let fails_region = |other: &KnownFault| {
+            let Alert::Region(region) = *alert else { return false };
+            let replicas = &layout.stacks[region].replicas;
+            majority(replicas, &|node| !fault.nodes.contains(&node))
+                && !majority(replicas, &|node| !fault.nodes.contains(&node) && !other.nodes.contains(&node))
+        };
         // A node whose disk fails still tells the controllers that it is up.
         let interferes = |Disturbance { fault: other, impact, .. }: &Disturbance| {
             let matters =
                 |node| layout.controllers.contains(node) || in_region(node) && *impact != Impact::DiskFails;
-            *other != fault && (other.nodes.iter().any(matters) || is_back && takes_quorum(other))
+            *other != fault
+                && (other.nodes.iter().any(matters) || fails_region(other) || is_back && takes_quorum(other))
         };
         // The pages of an earlier fault may still be open, or on their way.
         let is_alone = !step.faults_within(step.at.since(fault.at) + rto).iter().any(interferes);

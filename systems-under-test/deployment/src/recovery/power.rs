@@ -2,10 +2,10 @@
 
 use stormglass_core::id::NodeId;
 
-use super::remember;
 use crate::event::Event;
 use crate::layout::Layout;
 use crate::message::Timer;
+use crate::notes::remember;
 use crate::system::Cx;
 
 const FILE: &str = "started";

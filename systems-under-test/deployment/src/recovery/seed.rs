@@ -10,13 +10,14 @@ use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_cross_region::{Image, Request, Store};
 
-use super::{Leadership, leadership, remember};
+use super::{Leadership, leadership};
 use crate::backups::{setup, unpack};
 use crate::conditions;
 use crate::control::is_probe;
 use crate::event::Event;
 use crate::layout::Layout;
 use crate::message::Timer;
+use crate::notes::remember;
 use crate::system::Cx;
 
 const FILE: &str = "seeded";
