@@ -73,10 +73,10 @@ lint:
     cargo clippy -p stormglass-sim -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
-# Runs everything that the gate leaves out, with these seeds of each storm: `just nightly 5000..10000`.
+# Runs everything that the gate leaves out, with these seeds of each storm, or only the named steps: `just nightly 5000..10000 installed`.
 [group('test')]
-nightly seeds="1000":
-    .ci/nightly {{seeds}}
+nightly seeds="1000" *steps:
+    .ci/nightly {{seeds}} {{steps}}
 
 # Runs the tests of drills, copies and hunts that take many runs.
 [group('test')]
