@@ -22,6 +22,10 @@ impl<M: StateMachine> Replica<M> {
         else {
             return;
         };
+        // The log of a new tail may still have entries that were replaced, and a spare would confirm them.
+        if self.is_tail() && !self.caught_up() {
+            return;
+        }
         let last = match self.setup.has(ChainBug::ForwardBeforeDurable) {
             true => self.store.log().last_index(),
             false => self.store.files.durable(),
