@@ -35,7 +35,9 @@ pub(crate) struct Configured<S: System> {
 impl<S: System> Configured<S> {
     /// Whether another check may read the figures of monitors, so that all must run. The verdicts of those that were off are dropped later.
     fn needs_all_monitors(&self, plan: &Plan) -> bool {
-        plan.checks.is_some() && (self.evaluation.reads_figures() || plan.availability.is_some())
+        plan.checks
+            .as_ref()
+            .is_some_and(|named| self.evaluation.reads_figures(named) || plan.availability.is_some())
     }
 }
 

@@ -55,9 +55,13 @@ impl<S: System> Evaluation<S> {
         }
     }
 
-    /// Whether a check may read the figures of monitors.
-    pub(crate) fn reads_figures(&self) -> bool {
-        self.checks.iter().any(|(_, check)| matches!(check, RunCheck::Whole(_) | RunCheck::Partial(_)))
+    /// Whether a check may read the figures of monitors, in a plan that names these checks.
+    pub(crate) fn reads_figures(&self, named: &[String]) -> bool {
+        self.checks.iter().any(|(about, check)| match check {
+            RunCheck::Whole(_) | RunCheck::Partial(_) => true,
+            RunCheck::Serving(_) => named.iter().any(|name| name == about.name),
+            RunCheck::Recovery(_) => false,
+        })
     }
 
     /// Whether a check measures how long clients wait.

@@ -293,3 +293,13 @@ fn a_wiped_region_ignores_the_messages_of_its_former_terms() {
 fn the_flap_limit_does_not_hold_back_an_operator() {
     replays("deployment/storm", "23385");
 }
+
+#[test]
+fn a_new_tail_feeds_no_spare_before_it_has_caught_up() {
+    passes(include_str!("../../../snapshots/mended/stale-new-tail.plan"));
+}
+
+#[test]
+fn a_failover_is_not_due_while_the_flap_limit_holds_it_back() {
+    passes(include_str!("../../../snapshots/mended/third-failover.plan"));
+}

@@ -41,6 +41,8 @@ pub(crate) struct Controller {
     not_serving_since: Option<Time>,
     /// The recent failovers: the epoch that each one ends, and when it began.
     failovers: SortedMap<Epoch, Time>,
+    /// The first and the last round in which the flap limit has held back the latest such failover. Only a monitor reads it.
+    pub(crate) held: Option<(Time, Time)>,
 }
 
 #[derive(Clone, Debug)]
@@ -72,6 +74,7 @@ impl Controller {
             announcements: 0,
             not_serving_since: None,
             failovers: SortedMap::new(),
+            held: None,
         }
     }
 
@@ -182,6 +185,8 @@ impl Controller {
                 return self.appoint(next, cx);
             }
             cx.sometimes(conditions::FAILOVER_LIMITED, true);
+            let earlier = self.held.filter(|&(_, last)| now.since(last) <= self.system.settings().detection);
+            self.held = Some((earlier.map_or(now, |(first, _)| first), now));
         }
         if self.statuses_of(primary, now).any(|status| status.serves == Some(self.announced_epoch())) {
             self.not_serving_since = None;

@@ -54,6 +54,7 @@ mod client;
 mod conditions;
 mod bugs;
 mod monitors;
+mod promises;
 
 pub use bugs::FailoverBug;
 pub use client::FailoverClient;
@@ -78,11 +79,7 @@ pub fn systems() -> Vec<Arc<dyn AnySystem>> {
 #[must_use]
 pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
-    let subject = linearizable_kv::<Failover>().serving(|_, absence, _| {
-        let members::Members { controllers, replicas, copies } = members::Members::of(absence.cluster());
-        absence.leaves_majority_of(&controllers)
-            && absence.working(&replicas) > 0
-            && absence.leaves_majority_of(&copies)
-    });
+    let subject =
+        linearizable_kv::<Failover>().serving_in_run(|run, absence, _| promises::is_owed(run, absence));
     vec![engines.add_to(subject.with_migrations(migrations)).described_by::<Settings>().erased()]
 }

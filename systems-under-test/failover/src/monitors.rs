@@ -1,7 +1,7 @@
 //! Invariants on epochs and failovers.
 
 mod epochs;
-mod failovers;
+pub(crate) mod failovers;
 mod on_disk;
 mod takeovers;
 mod copies_kept;

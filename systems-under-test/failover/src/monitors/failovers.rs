@@ -89,12 +89,18 @@ impl Monitor<Failover> for MajoritySuspects {
     }
 }
 
+/// The figure with the longest time for which the flap limit has held back a failover.
+pub(crate) const HELD: &str = "failover held back";
+
 /// Tracks the recent failovers of the current incarnation of each controller.
 #[derive(Clone, Debug)]
 pub(super) struct NoFlapping {
     window: Duration,
     limit: usize,
     last: Vec<(NodeId, Time)>,
+    /// The controllers that have reached the limit. The others have no reason to wait.
+    limited: SortedSet<NodeId>,
+    held: Option<Duration>,
     judged: u64,
 }
 
@@ -102,7 +108,13 @@ impl NoFlapping {
     pub(super) fn new(settings: Settings) -> NoFlapping {
         // Clocks run at the same rate within 1 %.
         let window = settings.flap_window / 100 * 99;
-        NoFlapping { window, limit: settings.flap_limit as usize, last: Vec::new(), judged: 0 }
+        let limit = settings.flap_limit as usize;
+        NoFlapping { window, limit, last: Vec::new(), limited: SortedSet::new(), held: None, judged: 0 }
+    }
+
+    fn note_waits(&mut self, world: &dyn View<Failover>) {
+        let waits = self.limited.iter().filter_map(|&node| world.node(node)?.controller()?.held);
+        self.held = self.held.max(waits.map(|(first, last)| last.since(first)).max());
     }
 }
 
@@ -120,18 +132,31 @@ impl Monitor<Failover> for NoFlapping {
         Verdict::Ok
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _world: &dyn View<Failover>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Failover>) -> Verdict {
+        self.note_waits(world);
         let Event::FailingOver { from, .. } = *event else { return Verdict::Ok };
         self.last.push((node, at));
         self.last.retain(|&(_, began)| at < began + self.window);
         let count = self.last.iter().filter(|(controller, _)| *controller == node).count();
         self.judged += 1;
+        if count >= self.limit {
+            self.limited.insert(node);
+        }
         if count <= self.limit {
             return Verdict::Ok;
         }
         let (window, limit) = (self.window, self.limit);
         let summary = format!("the group failed over {count} times within {window}; the limit is {limit}");
         violation(self.name(), at, from, summary)
+    }
+
+    fn on_end(&mut self, _at: Time, world: &dyn View<Failover>) -> Verdict {
+        self.note_waits(world);
+        Verdict::Ok
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        Vec::from_iter(self.held.map(|held| Figure::time(HELD, held).about("by `flap-limit`")))
     }
 
     fn coverage(&self) -> Option<Coverage> {
