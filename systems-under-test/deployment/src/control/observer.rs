@@ -261,7 +261,9 @@ impl Observer {
         let knows_better = self.is_restarted && self.targets.iter().any(|target| target.streak.is_some());
         let has_grace = self.round <= if knows_better { 1 } else { GRACE_ROUNDS };
         let healthy = (0..).zip(&self.targets).filter(|(_, target)| {
-            !target.dormant && !target.suspected && (target.streak.is_some() || has_grace)
+            !target.dormant
+                && !target.suspected
+                && (target.streak.is_some() || has_grace && !target.was_suspected)
         });
         healthy.map(|(region, _)| Endpoint(region)).collect()
     }

@@ -93,7 +93,7 @@ impl Invariant for OnePagePerIncident {
         // The loss of a zone leaves a majority of replicas, unless another fault hits one of them.
         let fails_region = |other: &KnownFault| {
             let Alert::Region(region) = *alert else { return false };
-            let replicas = &layout.stacks[region].replicas;
+            let replicas = layout.stacks.get(region).map_or(&[][..], |stack| &stack.replicas);
             majority(replicas, &|node| !fault.nodes.contains(&node))
                 && !majority(replicas, &|node| !fault.nodes.contains(&node) && !other.nodes.contains(&node))
         };
