@@ -50,7 +50,7 @@ SYSTEMS = {
     "storage/src/volume": "raft-on-volume",
 }
 # The deployment embeds these, and uses features that their own storms do not.
-PARTS = {"backup", "cross-region", "detection", "dns"}
+PARTS = {"backup", "consensus", "cross-region", "detection", "dns"}
 
 # The store is a program, and has a sample of its own. Its storm gets this many CPU seconds for each mutant.
 STORE = "systems-under-test/store/"
