@@ -1,7 +1,7 @@
 //! Runs kept plans: minimized failures in the repository, each with its expected result.
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use stormglass_console::kept::{judge_with_page, misplaced};
 use stormglass_core::random::Seed;
@@ -23,7 +23,15 @@ use crate::side_failure::{Cause, SideFailure};
 /// # Errors
 /// The page of the run that has another result, or the mistake in the file.
 pub fn judge(app: &App, file: &Path) -> Result<(), String> {
-    judge_with_page(app.console(), file, failure_page)
+    judge_with_page(app.console(), file, failure_page).map(drop)
+}
+
+/// The results of all kept plans.
+#[derive(Default)]
+pub(crate) struct Judged {
+    pub(crate) wrong: Vec<SideFailure>,
+    /// How many have passed with a warning.
+    pub(crate) partly_checked: usize,
 }
 
 /// The name of a kept plan in tests and reports: `kept/`, and its path in the folder of kept plans without `.toml`.
@@ -33,23 +41,27 @@ pub fn name(library: &Library, file: &Path) -> String {
     path.iter().fold("kept".to_owned(), |name, part| format!("{name}/{}", part.display()))
 }
 
-/// Runs all kept plans. Prints how many have the expected result, and the pages of the others. Returns those others.
+/// Runs all kept plans. Prints how many have the expected result, and the pages of the others.
 ///
 /// # Errors
 /// If the folder cannot be read, or `out` cannot be written to.
-pub(crate) fn judge_all(app: &App, out: &mut dyn Write) -> Result<Vec<SideFailure>, UsageError> {
-    let files = app.library.kept()?;
+pub(crate) fn judge_all(app: &App, out: &mut dyn Write) -> Result<Judged, UsageError> {
+    let (files, mut judged) = (app.library.kept()?, Judged::default());
     warn_about_misplaced(app);
-    let failed = |file: &PathBuf| Some(failed_plan(app, file, judge(app, file).err()?));
-    let wrong: Vec<SideFailure> = files.iter().filter_map(failed).collect();
-    for SideFailure { page, .. } in &wrong {
+    for file in &files {
+        match judge_with_page(app.console(), file, failure_page) {
+            Ok(is_checked) => judged.partly_checked += usize::from(!is_checked),
+            Err(page) => judged.wrong.push(failed_plan(app, file, page)),
+        }
+    }
+    for SideFailure { page, .. } in &judged.wrong {
         print(out, &format!("{page}\n"))?;
     }
     if !files.is_empty() {
-        let expected = files.len() - wrong.len();
+        let expected = files.len() - judged.wrong.len();
         print(out, &format!("kept plans: {expected} of {} as expected\n", files.len()))?;
     }
-    Ok(wrong)
+    Ok(judged)
 }
 
 fn failed_plan(app: &App, file: &Path, page: String) -> SideFailure {

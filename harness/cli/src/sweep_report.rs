@@ -121,6 +121,8 @@ pub(crate) struct SweepReport<'a> {
     pub(crate) not_run: &'a [Loaded],
     /// The number of files that look like scenarios, but did not run.
     pub(crate) left_out: usize,
+    /// The number of kept plans that have passed with a warning.
+    pub(crate) partly_checked_plans: usize,
 }
 
 impl SweepReport<'_> {
@@ -187,7 +189,9 @@ impl SweepReport<'_> {
         let alerts = (alerts > 0 && self.rows != Rows::Systems { is_shipped: true })
             .then(|| format!("alerts of {} NOT CHECKED", count(alerts, "scenario")));
         let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
-        alerts.into_iter().chain(files).collect()
+        let plans = (self.partly_checked_plans > 0)
+            .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
+        alerts.into_iter().chain(files).chain(plans).collect()
     }
 
     fn print_text(

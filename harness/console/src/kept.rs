@@ -51,7 +51,7 @@ fn plans_under(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
 }
 
 /// Runs the kept plan in this file. A plan with a planted bug must violate the expected check, and pass without the bug. A plan
-/// without a planted bug must pass.
+/// without a planted bug must pass. Returns whether it was fully checked, and otherwise prints warnings.
 ///
 /// # Errors
 /// The page of the run that has another result, as `page` writes it, or the mistake in the file.
@@ -59,7 +59,7 @@ pub fn judge_with_page(
     console: Console<'_>,
     file: &Path,
     page: fn(&Failure<'_>) -> String,
-) -> Result<(), String> {
+) -> Result<bool, String> {
     let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
     let head = source.plan_head(&console.registry.names()).map_err(|diagnostics| diagnostics.to_string())?;
     let subject = console.registry.get(&head.system).expect("the header contains a known system");
@@ -90,32 +90,34 @@ pub fn judge_with_page(
     if let Some(reason) = wrong {
         return Err(page(&reason, &report));
     }
+    let mut warnings = Vec::new();
     if expect.is_ok() {
-        warn_about(&source.file, &unchecked(&report));
+        warnings = unchecked(&report);
         if kept.case.is_costly() {
-            warn_about(&source.file, &Checked::in_run(&report.figures).warnings());
+            warnings.extend(Checked::in_run(&report.figures).warnings());
         }
     }
+    warn_about(&source.file, &warnings);
     match kept.correct_version.map(|case| run(&*case)).transpose()? {
         Some(report) if !expect.is_ok() && report.verdict.violation().is_some() => Err(page(
             "This plan was kept for its planted bug. Without the bug the system must pass.",
             &report,
         )),
-        _ => Ok(()),
+        _ => Ok(warnings.is_empty()),
     }
 }
 
 /// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
 /// only the check that failed, so a dead system gets one too.
-fn unchecked(report: &Report) -> Vec<String> {
+pub(crate) fn unchecked(report: &Report) -> Vec<String> {
     let checked = Checked::in_run(&report.figures);
     let (idle, excused) = (checked.idle(), checked.all_excused());
     let is_dead = report.invoked > 0 && report.succeeded == 0 && !idle.is_empty();
-    let dead = is_dead
-        .then(|| format!("{} was NOT CHECKED: no operation of this kept plan succeeded", idle.join(", ")));
+    let dead =
+        is_dead.then(|| format!("{} was NOT CHECKED: no operation of this plan succeeded", idle.join(", ")));
     let unchecked = excused.iter().filter(|check| idle.contains(check));
     unchecked
-        .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this kept plan"))
+        .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this plan"))
         .chain(dead)
         .collect()
 }

@@ -138,7 +138,7 @@ impl PlainTest {
     pub fn run_kept(&self) -> Result<(), String> {
         warn_about_orphans();
         let files = kept::plans_in(&self.kept).map_err(|error| error.to_string())?;
-        files.iter().try_for_each(|file| kept::judge_with_page(self.console(), file, test_page))
+        files.iter().try_for_each(|file| kept::judge_with_page(self.console(), file, test_page).map(drop))
     }
 
     /// The command that replays a seed of its scenario, or of that without its planted bug.

@@ -15,7 +15,7 @@ use stormglass_story::figures::{all_figures, figures_table};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::{extended, failures_folder};
-use crate::kept::missing_violation;
+use crate::kept::{missing_violation, unchecked};
 use crate::minimizing::{MinimizedRun, Minimizer, shrink_options};
 use crate::output::{print, warn_about};
 use crate::single_run::{SingleRun, minimized_case};
@@ -125,6 +125,9 @@ impl Shown {
             )?;
         }
         warn_about(&run.scenario.name, &run.case.remarks());
+        if run.file.is_some() && report.verdict.is_ok() {
+            warn_about(&run.scenario.name, &unchecked(&report));
+        }
         self.unmet_expectation(&report).map_or(Ok(()), |warning| print(out, &format!("\n{warning}")))?;
         Ok(self.exit_status(&report))
     }

@@ -86,7 +86,10 @@ fn outcome(scenario: &Scenario, tally: &Tally) -> String {
             format!("UNKNOWN {} of {}: {}", tally.unknown, tally.runs, by(tally.first_unknown.as_ref()))
         }
         Outcome::Violated => {
-            format!("VIOLATED {} of {}: {}", tally.violated, tally.runs, by(tally.first_violation()))
+            let unknown = tally.first_unknown.as_ref();
+            let unknown = unknown.map(|it| format!("; UNKNOWN {}: {}", tally.unknown, by(Some(it))));
+            let (violated, first) = (tally.violated, by(tally.first_violation()));
+            format!("VIOLATED {violated} of {}: {first}{}", tally.runs, unknown.unwrap_or_default())
         }
     }
 }

@@ -74,6 +74,39 @@ fn a_hunt_notices_the_change_of_a_file_that_its_first_seed_does_not_read() {
     assert!(begins_again());
 }
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[test]
+fn a_hunt_stops_at_a_file_that_changes_and_uses_up_no_seed() {
+    let folder = tempdir().unwrap();
+    let scenario = "name = 'edited'\nabout = 'It reads a script.'\nsystem = 'programs'
+        phases = { warm-up = '999ms', chaos = '1s', idle = '0s', settle = '1s' }
+        [program.a]\nnodes = 1\nready = 'up'\nassertions = true
+        command = ['sh', '-c', '. /project/start.sh; echo up; exec sleep 99']";
+    fs::write(folder.path().join("edited.toml"), scenario).unwrap();
+    fs::write(folder.path().join("start.sh"), "true").unwrap();
+    let script = fs::File::options().write(true).open(folder.path().join("start.sh")).unwrap();
+    let text = std::thread::scope(|scope| {
+        let hunt =
+            scope.spawn(|| crate::installed::run(&folder, "hunt edited.toml --for 60s -j1 --output .", 3));
+        for seconds in (0..).take_while(|_| !hunt.is_finished()) {
+            script.set_modified(std::time::UNIX_EPOCH + std::time::Duration::from_secs(seconds)).unwrap();
+        }
+        hunt.join().unwrap()
+    });
+    assert!(text.contains("something has changed the file") && text.contains("stopped; "), "{text}");
+    assert_eq!(record(&folder)["causes"], serde_json::json!([]));
+}
+
+#[test]
+fn the_last_lines_of_a_hunt_say_that_a_fault_never_happened() {
+    let fault = "fault=[{at='1s',after.event={kind='restart',nth=100000},inject.crash.target='one'}]";
+    let (text, status) = hunt(&tempdir().unwrap(), &format!("raft/storm --set {fault}")).unwrap();
+    assert!(
+        status == ExitStatus::Ok && text.contains("nothing failed, but it was NOT fully checked"),
+        "{text}"
+    );
+}
+
 #[test]
 fn a_hunt_without_its_expected_violation_is_undecided() {
     let (text, status) = hunt(&tempdir().unwrap(), "raft/storm --set expect='violated'").unwrap();

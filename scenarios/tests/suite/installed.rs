@@ -41,6 +41,34 @@ fn a_failure_of_a_shipped_scenario_can_be_kept() {
 }
 
 #[test]
+fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
+    let folder = tempdir().unwrap();
+    let plan = r#"format = 3
+        scenario = "raft/mine"
+        system = "raft"
+        seed = 0
+        cluster = { nodes = ["n1"], clients = 1 }
+        timeline = { warm-up = "0s", chaos = "END", heal = "END", settle = "END", end = "END" }
+        network = { link = { latency = { constant = "1ms" } } }
+        disk = { sync = { constant = "1ms" } }
+        checks = ["linearizable"]
+        expect = "ok"
+        limits = {}
+        faults = []
+        operations = [{ id = 1, at = "0s", client = "c0", op = { write = { key = 0, value = 1 } } }]"#;
+    run(&folder, "new raft/mine", 0);
+    fs::create_dir_all(folder.path().join("snapshots/regressions")).unwrap();
+    for (end, is_checked) in [("2s", true), ("1ms", false)] {
+        fs::write(folder.path().join("snapshots/regressions/a.toml"), plan.replace("END", end)).unwrap();
+        let report = run(&folder, "run --all --seeds 1", 0);
+        assert_eq!(report.contains("everything as expected"), is_checked, "{report}");
+        assert_eq!(report.contains("1 kept plan NOT fully checked"), !is_checked, "{report}");
+        let page = run(&folder, "replay snapshots/regressions/a.toml", 0);
+        assert_eq!(page.contains("linearizable was NOT CHECKED"), !is_checked, "{page}");
+    }
+}
+
+#[test]
 fn the_scenarios_of_the_user_come_first() {
     let folder = tempdir().unwrap();
     run(&folder, "new raft/mine", 0);

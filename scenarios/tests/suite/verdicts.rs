@@ -216,3 +216,9 @@ fn a_storm_whose_faults_are_all_spared_is_undecided() {
     let page = output(r#"run raft/storm --seeds 3 --set nemesis.faults=["wipe"]"#, ExitStatus::Undecided);
     assert_has(&page, &["UNKNOWN: no fault happened"]);
 }
+
+#[test]
+fn a_violation_does_not_hide_the_undecided_seeds_of_its_sweep() {
+    let line = "run raft/storm --set bug=even-quorum --set cluster.nodes=4 --set limits.events=300 --seeds 6 --no-shrink";
+    assert_has(&output(line, ExitStatus::Violated), &["VIOLATED 4 of 6", "; UNKNOWN 2: limits at seed"]);
+}

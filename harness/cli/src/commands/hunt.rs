@@ -105,7 +105,9 @@ impl Hunt {
         }
         drop(progress);
         let status = report(&record, &loaded.scenario, case.engine(), out)?;
-        let stopped = if stoppable.requested() { "stopped; " } else { "" };
+        search.spoiled().map_or(Ok(()), |why| print(out, why))?;
+        let is_stopped = stoppable.requested() || search.spoiled().is_some();
+        let stopped = if is_stopped { "stopped; " } else { "" };
         print(
             out,
             &format!(
@@ -114,7 +116,7 @@ impl Hunt {
                 folder.display()
             ),
         )?;
-        Ok(if stoppable.requested() { status.max(ExitStatus::Undecided) } else { status })
+        Ok(if is_stopped { status.max(ExitStatus::Undecided) } else { status })
     }
 }
 
@@ -153,6 +155,9 @@ fn report(
     remarks.extend(record.causes.iter().enumerate().map(|(index, cause)| format!("{}. {cause}", index + 1)));
     remarks.iter().try_for_each(|remark| print(out, remark))?;
     let found = match (record.causes.len(), &missing) {
+        (0, None) if !checked.omissions().is_empty() => {
+            "nothing failed, but it was NOT fully checked".to_owned()
+        }
         (0, None) => "nothing failed".to_owned(),
         (0, Some(_)) => "nothing failed, but the result is UNKNOWN".to_owned(),
         (causes, _) => count(causes, "cause"),

@@ -90,7 +90,8 @@ impl Run {
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         let stoppable = stop::stoppable();
-        let mut side_failures = self.run_kept_plans(app, &sweeps, repeated, out)?;
+        let kept::Judged { wrong: mut side_failures, partly_checked } =
+            self.run_kept_plans(app, &sweeps, repeated, out)?;
         let scenarios = sweeps.len();
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
         let results = match has_rows {
@@ -119,6 +120,7 @@ impl Run {
             stopped: stopped.then_some(scenarios),
             not_run: &not_run,
             left_out: app.left_out(&self.scenarios).len(),
+            partly_checked_plans: partly_checked,
         };
         report.print(&side_failures, &results, out)?;
         self.warn(&warnings, out)?;
@@ -208,16 +210,16 @@ impl Run {
         Ok(PreparedSweep { loaded, case, seeds })
     }
 
-    /// Runs the kept plans before all scenarios, and returns those that are not as expected. If scenarios were named, only they run.
+    /// Runs the kept plans before all scenarios. If scenarios were named, only they run.
     fn run_kept_plans(
         &self,
         app: &App,
         sweeps: &[PreparedSweep],
         repeated: usize,
         out: &mut dyn Write,
-    ) -> Result<Vec<SideFailure>, UsageError> {
+    ) -> Result<kept::Judged, UsageError> {
         if !self.scenarios.is_empty() {
-            return Ok(Vec::new());
+            return Ok(kept::Judged::default());
         }
         if self.report.format != ReportFormat::Text {
             // The other formats have no place for text.

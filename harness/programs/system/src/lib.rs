@@ -73,5 +73,5 @@ mod requirement;
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
 #[doc(hidden)]
-pub use system::{Execution, Inspection, add_files_read, have_files_changed, unpack_image};
+pub use system::{CHANGED, Execution, Inspection, add_files_read, have_files_changed, unpack_image};
 pub use system::{requirements, save_files, subject, unpack};

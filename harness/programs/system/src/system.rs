@@ -48,7 +48,7 @@ mod inputs;
 
 pub use execution::Execution;
 pub use images::unpack_image;
-pub use inputs::{add_files_read, have_files_changed};
+pub use inputs::{CHANGED, add_files_read, have_files_changed};
 pub use inspection::Inspection;
 pub use packages::unpack;
 pub use subject::{requirements, save_files, subject};

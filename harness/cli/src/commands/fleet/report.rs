@@ -59,6 +59,7 @@ impl Report {
             stopped: None,
             not_run: &[],
             left_out: 0,
+            partly_checked_plans: 0,
         };
         let mut side_failures = conflicts(app, &folder, &results)?;
         if replayable {

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
@@ -32,6 +32,8 @@ pub(super) struct Search {
 struct Shared {
     is_over: AtomicBool,
     results: Mutex<Results>,
+    /// Why it has ended early: a file has changed.
+    spoiled: OnceLock<String>,
 }
 
 /// What has not been collected yet.
@@ -67,6 +69,14 @@ impl Search {
         let sweep = thread::spawn(move || {
             let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
             let ended = sweep.run(&*case, |report| {
+                #[cfg(feature = "programs")]
+                if let stormglass_core::verdict::Verdict::Unknown(undecided) = &report.verdict
+                    && undecided.reason.contains(stormglass_programs::CHANGED)
+                {
+                    own.spoiled.get_or_init(|| undecided.reason.clone());
+                    own.is_over.store(true, Ordering::Relaxed);
+                    return ControlFlow::Break(());
+                }
                 let mut results = results();
                 results.finds.extend(Find::of(&report, has_logs));
                 results.tally.add(report, &Expect::Ok);
@@ -84,6 +94,11 @@ impl Search {
     /// Set when the time is up, or the user has asked to stop.
     pub(super) fn is_over(&self) -> &AtomicBool {
         &self.shared.is_over
+    }
+
+    /// The reason if it has ended because a file has changed. The seed that has noticed this is not counted.
+    pub(super) fn spoiled(&self) -> Option<&String> {
+        self.shared.spoiled.get()
     }
 
     /// Waits a moment, and adds the new results to the record. Returns whether they are the last ones.

@@ -340,13 +340,7 @@ impl Computer {
             } else {
                 "something has changed the file"
             };
-            self.fail(
-                format!(
-                    "{what} {} since an earlier run read it, so runs would not repeat; begin again",
-                    real.display()
-                ),
-                cx,
-            );
+            self.fail(format!("{what} {} {}", real.display(), super::inputs::CHANGED), cx);
         }
         super::inputs::note(&real);
         if let Some(opened) = &member.programs.opened {

@@ -17,6 +17,9 @@ use super::programs::{Programs, RealFiles};
 /// A warning names at most this many files.
 const NAMED_MAX: usize = 8;
 
+/// The end of the reason of a run that has met a changed file. All later runs of this process that read it are undecided too.
+pub const CHANGED: &str = "since an earlier run read it, so runs would not repeat; begin again";
+
 /// The real files that any run of this process has read.
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
