@@ -303,3 +303,8 @@ fn a_new_tail_feeds_no_spare_before_it_has_caught_up() {
 fn a_failover_is_not_due_while_the_flap_limit_holds_it_back() {
     passes(include_str!("../../../snapshots/mended/third-failover.plan"));
 }
+
+#[test]
+fn a_request_has_not_waited_before_the_start_of_its_balancer() {
+    passes(include_str!("../../../snapshots/mended/same-instant.plan"));
+}

@@ -25,10 +25,11 @@ impl<N: Member> PartMonitor<N> for AttemptLimit {
     }
 
     fn reads(&self, event: &Event) -> bool {
-        matches!(event, Event::Sent { .. })
+        matches!(event, Event::Sent { .. } | Event::Started)
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        forget_at_start(&mut self.retries, node, event);
         let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         if !sent.is_retry {
             return Verdict::Ok;
@@ -114,10 +115,11 @@ impl<N: Member> PartMonitor<N> for WithinDeadline {
     }
 
     fn reads(&self, event: &Event) -> bool {
-        matches!(event, Event::Sent { .. })
+        matches!(event, Event::Sent { .. } | Event::Started)
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
+        forget_at_start(&mut self.arrivals, node, event);
         let Some(sent) = Dispatch::of(node, event, fleet) else { return Verdict::Ok };
         let Some(within) = sent.attempt.call.within else { return Verdict::Ok };
         let spent = at.since(*of_request(&mut self.arrivals, node, &sent, at));
@@ -142,6 +144,13 @@ impl<N: Member> PartMonitor<N> for WithinDeadline {
 
 /// A value for each balancer and request. The id of its first attempt identifies a request.
 type ByRequest<T> = SortedMap<NodeId, SortedMap<AttemptId, T>>;
+
+/// A balancer that starts twice in one instant uses the same ids again.
+fn forget_at_start<T>(values: &mut ByRequest<T>, node: NodeId, event: &Event) {
+    if matches!(event, Event::Started) {
+        values.remove(&node);
+    }
+}
 
 /// The value for the request of an attempt. Forgets requests that are older than all those in flight.
 fn of_request<'m, T>(
