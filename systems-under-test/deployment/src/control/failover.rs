@@ -208,7 +208,8 @@ impl Failover {
         {
             return None;
         }
-        if self.is_flapping(layout) && self.ordered != Some(self.home) {
+        let is_overruled = self.is_flapping(layout) && self.ordered == Some(self.home);
+        if self.is_flapping(layout) && !is_overruled {
             cx.sometimes(conditions::FAILBACK_DAMPED, true);
             return None;
         }
@@ -217,7 +218,7 @@ impl Failover {
             tell_store(self.home, &StoreMessage::Query, layout, cx);
             return None;
         }
-        let is_failback = self.home == Appointment::FIRST.primary && !self.is_flapping(layout);
+        let is_failback = self.home == Appointment::FIRST.primary && !is_overruled;
         let event = if is_failback { Event::FailingBack } else { Event::SwitchingOver };
         cx.emit(event(layout.name(self.home)));
         let abrupt = layout.has(DeploymentBug::FailbackAsFailover);
