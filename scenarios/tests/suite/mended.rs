@@ -276,6 +276,7 @@ fn a_region_that_a_second_fault_takes_down_gets_its_own_page() {
 #[test]
 fn a_region_does_not_wait_for_the_turn_of_a_silent_one() {
     passes(include_str!("../../../snapshots/mended/lone-primary.plan"));
+    passes(include_str!("../../../snapshots/mended/deaf-forcer.plan"));
     replays("cross-region/storm", "9209837");
 }
 
