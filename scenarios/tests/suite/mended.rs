@@ -309,3 +309,11 @@ fn a_failover_is_not_due_while_the_flap_limit_holds_it_back() {
 fn a_request_has_not_waited_before_the_start_of_its_balancer() {
     passes(include_str!("../../../snapshots/mended/same-instant.plan"));
 }
+
+/// The plan has six writes, and the second takeover restores none of them.
+#[test]
+fn a_repeated_write_that_is_lost_again_counts_as_itself() {
+    let plan = include_str!("../../../snapshots/mended/lost-twice.plan");
+    let text = crate::bounds::written("replay FILE", plan, ExitStatus::Ok);
+    crate::verdicts::assert_has(&text, &["lost writes 6 "]);
+}

@@ -18,19 +18,20 @@ pub struct Answer {
     client: Option<ClientId>,
     op: Option<String>,
     number: Option<u64>,
+    may_be_repeated: bool,
 }
 
 impl Answer {
     /// The answer that a node sent to this client at this time.
     #[must_use]
     pub const fn to(client: ClientId, at: Time) -> Answer {
-        Answer { at, client: Some(client), op: None, number: None }
+        Answer { at, client: Some(client), op: None, number: None, may_be_repeated: false }
     }
 
     /// The answer that a node sent at this time for this operation. `Debug` must print it like the operation in the history.
     #[must_use]
     pub fn of(op: &dyn Debug, at: Time) -> Answer {
-        Answer { at, client: None, op: Some(format!("{op:?}")), number: None }
+        Answer { at, client: None, op: Some(format!("{op:?}")), number: None, may_be_repeated: false }
     }
 
     /// The same answer, for an operation of this client only.
@@ -48,12 +49,22 @@ impl Answer {
         Answer { number: Some(number), ..self }
     }
 
+    /// The same answer, for a write that may have succeeded earlier, and that its client repeats after a loss. It must be made with [`Answer::of`], and
+    /// no other write may be equal.
+    #[must_use]
+    pub fn perhaps_repeated(self) -> Answer {
+        Answer { may_be_repeated: true, ..self }
+    }
+
     /// The successful operation that it answered. There is none if the client gave up, or is not a client of the workload.
     fn find<O: Debug, R>(&self, history: &History<O, R>) -> Option<OperationId> {
         let operations = history.operations();
         let begun = &operations[..operations.partition_point(|one| one.invoked.at <= self.at)];
         let matches = |one: &Operation<O, R>| {
-            one.outcome.ok().and(one.completed).is_some_and(|completed| completed.at >= self.at)
+            one.outcome
+                .ok()
+                .and(one.completed)
+                .is_some_and(|completed| completed.at >= self.at || self.may_be_repeated)
                 && self.client.is_none_or(|client| client == one.client)
                 && self.op.as_ref().is_none_or(|op| *op == format!("{:?}", one.op))
         };

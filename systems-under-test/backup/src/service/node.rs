@@ -1,6 +1,7 @@
 //! A node of the system `backup`.
 
 use stormglass_core::prelude::*;
+use stormglass_kit::Command;
 use stormglass_kit::Setup;
 
 use super::primary::Primary;
@@ -31,6 +32,12 @@ impl BackupNode {
 
     pub(super) fn primary(&self) -> Option<&Primary> {
         if let Kind::Server(server) = &self.0 { server.primary() } else { None }
+    }
+
+    /// The last command in the journal of a server, for monitors.
+    pub(super) fn last_command(&self) -> Option<Command> {
+        let Kind::Server(server) = &self.0 else { return None };
+        server.journal()?.unsaved.back().map(|&(_, command)| command)
     }
 
     pub(super) fn store(&self) -> Option<&ObjectStore> {

@@ -103,6 +103,10 @@ impl Server {
         if let Some((_, Duty::Primary(primary))) = &self.running { Some(primary) } else { None }
     }
 
+    pub(super) fn journal(&self) -> Option<&WriteJournal> {
+        self.running.as_ref().map(|(journal, _)| journal)
+    }
+
     /// Handles a response of an object store.
     fn on_response(&mut self, message: &Message, cx: &mut Context<'_, Backup>) {
         for drill in &mut self.drills {

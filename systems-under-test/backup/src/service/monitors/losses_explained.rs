@@ -1,25 +1,43 @@
 //! Attributes each loss of acknowledged writes to a fault.
 
+use std::collections::BTreeMap;
+
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::{Answer, Retractions};
 use stormglass_core::monitor::KnownFault;
+use stormglass_core::op::kv::KvOp;
 use stormglass_core::prelude::*;
+use stormglass_kit::{Command, Sequence};
 
-use super::epochs::{Epochs, Takeover, describe};
+use super::epochs::{Acknowledged, Epochs, Takeover, describe};
 use crate::archive::verdict;
-use crate::service::{Backup, ServiceEvent, Settings};
+use crate::service::{Backup, BackupNode, ServiceEvent, Settings};
 
 #[derive(Clone)]
 pub(super) struct LossesExplained {
     settings: Settings,
     epochs: Epochs,
     faults: Vec<Disturbance>,
+    /// The operation of each request. A client may have begun another one by the time of the answer, if it has given up or repeats a lost write.
+    writes: BTreeMap<(ClientId, Sequence), KvOp>,
 }
 
 impl LossesExplained {
     pub(super) fn new(settings: &Settings) -> LossesExplained {
-        LossesExplained { settings: *settings, epochs: Epochs::default(), faults: Vec::new() }
+        LossesExplained {
+            settings: *settings,
+            epochs: Epochs::default(),
+            faults: Vec::new(),
+            writes: BTreeMap::new(),
+        }
+    }
+
+    fn answer(&self, write: &Acknowledged) -> Answer {
+        let (client, at) = (write.id.0, write.at);
+        self.writes
+            .get(&write.id)
+            .map_or(Answer::to(client, at), |op| Answer::of(op, at).by(client).perhaps_repeated())
     }
 
     /// A primary that resumes by itself loses writes only with its disk. Otherwise a fault must have been active between the time in which
@@ -58,6 +76,12 @@ impl Monitor<Backup> for LossesExplained {
         world: &dyn View<Backup>,
     ) -> Verdict {
         self.epochs.observe(at, node, event, world.cluster());
+        if let ServiceEvent::Applied { .. } = event
+            && let Some(Command::Client { client, sequence, op }) =
+                world.node(node).and_then(BackupNode::last_command)
+        {
+            self.writes.insert((client, sequence), op);
+        }
         if matches!(event, ServiceEvent::Serving(_)) { self.on_end(at, world) } else { Verdict::Ok }
     }
 
@@ -105,8 +129,7 @@ impl Monitor<Backup> for LossesExplained {
     fn retractions(&self) -> Option<Retractions> {
         let mut retractions = Retractions::default();
         for takeover in self.epochs.takeovers() {
-            retractions
-                .add_loss(takeover.lost.iter().map(|write| Answer::to(write.id.0, write.at)).collect());
+            retractions.add_loss(takeover.lost.iter().map(|write| self.answer(write)).collect());
         }
         Some(retractions)
     }
