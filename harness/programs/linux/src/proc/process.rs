@@ -8,7 +8,7 @@ use super::system;
 use crate::calls::Pending;
 use crate::clock::{MILLISECOND, Nanos};
 use crate::os::Os;
-use crate::tasks::{Id, Process, Program, State, Thread};
+use crate::tasks::{Id, Process, Program, State, Thread, signals};
 
 /// The memory that each process seems to use, in KiB.
 const RESIDENT: u64 = 16 << 10;
@@ -56,7 +56,7 @@ pub(super) fn text(os: &Os, id: Id, thread: Id, file: &str) -> Option<Vec<u8>> {
         "smaps_rollup" => format!("00400000-7ffffffff000 ---p 00000000 00:00 0 [rollup]\n{}", usage(RESIDENT)),
         "mounts" | "mountinfo" => system::mounts(file == "mountinfo"),
         "statm" => format!("{pages} {pages} 0 0 0 {pages} 0\n"),
-        "status" => format!("Name:\t{name}\nState:\t{}\nTgid:\t{id}\nPid:\t{own_id}\n", state(process, thread)) + &status(os, process, threads.len()),
+        "status" => format!("Name:\t{name}\nState:\t{}\nTgid:\t{id}\nPid:\t{own_id}\n", state(process, thread)) + &status(os, process, thread, threads.len()),
         _ => {
             let (family, ticks) = (process.family, if own_id == id { process.time } else { thread.time } / TICK);
             let (nice, started) = (thread.scheduling.nice, process.started / TICK);
@@ -76,7 +76,7 @@ const fn state(process: &Process, thread: &Thread) -> &'static str {
     }
 }
 
-fn status(os: &Os, process: &Process, threads: usize) -> String {
+fn status(os: &Os, process: &Process, thread: &Thread, threads: usize) -> String {
     let own = &process.credentials;
     let ids = |[real, effective, saved]: [u32; 3]| format!("{real}\t{effective}\t{saved}\t{effective}");
     let groups: String = own.other_groups.iter().map(|group| format!("{group} ")).collect();
@@ -97,6 +97,8 @@ fn status(os: &Os, process: &Process, threads: usize) -> String {
             .map(|it| 1 << (it - 1))
             .sum()
     };
+    let ([own_pending, shared], blocked) = (signals::pending_apart(thread, process), thread.signals.mask);
+    _ = writeln!(text, "SigPnd:\t{own_pending:016x}\nShdPnd:\t{shared:016x}\nSigBlk:\t{blocked:016x}");
     _ = writeln!(text, "SigIgn:\t{:016x}\nSigCgt:\t{:016x}", with(1..=1), with(2..=u64::MAX));
     let sets = [own.inheritable, own.permitted, own.effective, own.bounding, own.ambient];
     for (name, set) in ["Inh", "Prm", "Eff", "Bnd", "Amb"].into_iter().zip(sets) {

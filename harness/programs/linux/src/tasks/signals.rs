@@ -194,6 +194,11 @@ pub(crate) fn pending(tasks: &Tasks, id: Id) -> Set {
     tasks.thread(id).signals.queue.set() | tasks.process_of(id).signals.queue.set()
 }
 
+/// The signals that wait for a thread, and those that wait for its process.
+pub(crate) fn pending_apart(thread: &Thread, process: &Process) -> [Set; 2] {
+    [thread.signals.queue.set(), process.signals.queue.set()]
+}
+
 pub(crate) fn any_pending(thread: &Thread, process: &Process) -> bool {
     !thread.signals.queue.0.is_empty() || !process.signals.queue.0.is_empty()
 }

@@ -254,6 +254,25 @@ CASE(threads) {
     SHOW(join(start_thread(report_pending, NULL)));
 }
 
+static void *show_sets(void *unused) {
+    char line[256];
+    sprintf(line, "/proc/self/task/%d/status", gettid());
+    FILE *status = fopen(line, "r");
+    while (fgets(line, sizeof line, status))
+        if (strstr(line, "Pnd:") || strstr(line, "SigBlk:")) say("%s", strtok(line, "\n"));
+    fclose(status);
+    return NULL;
+}
+
+CASE(the_status_of_a_thread_has_its_signals) {
+    block(SIGUSR1);
+    block(SIGUSR2);
+    raise(SIGUSR1);
+    kill(getpid(), SIGUSR2);
+    show_sets(NULL);
+    join(start_thread(show_sets, NULL));
+}
+
 CASE(a_signal_reaches_a_spinning_thread) {
     start_interrupting(count_signal, SA_RESTART);
     while (!handled[SIGALRM]) {}
