@@ -18,7 +18,7 @@ const INTERPRETERS: [&str; 14] = [
     "python", "java", "node", "ruby", "perl", "php", "lua", "beam.smp", "dotnet", "bash", "dash", "busybox",
     "gawk", "mawk",
 ];
-/// An executable in one of these folders is a small tool if it has fewer functions.
+/// An executable in one of these folders is a small tool if it has fewer functions, and is no server.
 const TOOLS: ([&str; 4], usize) = (["/bin/", "/sbin/", "/usr/bin/", "/usr/sbin/"], 1_000);
 /// Other limits of waits are no timers of a protocol.
 const WAITS: std::ops::RangeInclusive<Nanos> = 10 * MILLISECOND..=3_600 * SECOND;
@@ -88,7 +88,7 @@ pub(crate) fn prepare(os: &mut Os, id: Id) -> Result<(), Failure> {
     let total = functions.all().len();
     if total == 0
         || module.is_opaque()
-        || total < TOOLS.1 && TOOLS.0.iter().any(|folder| path.starts_with(folder))
+        || total < TOOLS.1 && TOOLS.0.iter().any(|folder| path.starts_with(folder)) && !module.can_listen()
     {
         return Ok(());
     }

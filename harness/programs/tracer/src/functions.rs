@@ -11,6 +11,8 @@ use crate::stack::Module;
 
 /// A longer function is searched only this far.
 const LONGEST: u64 = 1 << 16;
+/// The imports of a small program are within this many bytes.
+const IMPORTS: u64 = 1 << 15;
 
 #[derive(Debug)]
 pub struct Function {
@@ -64,6 +66,13 @@ impl Module {
     #[must_use]
     pub fn is_opaque(&self) -> bool {
         self.tables().is_mostly_outside(self.functions().all())
+    }
+
+    /// Whether a small program imports `listen`. The names of its imports are near the start of its file.
+    #[must_use]
+    pub fn can_listen(&self) -> bool {
+        let end = self.file.metadata().map_or(0, |it| it.len().min(IMPORTS));
+        read(&self.file, 0..end).split(|&byte| byte == 0).any(|name| name == b"listen")
     }
 
     /// The instructions of one of its functions before which a thread can be preempted, by their distance from its entry.
