@@ -71,6 +71,10 @@ const AIMS: usize = 3;
 /// How long a cut run continues after the violation.
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
+/// The checks of programs that give them the settle phase to deliver something. The user's checker may be one.
+const DUE_AFTER_SETTLING: [&str; 6] =
+    ["messages-are-kept", "redelivery", "sends-are-kept", "commits", "transfers-are-kept", "checker"];
+
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
 pub(crate) type Observe<'o> =
     &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
@@ -173,7 +177,7 @@ impl CostlySearch<'_> {
     /// Ends the run at the violation. A violation without a time is searched by halving.
     fn cut(&mut self) {
         let check = self.search.finding.signature.check.clone();
-        self.keeps_timeline = self.search.is_about_service();
+        self.keeps_timeline = self.search.is_about_service() || self.needs_settle_phase();
         let (best, end) = (self.search.best.clone(), self.search.best.timeline.end);
         match self.search.finding.at {
             // The measured availability depends on the length of the run.
@@ -184,8 +188,16 @@ impl CostlySearch<'_> {
                 let is_last = candidates.len() < MARGINS.len();
                 self.keeps_timeline |= !self.first(candidates) && !is_last;
             }
+            None if self.needs_settle_phase() => {}
             None => self.search.run(super::pass::cut, 0),
         }
+    }
+
+    /// Whether the violation is something that was due after the settle phase. A correct system would miss it too if that phase became shorter.
+    fn needs_settle_phase(&self) -> bool {
+        let finding = &self.search.finding;
+        DUE_AFTER_SETTLING.contains(&&finding.signature.check[..])
+            && finding.at.is_none_or(|at| at >= self.search.best.timeline.settle)
     }
 
     /// Removes the faults that began well after an answer of the witness. The run stays the same until then, so no luck is needed.

@@ -130,7 +130,8 @@ impl CostlySearch<'_> {
 
     /// Ends the run soon after the violation. The margin lets the last operation complete even if a fixed system is a little slower.
     fn end_at_violation(&mut self) {
-        let Some(at) = self.search.finding.at.filter(|_| !self.keeps_timeline) else { return };
+        let can_move = !self.keeps_timeline || self.needs_settle_phase();
+        let Some(at) = self.search.finding.at.filter(|_| can_move) else { return };
         let end = Time::from_nanos((at + MARGIN).as_nanos().next_multiple_of(STEPS[0].as_nanos()));
         self.first(vec![with_end(&self.search.best, end)]);
     }
