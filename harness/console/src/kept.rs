@@ -13,6 +13,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_story::coverage::Checked;
 use stormglass_story::failure::Failure;
+use stormglass_story::result::Tally;
 
 use crate::Console;
 use crate::exit::UsageError;
@@ -108,7 +109,7 @@ pub fn judge_with_page(
 }
 
 /// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
-/// only the check that failed, so a dead system gets one too.
+/// only the check that failed, so a dead system gets one too. So does a fault that the code no longer meets, such as a crash at a renamed point.
 pub(crate) fn unchecked(report: &Report) -> Vec<String> {
     let checked = Checked::in_run(&report.figures);
     let (idle, excused) = (checked.idle(), checked.all_excused());
@@ -119,6 +120,7 @@ pub(crate) fn unchecked(report: &Report) -> Vec<String> {
     unchecked
         .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this plan"))
         .chain(dead)
+        .chain(Tally::of_faults(report).never_happened("plan"))
         .collect()
 }
 

@@ -124,12 +124,18 @@ impl Shown {
                 &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
             )?;
         }
-        warn_about(&run.scenario.name, &run.case.remarks());
-        if run.file.is_some() && report.verdict.is_ok() {
-            warn_about(&run.scenario.name, &unchecked(&report));
-        }
+        self.warn(&report);
         self.unmet_expectation(&report).map_or(Ok(()), |warning| print(out, &format!("\n{warning}")))?;
         Ok(self.exit_status(&report))
+    }
+
+    /// Prints the remarks of the case, and what a saved plan that passes has left unchecked.
+    pub fn warn(&self, report: &Report) {
+        let run = &self.run;
+        warn_about(&run.scenario.name, &run.case.remarks());
+        if run.file.is_some() && report.verdict.is_ok() {
+            warn_about(&run.scenario.name, &unchecked(report));
+        }
     }
 
     /// The content of its page, whose run has this report.

@@ -30,6 +30,7 @@ use std::sync::Arc;
 
 use stormglass_availability::Measures;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Key;
 use stormglass_core::history::Operation;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Tracing};
@@ -41,6 +42,7 @@ use stormglass_subject::{FinishedRun, recovers};
 
 use crate::names::{HANG, PANIC};
 use crate::prepare::Trial;
+use crate::report::ALERTS;
 use crate::run;
 use bounded::Excess;
 
@@ -80,8 +82,8 @@ impl Trial {
             return JudgedRun { outline: run.history.outline(), run, verdicts, measures, expected_loss };
         }
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
-        saved::add_warnings(self, &mut run);
         let outline = run.history.outline();
+        saved::add_warnings(self, &mut run, &outline);
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
             let judgement = recovers::judge(&*self.system, plan, &run, &outline);
@@ -123,6 +125,7 @@ impl Trial {
         outside::prefer_refusal(&mut verdicts);
         let (expected_loss, excused) = self.remove_expected_losses(&run, &mut verdicts);
         self.count_judged_operations(&mut run, &outline, &excused);
+        self.count_absent_checks(&mut run);
         let is_strict = self.setup.is_drill && self.is_enabled(WITHIN_BOUNDS.name);
         bounded::judge(
             plan,
@@ -166,6 +169,19 @@ impl Trial {
         ]
         .contains(&check)
             || self.setup.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
+    }
+
+    /// Some checks exist only with a setting. If `checks` names no other, they are listed with no case, so that the sweep does not pass.
+    fn count_absent_checks(&self, run: &mut FinishedRun) {
+        let named = self.setup.checks.iter().flatten();
+        let named = named.filter(|name| ![WITHIN_BOUNDS.name, "vacuity"].contains(&name.as_str()));
+        let is_present = |name: &String| {
+            name == ALERTS
+                || run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if check == name))
+        };
+        if !named.clone().any(is_present) {
+            named.for_each(|name| Coverage::new("cases", 0, 0).add_to(name, &mut run.figures));
+        }
     }
 
     /// A judge of histories has judged the successful operations. If its violation was `excused`, it has judged those before the loss of data.

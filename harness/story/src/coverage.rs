@@ -132,10 +132,9 @@ impl Checked {
         let named = scenario.checks.as_ref()?;
         let idle = self
             .idle_where(&|check, (of, _)| of != Coverage::EVENTS && named.iter().any(|name| name == check));
-        let has_others = self
-            .checks
-            .keys()
-            .any(|check| !["vacuity", WITHIN_BOUNDS].contains(&&check[..]) && !idle.contains(&&check[..]));
+        let has_others = self.checks.keys().any(|check| {
+            !["vacuity", "limits", WITHIN_BOUNDS].contains(&&check[..]) && !idle.contains(&&check[..])
+        });
         (!idle.is_empty() && !has_others).then(|| format!("{} judged nothing", idle.join(", ")))
     }
 

@@ -11,6 +11,7 @@ use stormglass_explore::shrink::EndReason;
 use stormglass_plan::scenario::Scenario;
 
 use crate::coverage::Checked;
+use crate::result::Tally;
 
 /// The content of a failure page.
 #[derive(Clone, Copy)]
@@ -89,6 +90,9 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             let partly = checked.all_excused().into_iter().filter(|check| !idle.contains(check));
             for check in partly {
                 indent(&mut page, &format!("{check} excused all of its cases of one kind"));
+            }
+            if let Some(reason) = Tally::of_faults(shown).missing_faults(scenario) {
+                indent(&mut page, &format!("NOT FULLY CHECKED: {reason}"));
             }
             checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
             shown.expected_loss.iter().for_each(|loss| indent(&mut page, &format!("expected loss: {loss}")));

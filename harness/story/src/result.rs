@@ -225,6 +225,20 @@ impl Tally {
     /// As [`Checked::missing`], and also a nemesis that the budget kept from all nodes, or a drill whose faults did nothing.
     #[must_use]
     pub fn missing(&self, scenario: &Scenario) -> Option<String> {
+        self.checked().missing(scenario).or_else(|| self.missing_faults(scenario))
+    }
+
+    /// The faults and figures of one run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_faults(report: &Report) -> Tally {
+        let mut tally =
+            Tally { faults: report.faults as u64, effects: report.effects.clone(), ..Tally::default() };
+        tally.figures.add(&report.figures);
+        tally
+    }
+
+    pub(crate) fn missing_faults(&self, scenario: &Scenario) -> Option<String> {
         let is_spared = |kind: &Kind| self.always_spared().any(|(spared, _)| spared == *kind);
         let is_idle = scenario
             .nemesis
@@ -232,14 +246,17 @@ impl Tally {
             .and_then(|it| it.faults.as_ref())
             .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
         let reason = || "no fault happened, because the `budget` spared every node".to_owned();
-        self.checked().missing(scenario).or_else(|| (is_idle && self.faults == 0).then(reason)).or_else(
-            || self.never_happened().filter(|_| scenario.nemesis.is_none() && !scenario.faults.is_empty()),
-        )
+        let is_drill = scenario.nemesis.is_none() && !scenario.faults.is_empty();
+        (is_idle && self.faults == 0)
+            .then(reason)
+            .or_else(|| self.never_happened("drill").filter(|_| is_drill))
     }
 
     /// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
     /// network has happened even if no message tried to cross it.
-    fn never_happened(&self) -> Option<String> {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn never_happened(&self, of: &str) -> Option<String> {
         let effects = self.all_effects();
         let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
         let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
@@ -247,7 +264,7 @@ impl Tally {
             matches!(kind, OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery)
                 || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
         })?;
-        Some(format!("the {kind} of this drill never had an effect"))
+        Some(format!("the {kind} of this {of} never had an effect"))
     }
 
     /// Whether the runs had faults, and none of them both had an effect and met a request.

@@ -122,6 +122,20 @@ fn a_harmless_fault_does_not_hide_a_crash_that_never_came() {
 }
 
 #[test]
+fn one_run_says_that_its_crash_never_came() {
+    let drill = |fault| {
+        format!(
+            "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nworkload.kv.rate = 5\nfault = [{{ at = '2s', lasts = '1s', inject.{fault} }}]"
+        )
+    };
+    for line in ["replay FILE --seed 0", "replay FILE --seed 0 --format html"] {
+        let text = written(line, &drill("crash-at-point = { target = 'all', point = 'none' }"), Ok);
+        assert_has(&text, &["NOT FULLY CHECKED", "the crash-at-point of this drill never had an effect"]);
+        assert!(!written(line, &drill("crash.target = 'one'"), Ok).contains("never had an effect"));
+    }
+}
+
+#[test]
 fn an_outage_that_no_request_meets_reaches_no_objective() {
     let drill = "name = 'drill'\nabout = 'A drill.'\nsystem = 'raft'\nseeds = 1\nworkload.kv.rate = 5\n\
                  phases = { chaos = '2s', idle = '10s' }\nfault = [{ at = '5s', lasts = '3s', inject.crash.target = 'all' }]";

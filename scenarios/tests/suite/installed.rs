@@ -66,6 +66,11 @@ fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
         let page = run(&folder, "replay snapshots/regressions/a.toml", 0);
         assert_eq!(page.contains("linearizable was NOT CHECKED"), !is_checked, "{page}");
     }
+    let crash = "faults = [{ id = 1, at = '0s', until = '1s', inject.crash-at-point = { target = 'all', point = 'renamed' } }]";
+    fs::write(folder.path().join("a.toml"), plan.replace("END", "2s").replace("faults = []", crash)).unwrap();
+    for line in ["replay a.toml", "replay a.toml --format json"] {
+        assert!(run(&folder, line, 0).contains("the crash-at-point of this plan never had an effect"));
+    }
 }
 
 #[test]

@@ -12,6 +12,13 @@ fn a_bound_stays_if_its_check_is_left_out() {
 }
 
 #[test]
+fn a_sweep_whose_only_check_lacks_its_settings_is_undecided() {
+    let (folder, line) = (tempdir().unwrap(), "run raft/storm --seeds 1 --set checks=['availability']");
+    assert!(run(&folder, line, 3).contains("availability judged nothing"));
+    run(&folder, &format!("{line} --set availability.lost-writes=0"), 0);
+}
+
+#[test]
 fn an_outage_that_ends_within_the_rto_and_a_workload_without_writes_get_warnings() {
     let folder = tempdir().unwrap();
     let warns = |set: &str, warning: &str| {
@@ -23,6 +30,7 @@ fn an_outage_that_ends_within_the_rto_and_a_workload_without_writes_get_warnings
     );
     assert!(
         warns("workload.kv.mix={read=1,write=0,cas=0}", "has no writes")
+            && warns("workload.kv.mix={read=1,write=0,cas=1}", "has no writes")
             && !warns("workload.kv.rate=9", "has no writes")
     );
 }
@@ -45,4 +53,82 @@ fn a_program_that_keeps_failing_one_key_or_is_never_read_gets_a_warning() {
     std::fs::write(file, broken).unwrap();
     assert!(run(&folder, line, 0).contains("operations after the faults failed"));
     run(&folder, &format!("{line} --set params.recovers-within=1s"), 1);
+}
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod programs {
+    use std::fs;
+
+    use tempfile::{TempDir, tempdir};
+
+    use crate::installed::{read, run};
+
+    fn with_scenario(text: &str) -> TempDir {
+        let head = "name = 'a'\nabout = 'A test.'\nsystem = 'programs'\nseeds = 1
+            phases = { warm-up = '999ms', chaos = '2s', idle = '0s', settle = '4s', finish = '1s' }\n";
+        let folder = tempdir().unwrap();
+        fs::write(folder.path().join("a.toml"), format!("{head}{text}")).unwrap();
+        folder
+    }
+
+    /// The client is its own queue. It delivers a message again after `DELAY` seconds, and needs `START` seconds to start.
+    const QUEUE: &str = r#"cluster.clients = 1
+workload.queue = { rate = 20, abandoned = '50%' }
+program.idle = { nodes = 1, ready = 'up', command = ['sh', '-c', 'echo up; exec sleep 99'] }
+client.env = { DELAY = '999', START = '0' }
+client.timeout = '30s'
+client.command = ['/usr/bin/python3', '-BS', '-c', '''
+import json, os, sys, time
+time.sleep(int(os.environ["START"]))
+due = dict()
+for op in map(json.loads, sys.stdin):
+    if op["f"] == "enqueue":
+        due[op["value"]] = 0
+    elif op["f"] == "ack":
+        due = dict(it for it in due.items() if it[0] not in op["value"])
+    else:
+        op["value"] = [it for it in due if due[it] <= time.time()]
+        due.update(dict.fromkeys(op["value"], time.time() + int(os.environ["DELAY"])))
+    print(json.dumps(op | dict(type="ok")), flush=True)
+''']"#;
+
+    #[test]
+    #[ignore = "runs many real processes: just servers-test"]
+    fn a_minimized_plan_passes_after_the_mend_and_warns_if_the_program_is_only_slower() {
+        let folder = with_scenario(QUEUE);
+        run(&folder, "run a.toml --set client.env.DELAY='3'", 0);
+        assert!(
+            run(&folder, "replay a.toml --seed 0 --shrink --save plan.toml", 1)
+                .contains("never delivered again")
+        );
+        let replay = |old, new, code| {
+            fs::write(folder.path().join("new.toml"), read(&folder, "plan.toml").replace(old, new)).unwrap();
+            run(&folder, "replay new.toml", code)
+        };
+        assert!(!replay("\"999\"", "\"3\"", 0).contains("NOT CHECKED"));
+        assert!(replay("\"0\"", "\"20\"", 0).contains("the last operation was NOT CHECKED"));
+    }
+
+    #[test]
+    #[ignore = "runs many real processes: just servers-test"]
+    fn checks_without_a_case_judge_nothing() {
+        let folder = with_scenario(QUEUE);
+        for check in ["assertions", "roles", "redelivery"] {
+            let line = format!("run a.toml --set checks=['{check}'] --set workload.queue.abandoned=0");
+            assert!(run(&folder, &line, 3).contains(&format!("{check} judged nothing")));
+        }
+    }
+
+    #[test]
+    #[ignore = "runs many real processes: just servers-test"]
+    fn a_node_that_never_listens_gets_a_warning_if_its_peer_does() {
+        for (listeners, warnings) in [(0, 0), (1, 1), (2, 0)] {
+            let folder = with_scenario(&format!(
+                "[program.db]\nnodes = 2\ncommand = ['/usr/bin/python3', '-BS', '-c',
+                'import socket, time; s = {{index}} < {listeners} and socket.create_server((\"\", 80)); time.sleep(99)']"
+            ));
+            let text = run(&folder, "run a.toml", 0);
+            assert_eq!(text.matches("has never listened").count(), warnings, "{text}");
+        }
+    }
 }

@@ -16,7 +16,7 @@ use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Report, traced};
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
-use stormglass_report::traces;
+use stormglass_report::{Tally, traces};
 
 use crate::app::App;
 use crate::args::{RunId, cores};
@@ -194,6 +194,12 @@ impl Replay {
     fn export(&self, app: &App, shown: &Shown, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let run = &shown.run;
         let conclude = |report: &Report| {
+            shown.warn(report);
+            if let Some(reason) =
+                Tally::of_faults(report).missing(&run.scenario).filter(|_| report.verdict.is_ok())
+            {
+                notice(&format!("warning: {}: {reason}", run.scenario.name));
+            }
             shown.unmet_expectation(report).iter().for_each(|warning| notice(warning));
             shown.exit_status(report)
         };

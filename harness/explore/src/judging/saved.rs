@@ -3,12 +3,13 @@
 use stormglass_core::coverage::Coverage;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::fault::OpenFault;
+use stormglass_subject::history::Outline;
 use stormglass_subject::{FinishedRun, WARNED};
 
 use crate::prepare::Trial;
 
 /// Adds the warnings to the figures of a run that still has the verdicts of all its monitors.
-pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun) {
+pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outline) {
     if trial.plan.expect.is_none() || !trial.system.facts().has_operating_system {
         return;
     }
@@ -23,5 +24,23 @@ pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun) {
     let misplaced = is_misplaced.then(|| {
         "the race was NOT CHECKED: no thread has reached the `place` of `preempt`, which moves with the code; run the storm".to_owned()
     });
-    ignored.chain(misplaced).for_each(|text| Coverage::new(WARNED, 0, 1).add_to(&text, &mut run.figures));
+    let warnings = ignored.chain(misplaced).chain(unanswered_end(trial, run, outline));
+    warnings.for_each(|text| Coverage::new(WARNED, 0, 1).add_to(&text, &mut run.figures));
+}
+
+/// A minimized plan ends with the operation that has shown its failure. A program that has only become slower does not answer that in time.
+/// During a fault, an error can be the correct answer.
+fn unanswered_end(trial: &Trial, run: &FinishedRun, outline: &Outline) -> Option<String> {
+    let due = trial.plan.operations.last()?;
+    let last = outline.operations().iter().rfind(|it| it.client == due.client && it.invoked.at >= due.at);
+    let is_calm =
+        |at| run.injected_faults.iter().all(|it| at < it.at || it.until.is_some_and(|end| end < at));
+    let why = match last.and_then(|it| Some((it, it.completed?))) {
+        None => "it had not ended with the plan; lengthen `timeline.end`",
+        Some((it, end)) if it.outcome.ok().is_none() && is_calm(end.at) => {
+            "it failed although no fault was active; give it a later time"
+        }
+        Some(_) => return None,
+    };
+    Some(format!("the last operation was NOT CHECKED: {why}"))
 }

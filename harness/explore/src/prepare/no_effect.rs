@@ -47,6 +47,7 @@ fn one_sided_mix(scenario: &OpenScenario, facts: Facts) -> Option<String> {
         scenario.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
     let why = match (mix.read, mix.write, mix.cas) {
         (_, 0, 0) => "has no writes, so the faults can lose no data",
+        (_, 0, _) => "has no writes, and a compare-and-swap creates no key, so the faults can lose no data",
         (0, _, 0) if facts.has_operating_system && !bounds_losses => {
             "has no reads, so a lost write goes unnoticed once its key is written again"
         }

@@ -13,6 +13,7 @@ use crate::blame::needs;
 use crate::coverage::Checked;
 use crate::failure::{Failure, other_verdicts};
 use crate::figures::{all_figures, figure_rows};
+use crate::result::Tally;
 
 /// The scripts in the order in which the page contains them. They share one scope.
 const SCRIPTS: [(&str, &str); 18] = [
@@ -43,7 +44,12 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let (checked, violation) = (Checked::in_run(&report.figures), shown.verdict.violation());
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
-    let badge = match shown.verdict.is_ok() && (lacks_alerts || !checked.omissions().is_empty()) {
+    let missing = Tally::of_faults(shown)
+        .missing_faults(failure.scenario)
+        .map(|reason| format!("No check failed, but {reason}."));
+    let summary = missing.as_deref().filter(|_| word == "OK").unwrap_or(summary);
+    let is_partial = lacks_alerts || missing.is_some() || !checked.omissions().is_empty();
+    let badge = match shown.verdict.is_ok() && is_partial {
         true if word == "KNOWN" => html!(r#"<span class="badge partial">KNOWN</span>"#),
         true => html!(r#"<span class="badge partial">OK, NOT FULLY CHECKED</span>"#),
         false => html!(r#"<span class="badge {}">{}</span>"#, word.to_lowercase(), word),

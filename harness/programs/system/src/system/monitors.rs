@@ -7,7 +7,7 @@
 //! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, one of the reads with which the clients end succeeds. Otherwise lost writes would go unnoticed, and the run is undecided. |
 //! | `keeps-running` | A program exits only within 5 seconds of a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or a programming error in the log, such as a null pointer or an index out of bounds. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
-//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready is so again after faults, exits and restarts. Otherwise the run is undecided, and the report has the end of its log. |
+//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready is so again after faults, exits and restarts. Otherwise the run is undecided, and the report has the end of its log. Without a pattern, a node that never listens causes a warning. |
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `assertions`, `commands-succeed`, `commands-end` | The assertions and the test commands of programs. |
@@ -50,7 +50,7 @@ pub(super) const CONTINUING: &[&str] =
 pub(super) fn of(programs: &Programs) -> Vec<Box<dyn Monitor<Programs>>> {
     let mut monitors: Vec<Box<dyn Monitor<Programs>>> = vec![
         Box::new(KeepsRunning(Excuses::new())),
-        Box::new(BecomesReady::default()),
+        Box::new(BecomesReady::new(programs)),
         Box::new(Limits { remarks: Remarks::new(programs), messages: None }),
     ];
     let is_listed = programs.groups.is_empty();

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::system::Node;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::report::WARNED;
 
 use super::event::{Event, Explanation, Progress};
 use super::node::ProgramNode;
@@ -29,11 +31,31 @@ pub(super) struct BecomesReady {
     judged: u64,
     /// The exits of each node that `restart` has allowed.
     restarts: BTreeMap<NodeId, Vec<Time>>,
+    /// Whether clients wait for every node.
+    has_clients: bool,
+    /// For each node that only a port shows to be ready, whether it has listened or need not.
+    listeners: Vec<(NodeId, &'static str, bool)>,
 }
 
 impl BecomesReady {
+    pub(super) fn new(programs: &Programs) -> BecomesReady {
+        BecomesReady { has_clients: programs.client.is_some(), ..BecomesReady::default() }
+    }
+
     pub(super) fn of_failures() -> BecomesReady {
         BecomesReady { of_failures: true, ..BecomesReady::default() }
+    }
+
+    /// A worker or a standby may never listen, so a silent node causes only a warning, and only if clients wait for it or others of its group listen.
+    fn note_listeners(&mut self, world: &dyn View<Programs>) {
+        let nodes = world.cluster().nodes().iter().filter_map(|&id| Some((id, world.node(id)?)));
+        for (id, node) in nodes.clone().filter(|(_, node)| !node.has_ready_pattern()) {
+            let mut group = nodes.clone().filter(|(_, other)| other.group_name() == node.group_name());
+            let is_silent = !self.ready.contains_key(&id)
+                && node.awaits().is_some()
+                && (self.has_clients || group.any(|(other, _)| self.ready.contains_key(&other)));
+            self.listeners.push((id, node.group_name(), !is_silent));
+        }
     }
 }
 
@@ -65,6 +87,9 @@ impl Monitor<Programs> for BecomesReady {
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<Programs>) -> Verdict {
+        if !self.of_failures {
+            self.note_listeners(world);
+        }
         let Some(calm) = world.calm_since().filter(|&calm| calm + TIME_TO_START <= at) else {
             return Verdict::Ok;
         };
@@ -74,7 +99,7 @@ impl Monitor<Programs> for BecomesReady {
         nodes.sort_by_key(|&id| world.node(id).is_some_and(ProgramNode::waits_for_others));
         for id in nodes {
             let Some(node) = world.node(id) else { continue };
-            self.judged += 1;
+            self.judged += u64::from(self.ready.contains_key(&id) || node.must_become_ready());
             let exits =
                 Vec::from_iter(self.restarts.get(&id).into_iter().flatten().filter(|&&exit| exit > calm));
             let name = if node.is_like_container() {
@@ -126,6 +151,17 @@ impl Monitor<Programs> for BecomesReady {
             };
         }
         Verdict::Ok
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        for &(id, group, is_fine) in &self.listeners {
+            let text = format!(
+                "{id} has never listened on a port, so it may not have started; if it needs none, give `{group}` a pattern `ready`"
+            );
+            Coverage::new(WARNED, is_fine.into(), (!is_fine).into()).add_to(&text, &mut figures);
+        }
+        figures
     }
 
     fn coverage(&self) -> Option<Coverage> {

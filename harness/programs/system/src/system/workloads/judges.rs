@@ -105,7 +105,7 @@ fn of_workload(promises: &Promises) -> SystemUnderTest<Programs> {
             let system = system
                 .lost_writes_found_by(queues::lost_enqueues)
                 .run_judged_by(queues::KEPT, queues::ABOUT_KEPT, queues::messages_are_kept)
-                .run_judged_by(queues::REDELIVERY, queues::ABOUT_REDELIVERY, queues::redelivery)
+                .partly_judged_by(queues::REDELIVERY, queues::ABOUT_REDELIVERY, queues::redelivery)
                 .judged_by(queues::DELIVERIES, queues::ABOUT_DELIVERIES, move |history| {
                     queues::deliveries(history, is_exactly_once)
                 });

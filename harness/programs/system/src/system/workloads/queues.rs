@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::history::{self, Moment, OperationId, Outcome};
 use stormglass_core::id::ClientId;
 use stormglass_core::random::Ratio;
@@ -12,7 +13,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_files::programs::Queue;
 use stormglass_plan::workload::Schedule;
-use stormglass_subject::WholeRun;
+use stormglass_subject::{Judgement, WholeRun};
 
 use super::judges::{AnyHistory, successes, violated_by};
 use super::{Answer, Operation, Returned};
@@ -149,11 +150,13 @@ pub(super) fn messages_are_kept(run: &WholeRun<'_, Programs>) -> Verdict {
     judge_owed(KEPT, &missing(run.history).collect::<Vec<_>>(), "was enqueued, but never delivered", run)
 }
 
-pub(super) fn redelivery(run: &WholeRun<'_, Programs>) -> Verdict {
+pub(super) fn redelivery(run: &WholeRun<'_, Programs>) -> Judgement {
     let is_early = |id: &OperationId| {
         run.history.operation(*id).completed.is_some_and(|end| end.at <= run.plan.timeline.heal)
     };
-    let unacknowledged = messages(run.history).into_iter().filter(|(_, message)| message.acks.is_empty());
+    let messages = messages(run.history);
+    let repeated = messages.values().filter(|message| message.receives.len() > 1).count();
+    let unacknowledged = messages.into_iter().filter(|(_, message)| message.acks.is_empty());
     let owed = unacknowledged
         .filter_map(|(value, message)| Some((value, message.receives.last().copied().filter(is_early)?)));
     // A server may wait for as long as the client holds the message.
@@ -161,11 +164,10 @@ pub(super) fn redelivery(run: &WholeRun<'_, Programs>) -> Verdict {
         let mut later = run.history.operations()[id.0 + 1..].iter();
         later.any(|one| one.client == run.history.operation(id).client && one.op == Operation::Receive)
     };
-    judge_owed(
-        REDELIVERY,
-        &owed.filter(is_given_up).collect::<Vec<_>>(),
-        "was received without an ack, but never delivered again",
-        run,
+    let owed = Vec::from_iter(owed.filter(is_given_up));
+    Judgement::new(
+        judge_owed(REDELIVERY, &owed, "was received without an ack, but never delivered again", run),
+        Coverage::new("messages", (repeated + owed.len()) as u64, 0),
     )
 }
 
