@@ -121,13 +121,13 @@ for op in map(json.loads, sys.stdin):
 
     #[test]
     #[ignore = "runs many real processes: just servers-test"]
-    fn a_node_that_never_listens_gets_a_warning_if_its_peer_does() {
-        for (listeners, warnings) in [(0, 0), (1, 1), (2, 0)] {
+    fn a_node_that_never_listens_gets_a_warning() {
+        for (listeners, warnings) in [(0, 2), (1, 1), (2, 0)] {
             let folder = with_scenario(&format!(
-                "[program.db]\nnodes = 2\ncommand = ['/usr/bin/python3', '-BS', '-c',
+                "{QUEUE}\nclient.wait = '0s'\n[program.db]\nnodes = 2\ncommand = ['/usr/bin/python3', '-BS', '-c',
                 'import socket, time; s = {{index}} < {listeners} and socket.create_server((\"\", 80)); time.sleep(99)']"
             ));
-            let text = run(&folder, "run a.toml", 0);
+            let text = run(&folder, "run a.toml --set client.env.DELAY='3'", 0);
             assert_eq!(text.matches("has never listened").count(), warnings, "{text}");
         }
     }
