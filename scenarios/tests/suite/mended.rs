@@ -317,3 +317,8 @@ fn a_repeated_write_that_is_lost_again_counts_as_itself() {
     let text = crate::bounds::written("replay FILE", plan, ExitStatus::Ok);
     crate::verdicts::assert_has(&text, &["lost writes 6 "]);
 }
+
+#[test]
+fn a_wiped_region_owes_no_backup_while_it_cannot_get_its_data() {
+    passes(include_str!("../../../snapshots/mended/wiped-and-waiting.plan"));
+}

@@ -8,6 +8,7 @@ use stormglass_cross_region::Region;
 use super::audit::Audit;
 use super::{Invariant, Step};
 use crate::event::Event;
+use crate::layout::majority;
 use crate::node::DeploymentNode;
 
 #[derive(Clone, Default)]
@@ -45,10 +46,19 @@ impl Invariant for BackedUpElsewhere {
             let able = |&region: &Region| {
                 layout.region_works(region, &|node| step.world.node(node).is_some_and(DeploymentNode::is_on))
                     && step.is_up(layout.stacks[region].archive)
+                    && !waits_for_its_data(region, step)
             };
             let age = |region| step.at.since(self.saved.get(&region).copied().unwrap_or(Time::ZERO));
             let late = layout.regions().filter(able).find(|&region| age(region) > longest)?;
             Some(format!("{} has no backup of the last {longest} in another region", layout.name(late)))
         })
     }
+}
+
+/// A wiped region gets its data only when all others answer. Until then, it must not replace its backups with an empty one.
+fn waits_for_its_data(region: Region, step: &Step<'_>) -> bool {
+    let replicas = |region: Region| &step.layout.stacks[region].replicas;
+    let position = |node| Some(step.world.node(node)?.store.as_ref()?.state()?.position());
+    replicas(region).iter().all(|&node| position(node).unwrap_or(0) == 0 && step.world.is_damaged(node))
+        && step.layout.regions().any(|other| !majority(replicas(other), &|node| step.is_up(node)))
 }
