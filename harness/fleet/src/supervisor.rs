@@ -13,6 +13,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use stormglass_core::random::Seed;
 use stormglass_report::Summary;
+use stormglass_threads::Patience;
 
 use crate::build::program;
 use crate::folder::{RangeOutcome, RangeResult};
@@ -121,14 +122,14 @@ impl Worker {
     /// # Errors
     /// If the worker reports that the range cannot be run, or ends before it has found the canary: then the machine is at fault.
     fn wait(mut self, stop: &AtomicBool) -> Result<Ended, FleetError> {
-        let (mut ready, mut silence) = (false, Duration::ZERO);
+        let (mut ready, mut patience) = (false, Patience::new(PATIENCE));
         let how = loop {
             match self.messages.recv_timeout(INTERVAL) {
                 Ok(Message::Finished(outcome)) => return Ok(Ended::Finished(outcome)),
                 Ok(Message::Failed(error)) => return Err(FleetError::new(error)),
-                Ok(Message::Ready | Message::Running) => (ready, silence) = (true, Duration::ZERO),
+                Ok(Message::Ready | Message::Running) => (ready, patience) = (true, Patience::new(PATIENCE)),
                 Err(_) if stop.load(Ordering::Relaxed) => return Ok(Ended::Stopped),
-                Err(RecvTimeoutError::Timeout) if silence < PATIENCE => silence += INTERVAL,
+                Err(RecvTimeoutError::Timeout) if !patience.ends_after(INTERVAL) => {}
                 Err(RecvTimeoutError::Timeout) => {
                     break format!("no end after {} minutes", PATIENCE.as_secs() / 60);
                 }

@@ -10,6 +10,7 @@
 
 mod aborts;
 pub mod panics;
+mod patience;
 mod steps;
 
 #[doc(hidden)]
@@ -17,6 +18,8 @@ pub use aborts::exit_now;
 pub use aborts::{AbortGuard, on_abort};
 pub use outside::scope::was_refused;
 pub use outside::threads::{REFUSED, allow, forbid};
+#[doc(hidden)]
+pub use patience::Patience;
 pub use steps::StepCounter;
 
 #[allow(dead_code, reason = "without `c_library`, nothing reports to it")]

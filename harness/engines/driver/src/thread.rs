@@ -2,7 +2,8 @@
 
 use std::any::Any;
 use std::sync::Arc;
-use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
 
 use stormglass_core::history::History;
@@ -12,9 +13,10 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, Run, Stats, Tracing};
 use stormglass_plan::plan::Plan;
+use stormglass_threads::Patience;
 use stormglass_threads::outside::seeded;
 
-/// How much longer than its virtual time a run may take in real time. After that it counts as hung.
+/// How much longer than its virtual time a run may take in real time, without its waits for a core. After that it counts as hung.
 pub const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
 
 /// The prefix of thread names. Panics on these threads become verdicts and are not printed.
@@ -77,7 +79,7 @@ pub fn run_with_exit<S: System>(
             drop(send.send(Ended::Returned(run)));
         });
     let thread = thread.expect("the operating system can start another thread");
-    match receive.recv_timeout(time_limit) {
+    match receive_within(&receive, time_limit) {
         Ok(Ended::Parked(run)) => run,
         Ok(Ended::Returned(run)) => {
             // The result is complete, so errors in the engine's cleanup do not matter.
@@ -93,6 +95,24 @@ pub fn run_with_exit<S: System>(
         },
         Err(RecvTimeoutError::Timeout) => timed_out(engine, plan, time_limit),
     }
+}
+
+fn receive_within<T>(receiver: &Receiver<T>, limit: Duration) -> Result<T, RecvTimeoutError> {
+    /// A thread that hangs keeps its core. Each further one would be noticed later if that load did not count.
+    static HAS_HUNG: AtomicBool = AtomicBool::new(false);
+    if HAS_HUNG.load(Ordering::Relaxed) {
+        return receiver.recv_timeout(limit);
+    }
+    let mut patience = Patience::new(limit);
+    loop {
+        match receiver.recv_timeout(patience.interval()) {
+            Err(RecvTimeoutError::Timeout) if patience.ends_after(patience.interval()) => break,
+            Err(RecvTimeoutError::Timeout) => {}
+            ended => return ended,
+        }
+    }
+    HAS_HUNG.store(true, Ordering::Relaxed);
+    Err(RecvTimeoutError::Timeout)
 }
 
 /// The message of a panic.

@@ -23,7 +23,7 @@ use stormglass_kernel::Kernel;
 use stormglass_plan::engine::Engine;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::ConfiguredSystem;
-use stormglass_threads::{AbortGuard, StepCounter, on_abort};
+use stormglass_threads::{AbortGuard, Patience, StepCounter, on_abort};
 
 use crate::run::panics;
 use crate::run::repeat::until_panic;
@@ -37,8 +37,6 @@ pub const LATE_AFTER: Duration = Duration::from_secs(60);
 
 /// How often the watchdog looks at the runs within the time after which it reports them.
 const LOOKS_PER_REPORT: u32 = 4;
-/// A run is stuck if it finishes no step during this many looks. Unlike a clock, they do not count while a debugger holds the process.
-const STUCK_AFTER_LOOKS: u32 = 2 * LOOKS_PER_REPORT;
 
 /// A run that is still going after too long.
 #[derive(Clone, Debug)]
@@ -92,8 +90,8 @@ struct Running {
     engine: &'static str,
     progress: Arc<Progress>,
     steps: StepCounter,
-    /// The number of steps at the last look, and how many looks in a row have seen it.
-    unchanged: (u64, u32),
+    /// The number of steps at the last look, and how much longer it may stay the same.
+    unchanged: (u64, Patience),
 }
 
 impl Running {
@@ -180,7 +178,8 @@ pub(crate) fn watch(
     let (system, plan, progress) = (system.clone(), plan.clone(), Progress::start());
     let (since, report_after) = (now(), watchdog.report_after);
     let steps = StepCounter::of_this_thread();
-    let run = Running { since, report_after, system, plan, engine, progress, steps, unchanged: (0, 0) };
+    let unchanged = (steps.get(), Patience::new(watchdog.stuck_after()));
+    let run = Running { since, report_after, system, plan, engine, progress, steps, unchanged };
     watchdog.running().insert(number, run);
     let on_abort = watchdog.on_fatal().map(|_| on_abort(move || watchdog.report_abort(number)));
     Some(WatchGuard { watchdog, number, _on_abort: on_abort })
@@ -202,6 +201,10 @@ impl Drop for WatchGuard {
 impl Watchdog {
     fn running(&self) -> MutexGuard<'_, SortedMap<u64, Running>> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn stuck_after(&self) -> Duration {
+        self.report_after.saturating_mul(2)
     }
 
     fn on_fatal(&self) -> Option<fn(&FatalRun)> {
@@ -229,12 +232,15 @@ impl Watchdog {
         }
         let mut stuck = None;
         for run in self.running().values_mut().filter(|run| run.engine == Kernel::NAME) {
-            let (steps, (before, looks)) = (run.steps.get(), run.unchanged);
-            run.unchanged = (steps, if steps == before { looks + 1 } else { 0 });
-            if run.unchanged.1 == STUCK_AFTER_LOOKS {
-                let time = self.report_after / LOOKS_PER_REPORT * STUCK_AFTER_LOOKS;
-                stuck.get_or_insert_with(|| run.fatal(FatalCause::Stuck(time)));
+            let (steps, (before, patience)) = (run.steps.get(), &mut run.unchanged);
+            if steps == *before {
+                // Unlike a clock, looks do not count while a debugger holds the process.
+                if !patience.ends_after(self.report_after / LOOKS_PER_REPORT) {
+                    continue;
+                }
+                stuck.get_or_insert_with(|| run.fatal(FatalCause::Stuck(self.stuck_after())));
             }
+            run.unchanged = (steps, Patience::new(self.stuck_after()));
         }
         stuck
     }
