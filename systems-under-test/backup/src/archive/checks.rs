@@ -17,8 +17,12 @@ use crate::store::ObjectStore;
 #[must_use]
 pub fn monitors<S: Embeds<ObjectStore>>(settings: &BackupSettings) -> Vec<Box<dyn Monitor<S>>> {
     vec![
-        Restorable { bases_kept: settings.bases_kept as usize, cases: Coverage::new("store changes", 0, 0) }
-            .lift(&Group::ALL),
+        Restorable {
+            bases_kept: settings.bases_kept as usize,
+            increments_per_base: settings.increments_per_base as usize,
+            cases: Coverage::new("store changes", 0, 0),
+        }
+        .lift(&Group::ALL),
         SingleWriter { cases: Coverage::new("manifests", 0, 0) }.lift(&Group::ALL),
         RestoresComplete { cases: Coverage::new("restores", 0, 0), ..RestoresComplete::default() }
             .lift(&Group::ALL),
@@ -52,10 +56,31 @@ fn manifest<T: serde::de::DeserializeOwned>(store: &ObjectStore, ago: usize) -> 
 #[derive(Clone)]
 struct Restorable {
     bases_kept: usize,
+    increments_per_base: usize,
     cases: Coverage,
 }
 
 impl Restorable {
+    /// A late base makes restores slow, and an early one expires old states too soon. A base that continues no increment may come at any time.
+    fn misplaced_base(&self, manifest: &Manifest) -> Option<String> {
+        let (due, mut increments, mut previous) = (self.increments_per_base, 0, None);
+        for piece in &manifest.pieces {
+            let is_misplaced = match piece.kind {
+                Kind::Base => previous == Some(piece.end) && (1..due).contains(&increments),
+                Kind::Increment(_) => increments >= due,
+            };
+            if is_misplaced {
+                return Some(format!(
+                    "{} follows {increments} increments, and a base is due after {due}",
+                    piece.key
+                ));
+            }
+            increments = if piece.kind == Kind::Base { 0 } else { increments + 1 };
+            previous = Some(piece.end);
+        }
+        None
+    }
+
     fn problem(&self, store: &ObjectStore) -> Option<String> {
         let latest: Manifest = manifest(store, 0)?;
         let mut previous = None;
@@ -72,6 +97,9 @@ impl Restorable {
                 }
             };
             return Some(format!("the manifest lists {}, which {problem}", piece.key));
+        }
+        if let Some(problem) = self.misplaced_base(&latest) {
+            return Some(problem);
         }
         let bases = latest.bases().count();
         if bases > self.bases_kept {

@@ -11,6 +11,7 @@ mod committed_on_durable_quorum;
 mod votes_on_disk;
 mod no_regress;
 mod configurations;
+mod caught_up_first;
 mod members_catch_up;
 mod recent;
 
@@ -40,6 +41,7 @@ pub(super) fn all<M: StateMachine, S: Embeds<Raft<M>>>(
         monitors.push(configurations::ConfigurationInLog::default().lift(group));
         monitors.push(configurations::OneChangeAtATime::default().lift(group));
         monitors.push(configurations::ElectedByVoters::default().lift(group));
+        monitors.push(caught_up_first::CaughtUpFirst::default().lift(group));
     }
     let removes = |event: &Event| matches!(event, Event::Truncated { .. } | Event::Installed { .. });
     monitors.push(log_kept(durable_log::<M>, removes).lift(group));

@@ -12,12 +12,13 @@ mod epochs_never_regress;
 mod epochs_on_disk;
 mod replicas_equal;
 mod level_restored;
+mod min_in_sync;
 
 use stormglass_core::prelude::*;
 use stormglass_kit::monitors::{Claim, EqualStates, Monitored, PromisesOnDisk, StateAt, log_kept, violated};
 use stormglass_kit::{Embeds, Group, GroupView, PartMonitor, Protocol, StateMachine};
 
-use super::{Event, Lsn, Passive, Settings};
+use super::{Event, Lsn, Mode, Passive, Settings};
 use crate::common::{Log, epoch_on_disk};
 
 /// New monitors for one run.
@@ -26,7 +27,7 @@ pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
     group: &Group,
 ) -> Vec<Box<dyn Monitor<S>>> {
     let recovery = Passive::<M>::recovers_within(settings, 0, 0).expect("no node has stopped");
-    vec![
+    let mut monitors = vec![
         one_primary_per_epoch::OnePrimaryPerEpoch::default().lift(group),
         log_matching::LogMatching::default().lift(group),
         EqualStates::default().lift(group),
@@ -39,7 +40,11 @@ pub(super) fn all<M: StateMachine, S: Embeds<Passive<M>>>(
         replicas_equal::ReplicasEqual::new(settings.failover_after * 2).lift(group),
         log_kept(durable_log::<M>, |event| matches!(event, Event::Rewound { .. })).lift(group),
         level_restored::LevelRestored::new(settings.mode, recovery).lift(group),
-    ]
+    ];
+    if let Mode::Synchronous { min_in_sync } = settings.mode {
+        monitors.push(min_in_sync::MinInSync::new(min_in_sync).lift(group));
+    }
+    monitors
 }
 
 impl<M: StateMachine> Monitored for Passive<M> {

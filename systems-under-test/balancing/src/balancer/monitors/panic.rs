@@ -34,8 +34,18 @@ impl<N: Member> PartMonitor<N> for Panic {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
-        let &Event::CandidatesChanged { accepting, healthy, panic, .. } = event else { return Verdict::Ok };
+        let &Event::CandidatesChanged { ref servers, accepting, healthy, panic, .. } = event else {
+            return Verdict::Ok;
+        };
         self.judged += 1;
+        let (chosen, due) = (servers.len(), if panic { accepting } else { healthy });
+        // Draining servers may join the others only if none of those is healthy.
+        if chosen < due || chosen > due && healthy > 0 {
+            let summary = format!(
+                "{node} chooses among {chosen} servers instead of {due}, with {healthy} of {accepting} healthy"
+            );
+            return violation("panic-mode", at, node, summary);
+        }
         let needed = (u64::from(self.threshold.ppm()) * accepting as u64).div_ceil(1_000_000).max(1);
         if panic == (needed > healthy as u64) {
             return Verdict::Ok;
