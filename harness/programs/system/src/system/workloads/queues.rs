@@ -159,15 +159,17 @@ pub(super) fn redelivery(run: &WholeRun<'_, Programs>) -> Judgement {
     let unacknowledged = messages.into_iter().filter(|(_, message)| message.acks.is_empty());
     let owed = unacknowledged
         .filter_map(|(value, message)| Some((value, message.receives.last().copied().filter(is_early)?)));
-    // A server may wait for as long as the client holds the message.
+    // A server may wait for as long as the client holds the message, and gets the settle phase after that.
     let is_given_up = |&(_, id): &(u64, OperationId)| {
-        let mut later = run.history.operations()[id.0 + 1..].iter();
+        let mut later = run.history.operations()[id.0 + 1..]
+            .iter()
+            .take_while(|one| one.invoked.at <= run.plan.timeline.heal);
         later.any(|one| one.client == run.history.operation(id).client && one.op == Operation::Receive)
     };
-    let owed = Vec::from_iter(owed.filter(is_given_up));
+    let (owed, held): (Vec<_>, Vec<_>) = owed.partition(is_given_up);
     Judgement::new(
         judge_owed(REDELIVERY, &owed, "was received without an ack, but never delivered again", run),
-        Coverage::new("messages", (repeated + owed.len()) as u64, 0),
+        Coverage::new("messages", (repeated + owed.len()) as u64, held.len() as u64),
     )
 }
 
