@@ -111,6 +111,32 @@ for op in map(json.loads, sys.stdin):
 
     #[test]
     #[ignore = "runs many real processes: just servers-test"]
+    fn a_queue_may_count_its_delay_from_when_a_message_is_given_up() {
+        let holding = QUEUE.replace(
+            r#"dict.fromkeys(op["value"], time.time() + int(os.environ["DELAY"]))"#,
+            r#"[(it, time.time() + 2) for it in due if due[it] == 1e99] + [(it, 1e99) for it in op["value"]]"#,
+        );
+        // In some of these seeds, the client holds messages throughout the settle phase.
+        let line = "run a.toml --seeds 30 --no-shrink --set phases.chaos=4s --set workload.queue={rate=10,abandoned='70%'}";
+        run(&with_scenario(&holding), line, 0);
+    }
+
+    #[test]
+    fn a_drill_whose_writes_can_hide_a_total_loss_gets_a_warning() {
+        let explain = |keys: u32, more: &str| {
+            let scenario =
+                QUEUE.replace("queue = { rate = 20, abandoned = '50%' }", &format!("kv.keys = {keys}"));
+            let fault = "[[fault]]\nat = '1s'\ninject.crash.target = 'all'";
+            run(&with_scenario(&format!("{scenario}\n{fault}")), &format!("explain a.toml --seed 0{more}"), 0)
+        };
+        // Two of five operations are writes.
+        assert!(explain(1, "").contains("all data with a chance of 40%"));
+        assert!(explain(2, "").contains("all data with a chance of 16%"));
+        assert!(!explain(2, " --set seeds=2").contains("all data"));
+    }
+
+    #[test]
+    #[ignore = "runs many real processes: just servers-test"]
     fn checks_without_a_case_judge_nothing() {
         let folder = with_scenario(QUEUE);
         for check in ["assertions", "roles", "redelivery"] {

@@ -34,7 +34,7 @@ pub(crate) fn missing_leader<'f>(
 
 /// A warning for a scenario that must pass, and whose workload or outage is too weak to fail.
 pub(crate) fn too_weak(scenario: &OpenScenario, facts: Facts) -> impl Iterator<Item = String> {
-    [one_sided_mix(scenario, facts), short_outage(scenario)]
+    [one_sided_mix(scenario, facts).or_else(|| few_keys(scenario, facts)), short_outage(scenario)]
         .into_iter()
         .flatten()
         .filter(|_| scenario.expect.is_ok())
@@ -54,6 +54,21 @@ fn one_sided_mix(scenario: &OpenScenario, facts: Facts) -> Option<String> {
         _ => return None,
     };
     Some(format!("`workload.kv.mix` {why}"))
+}
+
+/// If the first operation of each key after a loss is a write, no client sees the loss.
+fn few_keys(scenario: &OpenScenario, facts: Facts) -> Option<String> {
+    const TOLERATED_PERCENT: f64 = 5.0;
+    let Some(Workload::Kv(Kv { mix, keys, .. })) = &scenario.workload else { return None };
+    let [read, write, cas] = [mix.read, mix.write, mix.cas].map(f64::from);
+    let chances = f64::from(keys.max) * scenario.seeds as f64;
+    let percent = 100.0 * (write / (read + write + cas)).powf(chances);
+    let is_drill = scenario.nemesis.is_none() && !scenario.faults.is_empty();
+    (facts.has_operating_system && is_drill && read + cas > 0.0 && percent > TOLERATED_PERCENT).then(|| {
+        format!(
+            "new writes would hide even the loss of all data with a chance of {percent:.0}%; use more `workload.kv.keys` or more `seeds`"
+        )
+    })
 }
 
 /// A system that promises a recovery time calls that setting `rto`.
