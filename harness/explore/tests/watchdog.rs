@@ -1,6 +1,7 @@
 //! The watchdog reports the seed of a run that never ends, while it is still running.
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::channel;
 use std::time::Duration as RealDuration;
@@ -17,6 +18,7 @@ use stormglass_plan::workload::Kv;
 struct Spinning {}
 
 static CONTINUE: AtomicBool = AtomicBool::new(false);
+static FATAL: OnceLock<String> = OnceLock::new();
 
 #[derive(Clone, Debug)]
 struct Spinner;
@@ -63,10 +65,11 @@ const TIMEOUT: RealDuration = RealDuration::from_secs(20);
 #[test]
 fn a_step_that_never_ends_is_reported_with_its_seed() {
     let (sender, reports) = channel();
-    watchdog::start(RealDuration::from_millis(50), move |late| {
-        sender.send(late.to_string()).unwrap();
+    watchdog::start(RealDuration::from_millis(50), move |late| sender.send(late.to_string()).unwrap());
+    watchdog::on_fatal(Some(|run| {
+        FATAL.get_or_init(|| run.to_string());
         CONTINUE.store(true, Ordering::Relaxed);
-    });
+    }));
     std::thread::spawn(|| {
         #[expect(clippy::disallowed_methods, reason = "the test is about real time")]
         std::thread::sleep(TIMEOUT);
@@ -81,6 +84,8 @@ fn a_step_that_never_ends_is_reported_with_its_seed() {
     let words = reports.try_recv().expect("the run is reported before it continues");
     assert!(words.starts_with("spinning/mine, seed 117, on kernel: still running after"), "{words}");
     assert!(words.ends_with("`replay spinning/mine --seed 117`"), "{words}");
-    // A run that has ended is not reported again.
-    assert!(reports.recv_timeout(RealDuration::from_millis(300)).is_err());
+    assert!(FATAL.get().unwrap().starts_with("UNKNOWN   spinning/mine   seed 117   hang"), "{FATAL:?}");
+    // A run that has ended is not reported again. One report can still be on its way.
+    reports.try_iter().for_each(drop);
+    assert!((0..2).any(|_| reports.recv_timeout(RealDuration::from_millis(600)).is_err()));
 }
