@@ -322,3 +322,8 @@ fn a_repeated_write_that_is_lost_again_counts_as_itself() {
 fn a_wiped_region_owes_no_backup_while_it_cannot_get_its_data() {
     passes(include_str!("../../../snapshots/mended/wiped-and-waiting.plan"));
 }
+
+#[test]
+fn a_restore_need_not_have_the_changes_after_its_command() {
+    passes(include_str!("../../../snapshots/mended/restore-ahead-of-the-clock.plan"));
+}

@@ -12,12 +12,22 @@ use crate::event::Event;
 use crate::layout::Layout;
 use crate::system::Deployment;
 
+/// The values that a region has had.
+#[derive(Clone, Copy)]
+struct State {
+    /// Since when, by the wall clock of the leader.
+    since: Time,
+    digest: u64,
+    /// The command of an operator that the leader was executing.
+    during: Option<usize>,
+}
+
 #[derive(Clone)]
 pub(super) struct Restores {
     system: Deployment,
     layout: Option<Layout>,
-    /// For each object store, the digests of the values that its region has had, with the wall clock of the leader.
-    states: SortedMap<NodeId, Vec<(Time, u64)>>,
+    /// For each object store, the states of its region.
+    states: SortedMap<NodeId, Vec<State>>,
     /// For each object store: the node and term of the leader whose backups have been complete since this index of `states`.
     unbroken: SortedMap<NodeId, ((NodeId, u64), usize)>,
     /// The longest restore of each priority.
@@ -37,23 +47,32 @@ impl Restores {
         }
     }
 
-    /// A leader that has made the backups since before the target knows every change up to it.
-    fn is_too_old(&self, store: NodeId, leader: (NodeId, u64), time: Time, digest: u64) -> bool {
+    /// A leader that has made the backups since before the target knows every change up to it. If its clock had not reached the target
+    /// when it got the command `order`, the changes after that command may be missing.
+    fn is_too_old(
+        &self,
+        store: NodeId,
+        leader: (NodeId, u64),
+        order: Option<usize>,
+        time: Time,
+        digest: u64,
+    ) -> bool {
         let Some(&(_, since)) = self.unbroken.get(&store).filter(|&&(own, _)| own == leader) else {
             return false;
         };
         let states = self.states.get(&store).map_or(&[][..], |states| &states[since..]);
-        let due = states.iter().rfind(|&&(at, _)| at <= time);
-        states.is_sorted_by_key(|&(at, _)| at) && due.is_some_and(|&(_, due)| due != digest)
+        let before = &states[..states.partition_point(|it| it.since <= time)];
+        let oldest = before.iter().rposition(|it| order.is_none() || it.during != order);
+        states.is_sorted_by_key(|it| it.since)
+            && oldest.is_some_and(|oldest| before[oldest..].iter().all(|it| it.digest != digest))
     }
 
     /// What is wrong with the values that a restore has returned.
     fn mistake(&self, store: NodeId, target: Target, digest: u64) -> Option<String> {
-        let states =
-            || self.states.get(&store).into_iter().flatten().rev().filter(|&&(_, own)| own == digest);
+        let states = || self.states.get(&store).into_iter().flatten().rev().filter(|it| it.digest == digest);
         match target {
             _ if states().next().is_none() => Some("never had".to_owned()),
-            Target::Time(time) if states().all(|&(at, _)| at > time) => {
+            Target::Time(time) if states().all(|it| it.since > time) => {
                 Some(format!("had only after the target {}", time.since(EPOCH).rounded()))
             }
             _ => None,
@@ -75,15 +94,15 @@ impl Monitor<Deployment> for Restores {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<Deployment>) -> Verdict {
+        let order = || Some(world.node(node)?.edit.as_ref()?.order);
         match event {
             &Event::Store(StoreEvent::Stored { region, .. }) => {
                 let layout = self.layout.get_or_insert_with(|| Layout::new(&self.system, world.cluster()));
                 let wall = world.clock(node).map_or(Time::ZERO, |clock| clock.wall(at));
                 let state = world.node(node).and_then(|node| node.store.as_ref()?.state());
-                self.states
-                    .entry(layout.stacks[region].archive)
-                    .or_default()
-                    .extend(state.map(|state| (wall, state.values_digest())));
+                self.states.entry(layout.stacks[region].archive).or_default().extend(
+                    state.map(|state| State { since: wall, digest: state.values_digest(), during: order() }),
+                );
             }
             &Event::DataRestored(priority, took) => {
                 let longest = self.took.entry(priority).or_default();
@@ -103,7 +122,7 @@ impl Monitor<Deployment> for Restores {
                 self.judged += 1;
                 let too_old = || match target {
                     Target::Time(time)
-                        if job == Job::Restore && self.is_too_old(store, leader, time, digest) =>
+                        if job == Job::Restore && self.is_too_old(store, leader, order(), time, digest) =>
                     {
                         Some(format!("no longer had at the target {}", time.since(EPOCH).rounded()))
                     }
