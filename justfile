@@ -57,6 +57,18 @@ pair *arguments:
 test *arguments:
     cargo test --workspace {{arguments}}
 
+# Runs Cargo with the incremental profile, which rebuilds quickly after a change: `just edit run -- run raft/storm`, `just edit test -p stormglass-kernel`.
+[group('test')]
+[positional-arguments]
+edit command="build" *arguments:
+    shift; cargo {{quote(command)}} --profile edit "$@"
+
+# Runs the tests, and lists those that need the most CPU time. target/test-times.tsv gets the time of every test.
+[group('test')]
+[positional-arguments]
+test-times *arguments:
+    python3 -B .ci/test_times.py "$@"
+
 # Checks formatting, lints and documentation as CI does.
 [group('test')]
 lint:
