@@ -24,7 +24,6 @@ use crate::scrape::{Incident, scrape, times};
 use crate::validation::{fixed_labels, validate, validate_alerts};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
-const FIRES: &str = "fires";
 
 /// Alerting rules, and what a scenario asserts about them.
 #[derive(Clone)]
@@ -156,7 +155,7 @@ impl AlertCheck {
         evidence.push(format!("promtool tested the rules in {}", self.alerts.rules));
         let violation = Violation::new(ALERTS, format!("failed: {}", first.text));
         let violation = Violation { at: Some(first.at), evidence, ..violation };
-        let changes = self.changes_in(promtool, test, group, &failures[0].alerts)?;
+        let changes = lines(self.changes_in(promtool, test, group, &failures[0].alerts)?);
         Ok((violation.into(), with_faults(&group.run.incidents, changes)))
     }
 
@@ -165,7 +164,7 @@ impl AlertCheck {
     /// # Errors
     /// If `promtool` cannot run, or rejects the rules.
     pub fn changes(&self, promtool: &Promtool, test: &RuleTest) -> Result<Vec<Line>, Problem> {
-        self.changes_in(promtool, test, test.groups()[0], &[])
+        self.changes_in(promtool, test, test.groups()[0], &[]).map(lines)
     }
 
     /// These [changes](AlertCheck::changes) and the faults, in order of time.
@@ -182,11 +181,8 @@ impl AlertCheck {
         promtool: &Promtool,
         test: &RuleTest,
     ) -> Result<Vec<(Time, Milestone)>, Problem> {
-        let milestone = |Line { at, text, .. }| {
-            let kind = if text.ends_with(FIRES) { MilestoneKind::Alert } else { MilestoneKind::Resolution };
-            (at, Milestone::new(kind, text))
-        };
-        Ok(self.changes(promtool, test)?.into_iter().map(milestone).collect())
+        let changes = self.changes_in(promtool, test, test.groups()[0], &[])?;
+        Ok(changes.into_iter().map(|(kind, line)| (line.at, Milestone::new(kind, line.text))).collect())
     }
 
     /// `promtool` prints results only for failed queries, so this asserts for each evaluation that no alert fires.
@@ -196,7 +192,7 @@ impl AlertCheck {
         test: &RuleTest,
         group: TestGroup<'_>,
         marked: &[String],
-    ) -> Result<Vec<Line>, Problem> {
+    ) -> Result<Vec<(MilestoneKind, Line)>, Problem> {
         let tested = firing_except(test.coverage.exempt());
         let probe = |at| Expectation { text: String::new(), query: tested.clone(), at };
         let probes: Vec<Expectation> = times(test.step, test.end).map(probe).collect();
@@ -207,11 +203,13 @@ impl AlertCheck {
         }
         let mut lines = Vec::new();
         for (probe, pair) in probes.iter().zip(firing.windows(2)) {
-            for (verb, with, without) in [("resolves", &pair[0], &pair[1]), (FIRES, &pair[1], &pair[0])] {
-                lines.extend(with.iter().filter(|alert| !without.contains(alert)).map(|alert| Line {
-                    at: probe.at,
-                    text: format!("alert {alert} {verb}"),
-                    conflicting: marked.contains(alert),
+            for (kind, verb, with, without) in [
+                (MilestoneKind::Resolution, "resolves", &pair[0], &pair[1]),
+                (MilestoneKind::Alert, "fires", &pair[1], &pair[0]),
+            ] {
+                lines.extend(with.iter().filter(|alert| !without.contains(alert)).map(|alert| {
+                    let text = format!("alert {alert} {verb}");
+                    (kind, Line { at: probe.at, text, conflicting: marked.contains(alert) })
                 }));
             }
         }
@@ -255,4 +253,8 @@ fn with_faults(incidents: &[Incident], changes: Vec<Line>) -> Vec<Line> {
     lines.extend(changes);
     sort_by_key(&mut lines, |line| line.at);
     lines
+}
+
+fn lines(changes: Vec<(MilestoneKind, Line)>) -> Vec<Line> {
+    changes.into_iter().map(|(_, line)| line).collect()
 }

@@ -2,6 +2,8 @@
 
 #![allow(missing_docs, deprecated, reason = "each deprecation names the item that has the documentation")]
 
+mod records;
+
 use crate::figure::Key;
 
 use crate::disk::DiskFault;

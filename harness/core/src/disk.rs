@@ -84,7 +84,7 @@ mod drives;
 mod failed_sync;
 mod file;
 #[allow(missing_docs, reason = "its items are hidden")]
-mod losses;
+pub(crate) mod losses;
 mod names;
 mod operating_system;
 mod pages;

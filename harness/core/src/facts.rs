@@ -1,5 +1,6 @@
 //! What a system states about itself. Code above the kernel asks for these facts, and never for the name of a system.
 
+use crate::internal::CheckFacts;
 use crate::system::System;
 
 /// The facts that decide how storms, minimizing, blame and commands treat a system.
@@ -16,6 +17,7 @@ pub struct Facts {
     /// Whether its hosts have an [operating system](System::OPERATING_SYSTEM). They then run programs, which have files, ports and
     /// system calls, but no crash points and no metrics.
     pub has_operating_system: bool,
+    pub(crate) checks: CheckFacts,
 }
 
 impl Facts {
@@ -27,6 +29,7 @@ impl Facts {
             has_slow_events: S::SLOW_EVENTS,
             can_be_copied: S::COPIES,
             has_operating_system: S::OPERATING_SYSTEM,
+            checks: S::CHECK_FACTS,
         }
     }
 }

@@ -157,6 +157,8 @@ pub mod op;
 pub mod bug;
 #[cfg(feature = "schema")]
 mod schema;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 pub use compat::words;

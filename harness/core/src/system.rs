@@ -68,6 +68,14 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const CONTINUING_CHECKS: &'static [&'static str] = &[];
 
+    /// What minimizing must know about its checks.
+    #[doc(hidden)]
+    const CHECK_FACTS: crate::internal::CheckFacts = crate::internal::CheckFacts::NONE;
+
+    /// The details of its messages, timers and events in a trace.
+    #[doc(hidden)]
+    const DETAILS: Option<crate::internal::event::DetailsOf<Self>> = None;
+
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
     /// The state machine of a client.

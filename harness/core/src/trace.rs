@@ -9,6 +9,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::id::Address;
+use crate::internal::event::{DropReason, Note};
 use crate::random::CausalId;
 use crate::time::Time;
 
@@ -78,15 +79,6 @@ pub struct Record {
     pub text: String,
 }
 
-impl Record {
-    /// Whether the kernel has added it to the log.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_note(&self) -> bool {
-        self.kind == Kind::Log && [ROLE, LOSS, STUCK].iter().any(|start| self.text.starts_with(start))
-    }
-}
-
 /// Captures log messages while the code of a system runs.
 ///
 /// A log message has no virtual time and no node. The engine therefore calls [`Logs::take`] after each step, and adds both.
@@ -129,36 +121,46 @@ impl Trace {
     /// received. Sender and receiver distinguish the two.
     #[must_use]
     pub fn parents(&self) -> Vec<Option<usize>> {
-        let mut sends: BTreeMap<u64, usize> = BTreeMap::new();
-        let mut steps: BTreeMap<u64, usize> = BTreeMap::new();
-        let mut parents = Vec::with_capacity(self.records.len());
-        for (index, record) in self.records.iter().enumerate() {
-            let sent = |id: CausalId| {
-                let ends = match record.kind {
-                    Kind::Drop => (record.address, record.peer),
-                    _ => (record.peer, record.address),
-                };
-                let send = sends.get(&id.as_u64()).copied();
-                send.filter(|&send| (self.records[send].address, self.records[send].peer) == ends)
-            };
-            parents.push(match record.kind {
-                Kind::Deliver | Kind::Drop => sent(record.cause).or_else(|| sent(record.id)),
-                _ => steps.get(&record.cause.as_u64()).copied(),
-            });
-            match record.kind {
-                Kind::Send => _ = sends.insert(record.id.as_u64(), index),
-                Kind::Drop => {}
-                _ => _ = steps.insert(record.id.as_u64(), index),
-            }
-        }
-        parents
+        parents(&self.records.iter().collect::<Vec<_>>())
     }
+}
+
+pub(crate) fn parents(records: &[&Record]) -> Vec<Option<usize>> {
+    let mut sends: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut steps: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut parents = Vec::with_capacity(records.len());
+    for (index, record) in records.iter().enumerate() {
+        let sent = |id: CausalId| {
+            let ends = match record.kind {
+                Kind::Drop => (record.address, record.peer),
+                _ => (record.peer, record.address),
+            };
+            let send = sends.get(&id.as_u64()).copied();
+            send.filter(|&send| (records[send].address, records[send].peer) == ends)
+        };
+        parents.push(match record.kind {
+            Kind::Deliver | Kind::Drop => sent(record.cause).or_else(|| sent(record.id)),
+            _ => steps.get(&record.cause.as_u64()).copied(),
+        });
+        match record.kind {
+            Kind::Send => _ = sends.insert(record.id.as_u64(), index),
+            Kind::Drop => {}
+            _ => _ = steps.insert(record.id.as_u64(), index),
+        }
+    }
+    parents
 }
 
 /// Prints one line. Line breaks in the text are escaped.
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:>10}  ", self.at)?;
+        self.describe(f)
+    }
+}
+
+impl Record {
+    pub(crate) fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.address, self.kind, self.peer) {
             (Some(address), Kind::Send | Kind::Drop, Some(peer)) => write!(f, "{address} → {peer}  ")?,
             (Some(address), Kind::Deliver, Some(peer)) => write!(f, "{address} ← {peer}  ")?,
@@ -169,7 +171,7 @@ impl fmt::Display for Record {
             Kind::Start => "starts",
             Kind::Send => "sends",
             Kind::Deliver => "receives",
-            Kind::Drop if self.text.starts_with("lost") => "the message is",
+            Kind::Drop if Note::restored(self) == Some(Note::Dropped(DropReason::Random)) => "the message is",
             Kind::Drop => "the message is lost:",
             Kind::Timer => "timer",
             Kind::Sync => "synced",

@@ -65,9 +65,9 @@ impl JudgedRun {
 }
 
 impl Trial {
-    /// Runs the plan and judges it.
-    pub(crate) fn run_and_judge(&self, tracing: Tracing, probe: Probe) -> JudgedRun {
-        self.judge(run::run(self, tracing, probe))
+    /// Runs the plan without a trace, and judges it.
+    pub(crate) fn run_and_judge(&self, probe: Probe) -> JudgedRun {
+        self.judge(run::run(self, Tracing::Off, probe).0)
     }
 
     /// Judges a run of the plan.
@@ -148,7 +148,7 @@ impl Trial {
             let intact = self
                 .with_plan(Arc::new(expected_loss::intact(&self.plan)))
                 .expect("the settings are the same");
-            intact.run_and_judge(Tracing::Off, Probe::default()).verdicts
+            intact.run_and_judge(Probe::default()).verdicts
         };
         let removed = expected_loss::remove(beyond, verdicts, &is_promised, &when_intact);
         let first = removed.first().and_then(Verdict::violation);

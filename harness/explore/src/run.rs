@@ -13,35 +13,41 @@ pub mod watchdog;
 
 use std::sync::Arc;
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Trace};
 #[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::probe::Probe;
+use stormglass_subject::internal::take_events;
 use stormglass_subject::{FinishedRun, Simulation};
 
 use crate::prepare::Trial;
 use panics::catch_panic;
 
-/// Runs the plan to its end. The probe is only for other engines than the kernel.
-pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> FinishedRun {
+/// Runs the plan to its end, and returns the events of its trace beside it. The probe is only for other engines than the kernel.
+pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun, Vec<Event>) {
     let Trial { setup, system, closed, .. } = trial;
     let watch = || watchdog::watch(system, closed, setup.engine_name());
-    match &setup.engine {
+    let mut events = Vec::new();
+    let run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
-            system.run_probed_on(engine.name, closed, tracing, probe)
+            let mut run = system.run_probed_on(engine.name, closed, tracing, probe);
+            events = take_events(&mut run);
+            run
         }
         None => with_logs(trial, tracing, |logs| {
             fresh_thread::finish(&**system, || {
                 let _watched = watch();
                 let mut simulation = boots::start(trial, tracing);
                 logs.into_iter().for_each(|logs| simulation.record_logs(logs));
-                simulation.finish()
+                simulation.finish_into(&mut events)
             })
         }),
-    }
+    };
+    (run, events)
 }
 
 /// Starts a simulation in the kernel that the caller steps through.

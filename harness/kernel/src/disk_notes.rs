@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 
 use stormglass_core::disk::{Disk, Loss, Paths, SyncId, WriteMark};
+use stormglass_core::internal::event::{LostChange, SyncState};
+use stormglass_core::internal::losses_by_path;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
@@ -40,40 +42,33 @@ impl DiskNotes {
         self.syncs.push((sync, at));
     }
 
-    /// A sentence for each loss, with the step that made its first change. Files with many lost changes come first.
+    /// Each loss, with the step that made its first change. Files with many lost changes come first.
     pub(crate) fn losses(
         &mut self,
         before: &Disk,
         after: &Disk,
         paths: PathsOf,
-    ) -> Vec<(String, Option<CausalId>)> {
-        let mut losses = before.losses(after, paths);
-        sort_by_key(&mut losses, |loss| Reverse((loss.changes.is_empty(), loss.changes.len())));
+    ) -> Vec<(LostChange, Option<CausalId>)> {
+        let mut losses = losses_by_path(before, after, paths);
+        sort_by_key(&mut losses, |(_, loss)| Reverse((loss.changes.is_empty(), loss.changes.len())));
         self.logged = paths(after);
         let step = |loss: &Loss| Some(self.steps[self.index_of(*loss.changes.first()?)?].2);
-        losses.iter().take(LOSSES).map(|loss| (self.words(loss), step(loss))).collect()
+        losses.iter().take(LOSSES).map(|(path, loss)| (self.lost_change(path, loss), step(loss))).collect()
     }
 
     fn index_of(&self, mark: WriteMark) -> Option<usize> {
         self.steps.partition_point(|step| step.0 <= mark).checked_sub(1)
     }
 
-    fn words(&self, Loss { what, is_name, changes, sync }: &Loss) -> String {
-        let time = |mark: Option<&WriteMark>| Some(self.steps[self.index_of(*mark?)?].1.to_string());
-        let verb = if *is_name { "made" } else { "written" };
-        let when = match (time(changes.first()), time(changes.last())) {
-            (Some(first), Some(last)) if first != last => format!(", {verb} from {first} to {last}"),
-            (Some(first), _) => format!(", {verb} at {first}"),
-            _ => String::new(),
+    fn lost_change(&self, path: &str, Loss { what, is_name, changes, sync }: &Loss) -> LostChange {
+        let time = |mark: Option<&WriteMark>| Some(self.steps[self.index_of(*mark?)?].1);
+        let sync = match self.syncs.iter().find(|(id, _)| Some(*id) == *sync) {
+            Some(&(_, since)) => SyncState::PendingSince(since),
+            None if changes.is_empty() && !is_name => SyncState::Failed,
+            None => SyncState::NotRequested,
         };
-        let why = match (self.syncs.iter().find(|(id, _)| Some(*id) == *sync), is_name) {
-            (Some((_, since)), false) => format!("its sync was pending since {since}"),
-            (Some((_, since)), true) => format!("the sync of its folder was pending since {since}"),
-            (None, false) if changes.is_empty() => "a failed sync had left them out".to_owned(),
-            (None, false) => "no sync had stored that".to_owned(),
-            (None, true) => "no sync of its folder had stored that".to_owned(),
-        };
-        format!("lost {what}{when}; {why}")
+        let made = time(changes.first()).zip(time(changes.last()));
+        LostChange { path: path.to_owned(), what: what.clone(), is_name: *is_name, made, sync }
     }
 
     /// The journal of an operating system has no whole paths, so its changes are found by comparing them.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
@@ -154,8 +155,23 @@ impl<S: System> MonitoredRun<S> {
         self.end()
     }
 
+    /// As [`MonitoredRun::finish`], but moves the records of the trace to `events`, with their details.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn finish_into(mut self, events: &mut Vec<Event>) -> Run<S::Op, S::Ret> {
+        self.run_until(Time::MAX);
+        self.check_end();
+        *events = self.world.take_events();
+        self.into_run(true)
+    }
+
     /// Ends a run without remaining events, or one that has reached a limit.
     pub(crate) fn end(mut self) -> Run<S::Op, S::Ret> {
+        self.check_end();
+        self.into_run(true)
+    }
+
+    fn check_end(&mut self) {
         let now = self.world.now();
         let is_at_limit = self.monitors.is_at_limit();
         if self.stopped && !is_at_limit {
@@ -175,7 +191,6 @@ impl<S: System> MonitoredRun<S> {
             verdict => verdict,
         });
         self.world.record_stuck_threads();
-        self.into_run(true)
     }
 
     fn end_time(&self) -> Time {

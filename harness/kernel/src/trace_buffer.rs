@@ -4,11 +4,12 @@ use std::any::Any;
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Kind, Logs, Record, Trace};
+use stormglass_core::trace::{Kind, Logs, Record};
 use stormglass_plan::engine::{FULL_TRACE, Tracing};
 
 use crate::disk_notes::DiskNotes;
@@ -19,7 +20,7 @@ pub type Tap = Arc<dyn Fn(&Record, &dyn Any) + Send + Sync>;
 
 #[derive(Clone)]
 pub(crate) struct TraceBuffer {
-    trace: Trace,
+    events: Vec<Event>,
     /// Not [`Tracing::Off`].
     tracing: Tracing,
     /// The source of log lines.
@@ -37,8 +38,8 @@ pub(crate) struct TraceBuffer {
 impl TraceBuffer {
     /// Returns `None` if no trace is wanted.
     pub(crate) fn new(tracing: Tracing) -> Option<TraceBuffer> {
-        let (trace, points, roles, disks) = Default::default();
-        let buffer = TraceBuffer { trace, tracing, logs: None, step: None, points, roles, disks, tap: None };
+        let (events, points, roles, disks) = Default::default();
+        let buffer = TraceBuffer { events, tracing, logs: None, step: None, points, roles, disks, tap: None };
         (tracing != Tracing::Off).then_some(buffer)
     }
 
@@ -47,18 +48,13 @@ impl TraceBuffer {
         self.logs = Some(logs);
     }
 
-    /// Removes and returns all records.
-    pub(crate) fn take_records(&mut self) -> Vec<Record> {
+    /// Removes and returns all events.
+    pub(crate) fn take_events(&mut self) -> Vec<Event> {
         self.take_logs();
-        std::mem::take(&mut self.trace.records)
+        std::mem::take(&mut self.events)
     }
 
-    pub(crate) fn into_trace(mut self) -> Trace {
-        self.take_logs();
-        self.trace
-    }
-
-    pub(crate) fn push(&mut self, record: Record) {
+    pub(crate) fn push(&mut self, record: Event) {
         self.take_logs();
         if begins_step(record.kind)
             && let Some(address) = record.address
@@ -74,18 +70,18 @@ impl TraceBuffer {
             Tracing::On => true,
         };
         if is_wanted {
-            self.trace.records.push(record);
+            self.events.push(record);
         }
     }
 
     /// Adds a record about the end of the run, which every kind of trace has.
-    pub(crate) fn push_last(&mut self, record: Record) {
+    pub(crate) fn push_last(&mut self, record: Event) {
         self.take_logs();
-        self.trace.records.push(record);
+        self.events.push(record);
     }
 
     pub(crate) fn show_to_tap(&self, message: &dyn Any) {
-        if let Some((tap, record)) = self.tap.as_ref().zip(self.trace.records.last()) {
+        if let Some((tap, record)) = self.tap.as_ref().zip(self.events.last()) {
             tap(record, message);
         }
     }
@@ -120,7 +116,7 @@ impl TraceBuffer {
             None => (Time::ZERO, None, CausalId::from_u64(0)),
         };
         let record = |text| Record { at, address, peer: None, kind: Kind::Log, id, cause: id, text };
-        self.trace.records.extend(logs.take().into_iter().map(record));
+        self.events.extend(logs.take().into_iter().map(record).map(Event::plain));
     }
 }
 

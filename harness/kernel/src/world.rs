@@ -16,6 +16,7 @@ use std::sync::Arc;
 use stormglass_core::context::Effect;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::internal::event::into_trace;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
@@ -271,8 +272,7 @@ impl<S: System> World<S> {
 
     /// Removes and returns the records of the trace so far. If a step has panicked, they end with its effects up to the panic.
     pub fn take_records(&mut self) -> Vec<Record> {
-        self.record_unfinished_step();
-        self.trace.as_deref_mut().map(TraceBuffer::take_records).unwrap_or_default()
+        into_trace(self.take_events()).records
     }
 
     /// The virtual time.
@@ -326,7 +326,7 @@ impl<S: System> World<S> {
         recovery: Option<Recovery>,
     ) -> Run<S::Op, S::Ret> {
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
-        let trace = self.trace.map(|trace| trace.0.into_trace());
+        let trace = self.trace.map(|mut trace| into_trace(trace.take_events()));
         let mut figures = self.hosts.reach().figures();
         self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
         let run = self.ledger.into_run(self.schedule.now());

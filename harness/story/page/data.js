@@ -15,7 +15,7 @@ function decode(raw) {
   return decoded;
 }
 
-function eventsOf({ at, kind, kinds, address, peer, text, parent }) {
+function eventsOf({ at, kind, kinds, address, peer, text, parent, losses }) {
   const count = at.length;
   const times = new Float64Array(count);
   const parents = new Int32Array(count);
@@ -24,7 +24,7 @@ function eventsOf({ at, kind, kinds, address, peer, text, parent }) {
     parents[event] = parent[event] ? event - parent[event] : -1;
   }
   return {
-    count, at: times, parent: parents, kinds,
+    count, at: times, parent: parents, kinds, losses,
     kind: Uint8Array.from(kind), address: Int32Array.from(address), peer: Int32Array.from(peer), text: Uint32Array.from(text),
   };
 }

@@ -16,9 +16,8 @@ const MOST_LINES = 40;
 // A system that marks its own promotions needs no row of leaders.
 const leaderSteps = run.incident.kinds.includes("promotion") ? [] : run.roles.flat().filter(([, , role]) => role === "leader")
   .map(([at, member]) => ({ at, kind: "leader", text: `${name(member)} becomes leader`, hosts: [member] }));
-const POWER_LOSS = "power loss: ";
-const lossSteps = logEvents.filter((event) => run.text(event).startsWith(POWER_LOSS))
-  .map((event) => ({ at: run.events.at[event], kind: "power loss", text: run.text(event).slice(POWER_LOSS.length), hosts: [run.events.address[event]] }));
+const lossSteps = run.events.losses
+  .map(([event, text]) => ({ at: run.events.at[event], kind: "power loss", text, hosts: [run.events.address[event]] }));
 
 // Everything that has a mark, in order of time.
 const steps = [

@@ -32,6 +32,8 @@ mod measuring;
 mod migrations;
 mod recovery_objective;
 mod serving;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 pub use any_system::{AnySystem, ConfiguredSystem, Detail};

@@ -7,6 +7,7 @@ use stormglass_core::clock::LocalClock;
 use stormglass_core::disk::Disk;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::internal::event::Event;
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
@@ -76,6 +77,20 @@ pub trait Simulation {
 
     /// Returns the records since the last call.
     fn take_records(&mut self) -> Vec<Record>;
+
+    /// The same with their details.
+    #[doc(hidden)]
+    fn take_events(&mut self) -> Vec<Event> {
+        self.take_records().into_iter().map(Event::restored).collect()
+    }
+
+    /// As [`Simulation::finish`], but moves the records of the trace to `events`, with their details.
+    #[doc(hidden)]
+    fn finish_into(self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
+        let mut run = self.finish();
+        *events = crate::internal::take_events(&mut run);
+        run
+    }
 
     /// The virtual time.
     fn now(&self) -> Time;
@@ -214,6 +229,14 @@ where
 
     fn take_records(&mut self) -> Vec<Record> {
         self.world_mut().take_records()
+    }
+
+    fn take_events(&mut self) -> Vec<Event> {
+        self.world_mut().take_events()
+    }
+
+    fn finish_into(self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
+        MonitoredRun::finish_into(*self, events).into()
     }
 
     fn now(&self) -> Time {

@@ -27,6 +27,18 @@ pub struct Loss {
     pub sync: Option<SyncId>,
 }
 
+/// What `before` has and `after` lacks, each with its path.
+#[must_use]
+pub fn losses_by_path(before: &Disk, after: &Disk, paths: fn(&Disk) -> Paths) -> Vec<(String, Loss)> {
+    let (old, new) = (paths(before), paths(after));
+    let mut losses = before.lost_names(&old, &new);
+    for (path, entry) in old.iter().filter(|(path, entry)| new.get(*path) == Some(entry)) {
+        let loss = entry.content.and_then(|file| before.lost_content(after, file, path));
+        losses.extend(loss.map(|loss| (path.clone(), loss)));
+    }
+    losses
+}
+
 impl Disk {
     /// The paths of a node that uses the names of the disk as they are.
     #[doc(hidden)]
@@ -48,15 +60,10 @@ impl Disk {
     #[doc(hidden)]
     #[must_use]
     pub fn losses(&self, after: &Disk, paths: fn(&Disk) -> Paths) -> Vec<Loss> {
-        let (old, new) = (paths(self), paths(after));
-        let mut losses = self.lost_names(&old, &new);
-        for (path, entry) in old.iter().filter(|(path, entry)| new.get(*path) == Some(entry)) {
-            losses.extend(entry.content.and_then(|file| self.lost_content(after, file, path)));
-        }
-        losses
+        losses_by_path(self, after, paths).into_iter().map(|(_, loss)| loss).collect()
     }
 
-    fn lost_names(&self, old: &Paths, new: &Paths) -> Vec<Loss> {
+    fn lost_names(&self, old: &Paths, new: &Paths) -> Vec<(String, Loss)> {
         let moved = |from: &Paths, to: &Paths, path: &str| {
             from.get(path).is_some_and(|entry| to.get(path).is_none_or(|it| it.identity != entry.identity))
         };
@@ -81,7 +88,7 @@ impl Disk {
         losses
     }
 
-    fn lost_name(&self, what: String, path: &str) -> Loss {
+    fn lost_name(&self, what: String, path: &str) -> (String, Loss) {
         let key_end = format!(" {}", path.rsplit('/').next().unwrap_or(path));
         let change = self.pending_names.iter().rfind(|(_, change)| match change {
             NameChange::Create(name, _) | NameChange::Remove(name) => name == path,
@@ -90,7 +97,10 @@ impl Disk {
             NameChange::Metadata(updates) => updates.iter().any(|(key, _)| key.ends_with(key_end.as_bytes())),
         });
         let changes = Vec::from_iter(change.map(|(mark, _)| *mark));
-        Loss { what, is_name: true, sync: self.covering(SyncTarget::Directory, &changes), changes }
+        (
+            path.to_owned(),
+            Loss { what, is_name: true, sync: self.covering(SyncTarget::Directory, &changes), changes },
+        )
     }
 
     fn lost_content(&self, after: &Disk, id: FileId, path: &str) -> Option<Loss> {

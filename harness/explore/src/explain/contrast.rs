@@ -36,7 +36,7 @@ pub(crate) fn of(trial: &Trial, violation: &Violation, copies: &mut Copies) -> C
         plan.faults.truncate(count);
         passing(&trial.with_plan(Arc::new(plan)).ok()?, None)
     });
-    Contrast { with_faults, without_faults }
+    Contrast { with_faults, without_faults, ..Contrast::default() }
 }
 
 /// The kinds of the events after `start`, from which the run has other random choices if there is a `salt`.

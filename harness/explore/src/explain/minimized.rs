@@ -28,7 +28,7 @@ use super::shrink::{
 };
 use crate::judging::known;
 use crate::names::PANIC;
-use crate::prepare::Trial;
+use crate::prepare::{Contrast, Trial};
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 use crate::run::{fresh_thread, repeat};
@@ -169,16 +169,16 @@ impl Minimizing<'_> {
         let violation = Violation { at: smallest.finding.at, ..Violation::new(check, "") };
         let contrast =
             (tracing == Tracing::On).then(|| contrast::of(&small, &violation, &mut checkpoints.hosts));
-        let small = Trial { contrast: contrast.map(Arc::new), ..small };
-        let mut report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
+        let forks = self.forks(COSTLY_FORKS);
+        let (without_each_fault, moment) =
+            CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.hosts).summarize();
+        drop(checkpoints);
+        let contrast = Contrast { without_each_fault, ..contrast.unwrap_or_default() };
+        let small = Trial { contrast: Some(Arc::new(contrast)), ..small };
+        let report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
         if copied.is_some_and(|copied| copied.digest != report.digest) {
-            drop(checkpoints);
             return self.costly(Checkpoints::default());
         }
-        let forks = self.forks(COSTLY_FORKS);
-        let mut blame = CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.hosts);
-        let moment = blame.annotate(&mut report.timeline);
-        drop(checkpoints);
         self.result(smallest, &small, report, Some(moment)).map(Some)
     }
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use stormglass_core::internal::event::{Event, Note, into_trace};
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{STUCK, Trace};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::{Effects, to_closed};
 use stormglass_plan::engine::{Effect, Tracing};
@@ -40,14 +40,14 @@ impl Repeatable for Trial {
 
     fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
         let plan = &*self.plan;
-        let JudgedRun { mut run, outline, mut verdicts, measures, expected_loss } =
-            self.run_and_judge(tracing, Probe::default());
+        let (run, mut events) = run::run(self, tracing, Probe::default());
+        let JudgedRun { mut run, outline, mut verdicts, measures, expected_loss } = self.judge(run);
         known::remove(self, &mut verdicts, &mut run.figures);
         let effects = effects(plan, &run, &outline);
         let (liveness, safety): (Vec<&Verdict>, _) = verdicts.iter().partition(|it| is_about_liveness(it));
         let mut verdict = safety.into_iter().chain(liveness).cloned().fold(Verdict::Ok, Verdict::and);
         let timeline = match (&run.trace, verdict.violation()) {
-            (Some(trace), Some(violation)) => {
+            (Some(_), Some(violation)) => {
                 let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
                 let compare = || Arc::new(contrast::of(self, violation, &mut Checkpoints::of_hosts().hosts));
                 let is_small = plan.expect.is_some() && tracing == Tracing::On;
@@ -57,7 +57,7 @@ impl Repeatable for Trial {
                     history,
                     outline: &outline,
                     injected_faults,
-                    trace,
+                    events: &events,
                     contrast: &contrast,
                 };
                 timeline::of_system(&*self.setup.subject, violation, &run)
@@ -65,16 +65,16 @@ impl Repeatable for Trial {
             _ => Vec::new(),
         };
         if is_about_liveness(&verdict)
-            && let (Verdict::Violated(violation), Some(trace)) = (&mut verdict, &run.trace)
+            && let Verdict::Violated(violation) = &mut verdict
         {
-            violation.evidence.extend(stuck_threads(trace));
+            violation.evidence.extend(stuck_threads(&events));
         }
         // Programs that read the log of a report expect only what the system has logged.
         if !self.setup.shows_logs() {
-            run.trace.iter_mut().for_each(|trace| trace.records.retain(|record| !record.is_note()));
+            events.retain(|event| !event.note().is_some_and(Note::is_added_to_log));
         }
-        for record in run.trace.iter_mut().flat_map(|trace| &mut trace.records) {
-            timeline::output_as_log(&*self.setup.subject, record);
+        for event in &mut events {
+            timeline::output_as_log(&*self.setup.subject, event);
         }
         run.figures.extend(stormglass_plan::outages::Outages::figure(&self.closed));
         written_faults::count_targets(plan, &run.injected_faults, &mut run.figures);
@@ -102,7 +102,7 @@ impl Repeatable for Trial {
             verdict,
             verdicts,
             timeline,
-            trace: run.trace,
+            trace: run.trace.map(|_| into_trace(events)),
             figures: run.figures,
         })
     }
@@ -126,13 +126,12 @@ fn is_about_liveness(verdict: &Verdict) -> bool {
 }
 
 /// Of threads with the same stack, only the first is shown.
-fn stuck_threads(trace: &Trace) -> Vec<String> {
+fn stuck_threads(events: &[Event]) -> Vec<String> {
     let mut stacks = SortedSet::new();
-    let threads = trace
-        .records
-        .iter()
-        .filter(|it| it.is_note())
-        .filter_map(|it| it.address.zip(it.text.strip_prefix(STUCK)));
+    let threads = events.iter().filter_map(|event| match event.note() {
+        Some(Note::StuckThread(text)) => Some((event.address?, text)),
+        _ => None,
+    });
     let threads = threads.filter(|(_, text)| stacks.insert(text.split_once('\n').map(|(_, stack)| stack)));
     threads.take(STUCK_THREADS).map(|(node, text)| format!("on {node} at the end, {text}")).collect()
 }

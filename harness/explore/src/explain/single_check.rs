@@ -53,7 +53,7 @@ pub(crate) fn run_single_check(trial: &Trial, check: &str) -> SingleCheckRun {
 
 /// Runs a plan to its end, because only the kernel can stop at a violation.
 pub(crate) fn run_on_other_engine(trial: &Trial, probe: Probe) -> SingleCheckRun {
-    let judged = catch_panic(|| trial.run_and_judge(Tracing::Off, probe));
+    let judged = catch_panic(|| trial.run_and_judge(probe));
     // A run that panicked has no statistics.
     let (events, end) = judged
         .as_ref()

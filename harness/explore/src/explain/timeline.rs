@@ -12,7 +12,7 @@
 mod conditions;
 mod durability;
 mod exchange;
-pub(crate) mod fault;
+mod fault;
 mod fold;
 mod gather;
 mod involved;
@@ -31,11 +31,13 @@ mod wording;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::{Details, Event, Untimed, parents};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, PREEMPTED, Record, Trace};
+use stormglass_core::trace::{Kind, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_subject::internal::detail;
 use stormglass_subject::{AnySystem, ClientHistory, Detail, Simulation};
 
 use crate::names::PANIC;
@@ -43,6 +45,7 @@ use crate::prepare::{Contrast, Trial};
 use crate::report::Line;
 use crate::run::copies::first_planned;
 use crate::run::repeat::until_panic;
+use item::Item;
 use stormglass_subject::history::Outline;
 
 pub(crate) use shape::kind_of;
@@ -67,7 +70,7 @@ pub(crate) struct TracedRun<'r> {
     pub(crate) history: &'r dyn ClientHistory,
     pub(crate) outline: &'r Outline,
     pub(crate) injected_faults: &'r [InjectedFault],
-    pub(crate) trace: &'r Trace,
+    pub(crate) events: &'r [Event],
     pub(crate) contrast: &'r Contrast,
 }
 
@@ -79,7 +82,7 @@ impl TracedRun<'_> {
 
     /// Whether an event has no equal in the nearest passing run with fewer faults, and in that with the same faults.
     fn rarity(&self, record: &Record) -> [bool; 2] {
-        let Contrast { with_faults, without_faults } = self.contrast;
+        let Contrast { with_faults, without_faults, .. } = self.contrast;
         let is_compared = record.kind == Kind::Event && record.at >= first_planned(self.plan);
         [without_faults, with_faults]
             .map(|kinds| is_compared && kinds.as_ref().is_some_and(|it| !it.contains(&kind_of(record))))
@@ -88,23 +91,23 @@ impl TracedRun<'_> {
 
 /// The timeline of a violation without the routine records of its system, and with some output of its programs.
 pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
-    let (records, violation) = (&run.trace.records, &with_revealing_read(system, violation, run));
-    if !system.facts().has_operating_system && records.iter().all(|it| system.detail(it) == Detail::Usual) {
-        return of_violation(violation, run, false);
+    let (records, violation) = (run.events, &with_revealing_read(system, violation, run));
+    if !system.facts().has_operating_system && records.iter().all(|it| detail(system, it) == Detail::Usual) {
+        return lines(&of_violation(violation, run, false));
     }
-    let (mut tidier, mut trace, mut output) = (Tidier::new(system), Trace::default(), Vec::new());
+    let (mut tidier, mut shown, mut output) = (Tidier::new(system), Vec::new(), Vec::new());
     let mut preempted = Vec::new();
     for record in records {
-        match system.detail(record) {
-            _ if record.kind == Kind::Event && record.text.starts_with(PREEMPTED) => preempted.push(record),
+        match detail(system, record) {
+            _ if record.details == Details::Preemption => preempted.push(record),
             Detail::Output(text) => output.push((record, text)),
-            _ => trace.records.extend(tidier.shown(record.clone())),
+            _ => shown.extend(tidier.shown(record.clone())),
         }
     }
-    let mut timeline = of_violation(violation, &TracedRun { trace: &trace, ..*run }, !output.is_empty());
+    let mut timeline = of_violation(violation, &TracedRun { events: &shown, ..*run }, !output.is_empty());
     preemptions::add_to(&mut timeline, &preempted, violation, run);
     output::add_to(&mut timeline, &output, violation, run, MOST_LINES);
-    timeline
+    lines(&timeline)
 }
 
 /// A verdict about lost writes may name only these. The story ends with the last read that lacks one of them.
@@ -125,12 +128,15 @@ fn with_revealing_read(system: &dyn AnySystem, violation: &Violation, run: &Trac
 }
 
 /// The timeline of a violation, in order of time.
-fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) -> Vec<Line> {
+fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) -> Vec<Item> {
     let lines = if violation.operations.is_empty() { LINES } else { LINES_WITH_OPERATIONS };
     let most = MOST_LINES - if has_output { OUTPUT_LINES } else { 0 };
     // Without events, only messages tell what nodes know.
-    let lines = if news::stand_in(&run.trace.records) { most } else { lines.min(most) };
-    let items = fold::fit(gather::gather(violation, run, lines), lines, most);
+    let lines = if news::stand_in(run.events) { most } else { lines.min(most) };
+    fold::fit(gather::gather(violation, run, lines), lines, most)
+}
+
+fn lines(items: &[Item]) -> Vec<Line> {
     items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
 }
 
@@ -144,7 +150,7 @@ pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases:
         let text = match record.kind {
             Kind::Fault => {
                 shown.clear();
-                format!("fault {}", fault::words(record, plan, faults))
+                format!("fault {}", fault::words(&Event::restored(record.clone()), plan, faults))
             }
             Kind::Event => {
                 let event = wording::event(&record.text);
@@ -173,19 +179,20 @@ pub struct LastSteps {
 
 /// `None` if no step panics, or the engine is not the kernel.
 pub(crate) fn last_steps(trial: &Trial) -> Option<LastSteps> {
-    let look = |simulation: &mut dyn Simulation, at| steps_before_panic(&trial.plan, simulation, at);
+    let look = |simulation: &mut dyn Simulation, at| steps_before_panic(trial, simulation, at);
     trial.setup.engine.is_none().then(|| until_panic(&*trial.system, &trial.closed, || {}, look))?
 }
 
-fn steps_before_panic(plan: &OpenPlan, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
-    let trace = Trace { records: simulation.take_records() };
+fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
+    let (plan, events) = (&*trial.plan, &simulation.take_events());
+    let without_each_fault = trial.contrast.iter().flat_map(|it| it.without_each_fault.clone()).collect();
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
-    let (outline, contrast) = (&history.outline(), &Contrast::default());
-    let run = TracedRun { plan, history, outline, injected_faults, trace: &trace, contrast };
+    let (outline, contrast) = (&history.outline(), &Contrast { without_each_fault, ..Contrast::default() });
+    let run = TracedRun { plan, history, outline, injected_faults, events, contrast };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };
-    let panicked = path::Path::of(&violation, &run, &trace.parents()).shown;
-    let address = panicked.last().and_then(|&index| trace.records[index].address);
-    LastSteps { at, address, timeline: of_violation(&violation, &run, false) }
+    let panicked = path::Path::of(&violation, &run, &parents(events)).shown;
+    let address = panicked.last().and_then(|&index| events[index].address);
+    LastSteps { at, address, timeline: lines(&of_violation(&violation, &run, false)) }
 }
 
 /// Describes a record without its time.
@@ -196,9 +203,6 @@ pub(crate) fn text(record: &Record) -> String {
         (Kind::Deliver, Some(from)) => format!("{from} → {address}  {}", wording::message(&record.text)),
         (Kind::Timer, _) => format!("{address}  {}", wording::timer(&record.text)),
         (Kind::Complete, _) => record.text.clone(),
-        _ => {
-            let line = record.to_string();
-            line.trim_start().split_once("  ").map_or(line.clone(), |(_, rest)| rest.trim_start().to_owned())
-        }
+        _ => Untimed(record).to_string(),
     }
 }

@@ -15,6 +15,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::Detail;
+use stormglass_subject::internal::detail;
 
 use crate::prepare::Trial;
 use crate::report::KNOWN;
@@ -57,7 +58,7 @@ pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut V
 pub(crate) fn comes_first(trial: &Trial, check: &str) -> bool {
     is_listed(trial, check)
         && catch_panic(|| {
-            let mut verdicts = trial.run_and_judge(Tracing::Off, Probe::default()).verdicts;
+            let mut verdicts = trial.run_and_judge(Probe::default()).verdicts;
             verdicts.retain(|verdict| verdict.violation().is_some_and(|it| it.check == check));
             explanations(trial, &verdicts).first().is_some_and(Option::is_some)
         })
@@ -103,8 +104,8 @@ fn log_of(trial: &Trial) -> Vec<Line> {
     #[cfg(feature = "command")]
     let trial =
         &Trial { setup: crate::prepare::Setup { logs: None, ..trial.setup.clone() }, ..trial.clone() };
-    let records = run::run(trial, Tracing::Overview, Probe::default()).trace.unwrap_or_default().records;
-    let lines = records.iter().filter_map(|record| match trial.setup.subject.detail(record) {
+    let (_, records) = run::run(trial, Tracing::Overview, Probe::default());
+    let lines = records.iter().filter_map(|record| match detail(&*trial.setup.subject, record) {
         Detail::Output(line) => Some((record.at, record.address, line.to_owned())),
         _ => (record.kind == Kind::Log).then(|| (record.at, record.address, record.text.clone())),
     });

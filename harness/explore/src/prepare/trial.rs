@@ -34,6 +34,8 @@ pub(crate) struct Contrast {
     pub(crate) with_faults: Option<SortedSet<String>>,
     /// Without the last fault, or without any.
     pub(crate) without_faults: Option<SortedSet<String>>,
+    /// For the first faults of the plan, how many runs fail without each, and how many were tried.
+    pub(crate) without_each_fault: Vec<(u64, u64)>,
 }
 
 /// What all seeds of a case share.

@@ -5,7 +5,6 @@ use stormglass_core::id::NodeId;
 use stormglass_core::milestone::{Milestone, MilestoneKind};
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Kind;
 use stormglass_plan::change::Rollback;
 
 use crate::world::control::Control;
@@ -195,10 +194,6 @@ impl dyn Control + '_ {
             None => requests.extend((now.since(invoked) >= span).then(|| (now.since(invoked), false))),
         });
         requests
-    }
-
-    fn announce(&mut self, id: CausalId, text: &str) {
-        self.note(Kind::Phase, id, &mut |_| text.to_owned());
     }
 
     pub(super) fn operator_mut(&mut self) -> &mut Operator {

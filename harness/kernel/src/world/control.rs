@@ -10,7 +10,6 @@ use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Role};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::fault::Release;
 use stormglass_plan::plan::OpenPlan;
 
@@ -75,17 +74,6 @@ pub(super) trait Control {
 }
 
 impl dyn Control + '_ {
-    /// Adds a record that belongs to no host, if there is a trace.
-    pub(super) fn note(&mut self, kind: Kind, id: CausalId, text: &mut dyn FnMut(&mut Self) -> String) {
-        if self.parts().trace.is_some() {
-            let record =
-                Record { at: self.now(), address: None, peer: None, kind, id, cause: id, text: text(self) };
-            if let Some(trace) = self.parts().trace {
-                trace.push(record);
-            }
-        }
-    }
-
     pub(super) fn is_node(&self, host: u32) -> bool {
         (host as usize) < self.plan().cluster.nodes().len()
     }

@@ -4,6 +4,7 @@
 //! state. Each family of faults has its own file.
 
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
+use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
@@ -166,12 +167,12 @@ impl dyn Control + '_ {
                 }
             }
         }
-        self.note(Kind::Fault, id, &mut |_| format!("{} ends", fault.name()));
+        self.note(Kind::Fault, id, &mut |_| Note::FaultEnds { kind: fault.name().to_owned() });
     }
 
     /// The heal phase begins: all active faults end, and no fault waits any more.
     pub(super) fn heal(&mut self, id: CausalId) {
-        self.note(Kind::Phase, id, &mut |_| "heal".to_owned());
+        self.note(Kind::Phase, id, &mut |_| Note::Heal);
         if self.plan().quiet_end {
             self.parts().network.end_steady_loss();
         }
@@ -192,7 +193,7 @@ impl dyn Control + '_ {
             true => "no more faults".to_owned(),
             false => format!("no faults until {until}, as a program has asked"),
         };
-        self.note(Kind::Phase, id, &mut |_| text.clone());
+        self.announce(id, &text);
         self.end_all_faults(id);
     }
 
@@ -242,7 +243,7 @@ impl dyn Control + '_ {
 
     /// Records that a fault begins on these hosts.
     fn record_begin(&mut self, index: usize, id: CausalId, on: &[usize]) {
-        self.note(Kind::Fault, id, &mut |world| world.targets().describe_begin(index, on));
+        self.note(Kind::Fault, id, &mut |world| world.targets().beginning(index, on));
         let (plan, now) = (self.plan(), self.now());
         self.parts().faults.begin(&plan, index, now, id, on);
     }

@@ -3,6 +3,7 @@
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Note;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::trace::Kind;
@@ -66,19 +67,11 @@ impl<S: System> World<S> {
         self.observations.push(Observation::Crashed(node));
         self.ledger.node_crashed(host, node, now);
         self.ledger.add_event(host, id, now);
-        self.record(|world| {
-            let loss = match unsynced.is_power_loss() {
-                true if had_failed_sync && bytes == 0 => {
-                    "and loses what a failed sync did not write".to_owned()
-                }
-                true if had_failed_sync => {
-                    format!("and loses {bytes} unsynced bytes, and what a failed sync did not write")
-                }
-                true => format!("and loses {bytes} unsynced bytes"),
-                false => "and its page cache survives".to_owned(),
-            };
-            world.host_record(host, Kind::Crash, id, id, loss)
-        });
+        let note = match unsynced.is_power_loss() {
+            true => Note::PowerLoss { unsynced_bytes: bytes, had_failed_sync },
+            false => Note::ProcessCrash,
+        };
+        self.control().note_on(host, Kind::Crash, [id, id], note);
         if S::OPERATING_SYSTEM
             && let Some(waiting) = waiting
         {

@@ -1,6 +1,7 @@
 //! Messages from the sender to the schedule, where they wait for their arrival.
 
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::DropReason;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
@@ -92,7 +93,7 @@ impl<S: System> World<S> {
             (Some(message), _) => self.apply_fate(step, id, to, message, fate),
             (None, Some(fault)) => {
                 self.count_dropped(fault, 1);
-                self.record_drop(step.address, to, id, step.id, "its bytes no longer decode");
+                self.record_drop(step.address, to, id, step.id, DropReason::Undecodable);
             }
             (None, None) => panic!(
                 "a {} cannot be decoded after it was encoded: {message:?}",
@@ -157,12 +158,12 @@ impl<S: System> World<S> {
 }
 
 impl Loss {
-    fn reason(self) -> &'static str {
+    fn reason(self) -> DropReason {
         match self {
-            Loss::Chance => "lost on the way",
-            Loss::Cut => "the link is cut",
-            Loss::Refused => "it is refused",
-            Loss::Overflow => "the queue of the link is full",
+            Loss::Chance => DropReason::Random,
+            Loss::Cut => DropReason::LinkCut,
+            Loss::Refused => DropReason::Refused,
+            Loss::Overflow => DropReason::QueueFull,
         }
     }
 }

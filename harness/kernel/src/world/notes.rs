@@ -1,9 +1,11 @@
-//! The records that explain a run, and that no step has made itself: changes of roles, and what happens to disks.
+//! The records that explain a run, and that no step has made itself: faults, lost messages, changes of roles, and what happens to disks.
 
 use stormglass_core::disk::{Disk, SyncId, WriteMark};
+use stormglass_core::id::Address;
+use stormglass_core::internal::event::{DropReason, Event, Note};
 use stormglass_core::random::CausalId;
 use stormglass_core::system::Role;
-use stormglass_core::trace::{Kind, LOSS, ROLE, Record, STUCK};
+use stormglass_core::trace::{Kind, Record};
 
 use super::control::{Control, Parts};
 use crate::disk_notes::{self, DiskNotes};
@@ -12,6 +14,34 @@ use crate::disk_notes::{self, DiskNotes};
 const NOTES: u64 = 1 << 52;
 
 impl dyn Control + '_ {
+    /// Adds a note that belongs to no host. `note` runs only if there is a trace.
+    pub(super) fn note(&mut self, kind: Kind, id: CausalId, note: &mut dyn FnMut(&mut Self) -> Note) {
+        if self.parts().trace.is_some() {
+            let event = Event::noting(self.blank(None, kind, [id, id]), note(self));
+            self.add(event);
+        }
+    }
+
+    /// Adds a note of a host with its id and its cause, if there is a trace.
+    pub(super) fn note_on(&mut self, host: u32, kind: Kind, ids: [CausalId; 2], note: Note) {
+        if self.parts().trace.is_some() {
+            self.add(Event::noting(self.blank(Some(host), kind, ids), note));
+        }
+    }
+
+    pub(super) fn note_drop(&mut self, from: Address, to: u32, ids: [CausalId; 2], reason: DropReason) {
+        let record = self.blank(Some(to), Kind::Drop, ids);
+        self.add(Event::noting(
+            Record { address: Some(from), peer: record.address, ..record },
+            Note::Dropped(reason),
+        ));
+    }
+
+    /// Adds a step of the operator, or the beginning of a quiet time.
+    pub(super) fn announce(&mut self, id: CausalId, text: &str) {
+        self.add(Event::plain(Record { text: text.to_owned(), ..self.blank(None, Kind::Phase, [id, id]) }));
+    }
+
     /// A trace begins in the middle of a run.
     pub(super) fn note_present_roles(&mut self) {
         for host in 0..self.plan().cluster.nodes().len() {
@@ -26,8 +56,7 @@ impl dyn Control + '_ {
         let Some((role, trace)) = self.role(host as usize).zip(self.parts().trace) else { return };
         let before = trace.roles.insert(host, role);
         if before.map_or(role == Role::LEADER, |before| before != role) {
-            let record = self.log_record(host, step.child(NOTES), step, format!("{ROLE}{}", role.0));
-            self.parts().trace.into_iter().for_each(|trace| trace.push(record.clone()));
+            self.note_on(host, Kind::Log, [step.child(NOTES), step], Note::NewRole(role.0.to_owned()));
         }
     }
 
@@ -62,17 +91,16 @@ impl dyn Control + '_ {
     pub(super) fn note_losses(&mut self, host: u32, before: &Disk, crash: CausalId) {
         let paths = self.paths();
         let losses = self.disk_notes(host).map(|(notes, after)| notes.losses(before, after, paths));
-        for (index, (text, step)) in (NOTES..).zip(losses.unwrap_or_default()) {
+        for (index, (change, step)) in (NOTES..).zip(losses.unwrap_or_default()) {
             let id = crash.child(index);
-            let record = self.log_record(host, id, step.unwrap_or(id), format!("{LOSS}{text}"));
-            self.parts().trace.into_iter().for_each(|trace| trace.push(record.clone()));
+            self.note_on(host, Kind::Log, [id, step.unwrap_or(id)], Note::LostChange(change));
         }
     }
 
     pub(super) fn note_stuck(&mut self, host: u32, lines: Vec<String>) {
         for line in lines {
             let id = CausalId::from_u64(0);
-            let record = self.log_record(host, id, id, format!("{STUCK}{line}"));
+            let record = Event::noting(self.blank(Some(host), Kind::Log, [id, id]), Note::StuckThread(line));
             self.parts().trace.into_iter().for_each(|trace| trace.push_last(record.clone()));
         }
     }
@@ -82,8 +110,14 @@ impl dyn Control + '_ {
         Some((trace?.disks.entry(host).or_default(), hosts.disk(host as usize)))
     }
 
-    fn log_record(&self, host: u32, id: CausalId, cause: CausalId, text: String) -> Record {
-        let address = Some(self.plan().cluster.address_at(host as usize));
-        Record { at: self.now(), address, peer: None, kind: Kind::Log, id, cause, text }
+    fn add(&mut self, event: Event) {
+        if let Some(trace) = self.parts().trace {
+            trace.push(event);
+        }
+    }
+
+    fn blank(&self, host: Option<u32>, kind: Kind, [id, cause]: [CausalId; 2]) -> Record {
+        let address = host.map(|host| self.plan().cluster.address_at(host as usize));
+        Record { at: self.now(), address, peer: None, kind, id, cause, text: String::new() }
     }
 }

@@ -2,10 +2,10 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::{Details, DropReason, Event, Note, Traced};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
 use stormglass_core::random::CausalId;
-use stormglass_core::reach::FIRED;
 use stormglass_core::system::System;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_threads::panics;
@@ -19,6 +19,13 @@ use crate::trace_buffer::TraceBuffer;
 const FIRED_POINTS: u64 = 1 << 48;
 
 impl<S: System> World<S> {
+    /// As [`World::take_records`], with their details.
+    #[doc(hidden)]
+    pub fn take_events(&mut self) -> Vec<Event> {
+        self.record_unfinished_step();
+        self.trace.as_deref_mut().map(TraceBuffer::take_events).unwrap_or_default()
+    }
+
     /// Ends the trace, and discards the records that were not taken.
     pub fn stop_trace(&mut self) {
         self.trace = None;
@@ -48,16 +55,24 @@ impl<S: System> World<S> {
     #[inline(always)]
     pub(super) fn record(&mut self, record: impl Fn(&World<S>) -> Record) {
         if self.trace.is_some() {
-            self.record_traced(&record);
+            self.record_traced(None, &record);
+        }
+    }
+
+    /// The same for a record of a value, whose details the system may state.
+    #[inline(always)]
+    pub(super) fn record_value(&mut self, value: &Traced<'_, S>, record: impl Fn(&World<S>) -> Record) {
+        if self.trace.is_some() {
+            self.record_traced(S::DETAILS.map(|details| details(value)), &record);
         }
     }
 
     #[cold]
     #[inline(never)]
-    fn record_traced(&mut self, record: &dyn Fn(&World<S>) -> Record) {
+    fn record_traced(&mut self, details: Option<Details>, record: &dyn Fn(&World<S>) -> Record) {
         let record = record(self);
         if let Some(trace) = &mut self.trace {
-            trace.push(record);
+            trace.push(Event { record, details: details.unwrap_or(Details::None) });
         }
     }
 
@@ -74,7 +89,7 @@ impl<S: System> World<S> {
         let Step { host, id: cause, .. } = *step;
         match effect {
             Effect::Send { to, message } => {
-                self.record(|world| Record {
+                self.record_value(&Traced::Message(message), |world| Record {
                     peer: Some(*to),
                     ..world.host_record(
                         host,
@@ -87,7 +102,7 @@ impl<S: System> World<S> {
                 self.show_to_tap(message);
             }
             Effect::Emit(event) => {
-                self.record(|world| {
+                self.record_value(&Traced::Event(event), |world| {
                     world.host_record(host, Kind::Event, id, cause, panics::format(format_args!("{event:?}")))
                 });
             }
@@ -139,7 +154,7 @@ impl<S: System> World<S> {
     pub(super) fn record_fired_points(&mut self, host: u32, step: CausalId) {
         for (index, point) in (0..).zip(self.hosts.reach().take_fired()) {
             let id = step.child(FIRED_POINTS + index);
-            self.record(|world| world.host_record(host, Kind::Log, id, step, format!("{FIRED}{point}")));
+            self.control().note_on(host, Kind::Log, [id, step], Note::Fired(point.to_owned()));
         }
     }
 
@@ -163,12 +178,17 @@ impl<S: System> World<S> {
     }
 
     /// Records that a message to the host `to` is lost.
-    pub(super) fn record_drop(&mut self, from: Address, to: u32, id: CausalId, cause: CausalId, why: &str) {
-        self.record(|world| Record {
-            address: Some(from),
-            peer: Some(world.address(to)),
-            ..world.host_record(to, Kind::Drop, id, cause, why.to_owned())
-        });
+    pub(super) fn record_drop(
+        &mut self,
+        from: Address,
+        to: u32,
+        id: CausalId,
+        cause: CausalId,
+        why: DropReason,
+    ) {
+        if self.trace.is_some() {
+            self.control().note_drop(from, to, [id, cause], why);
+        }
     }
 
     pub(super) fn host_record(

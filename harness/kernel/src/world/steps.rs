@@ -8,6 +8,7 @@
 use stormglass_core::context::Context;
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::{DropReason, Traced};
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::trace::{Kind, Record};
@@ -54,7 +55,7 @@ impl<S: System> World<S> {
     fn process_input(&mut self, host: u32, id: CausalId, input: Input<S>) {
         match input {
             Input::Message { from, message } => {
-                self.record(|world| Record {
+                self.record_value(&Traced::Message(&message), |world| Record {
                     peer: Some(from),
                     ..world.host_record(
                         host,
@@ -134,7 +135,7 @@ impl<S: System> World<S> {
         match self.hosts.timer_popped(host, timer, key, self.schedule.now()) {
             Popped::Fire(id) => {
                 let id = self.schedule.salted(id);
-                self.record(move |world| {
+                self.record_value(&Traced::Timer(&timer), move |world| {
                     let cause = world.causes.of_timer(host, timer, id);
                     world.host_record(host, Kind::Timer, id, cause, panics::format(format_args!("{timer:?}")))
                 });
@@ -227,7 +228,7 @@ impl<S: System> World<S> {
     fn lose_input(&mut self, host: u32, id: CausalId, input: &Input<S>) {
         if let Input::Message { from, .. } = input {
             self.ledger.stats_mut().dropped += 1;
-            self.record_drop(*from, host, id, id, "the receiver is down");
+            self.record_drop(*from, host, id, id, DropReason::ReceiverDown);
         }
     }
 

@@ -3,6 +3,7 @@
 use stormglass_core::change::{Order, Progress};
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::{Node as _, System};
 use stormglass_core::trace::Kind;
@@ -46,9 +47,7 @@ impl<S: System> World<S> {
         self.observations.push(Observation::Crashed(node));
         self.ledger.node_crashed(host, node, now);
         self.ledger.add_event(host, id, now);
-        self.record(|world| {
-            world.host_record(host, Kind::Crash, id, id, "and its page cache survives".to_owned())
-        });
+        self.control().note_on(host, Kind::Crash, [id, id], Note::ProcessCrash);
         self.schedule.push_control(now, id.child(FOLLOW_UP), ControlEvent::Restart { host });
     }
 

@@ -9,6 +9,7 @@ use std::io::{self, Write};
 
 use serde_json::{Value, json};
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Note;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record, Trace};
 
@@ -112,15 +113,21 @@ impl TraceWriter<'_> {
         self.event(&json!({ "ph": flow, "bp": "e", "name": "message", "cat": "message", "id": id, "pid": pid, "tid": tid, "ts": ts }))
     }
 
-    /// Begins or ends the span of a fault. The text is `pause begins on n5 (leader)` or `pause ends`.
+    /// Begins or ends the span of a fault.
     fn fault(&mut self, record: &Record) -> io::Result<()> {
-        let name = record.text.split_whitespace().next().unwrap_or("fault").to_owned();
-        if record.text.ends_with(" ends") {
-            let open = self.faults.get_mut(&name).filter(|open| !open.is_empty()).map(|open| open.remove(0));
-            return open.map_or(Ok(()), |span| self.end("fault", span, &name, record.at, None, &record.text));
+        match Note::restored(record) {
+            Some(Note::FaultEnds { kind }) => {
+                let open =
+                    self.faults.get_mut(&kind).filter(|open| !open.is_empty()).map(|open| open.remove(0));
+                return open
+                    .map_or(Ok(()), |span| self.end("fault", span, &kind, record.at, None, &record.text));
+            }
+            Some(Note::FaultBegins { kind, .. }) => {
+                let span = self.begin("fault", &kind, record.at, None)?;
+                self.faults.entry(kind).or_default().push(span);
+            }
+            _ => {}
         }
-        let span = self.begin("fault", &name, record.at, None)?;
-        self.faults.entry(name).or_default().push(span);
         let (pid, tid) = track(None);
         self.event(&json!({ "ph": "i", "s": "g", "name": record.text, "cat": "fault", "pid": pid, "tid": tid, "ts": micros(record.at) }))
     }

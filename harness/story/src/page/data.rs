@@ -8,6 +8,7 @@ use std::io;
 
 use serde::Serialize;
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Note;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::blame::{FailureRate, ForkMode};
@@ -68,6 +69,8 @@ struct EventColumns {
     text: Vec<u32>,
     /// The distance to the event that caused it, as a number of events. 0 if unknown.
     parent: Vec<usize>,
+    /// What losses of power have undone, each with the index of its event.
+    losses: Vec<(usize, String)>,
 }
 
 /// The operations, in columns.
@@ -217,7 +220,10 @@ fn events<'d>(
     let records = &recording.trace.records;
     let mut events = EventColumns::default();
     let mut previous = 0;
-    for record in records {
+    for (index, record) in records.iter().enumerate() {
+        if let Some(Note::LostChange(change)) = Note::restored(record) {
+            events.losses.push((index, change.to_string()));
+        }
         let at = record.at.as_nanos();
         events.at.push(at - previous);
         previous = at;

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::Kind;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 
@@ -33,7 +34,7 @@ pub(crate) struct BlameSearch<'i> {
     /// When events happened, up to the violation.
     event_times: Vec<Time>,
     /// The trace of a run on another engine than the kernel, which cannot be paused.
-    trace: Option<Vec<Record>>,
+    trace: Option<Vec<Event>>,
 }
 
 /// The search with its running threads.
@@ -57,7 +58,13 @@ impl<'i> BlameSearch<'i> {
             trace.extend(run.and_then(|run| run.trace).unwrap_or_default().records);
             event_times.extend(trace.iter().map(|record| record.at).filter(|&at| at <= until));
             event_times.dedup();
-            return BlameSearch { trial, check, forks, event_times, trace: Some(trace) };
+            return BlameSearch {
+                trial,
+                check,
+                forks,
+                event_times,
+                trace: Some(trace.into_iter().map(Event::restored).collect()),
+            };
         }
         let mut walk = || {
             let mut simulation = trial.system.start(&trial.closed, Tracing::Off);
@@ -124,7 +131,7 @@ impl<'i> BlameSearch<'i> {
     /// Describes what happened at `at`, the most important event first. Sends and drops are left out, unless nothing else happened: the
     /// packets of an application leave after its step.
     fn events_between(&self, before: Option<Time>, at: Time) -> Vec<String> {
-        let mut records: Vec<Record> = self.trace.clone().unwrap_or_default();
+        let mut records: Vec<Event> = self.trace.clone().unwrap_or_default();
         let traced = || {
             let mut simulation =
                 fresh_thread::start_again(&self.trial.system, &self.trial.closed, Tracing::Off);
@@ -133,7 +140,7 @@ impl<'i> BlameSearch<'i> {
             }
             simulation.start_trace();
             simulation.run_until(at);
-            records = simulation.take_records();
+            records = simulation.take_events();
         };
         // A run that panics has no complete trace.
         if self.trace.is_none() && catch_panic(traced).is_err() {
@@ -144,7 +151,7 @@ impl<'i> BlameSearch<'i> {
         if self.trace.is_none() || records.iter().any(|record| importance(record) < NOT_SHOWN) {
             records.retain(|record| importance(record) < NOT_SHOWN);
         }
-        records.iter().map(timeline::text).collect()
+        records.iter().map(|event| timeline::text(event)).collect()
     }
 }
 
@@ -159,9 +166,9 @@ pub(super) fn describe(fault: &OpenPlannedFault) -> String {
 const NOT_SHOWN: u8 = 5;
 
 /// How important a record is: 0 is the most important.
-pub(super) fn importance(record: &Record) -> u8 {
+pub(super) fn importance(record: &Event) -> u8 {
     match record.kind {
-        Kind::Fault if !record.text.ends_with(" ends") => 0,
+        Kind::Fault if !record.ends_fault() => 0,
         Kind::Crash | Kind::Start => 1,
         Kind::Complete | Kind::Invoke => 2,
         Kind::Event => 3,

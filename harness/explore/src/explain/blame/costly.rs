@@ -9,9 +9,9 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::plan::OpenPlan;
 
 use super::blame_search::{describe, importance};
@@ -19,7 +19,6 @@ use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Forks, Moment};
 use crate::explain::single_check::continue_single_check;
 use crate::explain::timeline;
 use crate::prepare::Trial;
-use crate::report::Line;
 use crate::run::copies::{Copies, at, first_planned, on_fitting_thread};
 use crate::run::panics::catch_panic;
 
@@ -36,11 +35,9 @@ pub(crate) struct CostlyBlame<'b> {
     /// The last moment before the first operation or fault.
     start: Time,
     /// What can be decisive, up to the violation.
-    notable: Vec<Record>,
+    notable: Vec<Event>,
     /// When each fault of the plan began.
     began: Vec<Option<Time>>,
-    /// How a timeline describes each fault. Several of one kind can begin together.
-    words: Vec<String>,
     /// The number of forks that may still run.
     left: u64,
     /// What the forks of the plan have shown so far.
@@ -57,28 +54,23 @@ impl<'b> CostlyBlame<'b> {
         copies: &'b mut Copies,
     ) -> CostlyBlame<'b> {
         let start = Time::from_nanos(first_planned(&trial.plan).as_nanos().saturating_sub(1));
-        let (notable, began, words) = on_fitting_thread(trial, copies, |copies| {
+        let (notable, began) = on_fitting_thread(trial, copies, |copies| {
             let mut began = vec![None; trial.plan.faults.len()];
-            let mut words = Vec::from_iter(trial.plan.faults.iter().map(|it| it.inject.name().to_owned()));
             let Ok(mut run) = catch_panic(|| at(trial, start, copies)) else {
-                return (Vec::new(), began, words);
+                return (Vec::new(), began);
             };
             run.start_trace();
             // If the run panics, the records up to the panic are kept.
             drop(catch_panic(|| run.run_until(violated.unwrap_or(Time::MAX))));
-            let mut records = run.take_records();
+            let mut records = run.take_events();
             for injected in run.injected_faults() {
                 began[injected.fault] = Some(injected.at);
-                if let Some(record) = records.iter().find(|it| it.kind == Kind::Fault && it.id == injected.id)
-                {
-                    words[injected.fault] = timeline::fault::begins(record, &trial.plan, injected);
-                }
             }
             records.retain(|record| importance(record) <= NOTABLE);
-            (records, began, words)
+            (records, began)
         });
         let left = forks.effort.of(forks.min * QUESTIONS);
-        CostlyBlame { trial, check, forks, copies, start, notable, began, words, left, rates: Vec::new() }
+        CostlyBlame { trial, check, forks, copies, start, notable, began, left, rates: Vec::new() }
     }
 
     /// Tests every fault, and finds the decisive moment. The curve has the moments at which all forks have run.
@@ -93,27 +85,13 @@ impl<'b> CostlyBlame<'b> {
         Blame { check: self.check.to_owned(), moment, faults, curve, unfinished: Vec::from_iter(unfinished) }
     }
 
-    /// Adds to the line of each fault how often the run fails without it, and returns the decisive moment.
-    pub(crate) fn annotate(&mut self, timeline: &mut [Line]) -> Moment {
+    /// For a story: how many of the runs without each fault fail, how many there were, and the decisive moment.
+    pub(crate) fn summarize(mut self) -> (Vec<(u64, u64)>, Moment) {
         let faults = self.test_faults();
-        for (index, FaultImpact { without, .. }) in faults.iter().enumerate() {
-            let name = format!("fault {}", self.words[index]);
-            let is_its = |line: &&mut Line| {
-                Some(line.at) == self.began[index]
-                    && line.text.starts_with(&name)
-                    && !line.text.ends_with("runs fail")
-            };
-            if let Some(line) = timeline
-                .iter_mut()
-                .filter(is_its)
-                .min_by_key(|line| line.text.split("   ").next().map(str::len))
-            {
-                let needed = if without.fails == 0 { "needed: " } else { "" };
-                line.text +=
-                    &format!("   ← {needed}without it, {} of {} runs fail", without.fails, without.runs);
-            }
-        }
-        self.moment(&faults, Until::OnePasses)
+        (
+            faults.iter().map(|it| (it.without.fails, it.without.runs)).collect(),
+            self.moment(&faults, Until::OnePasses),
+        )
     }
 
     /// Leaves half of the effort for the moment.
@@ -162,9 +140,9 @@ impl<'b> CostlyBlame<'b> {
             false => Some(None),
         };
         let Some(before) = before else { return Moment::Between(earlier.unwrap_or(self.start), decisive) };
-        let mut records: Vec<&Record> = self.notable.iter().filter(|record| record.at == decisive).collect();
+        let mut records: Vec<&Event> = self.notable.iter().filter(|record| record.at == decisive).collect();
         sort_by_key(&mut records, |record| importance(record));
-        let what = records.into_iter().map(timeline::text).collect();
+        let what = records.into_iter().map(|event| timeline::text(event)).collect();
         Moment::Decided(Decided { mode: self.mode(), after, before, what })
     }
 

@@ -32,7 +32,7 @@ impl Overview {
     pub(super) fn note(&mut self, run: &dyn LiveRun, observed: Observed) {
         self.readings.note_crashes(&observed.records);
         hosts(&observed.records).into_iter().for_each(|host| self.readings.read_role(run, host));
-        self.readings.read_due_clocks(run, &observed.records);
+        self.readings.read_due_clocks(run, observed.records.iter().map(|record| record.kind));
         for (host, milestone) in observed.milestones {
             self.marks.report(run.now(), host, milestone, run.last_fault().unwrap_or_default());
         }

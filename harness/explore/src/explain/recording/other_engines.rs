@@ -3,6 +3,7 @@
 
 use std::cell::Cell;
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record, Trace};
@@ -30,8 +31,9 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
     let rest = run.as_mut().and_then(|run| run.trace.take()).unwrap_or_default().records;
     let mut tidier = Tidier::new(&*trial.setup.subject);
     let all = records.into_iter().chain(rest).enumerate();
-    let (places, records): (Vec<usize>, Vec<Record>) =
-        all.filter_map(|(place, record)| Some((place, tidier.shown(record)?))).unzip();
+    let (places, records): (Vec<usize>, Vec<Record>) = all
+        .filter_map(|(place, record)| Some((place, tidier.shown(Event::restored(record))?.record)))
+        .unzip();
     let can_probe = trial.system.can_probe(engine);
     if !can_probe {
         readings.role_changes = role_changes(trial, &records);

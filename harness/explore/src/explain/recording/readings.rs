@@ -38,9 +38,9 @@ impl Readings {
         }
     }
 
-    /// Reads all clocks, if that is due after a step with these records.
-    pub(super) fn read_due_clocks(&mut self, run: &dyn LiveRun, records: &[Record]) {
-        let turned = records.iter().any(|record| matches!(record.kind, Kind::Fault | Kind::Phase));
+    /// Reads all clocks, if that is due after a step with records of these kinds.
+    pub(super) fn read_due_clocks(&mut self, run: &dyn LiveRun, mut kinds: impl Iterator<Item = Kind>) {
+        let turned = kinds.any(|kind| matches!(kind, Kind::Fault | Kind::Phase));
         if turned || run.now() >= self.next_reading {
             self.next_reading = run.now() + self.interval;
             for index in 0..self.nodes.len() {

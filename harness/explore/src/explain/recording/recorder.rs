@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
@@ -58,7 +59,7 @@ impl<'s> Recorder<'s> {
     pub(super) fn step(&mut self, simulation: &mut dyn Simulation, limit: Time) -> bool {
         // The report already contains the panic. The trace up to it is kept, but the state after it is not read.
         let stepped = catch_panic(|| simulation.step(limit)).ok();
-        let records = simulation.take_records();
+        let records = simulation.take_events();
         self.has_panicked = stepped.is_none();
         match stepped {
             Some(true) => self.record_step(simulation, records),
@@ -141,8 +142,8 @@ impl<'s> Recorder<'s> {
         }
     }
 
-    fn record_step(&mut self, simulation: &dyn Simulation, records: Vec<Record>) {
-        let stepped = |record: &Record| match record.kind {
+    fn record_step(&mut self, simulation: &dyn Simulation, records: Vec<Event>) {
+        let stepped = |record: &Event| match record.kind {
             Kind::Start | Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Invoke | Kind::Crash => {
                 record.address
             }
@@ -150,7 +151,7 @@ impl<'s> Recorder<'s> {
         };
         let touched: SortedSet<Address> = records.iter().filter_map(stepped).collect();
         let run = &Paused(simulation);
-        self.readings.read_due_clocks(run, &records);
+        self.readings.read_due_clocks(run, records.iter().map(|event| event.kind));
         self.add(records);
         for address in touched {
             self.readings.read_role(run, address);
@@ -158,11 +159,11 @@ impl<'s> Recorder<'s> {
         }
     }
 
-    fn add(&mut self, mut records: Vec<Record>) {
+    fn add(&mut self, mut records: Vec<Event>) {
         if self.messages == Messages::Selected {
             abridge(&mut records);
         }
-        for record in records.into_iter().filter_map(|record| self.tidier.shown(record)) {
+        for Event { record, .. } in records.into_iter().filter_map(|record| self.tidier.shown(record)) {
             self.record_bytes += size_of::<Record>() + record.text.len();
             self.records.push(record);
         }

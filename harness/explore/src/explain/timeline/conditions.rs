@@ -5,13 +5,13 @@ use stormglass_core::trace::Kind;
 use stormglass_plan::plan::{Disks, Link};
 
 use super::TracedRun;
-use super::item::{Importance, Item};
+use super::item::{Importance, Item, Subject};
 
 /// Minimizing tries the usual network and disks, so a minimized plan needs what is worse. Of other plans, only a loss is told, which can
 /// explain that something is late.
 pub(super) fn item(run: &TracedRun<'_>, is_outage: bool) -> Option<Item> {
     let (link, disk, is_minimized) = (&run.plan.network.link, &run.plan.disk, run.is_minimized());
-    let has = |kind| run.trace.records.iter().any(|record| record.kind == kind);
+    let has = |kind| run.events.iter().any(|record| record.kind == kind);
     let is_lossy = !link.loss.is_zero() && (is_minimized || is_outage) && has(Kind::Drop);
     let needed = [
         (!link.duplicate.is_zero(), format!("{} of all messages arrive twice", link.duplicate)),
@@ -29,6 +29,11 @@ pub(super) fn item(run: &TracedRun<'_>, is_outage: bool) -> Option<Item> {
     let needed = needed.into_iter().filter(|(holds, _)| *holds && is_minimized).map(|(_, text)| text);
     let all: Vec<String> = loss.into_iter().chain(needed).collect();
     (!all.is_empty()).then(|| {
-        Item::needed(Importance::Turn, Time::ZERO, &"", format!("without any fault, {}", all.join("; ")))
+        Item::needed(
+            Importance::Turn,
+            Time::ZERO,
+            Subject::Run,
+            format!("without any fault, {}", all.join("; ")),
+        )
     })
 }

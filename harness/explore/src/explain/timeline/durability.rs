@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
+use stormglass_core::internal::event::{Event, LostChange, Note, SyncState};
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, LOSS, Record};
+use stormglass_core::time::Duration;
+use stormglass_core::trace::Kind;
 
-use super::item::{Importance, Item};
+use super::item::{Importance, Item, Subject};
 use super::{TracedRun, wording};
 
 /// The number of losses of one crash, and of all.
@@ -17,23 +18,24 @@ const SHOWN: usize = 4;
 
 /// `records` end at the violation. Losses that follow an answer to one of the `shown` operations come first, and then the latest ones.
 pub(super) fn items(
-    records: &[Record],
+    records: &[Event],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
     shown: &[OperationId],
 ) -> Vec<Item> {
-    let is_loss = |record: &Record| record.kind == Kind::Log && record.text.starts_with(LOSS);
+    let changes = records.iter().enumerate().filter_map(|(index, record)| match record.note() {
+        Some(Note::LostChange(change)) => Some((index, record, change)),
+        _ => None,
+    });
     let mut losses = Vec::new();
-    for (index, record) in records.iter().enumerate().filter(|(_, it)| is_loss(it)).rev().take(100) {
+    for (index, record, change) in changes.rev().take(100) {
         let meanwhile = parents[index].map_or(&[][..], |write| &records[write..index]);
-        let (relevance, answer) = answer(meanwhile, record, run, shown).unwrap_or_default();
-        let is_log = record.text.contains(" /var/log/");
-        let has_sync = !record.text.ends_with("had stored that");
+        let (relevance, answer) = answer(meanwhile, record, change, run, shown).unwrap_or_default();
+        let is_log = change.path.starts_with("/var/log/");
+        let has_sync = change.sync != SyncState::NotRequested;
         let rank = (is_log, Reverse((relevance, has_sync, record.at)), index);
-        let text = format!("{}{answer}", &record.text[LOSS.len()..]);
-        losses.extend(
-            record.address.map(|node| (rank, Item::needed(Importance::Turn, record.at, &node, text))),
-        );
+        let (node, text) = (Subject::host(record.address), format!("{change}{answer}"));
+        losses.push((rank, Item::needed(Importance::Turn, record.at, node, text)));
     }
     sort_by_key(&mut losses, |(rank, _)| *rank);
     let mut items: Vec<Item> = Vec::new();
@@ -50,21 +52,19 @@ pub(super) fn items(
 
 /// What the node has sent since the step that made the lost change, and how much that explains.
 fn answer(
-    meanwhile: &[Record],
-    loss: &Record,
+    meanwhile: &[Event],
+    loss: &Event,
+    change: &LostChange,
     run: &TracedRun<'_>,
     shown: &[OperationId],
 ) -> Option<(u8, String)> {
     let sent = || meanwhile.iter().filter(|it| it.kind == Kind::Send && it.address == loss.address);
-    // The text has the time of the last lost change, in milliseconds.
-    let last_change =
-        loss.text.rsplit_once("; ").and_then(|(what, _)| what.rsplit(' ').next()?.parse::<Duration>().ok());
     let answered = |&id: &OperationId| {
         let operation = run.outline.operation(id);
         let span = operation.invoked.at..operation.outcome.ok().and(operation.completed)?.at;
         let last = sent().rfind(|it| it.peer == Some(operation.client.into()) && span.contains(&it.at))?;
-        let may_have_it = Time::ZERO + last_change? + Duration::from_millis(1) >= span.start;
-        let relevance = if may_have_it { 3 } else { loss.text.contains(", made at").then_some(2)? };
+        let may_have_it = change.made?.1 + Duration::from_millis(1) >= span.start;
+        let relevance = if may_have_it { 3 } else { change.is_name.then_some(2)? };
         Some((
             relevance,
             format!("; at {} it answered {} of {}", last.at, run.history.op(id), operation.client),

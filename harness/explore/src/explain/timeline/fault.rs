@@ -1,21 +1,24 @@
 //! Describes faults: what they did, which nodes they affected, and the roles of these nodes.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::trace::Record;
+use stormglass_core::internal::event::{Event, HostState, Note};
+use stormglass_core::system::Role;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Target;
 use stormglass_plan::plan::OpenPlan;
+
+use super::TracedRun;
 
 /// If a fault affected more nodes than this, its end does not name them.
 const NAMED: usize = 2;
 
 /// Describes the beginning or end of a fault: `isolate n3 (leader)`, `isolate n3 ends`.
-pub(super) fn words(record: &Record, plan: &OpenPlan, injected_faults: &[InjectedFault]) -> String {
-    let name = record.text.split(' ').next().unwrap_or_default();
-    let is_of = |injected: &&InjectedFault| plan.faults[injected.fault].inject.name() == name;
+pub(super) fn words(record: &Event, plan: &OpenPlan, injected_faults: &[InjectedFault]) -> String {
     if let Some(injected) = injected_faults.iter().find(|injected| injected.id == record.id) {
         return begins(record, plan, injected);
     }
+    let Some(Note::FaultEnds { kind: name }) = record.note() else { return record.text.clone() };
+    let is_of = |injected: &&InjectedFault| plan.faults[injected.fault].inject.name() == name;
     let ended = injected_faults.iter().filter(|injected| injected.until == Some(record.at)).find(is_of);
     // A fault of links lists all nodes at one end of the links, which is not helpful here.
     let is_of_nodes = |injected: &&InjectedFault| {
@@ -30,23 +33,23 @@ pub(super) fn words(record: &Record, plan: &OpenPlan, injected_faults: &[Injecte
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the
 /// record.
-pub(crate) fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault) -> String {
+fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault) -> String {
     let mut fault = plan.faults[injected.fault].inject.clone();
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()
         && !matches!(target, Target::All | Target::Clients(_))
         && !on.is_empty()
     {
-        *target = Target::Nodes(on.clone());
+        *target = Target::Nodes(on);
     }
     let mut words = fault.to_string();
-    for node in on {
-        let name = node.to_string();
-        let role = record.text.split(&format!("{name} (")).nth(1).and_then(|rest| rest.split(')').next());
-        if let Some(role) = role.filter(|&role| role != "follower")
+    let Some(Note::FaultBegins { hosts, .. }) = record.note() else { return words };
+    for (host, state) in hosts {
+        let name = host.to_string();
+        if !matches!(state, HostState::Role(role) if role == Role::FOLLOWER.0)
             && let Some(index) = find_word(&words, &name)
         {
-            words.insert_str(index + name.len(), &format!(" ({role})"));
+            words.insert_str(index + name.len(), &state.to_string());
         }
     }
     words
@@ -60,4 +63,11 @@ fn nodes(plan: &OpenPlan, injected: &InjectedFault) -> Vec<NodeId> {
 fn find_word(text: &str, name: &str) -> Option<usize> {
     let ends = |rest: &str| !rest.starts_with(|next: char| next.is_alphanumeric());
     text.match_indices(name).map(|(index, _)| index).find(|index| ends(&text[index + name.len()..]))
+}
+
+/// Says how often a run fails without the fault that begins here, if that was tested.
+pub(super) fn necessity(record: &Event, run: &TracedRun<'_>) -> Option<String> {
+    let injected = run.injected_faults.iter().find(|injected| injected.id == record.id)?;
+    let (fails, runs) = *run.contrast.without_each_fault.get(injected.fault)?;
+    Some(format!("   ← {}without it, {fails} of {runs} runs fail", if fails == 0 { "needed: " } else { "" }))
 }

@@ -6,7 +6,7 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 
-use super::item::{Importance, Item};
+use super::item::{Importance, Item, Subject};
 
 /// Equal events that occur at least this often are always folded.
 const OFTEN: usize = 3;
@@ -18,7 +18,9 @@ pub(super) fn fit(items: Vec<Item>, lines: usize, most: usize) -> Vec<Item> {
     let items = joined(items);
     // Needed items never crowd out all other events, and lost messages crowd out none.
     let count = |is: fn(&Item) -> bool| items.iter().filter(|item| item.needed && is(item)).count();
-    let lines = (lines + count(|it| it.text.contains(", lost"))).max(count(|_| true) + lines / 4).min(most);
+    let lines = (lines + count(|it| matches!(it.subject, Subject::Message { is_lost: true, .. })))
+        .max(count(|_| true) + lines / 4)
+        .min(most);
     let repeated = counted(&items, |item| item.text.clone());
     let mut items = folded(items, &|item| repeated[&item.text] >= OFTEN, &|item| &item.text);
     // Fold the most frequent events first, and those about the subject of the violation last.
@@ -67,7 +69,7 @@ fn joined(items: Vec<Item>) -> Vec<Item> {
             earlier.text == item.text
                 && earlier.needed == item.needed
                 && earlier.is_event()
-                && !earlier.subject.split(' ').any(|node| node == item.subject)
+                && !earlier.subject.hosts().iter().any(|node| item.subject.hosts().contains(node))
         };
         match joined.iter_mut().rev().take_while(is_near).find(same) {
             Some(earlier) if item.is_event() && !item.conflicting => earlier.join(&item),
@@ -81,12 +83,12 @@ fn joined(items: Vec<Item>) -> Vec<Item> {
 /// too.
 fn folded(items: Vec<Item>, folds: &dyn Fn(&Item) -> bool, key: &dyn Fn(&Item) -> &String) -> Vec<Item> {
     let mut folded: Vec<Item> = Vec::with_capacity(items.len());
-    let mut open: SortedMap<(String, String), usize> = SortedMap::new();
+    let mut open: SortedMap<(Subject, String), usize> = SortedMap::new();
     for item in items {
         if item.needed {
             open.clear();
         } else if folds(&item) {
-            let subject = if item.is_event() { String::new() } else { item.subject.clone() };
+            let subject = if item.is_event() { Subject::Run } else { item.subject.clone() };
             let index = *open.entry((subject, key(&item).clone())).or_insert(folded.len());
             if let Some(earlier) = folded.get_mut(index) {
                 earlier.repeat(item);
@@ -100,12 +102,13 @@ fn folded(items: Vec<Item>, folds: &dyn Fn(&Item) -> bool, key: &dyn Fn(&Item) -
 
 #[cfg(test)]
 mod tests {
+    use stormglass_core::id::NodeId;
     use stormglass_core::time::Time;
 
     use super::*;
 
     fn event(millis: u64, node: u32, text: &str) -> Item {
-        Item::new(Time::ZERO + Duration::from_millis(millis), format!("n{node}"), text)
+        Item::new(Time::ZERO + Duration::from_millis(millis), Subject::Hosts(vec![NodeId(node).into()]), text)
     }
 
     fn lines(items: Vec<Item>, lines: usize) -> Vec<String> {

@@ -3,16 +3,16 @@
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::event::{Event, Note, parents};
 use stormglass_core::numbered::sort_by_key;
-use stormglass_core::reach::FIRED;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, LOSS, Record, STUCK};
+use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 
 use super::involved::{AFTERMATH, FAULTS, operations, outage, relevant_faults};
-use super::item::{Importance, Item};
+use super::item::{Importance, Item, Subject};
 use super::named::Named;
 use super::path::{self, Path};
 use super::wording::mentions;
@@ -33,7 +33,7 @@ const UNUSUAL: usize = 3;
 /// Everything that the timeline of this violation can show, in order of time. It will have about this many lines.
 pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -> Vec<Item> {
     let mut context = ViolationContext::new(violation, run);
-    let records = &run.trace.records;
+    let records = run.events;
     let until = records.partition_point(|record| record.at <= context.violated_at);
     let mut items: Vec<Item> = (0..until).filter_map(|index| context.item(index)).collect();
     let shortly_before = Time::ZERO + context.violated_at.since(Time::ZERO).saturating_sub(AFTERMATH);
@@ -76,7 +76,7 @@ fn opening(item: &Item) -> String {
 struct ViolationContext<'g> {
     violation: &'g Violation,
     run: &'g TracedRun<'g>,
-    records: &'g [Record],
+    records: &'g [Event],
     parents: Vec<Option<usize>>,
     path: Path,
     /// The names and numbers in the summary of the violation.
@@ -102,8 +102,8 @@ struct ViolationContext<'g> {
 
 impl<'g> ViolationContext<'g> {
     fn new(violation: &'g Violation, run: &'g TracedRun<'g>) -> ViolationContext<'g> {
-        let records = &run.trace.records;
-        let parents = run.trace.parents();
+        let records = run.events;
+        let parents = parents(records);
         let end = records.last().map_or(Time::ZERO, |record| record.at);
         let completed = violation.operations.iter().filter_map(|&id| run.outline.operation(id).completed);
         let violated_at = completed.map(|moment| moment.at).chain(violation.at).max();
@@ -154,44 +154,47 @@ impl<'g> ViolationContext<'g> {
         let (at, text) = operation(id, self.run);
         let (conflicting, named) =
             (self.violation.operations.contains(&id), self.words.operations.contains(&id));
-        Item { conflicting, named, ..Item::needed(Importance::Turn, at, &"", text) }
+        Item { conflicting, named, ..Item::needed(Importance::Turn, at, Subject::Operation(id), text) }
     }
 
     /// Converts a record to an item; `None` if timelines do not show it.
     fn item(&self, index: usize) -> Option<Item> {
         let record = &self.records[index];
-        let address = record.address.map(|address| address.to_string()).unwrap_or_default();
+        let address = Subject::host(record.address);
+        let lost = record.note().and_then(Note::lost_data);
         let (is_cause, is_turn) = (self.path.causes.contains(&index), self.turns.contains(&index));
         let [is_carrier, is_detail, is_news] =
             [&self.carriers, &self.details, &self.news].map(|it| it.contains(&index));
         let (subject, text, needed) = match record.kind {
             Kind::Fault if self.has_no_target(record) => return None,
             // The line of the restart is sufficient.
-            Kind::Fault if record.text.ends_with(" ends") && self.restarts_at(record.at) => return None,
-            Kind::Fault if record.text.ends_with(" ends") && self.has_many_faults() => return None,
+            Kind::Fault if record.ends_fault() && self.restarts_at(record.at) => return None,
+            Kind::Fault if record.ends_fault() && self.has_many_faults() => return None,
             Kind::Fault => {
-                let text =
-                    fault::words(record, self.run.plan, self.run.injected_faults) + &self.duration(record);
-                ("fault".to_owned(), text, self.is_relevant(record) || self.begins_needed_fault(record))
+                let text = fault::words(record, self.run.plan, self.run.injected_faults)
+                    + &self.duration(record)
+                    + &fault::necessity(record, self.run).unwrap_or_default();
+                (Subject::Fault, text, self.is_relevant(record) || self.begins_needed_fault(record))
             }
             // A step of the operator.
-            Kind::Phase if record.text != "heal" => (String::new(), record.text.clone(), true),
+            Kind::Phase if record.note() != Some(&Note::Heal) => (Subject::Run, record.text.clone(), true),
             // The line of the fault is sufficient.
-            Kind::Crash if crash(&record.text) == "crashed" && self.was_affected_at(record) => {
+            Kind::Crash if lost.is_none() && self.was_affected_at(record) => {
                 return None;
             }
-            Kind::Crash => (address, crash(&record.text), is_turn || self.is_relevant(record)),
+            Kind::Crash => {
+                let text = lost.map_or("crashed".to_owned(), |lost| format!("crashed and lost {lost}"));
+                (address, text, is_turn || self.is_relevant(record))
+            }
             Kind::Start if record.at > Time::ZERO => {
                 (address, "restarted".to_owned(), self.is_relevant(record))
             }
-            Kind::Log if record.text.starts_with(FIRED) => {
-                (address, record.text.clone(), self.is_needed_firing(index))
-            }
-            Kind::Log if let Some(role) = roles::role_of(record) => {
-                (address, is_turn.then(|| format!("became {role}"))?, true)
-            }
-            Kind::Log if record.text.starts_with(LOSS) || record.text.starts_with(STUCK) => return None,
-            Kind::Log => (address, format!("logged {}", record.text), true),
+            Kind::Log => match record.note() {
+                Some(Note::Fired(_)) => (address, record.text.clone(), self.is_needed_firing(index)),
+                Some(Note::NewRole(role)) if is_turn => (address, format!("became {role}"), true),
+                Some(_) => return None,
+                None => (address, format!("logged {}", record.text), true),
+            },
             Kind::Event if self.unusual.contains(&index) && !self.path.shown.contains(&index) => {
                 (address, wording::event(&record.text) + UNEQUALLED, true)
             }
@@ -206,7 +209,7 @@ impl<'g> ViolationContext<'g> {
                 (address, wording::timer(&record.text), true)
             }
             Kind::Deliver if is_cause || is_carrier || is_detail || is_news => (
-                format!("{} → {address}", record.peer?),
+                Subject::Message { from: record.peer?, to: vec![record.address?], is_lost: false },
                 self.message(index)?,
                 is_cause || is_carrier || is_detail,
             ),
@@ -217,7 +220,7 @@ impl<'g> ViolationContext<'g> {
             || record.kind == Kind::Fault && self.is_about_accused(&text)
             || record.kind == Kind::Event && (self.is_named(record) || self.run.rarity(record)[1]);
         let importance = match record.kind {
-            Kind::Fault if !record.text.ends_with(" ends") => Importance::Turn,
+            Kind::Fault if !record.ends_fault() => Importance::Turn,
             _ if is_turn => Importance::Turn,
             Kind::Fault | Kind::Start => Importance::Detail,
             Kind::Deliver if !is_cause && !is_carrier => Importance::Detail,
@@ -262,16 +265,16 @@ impl<'g> ViolationContext<'g> {
     fn is_needed_firing(&self, index: usize) -> bool {
         let mut later = self.records[index + 1..].iter().take_while(|record| record.at <= self.violated_at);
         self.parents[index].is_some_and(|step| self.path.causes.contains(&step))
-            || !later.any(|record| record.kind == Kind::Log && record.text == self.records[index].text)
+            || !later.any(|record| record.details == self.records[index].details)
     }
 
     /// Whether this is the beginning of a fault that affected no node or client.
-    fn has_no_target(&self, record: &Record) -> bool {
+    fn has_no_target(&self, record: &Event) -> bool {
         self.run.injected_faults.iter().any(|injected| injected.id == record.id && injected.on.is_empty())
     }
 
     /// A minimized run needs each of its faults, however long ago it ended. Any run needs those that have led to a crash that it shows.
-    fn begins_needed_fault(&self, record: &Record) -> bool {
+    fn begins_needed_fault(&self, record: &Event) -> bool {
         let faults = self.run.injected_faults;
         let has_crashed =
             |it: &usize| self.records[*it].kind == Kind::Crash && self.records[*it].at == record.at;
@@ -284,14 +287,14 @@ impl<'g> ViolationContext<'g> {
     }
 
     /// How long the fault that begins here lasts, if its end has no line.
-    fn duration(&self, record: &Record) -> String {
+    fn duration(&self, record: &Event) -> String {
         let injected = self.run.injected_faults.iter().find(|injected| injected.id == record.id);
         let until = injected.and_then(|it| it.until).filter(|&it| self.has_many_faults() && it > record.at);
         until.map(|until| format!("   (until {until})")).unwrap_or_default()
     }
 
     /// Whether the beginning or end of a fault, a crash or a restart belongs to a relevant fault.
-    fn is_relevant(&self, record: &Record) -> bool {
+    fn is_relevant(&self, record: &Event) -> bool {
         self.injected_faults.iter().any(|injected| match record.kind {
             Kind::Fault => record.id == injected.id || Some(record.at) == injected.until,
             _ => injected.at <= record.at && injected.until.is_none_or(|until| record.at <= until),
@@ -300,7 +303,7 @@ impl<'g> ViolationContext<'g> {
 
     /// Whether the summary of the violation contains all names and numbers of an event, such as
     /// `n2 committed index 42, term 46`.
-    fn is_named(&self, record: &Record) -> bool {
+    fn is_named(&self, record: &Event) -> bool {
         let tokens = path::tokens(&path::words(record));
         tokens.len() >= NAMED && tokens.is_subset(&self.named)
     }
@@ -310,7 +313,7 @@ impl<'g> ViolationContext<'g> {
         self.named.iter().any(|name| name.parse::<NodeId>().is_ok() && mentions(text, name))
     }
 
-    fn at(&self, at: Time) -> impl Iterator<Item = &Record> {
+    fn at(&self, at: Time) -> impl Iterator<Item = &Event> {
         let from = self.records.partition_point(|record| record.at < at);
         self.records[from..].iter().take_while(move |record| record.at == at)
     }
@@ -320,7 +323,7 @@ impl<'g> ViolationContext<'g> {
     }
 
     /// Whether a fault affected the node of this record at that moment.
-    fn was_affected_at(&self, record: &Record) -> bool {
+    fn was_affected_at(&self, record: &Event) -> bool {
         let index = record.address.and_then(|address| self.run.plan.cluster.index_of(address));
         let injected_faults = self.run.injected_faults.iter().filter(|injected| injected.at == record.at);
         index.is_some_and(|index| injected_faults.into_iter().any(|injected| injected.on.contains(&index)))
@@ -350,14 +353,6 @@ pub(super) fn operation(id: OperationId, run: &TracedRun<'_>) -> (Time, String) 
     }
 }
 
-fn is_of_node(record: &Record) -> bool {
+fn is_of_node(record: &Event) -> bool {
     record.address.is_some_and(|address| address.node().is_some())
-}
-
-/// Converts `and loses 88 unsynced bytes` to `crashed and lost 88 unsynced bytes`.
-fn crash(text: &str) -> String {
-    match text.strip_prefix("and loses ") {
-        Some(lost) if !lost.starts_with("0 ") => format!("crashed and lost {lost}"),
-        _ => "crashed".to_owned(),
-    }
 }

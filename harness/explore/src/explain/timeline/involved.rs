@@ -25,7 +25,7 @@ pub(super) fn outage(violation: &Violation, run: &TracedRun<'_>) -> Option<(Time
     let at = violation.at.filter(|_| is_outage)?;
     let served = run.outline.operations().iter().filter(|operation| operation.outcome.ok().is_some());
     let served = served.filter_map(|operation| Some(operation.completed?.at));
-    let end = run.trace.records.last().map_or(at, |record| record.at);
+    let end = run.events.last().map_or(at, |record| record.at);
     let from = served.clone().filter(|&served| served <= at).max().unwrap_or(Time::ZERO);
     Some((from, served.filter(|&served| served > at).min().unwrap_or(end)))
 }

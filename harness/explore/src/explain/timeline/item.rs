@@ -1,6 +1,7 @@
 //! An item of a timeline: one line while the timeline is being built.
 
-use stormglass_core::numbered::sort_by_key;
+use stormglass_core::history::OperationId;
+use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 
 use super::shape;
@@ -9,8 +10,7 @@ use super::shape;
 #[derive(Clone, Debug)]
 pub(super) struct Item {
     pub(super) at: Time,
-    /// The subject: `n2`, `n1 → n3`, `fault`; empty if the text contains it.
-    pub(super) subject: String,
+    pub(super) subject: Subject,
     pub(super) text: String,
     /// The text without its numbers.
     pub(super) shape: String,
@@ -30,6 +30,39 @@ pub(super) struct Item {
     pub(super) last: Option<(Time, String)>,
 }
 
+/// What an item is about. Its line begins with this.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Subject {
+    /// The whole run.
+    Run,
+    Operation(OperationId),
+    Fault,
+    /// One host, or several nodes with the same event, in order.
+    Hosts(Vec<Address>),
+    /// The log of a program.
+    Output(Address),
+    Message {
+        from: Address,
+        to: Vec<Address>,
+        is_lost: bool,
+    },
+}
+
+impl Subject {
+    pub(super) fn host(address: Option<Address>) -> Subject {
+        address.map_or(Subject::Run, |address| Subject::Hosts(vec![address]))
+    }
+
+    /// The hosts on which it happened.
+    pub(super) fn hosts(&self) -> &[Address] {
+        match self {
+            Subject::Hosts(hosts) | Subject::Message { to: hosts, .. } => hosts,
+            Subject::Output(host) => std::slice::from_ref(host),
+            Subject::Run | Subject::Operation(_) | Subject::Fault => &[],
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Importance {
     /// The way of a message that is not the last one, or the end of a fault.
@@ -43,14 +76,14 @@ impl Item {
     pub(super) fn needed(
         importance: Importance,
         at: Time,
-        subject: &dyn ToString,
+        subject: Subject,
         text: impl Into<String>,
     ) -> Item {
-        Item { needed: true, importance, ..Item::new(at, subject.to_string(), text) }
+        Item { needed: true, importance, ..Item::new(at, subject, text) }
     }
 
-    pub(super) fn new(at: Time, subject: impl Into<String>, text: impl Into<String>) -> Item {
-        let (subject, text) = (subject.into(), text.into());
+    pub(super) fn new(at: Time, subject: Subject, text: impl Into<String>) -> Item {
+        let text = text.into();
         let shape = shape::shape_of(&text);
         Item {
             at,
@@ -76,17 +109,19 @@ impl Item {
                 format!("{text}   ({} times until {until})", self.count)
             }
         };
-        match &self.subject[..] {
-            "" => text,
-            "fault" => format!("fault {text}"),
-            address => format!("{address}  {text}"),
+        let hosts = self.subject.hosts().iter().map(Address::to_string).collect::<Vec<_>>().join(" ");
+        match &self.subject {
+            Subject::Run | Subject::Operation(_) => text,
+            Subject::Fault => format!("fault {text}"),
+            Subject::Hosts(_) => format!("{hosts}  {text}"),
+            Subject::Output(_) => format!("{hosts}  | {}", self.text),
+            Subject::Message { from, .. } => format!("{from} → {hosts}  {text}"),
         }
     }
 
     /// Whether it is an event of nodes, not a message, a fault or an operation.
     pub(super) fn is_event(&self) -> bool {
-        let mut words = self.subject.split(' ');
-        words.all(|word| word.strip_prefix('n').is_some_and(|id| id.parse::<u32>().is_ok()))
+        matches!(&self.subject, Subject::Hosts(hosts) if hosts.iter().all(|host| host.node().is_some()))
     }
 
     /// Adds `later` as a repetition of this item.
@@ -100,10 +135,9 @@ impl Item {
 
     /// Adds the nodes of `other`, in order.
     pub(super) fn join(&mut self, other: &Item) {
-        let id = |word: &&str| word.strip_prefix('n').and_then(|id| id.parse::<u32>().ok());
-        let mut nodes: Vec<&str> = self.subject.split(' ').chain(other.subject.split(' ')).collect();
-        sort_by_key(&mut nodes, id);
+        let mut nodes = [self.subject.hosts(), other.subject.hosts()].concat();
+        nodes.sort_unstable();
         nodes.dedup();
-        self.subject = nodes.join(" ");
+        self.subject = Subject::Hosts(nodes);
     }
 }

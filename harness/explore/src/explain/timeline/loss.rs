@@ -1,10 +1,11 @@
 //! Finds the lost messages that explain a violation. They cause nothing, so no chain of causes leads to them.
 
+use stormglass_core::internal::event::Event;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 
-use super::item::Item;
+use super::item::{Item, Subject};
 use super::{TracedRun, wording};
 
 /// If more messages than this are lost, no single loss explains the violation.
@@ -17,8 +18,8 @@ pub(super) fn decisive(
     parents: &[Option<usize>],
     until: Time,
 ) -> Vec<Item> {
-    let records = &run.trace.records;
-    let begins_blocked = |record: &Record| {
+    let records = run.events;
+    let begins_blocked = |record: &Event| {
         let mut operations = violation.operations.iter().map(|&id| run.outline.operation(id));
         record.kind == Kind::Invoke
             && operations.any(|operation| {
@@ -31,7 +32,7 @@ pub(super) fn decisive(
         follows_blocked.push(begins_blocked(record) || parent.is_some_and(|parent| follows_blocked[parent]));
     }
     let losses = (0..records.len()).filter(|&index| {
-        let Record { kind, at, .. } = records[index];
+        let (kind, at) = (records[index].kind, records[index].at);
         kind == Kind::Drop && at <= until && (run.injected_faults.is_empty() || follows_blocked[index])
     });
     if losses.clone().count() > FEW {
@@ -40,8 +41,8 @@ pub(super) fn decisive(
     losses.filter_map(|index| item(&records[parents[index]?], &records[index])).collect()
 }
 
-pub(super) fn item(send: &Record, loss: &Record) -> Option<Item> {
-    let prefix = if loss.text.starts_with("lost") { "" } else { "lost: " };
-    let text = format!("{}, {prefix}{}", wording::brief(&send.text), loss.text);
-    Some(Item { needed: true, ..Item::new(loss.at, format!("{} → {}", send.address?, send.peer?), text) })
+pub(super) fn item(send: &Event, loss: &Event) -> Option<Item> {
+    let subject = Subject::Message { from: send.address?, to: vec![send.peer?], is_lost: true };
+    let text = format!("{}, {}", wording::brief(&send.text), loss.describe_drop());
+    Some(Item { needed: true, ..Item::new(loss.at, subject, text) })
 }

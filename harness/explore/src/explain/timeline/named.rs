@@ -3,10 +3,11 @@
 use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
+use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 
@@ -34,10 +35,10 @@ impl Named {
         };
         let faults: Vec<&InjectedFault> = run.injected_faults.iter().filter(is_named).collect();
         let operations = operations(&violation.summary, run, violated_at);
-        let events = events(&violation.summary, &run.trace.records, &faults);
+        let events = events(&violation.summary, run.events, &faults);
         let times = (faults.iter().map(|injected| injected.at))
             .chain(operations.iter().map(|&id| run.outline.operation(id).invoked.at))
-            .chain(events.iter().map(|&index| run.trace.records[index].at));
+            .chain(events.iter().map(|&index| run.events[index].at));
         Named {
             since: times.min(),
             faults: faults.iter().map(|injected| injected.id).collect(),
@@ -61,12 +62,12 @@ fn operations(summary: &str, run: &TracedRun<'_>, violated_at: Time) -> SortedSe
 }
 
 /// Of the events at a time, the one that shares the most words with the summary is meant. The time of a fault means that fault.
-fn events(summary: &str, records: &[Record], faults: &[&InjectedFault]) -> SortedSet<usize> {
+fn events(summary: &str, records: &[Event], faults: &[&InjectedFault]) -> SortedSet<usize> {
     let meant = |word: &String| {
         let is_fault = faults.iter().any(|injected| injected.at.to_string() == *word);
         let at = Time::ZERO + word.parse::<Duration>().ok().filter(|_| !is_fault)?;
         // Times are printed in milliseconds.
-        let distance = |record: &Record| record.at.since(at).max(at.since(record.at)).as_millis();
+        let distance = |record: &Event| record.at.since(at).max(at.since(record.at)).as_millis();
         let from = records.partition_point(|record| record.at < at && distance(record) > 0);
         let near = (from..records.len()).take_while(|&index| distance(&records[index]) == 0);
         let shared = |index: usize| {

@@ -4,15 +4,15 @@
 //! words tell of a loss or an error, and if its host has a part in the violation.
 
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Record;
 use stormglass_core::verdict::Violation;
 
+use super::item::{Item, Subject};
 use super::wording::mentions;
 use super::{TracedRun, UNEQUALLED, kind_of};
-use crate::report::Line;
 
 /// The largest number of lines.
 const LINES: usize = 10;
@@ -61,7 +61,7 @@ const ERRORS: [&str; 12] = [
 const TURNS: [&str; 6] = ["failover", "promot", "demot", "elected", "switch", "step down"];
 
 struct Candidate<'r> {
-    record: &'r Record,
+    record: &'r Event,
     text: &'r str,
     kind: String,
     weight: i32,
@@ -69,14 +69,14 @@ struct Candidate<'r> {
 
 /// Adds lines from the time that a timeline covers, or from before its only moment, until it has `most`.
 pub(super) fn add_to(
-    timeline: &mut Vec<Line>,
-    output: &[(&Record, &str)],
+    timeline: &mut Vec<Item>,
+    output: &[(&Event, &str)],
     violation: &Violation,
     run: &TracedRun<'_>,
     most: usize,
 ) {
     let Some(until) = timeline.last().map(|line| line.at) else { return };
-    let firsts = [|it: &&Line| it.text.starts_with("fault "), |it: &&Line| it.conflicting]
+    let firsts = [|it: &&Item| it.subject == Subject::Fault, |it: &&Item| it.conflicting]
         .map(|is| timeline.iter().find(is));
     let from =
         firsts.into_iter().flatten().map(|line| line.at).filter(|&at| at < until).min().unwrap_or(Time::ZERO);
@@ -110,11 +110,7 @@ pub(super) fn add_to(
     let lines = chosen.iter().filter_map(|Candidate { record, text, kind, .. }| {
         let mark =
             if run.rarity(record)[1] && !counts[&(record.address, kind.clone())].1 { UNEQUALLED } else { "" };
-        Some(Line {
-            at: record.at,
-            text: format!("{}  | {}{mark}", record.address?, shortened(text)),
-            conflicting: false,
-        })
+        Some(Item::new(record.at, Subject::Output(record.address?), shortened(text) + mark))
     });
     // A line comes before what follows from it at the same moment.
     timeline.splice(..0, lines);
@@ -122,7 +118,7 @@ pub(super) fn add_to(
 }
 
 /// A text with the names of the hosts that the violation is about.
-fn involved(timeline: &[Line], violation: &Violation) -> String {
+fn involved(timeline: &[Item], violation: &Violation) -> String {
     let lines = timeline.iter().filter(|line| line.conflicting).map(|line| &line.text[..]);
     let words = lines.chain([&violation.summary[..]]).flat_map(|text| text.split([' ', ',']));
     words

@@ -1,8 +1,9 @@
 //! The changes of roles that a timeline shows.
 
+use stormglass_core::internal::event::{Event, Note};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
-use stormglass_core::trace::{Kind, ROLE, Record};
+use stormglass_core::trace::Kind;
 
 use super::wording;
 
@@ -12,25 +13,21 @@ const SHOWN: usize = 6;
 const ROUTINE: [Role; 3] = [Role::MEMBER, Role::FOLLOWER, Role::CANDIDATE];
 
 /// The indexes of the records that tell them: an event that names the role, or else the kernel's own record.
-pub(super) fn changes(records: &[Record]) -> Vec<usize> {
+pub(super) fn changes(records: &[Event]) -> Vec<usize> {
     let (mut is_special, mut changes) = (SortedMap::new(), Vec::new());
     for (index, record) in records.iter().enumerate() {
         if record.kind == Kind::Start {
             is_special.remove(&record.address);
         }
-        let Some(role) = role_of(record) else { continue };
+        let Some(Note::NewRole(role)) = record.note() else { continue };
         let is = ROUTINE.iter().all(|routine| routine.0 != role);
         if is_special.insert(record.address, is).unwrap_or(false) || is {
             let mut step = (0..index).rev().take_while(|&earlier| records[earlier].at == record.at);
-            let tells = |it: &Record| {
+            let tells = |it: &Event| {
                 (it.kind, it.cause) == (Kind::Event, record.cause) && wording::event(&it.text).contains(role)
             };
             changes.push(step.find(|&earlier| tells(&records[earlier])).unwrap_or(index));
         }
     }
     changes.split_off(changes.len().saturating_sub(SHOWN))
-}
-
-pub(super) fn role_of(record: &Record) -> Option<&str> {
-    record.text.strip_prefix(ROLE).filter(|_| record.kind == Kind::Log)
 }

@@ -1,10 +1,12 @@
 //! Prepares a trace for readers, as the system asks: routine records are left out, and the output of programs becomes log lines.
 
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::NumberMap;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::Kind;
+use stormglass_subject::internal::detail;
 use stormglass_subject::{AnySystem, Detail};
 
 /// Takes the records of one run in order.
@@ -29,11 +31,11 @@ impl<'s> Tidier<'s> {
 
     /// The record as it is shown; `None` if it is left out. The effects of a hidden step count as those of the host's step before it, so
     /// that chains of causes stay whole.
-    pub(crate) fn shown(&mut self, mut record: Record) -> Option<Record> {
+    pub(crate) fn shown(&mut self, mut record: Event) -> Option<Event> {
         let is_step =
             matches!(record.kind, Kind::Start | Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Invoke);
         let stepping = record.address.filter(|_| is_step);
-        if self.system.detail(&record) == Detail::Routine {
+        if detail(self.system, &record) == Detail::Routine {
             match stepping.and_then(|host| self.last_steps.get(&host)) {
                 Some(&earlier) => *self.replaced.get_or_insert(record.id.as_u64(), earlier) = earlier,
                 None => _ = self.hidden_messages.get_or_default(record.id.as_u64()),
@@ -47,7 +49,7 @@ impl<'s> Tidier<'s> {
         }
         self.last_steps.extend(stepping.map(|host| (host, record.id)));
         if !matches!(record.kind, Kind::Deliver | Kind::Drop) {
-            record.cause = self.replaced.get(record.cause.as_u64()).copied().unwrap_or(record.cause);
+            record.record.cause = self.replaced.get(record.cause.as_u64()).copied().unwrap_or(record.cause);
         }
         output_as_log(self.system, &mut record);
         Some(record)
@@ -55,8 +57,8 @@ impl<'s> Tidier<'s> {
 }
 
 /// Turns a record into a log line if it is the output of a program.
-pub(crate) fn output_as_log(system: &dyn AnySystem, record: &mut Record) {
-    if let Detail::Output(line) = system.detail(record) {
-        (record.kind, record.text) = (Kind::Log, line.to_owned());
+pub(crate) fn output_as_log(system: &dyn AnySystem, event: &mut Event) {
+    if let Detail::Output(line) = detail(system, event) {
+        (event.record.kind, event.record.text) = (Kind::Log, line.to_owned());
     }
 }

@@ -1,9 +1,10 @@
 //! Follows the requests of operations from node to node, in the text of messages.
 
 use stormglass_core::history::OperationId;
+use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Duration;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::Kind;
 
 use super::TracedRun;
 use super::wording::mentions;
@@ -15,7 +16,7 @@ const STALE: Duration = Duration::from_millis(100);
 /// The indexes of the records that tell the way of operations that change something: the first loss before a node that it never reaches,
 /// and an arrival after a much later message, which may undo something. If no events tell it, also the first arrival at each node.
 pub(super) fn carriers(
-    records: &[Record],
+    records: &[Event],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
     shown: &[OperationId],
@@ -41,7 +42,7 @@ pub(super) fn carriers(
                 *latest = send.at.max(*latest);
                 let is_stale = kind == Kind::Deliver && latest.since(send.at) >= STALE;
                 // The line of a fault already tells what a cut link loses.
-                let is_lost_by_chance = kind == Kind::Drop && records[index].text.starts_with("lost");
+                let is_lost_by_chance = records[index].is_random_drop();
                 if mentions(&send.text, &request) {
                     let is_first = reached.insert(to) && (has_no_events || is_lost_by_chance);
                     carriers.extend((is_first || is_stale && overtaken.insert(to)).then_some(index));

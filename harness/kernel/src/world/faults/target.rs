@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::event::{HostState, Note};
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
 use stormglass_core::system::Role;
@@ -35,18 +36,14 @@ impl Targets {
     }
 
     /// The beginning of a fault in the trace: `crash begins on n3 (leader)`.
-    pub(super) fn describe_begin(&self, fault: usize, on: &[usize]) -> String {
-        let name = |&host: &usize| {
-            let address = self.plan.cluster.address_at(host);
-            match self.roles.get(host) {
-                Some(&Some(role)) if role != Role::MEMBER => format!("{address} ({})", role.0),
-                Some(None) => format!("{address} (down)"),
-                _ => address.to_string(),
-            }
+    pub(super) fn beginning(&self, fault: usize, on: &[usize]) -> Note {
+        let state = |host: usize| match self.roles.get(host) {
+            Some(&Some(role)) if role != Role::MEMBER => HostState::Role(role.0.to_owned()),
+            Some(None) => HostState::Down,
+            _ => HostState::Up,
         };
-        let names: Vec<String> = on.iter().map(name).collect();
-        let names = if names.is_empty() { "no host".to_owned() } else { names.join(" ") };
-        format!("{} begins on {names}", self.plan.faults[fault].inject.unlimited().name())
+        let hosts = on.iter().map(|&host| (self.plan.cluster.address_at(host), state(host))).collect();
+        Note::FaultBegins { kind: self.plan.faults[fault].inject.unlimited().name().to_owned(), hosts }
     }
 }
 

@@ -1,0 +1,21 @@
+//! What only the crates of Stormglass share. Nothing here is promised to other programs.
+
+use stormglass_core::internal::event::{Details, Event};
+
+use crate::{AnySystem, Detail, FinishedRun};
+
+/// Empties the trace of a run that a released interface has returned, and restores the details of its records.
+pub fn take_events(run: &mut FinishedRun) -> Vec<Event> {
+    run.trace.iter_mut().flat_map(|trace| trace.records.drain(..)).map(Event::restored).collect()
+}
+
+/// How timelines and pages show an event. A system that has stated no details of it is asked about its record.
+#[must_use]
+pub fn detail<'e>(system: &dyn AnySystem, event: &'e Event) -> Detail<'e> {
+    match &event.details {
+        Details::Routine => Detail::Routine,
+        Details::Output(line) => Detail::Output(line),
+        Details::Notable | Details::Preemption => Detail::Usual,
+        Details::None | Details::Note(_) => system.detail(event),
+    }
+}
