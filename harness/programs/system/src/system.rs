@@ -1,54 +1,20 @@
-//! The system on Linux.
-//!
-//! ```text
-//!  settings ──▶ Programs ──▶ ProgramNode, AnyClient ──▶ Computer ──▶ the model of Linux
-//!               groups, launches, templates
-//! ```
+//! The system on Linux. Its modules are layers: each uses only those that are listed before it.
 
-mod subject;
-mod programs;
-mod group;
-mod launch;
-mod given_files;
-mod accounts;
-mod lookup;
-mod container;
-mod images;
-mod layers;
-mod packages;
-mod template;
-mod layout;
-mod names;
-mod event;
-mod evidence;
-mod computer;
-mod node;
-mod alone;
-mod prepared;
-mod execution;
-mod inspection;
-mod visit;
-mod clients;
-mod maelstrom;
-mod supervisor;
-mod set_up;
-mod assertions;
-mod commands;
-mod roles;
-mod checker;
-mod life;
-mod changes;
+mod output;
+mod sandbox;
+mod software;
 mod workloads;
-mod monitors;
-mod remarks;
-mod excuses;
-mod progress;
-mod readiness;
-mod inputs;
+mod settings;
+mod host;
+mod nodes;
+mod clients;
+mod checks;
+mod factory;
+mod inspection;
 
-pub use execution::Execution;
-pub use images::unpack_image;
-pub use inputs::{CHANGED, add_files_read, have_files_changed};
+pub use factory::subject::{requirements, save_files, subject};
+pub use host::files_read::{CHANGED, add_files_read, have_files_changed};
 pub use inspection::Inspection;
-pub use packages::unpack;
-pub use subject::{requirements, save_files, subject};
+pub use inspection::execution::Execution;
+pub use software::images::fetching::unpack_image;
+pub use software::packages::unpacking::unpack;

@@ -1,88 +1,36 @@
 //! Clients. Each waits until the nodes are ready, and then passes its operations to a program or a built-in protocol.
 
-mod program;
-mod consumer;
-mod lines;
-mod results;
 mod built_in;
-mod protocol;
+mod commands;
+mod consumer;
 mod http;
 mod http_answer;
+pub(crate) mod lines;
+mod maelstrom;
+mod program;
+mod protocol;
 mod redis;
+pub(crate) mod results;
 
 use std::fmt;
 
+use stormglass_core::context::Context;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Client, HostEvent};
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs;
-use stormglass_plan::problem::Problem;
 
-use super::commands;
-use super::event::{Event, Message, Timer};
-use super::launch::{Launch, Written};
-use super::layout::{Member, ip_of};
-use super::maelstrom::Caller;
-use super::programs::{Cx, Programs};
-use super::template::Scope;
-use super::workloads::Operation;
-use built_in::{BuiltIn, BuiltInSettings};
+use crate::system::host::context::{Cx, HostSystem};
+use crate::system::host::event::{Event, Message, Timer};
+use crate::system::host::member::Member;
+use crate::system::settings::client::Kind;
+use crate::system::settings::layout::ip_of;
+use crate::system::workloads::operation::Operation;
+use built_in::BuiltIn;
+use maelstrom::caller::Caller;
 use program::ClientProgram;
-
-pub(super) use consumer::Consumer;
-pub(super) use lines::{BadLine, described, lists, number, numbers, registers};
-pub(super) use protocol::{complete, excerpt};
-pub(super) use results::result_as_json;
 
 /// The question whether a node is ready can be lost, so it is repeated this often.
 const ASK_EVERY: Duration = Duration::from_millis(100);
-
-/// The table `[client]`, checked and ready for use.
-pub(super) struct ClientSettings {
-    timeout: Duration,
-    wait: Duration,
-    kind: Kind,
-}
-
-enum Kind {
-    Program(Box<Launch>),
-    BuiltIn(BuiltInSettings),
-    Maelstrom,
-}
-
-impl ClientSettings {
-    pub(super) fn new(settings: &programs::Client, scope: &Scope<'_>) -> Result<ClientSettings, Problem> {
-        let kind = match &settings.command {
-            Some(command) => {
-                let programs::Client { packages, env, files, may_exit, cores, limits, .. } = settings;
-                let written = Written {
-                    command,
-                    image: settings.image.as_deref(),
-                    has_assertions: settings.assertions.unwrap_or(settings.image.is_some()),
-                    group: None,
-                    packages,
-                    env,
-                    files,
-                    may_exit,
-                    cores: *cores,
-                    limits,
-                };
-                Kind::Program(Box::new(Launch::new(&written, scope, "params.client")?))
-            }
-            None if settings.protocol == Some(programs::Protocol::Maelstrom) => Kind::Maelstrom,
-            None => Kind::BuiltIn(BuiltInSettings::new(settings, scope)?),
-        };
-        Ok(ClientSettings { timeout: settings.timeout, wait: settings.wait, kind })
-    }
-
-    /// How its program starts, if it has one.
-    pub(super) const fn launch(&self) -> Option<&Launch> {
-        match &self.kind {
-            Kind::Program(launch) => Some(launch),
-            Kind::BuiltIn(_) | Kind::Maelstrom => None,
-        }
-    }
-}
 
 /// What happens to a client after it has begun.
 enum Stimulus {
@@ -98,7 +46,7 @@ enum Stimulus {
 
 /// A client of any kind.
 #[derive(Clone)]
-pub(super) struct AnyClient {
+pub(crate) struct AnyClient {
     member: Member,
     /// The nodes for which it still waits, and the operation that it holds back until then.
     unready: Vec<NodeId>,
@@ -116,20 +64,20 @@ enum Driver {
 }
 
 impl AnyClient {
-    pub(super) fn new(member: Member) -> AnyClient {
-        let unready = if member.programs.client.is_some() { member.layout.cluster.nodes() } else { &[] };
+    pub(crate) fn new(member: Member) -> AnyClient {
+        let unready = if member.settings.client.is_some() { member.layout.cluster.nodes() } else { &[] };
         AnyClient { unready: unready.to_vec(), member, held: None, has_begun: false, driver: None }
     }
 
     /// Asks the nodes again, or stops waiting.
     fn ask(&mut self, cx: &mut Cx<'_>) {
-        let wait = self.member.programs.client.as_ref().map_or(Duration::ZERO, |client| client.wait);
+        let wait = self.member.settings.client.as_ref().map_or(Duration::ZERO, |client| client.wait);
         let left = wait.saturating_sub(cx.elapsed().since(Time::ZERO));
         if left.is_zero() || self.unready.is_empty() {
             self.unready.clear();
             if !std::mem::replace(&mut self.has_begun, true) {
                 cx.emit(Event::Began);
-                let launch = self.member.programs.client.as_ref().and_then(|client| client.launch());
+                let launch = self.member.settings.client.as_ref().and_then(|client| client.launch());
                 if launch.is_some() && self.held.is_none() && !cx.behaviours().clients_start_late {
                     self.pass(Stimulus::Start, cx);
                 }
@@ -143,7 +91,7 @@ impl AnyClient {
 
     fn pass(&mut self, stimulus: Stimulus, cx: &mut Cx<'_>) {
         let member = &self.member;
-        let Some(settings) = &member.programs.client else {
+        let Some(settings) = &member.settings.client else {
             if let Stimulus::Invoke(_) = stimulus {
                 cx.emit(Event::Error("no client executes operations; add the table [client]".to_owned()));
             }
@@ -173,12 +121,12 @@ impl AnyClient {
 }
 
 #[deny(clippy::missing_trait_methods)]
-impl Client<Programs> for AnyClient {
-    fn on_start(&mut self, cx: &mut Cx<'_>) {
+impl<S: HostSystem> Client<S> for AnyClient {
+    fn on_start(&mut self, cx: &mut Context<'_, S>) {
         self.ask(cx);
     }
 
-    fn on_invoke(&mut self, op: Operation, cx: &mut Cx<'_>) {
+    fn on_invoke(&mut self, op: Operation, cx: &mut Context<'_, S>) {
         match self.unready.is_empty() {
             _ if matches!(op, Operation::Command { .. }) => commands::invoke(&op, &self.member, cx),
             true => self.pass(Stimulus::Invoke(op), cx),
@@ -186,7 +134,7 @@ impl Client<Programs> for AnyClient {
         }
     }
 
-    fn on_message(&mut self, from: Address, message: Message, cx: &mut Cx<'_>) {
+    fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, S>) {
         match message {
             Message::Packet(packet) => self.pass(Stimulus::Packet(ip_of(from), packet), cx),
             Message::Ready => {
@@ -206,7 +154,7 @@ impl Client<Programs> for AnyClient {
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, cx: &mut Cx<'_>) {
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
         match timer {
             Timer::Proceed => self.ask(cx),
             Timer::Timeout => self.pass(Stimulus::Timeout, cx),
@@ -214,7 +162,7 @@ impl Client<Programs> for AnyClient {
         }
     }
 
-    fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_>) {
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
         match event {
             HostEvent::Woken => commands::complete(&self.member, cx),
             _ if self.driver.is_none() => {}

@@ -1,5 +1,6 @@
 //! Looks inside the nodes of a run. It has a run of its own, so nothing that it does changes the result of a seed or a plan.
 
+pub(crate) mod execution;
 mod gdb;
 mod pcap;
 
@@ -15,9 +16,10 @@ use stormglass_linux::{Machine, Stream};
 use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
-use super::programs::Programs;
-use super::visit::Visit;
 use crate::ending::{Ending, Surroundings};
+use crate::system::checks::monitors::LIMITS;
+use crate::system::factory::programs::Programs;
+use crate::system::host::shell::ShellSession;
 
 /// One moment of a run of programs.
 #[derive(Clone, Copy)]
@@ -51,15 +53,15 @@ impl Inspection<'_> {
     ) -> Result<Ending, String> {
         let mut run = self.run(&[node])?;
         run.machine(node)?;
-        let host = run.world().node_mut(node).expect("it has a machine");
-        let mut command = host.command();
+        let target = run.world().node_mut(node).expect("it has a machine");
+        let mut command = target.command();
         (command.path, command.has_input) = ("/bin/sh".to_owned(), true);
         command.arguments = ["sh", "-c", script].map(str::to_owned).into();
-        host.computer.visit = Some(Visit { command: Some(command), ..Visit::default() });
+        target.host.shell = Some(ShellSession { command: Some(command), ..ShellSession::default() });
         run.world().wake(node);
         let mut refused = Vec::new();
         let status = loop {
-            if let Some(status) = run.serve_visit(node, outside, &mut refused) {
+            if let Some(status) = run.serve_shell(node, outside, &mut refused) {
                 break status;
             }
             if outside.is_cancelled() {
@@ -102,7 +104,7 @@ impl Inspection<'_> {
             return Err(format!("the run ends at {end}, before {}", self.at));
         }
         run.simulation.advance_to(self.at);
-        match run.simulation.verdicts().iter().find(|verdict| verdict.check() == super::monitors::LIMITS) {
+        match run.simulation.verdicts().iter().find(|verdict| verdict.check() == LIMITS) {
             Some(limit) => Err(format!("the run does not reach {}: {limit}", self.at)),
             None => Ok(run),
         }
@@ -134,12 +136,12 @@ impl Run {
 
     fn machine(&mut self, node: NodeId) -> Result<&mut Machine, String> {
         let now = self.simulation.now();
-        let machine = self.world().node_mut(node).and_then(|node| node.computer.machine_mut());
+        let machine = self.world().node_mut(node).and_then(|node| node.host.machine_mut());
         machine.ok_or_else(|| format!("{node} is down at {now}"))
     }
 
     /// Passes the input and the output of the command on a node. Returns its status when it has ended.
-    fn serve_visit(
+    fn serve_shell(
         &mut self,
         node: NodeId,
         outside: &mut dyn Surroundings,
@@ -148,17 +150,17 @@ impl Run {
         let now = self.simulation.now();
         let killed = || Some(Err(format!("the command was killed at {now}, with the program of {node}")));
         let processes = self.machine(node).map(|machine| machine.processes()).unwrap_or_default();
-        let Some(visit) = self.world().node_mut(node).and_then(|it| it.computer.visit.as_mut()) else {
+        let Some(shell) = self.world().node_mut(node).and_then(|it| it.host.shell.as_mut()) else {
             return killed();
         };
-        visit.printed.drain(..).for_each(|(stream, bytes)| outside.print(stream == Stream::Error, &bytes));
-        refused.append(&mut visit.refused);
-        let is_gone = visit.started.is_some_and(|(_, own)| processes.iter().all(|(id, _)| *id != own));
-        if visit.status.is_some() || is_gone {
-            return visit.status.take().or_else(killed);
+        shell.printed.drain(..).for_each(|(stream, bytes)| outside.print(stream == Stream::Error, &bytes));
+        refused.append(&mut shell.refused);
+        let is_gone = shell.started.is_some_and(|(_, own)| processes.iter().all(|(id, _)| *id != own));
+        if shell.status.is_some() || is_gone {
+            return shell.status.take().or_else(killed);
         }
-        if std::mem::take(&mut visit.wants_input) && visit.input.is_none() {
-            visit.input = Some(outside.input());
+        if std::mem::take(&mut shell.wants_input) && shell.input.is_none() {
+            shell.input = Some(outside.input());
             self.world().wake(node);
         }
         None

@@ -1,4 +1,4 @@
-//! What clients do, and how it is judged. All workloads share one type of operations, so that the kernel is compiled once for them.
+//! What clients do. All workloads share one type of operations, so that the kernel is compiled once for them.
 //!
 //! A client program gets these operations in `f`, and adds these fields to an `ok`:
 //!
@@ -39,18 +39,7 @@
 //! | `lease = "2s"` | A lock lasts at least this long from the `acquire`. For that time, `mutex` demands a single holder. |
 //! | `weights = { n1 = 1, n2 = 3 }` | Before the first fault and in the last phase, these nodes serve their shares. Each `ok` then needs `node`, the name or address of the one that served it. The test is statistical, and needs some hundred operations in each of these periods. |
 
-mod operation;
-mod draw;
-mod promises;
-pub(crate) mod judges;
-mod banks;
-mod logs;
-mod queues;
-mod sets;
-mod weights;
-
-pub(super) use banks::BALANCE;
-pub(super) use draw::EVENTUAL;
-pub(super) use judges::judged;
-pub(super) use operation::{Answer, Operation, Returned};
-pub(super) use promises::{Promises, WORKLOAD, WorkloadKind};
+pub(crate) mod commands;
+pub(crate) mod draw;
+pub(crate) mod kind;
+pub(crate) mod operation;

@@ -3,27 +3,26 @@
 //! An operation fails only if none of its bytes were sent, if the server has refused it, or if it is a read. Otherwise an error
 //! makes its outcome unknown.
 
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::SocketAddrV4;
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs::{self, Choice};
+use stormglass_files::programs::Choice;
 use stormglass_linux::net::{Errno, Network, Socket};
-use stormglass_plan::problem::Problem;
 
 use super::Stimulus;
-use super::http::Http;
-use super::protocol::{Parsed, Purpose, Reply, Request, complete, excerpt};
-use super::redis::Redis;
-use crate::system::computer::send;
-use crate::system::event::{Event, Timer};
-use crate::system::layout::{Member, ip_of};
-use crate::system::programs::Cx;
-use crate::system::template::Scope;
-use crate::system::workloads::Returned;
+use super::protocol::{Parsed, Purpose, Reply, Request, complete};
+use crate::system::host::context::Cx;
+use crate::system::host::driver::send;
+use crate::system::host::event::{Event, Timer};
+use crate::system::host::member::Member;
+use crate::system::output::text::excerpt;
+use crate::system::settings::client::{BuiltInSettings, Protocol};
+use crate::system::settings::layout::ip_of;
+use crate::system::workloads::operation::Returned;
 
 /// An older idle connection is not used again. Its server may have lost power since, and the next write would have an unknown outcome.
 const IDLE_MAX: Duration = Duration::from_millis(500);
@@ -33,51 +32,6 @@ const PAUSE: Duration = Duration::from_millis(25);
 const REQUESTS_MAX: u32 = 8;
 /// A longer answer is unreadable.
 const ANSWER_MAX: usize = 1 << 20;
-
-/// The settings of a built-in client.
-pub(super) struct BuiltInSettings {
-    protocol: Protocol,
-    /// The index of the group with the servers.
-    to: Option<usize>,
-    host: Option<Ipv4Addr>,
-    port: u16,
-    choose: Choice,
-    retry: bool,
-    keep_alive: bool,
-}
-
-enum Protocol {
-    Http(Box<Http>),
-    Redis(Redis),
-}
-
-impl BuiltInSettings {
-    pub(super) fn new(settings: &programs::Client, scope: &Scope<'_>) -> Result<BuiltInSettings, Problem> {
-        let password = settings.password.clone();
-        let (protocol, usual_port) = match (settings.protocol, &settings.sentinel) {
-            (Some(programs::Protocol::Http), _) => {
-                (Protocol::Http(Box::new(Http::new(settings, scope)?)), 80)
-            }
-            (_, Some(sentinel)) => {
-                (Protocol::Redis(Redis { master: Some(sentinel.master.clone()), password }), 26_379)
-            }
-            (_, None) => (Protocol::Redis(Redis { master: None, password }), 6_379),
-        };
-        if settings.host.is_some() && settings.to.is_some() {
-            return Err(Problem::new("params.client.host", "the client has both `host` and `to`")
-                .help("keep one of them"));
-        }
-        Ok(BuiltInSettings {
-            protocol,
-            host: settings.host,
-            to: settings.to.as_ref().and_then(|name| scope.group(name)),
-            port: settings.port.unwrap_or(usual_port),
-            choose: settings.choose,
-            retry: settings.retry,
-            keep_alive: settings.keep_alive,
-        })
-    }
-}
 
 /// The state of one built-in client.
 #[derive(Clone)]

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use stormglass_core::history::Outcome;
 
-use crate::system::workloads::{Operation, Returned};
+use crate::system::workloads::operation::{Operation, Returned};
 
 #[derive(Clone, Default)]
-pub(in crate::system) struct Consumer {
+pub(crate) struct Consumer {
     /// The messages that its program has received and can acknowledge.
     held: Vec<u64>,
     /// For each log: the offset at which the next poll begins, and the last one that it has polled.
@@ -18,7 +18,7 @@ pub(in crate::system) struct Consumer {
 
 impl Consumer {
     /// The keys and offsets that an operation on logs needs.
-    pub(in crate::system) fn offsets(&self, op: &Operation) -> Vec<(u64, u64)> {
+    pub(crate) fn offsets(&self, op: &Operation) -> Vec<(u64, u64)> {
         match *op {
             Operation::Poll { keys } | Operation::Rewind { keys } => {
                 (0..keys).map(|key| (key, self.next.get(&key).copied().unwrap_or(0))).collect()
@@ -44,11 +44,7 @@ impl Consumer {
     }
 
     /// Learns from an outcome, and adds to it what the request had.
-    pub(in crate::system) fn note(
-        &mut self,
-        op: &Operation,
-        mut outcome: Outcome<Returned>,
-    ) -> Outcome<Returned> {
+    pub(crate) fn note(&mut self, op: &Operation, mut outcome: Outcome<Returned>) -> Outcome<Returned> {
         let held = if matches!(op, Operation::Receive | Operation::Ack) {
             std::mem::take(&mut self.held)
         } else {

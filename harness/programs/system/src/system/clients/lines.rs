@@ -13,15 +13,16 @@ use stormglass_core::op::lock::LockRet;
 use stormglass_core::op::txn::{ListOp, Reads, RegisterOp};
 use stormglass_plan::workload::Operations;
 
-use super::Consumer;
-use super::protocol::excerpt;
-use crate::system::workloads::{BALANCE, Operation, Returned};
+use super::consumer::Consumer;
+use crate::system::output::text::excerpt;
+use crate::system::workloads::kind::BALANCE;
+use crate::system::workloads::operation::{Operation, Returned};
 
 pub(super) type Fields = Map<String, Value>;
 
 /// What is wrong with a line.
 #[derive(Debug, PartialEq)]
-pub(in crate::system) enum BadLine {
+pub(crate) enum BadLine {
     /// The client does not follow the format.
     Malformed(String),
     /// The client reports that a read has returned something that no client has written.
@@ -44,7 +45,7 @@ pub(super) fn request(id: u64, op: &Operation, consumer: &Consumer, accounts: u6
 }
 
 /// The fields `f`, `key` and `value` of an operation.
-pub(in crate::system) fn described(op: &Operation) -> (&'static str, Value, Value) {
+pub(crate) fn described(op: &Operation) -> (&'static str, Value, Value) {
     let step = |step: &RegisterOp| match step {
         RegisterOp::Read { key } => json!(["r", key, null]),
         RegisterOp::Write { key, value } => json!(["w", key, value]),
@@ -167,7 +168,7 @@ fn lock(op: &Operation, fields: &Fields) -> Result<LockRet, BadLine> {
 }
 
 /// The lists that a transaction has read. `answered` has its steps, with a list in place of each null.
-pub(in crate::system) fn lists(steps: &[ListOp], answered: &Value) -> Result<Returned, BadLine> {
+pub(crate) fn lists(steps: &[ListOp], answered: &Value) -> Result<Returned, BadLine> {
     let (asked, mut lists) = (steps_as_json(steps), Vec::new());
     let is_same = |index: usize| (0..2).all(|part| answered[index][part] == asked[index][part]);
     if answered.as_array().map(Vec::len) != Some(steps.len()) || !(0..steps.len()).all(is_same) {
@@ -182,7 +183,7 @@ pub(in crate::system) fn lists(steps: &[ListOp], answered: &Value) -> Result<Ret
 }
 
 /// The values that a transaction on registers has read. `answered` has its steps, with those values.
-pub(in crate::system) fn registers(op: &Operation, answered: &Value) -> Result<Returned, BadLine> {
+pub(crate) fn registers(op: &Operation, answered: &Value) -> Result<Returned, BadLine> {
     let (.., Value::Array(asked)) = described(op) else { return Err(BadLine::Garbage) };
     let is_same = |(index, step): (usize, &Value)| (0..2).all(|part| answered[index][part] == step[part]);
     if answered.as_array().map(Vec::len) != Some(asked.len()) || !asked.iter().enumerate().all(is_same) {
@@ -206,7 +207,7 @@ fn rows<const N: usize>(list: &Value) -> Result<Vec<[u64; N]>, BadLine> {
 }
 
 /// Null is the empty list.
-pub(in crate::system) fn numbers(list: &Value) -> Result<Vec<u64>, BadLine> {
+pub(crate) fn numbers(list: &Value) -> Result<Vec<u64>, BadLine> {
     match list {
         Value::Null => Ok(Vec::new()),
         Value::Array(items) => items.iter().map(number).collect(),
@@ -215,7 +216,7 @@ pub(in crate::system) fn numbers(list: &Value) -> Result<Vec<u64>, BadLine> {
 }
 
 /// Many drivers return a number as text.
-pub(in crate::system) fn number<T: std::str::FromStr>(value: &Value) -> Result<T, BadLine> {
+pub(crate) fn number<T: std::str::FromStr>(value: &Value) -> Result<T, BadLine> {
     value.as_str().map_or_else(|| value.to_string().parse(), str::parse).map_err(|_| BadLine::Garbage)
 }
 

@@ -5,20 +5,23 @@ use stormglass_core::history::Outcome;
 use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Job, Stream};
 
+use super::Stimulus;
+use super::consumer::Consumer;
 use super::lines::{self, BadLine, request};
-use super::protocol::{NOT_A_NUMBER, complete, excerpt, resolve};
-use super::{Consumer, Stimulus};
-use crate::system::computer::{Computer, Happening};
-use crate::system::event::{Event, Explanation, Timer};
-use crate::system::launch::Launch;
-use crate::system::layout::Member;
-use crate::system::programs::Cx;
-use crate::system::workloads::{Answer, Operation};
+use super::protocol::{NOT_A_NUMBER, complete, resolve};
+use crate::system::host::context::Cx;
+use crate::system::host::driver::{HostDriver, ProcessEvent};
+use crate::system::host::event::{Event, Timer};
+use crate::system::host::exits::{ExitFacts, Meaning};
+use crate::system::host::member::Member;
+use crate::system::output::text::excerpt;
+use crate::system::settings::launch::Launch;
+use crate::system::workloads::operation::{Answer, Operation};
 
 /// The program of one client. It starts when the nodes are ready, and again with the next operation after a timeout or an exit.
 #[derive(Clone, Default)]
 pub(super) struct ClientProgram {
-    computer: Computer,
+    host: HostDriver,
     job: Option<Job>,
     /// The id of the last operation.
     id: u64,
@@ -38,7 +41,7 @@ impl ClientProgram {
             complete(Outcome::Info(why.into()), cx);
             self.job = None;
         }
-        let happenings = self.computer.step(member, launch, cx, |input| {
+        let events = self.host.step(member, launch, cx, |input| {
             if self.job.is_none() {
                 self.consumer.forget_messages();
                 input.machine.kill(None, input.host);
@@ -49,7 +52,7 @@ impl ClientProgram {
                     let job = self.job.map_or_else(|| input.spawn(&launch.command), Ok)?;
                     input.machine.write_input(
                         job,
-                        request(self.id + 1, &op, &self.consumer, member.programs.promises.accounts)
+                        request(self.id + 1, &op, &self.consumer, member.settings.promises.accounts)
                             .as_bytes(),
                     );
                     (self.job, self.open, self.id) = (Some(job), Some(op), self.id + 1);
@@ -60,23 +63,23 @@ impl ClientProgram {
             }
             Ok(())
         });
-        for happening in happenings {
-            match happening {
-                Happening::Line(job, Stream::Out, line) if Some(job) == self.job => {
+        for event in events {
+            match event {
+                ProcessEvent::Line(job, Stream::Out, line) if Some(job) == self.job => {
                     self.answer(&line, member, cx);
                 }
-                Happening::Line(_, Stream::Error, line) | Happening::Logged(line) => {
+                ProcessEvent::Line(_, Stream::Error, line) | ProcessEvent::Logged(line) => {
                     self.has_announced_exit |= launch.announces_exit(&line);
-                    self.computer.log(line, cx);
+                    self.host.log(line, cx);
                 }
-                Happening::Exited(job, exit) if Some(job) == self.job => self.exited(exit, launch, cx),
+                ProcessEvent::Exited(job, exit) if Some(job) == self.job => self.exited(exit, launch, cx),
                 _ => {}
             }
         }
     }
 
     pub(super) fn digest(&self) -> u64 {
-        self.computer.digest()
+        self.host.digest()
     }
 
     fn answer(&mut self, line: &str, member: &Member, cx: &mut Cx<'_>) {
@@ -98,23 +101,25 @@ impl ClientProgram {
             }
             Err(BadLine::Malformed(why)) => {
                 self.job = None;
-                self.computer.fail(format!("the client wrote `{}`, but {why}", excerpt(line)), cx);
+                self.host.fail(format!("the client wrote `{}`, but {why}", excerpt(line)), cx);
             }
         }
     }
 
     fn exited(&mut self, exit: Exit, launch: &Launch, cx: &mut Cx<'_>) {
         self.job = None;
-        let (what, evidence) = (format!("`{}` {exit}", launch.command.name), self.computer.take_evidence());
-        if !std::mem::take(&mut self.has_announced_exit) && !launch.allows(exit) {
+        let (what, evidence) = (format!("`{}` {exit}", launch.command.name), self.host.take_evidence());
+        let is_allowed = std::mem::take(&mut self.has_announced_exit) || launch.allows(exit);
+        let facts = ExitFacts { exit: Some(exit), is_allowed, ..ExitFacts::default() };
+        if facts.meaning() == Meaning::Unexplained {
             let cure =
                 "a client must answer `fail` or `info` after an error, unless `may-exit` allows the exit";
-            return self.computer.fail(format!("{what}; {cure}\n{}", evidence.text()), cx);
+            return self.host.fail(format!("{what}; {cure}\n{}", evidence.text()), cx);
         }
         if self.open.take().is_some() {
             complete(Outcome::Info(what.clone().into()), cx);
         }
-        cx.emit(Event::Exited { what, explanation: Explanation::Setting, evidence });
+        cx.emit(Event::Exited { what, facts, evidence });
         cx.set_timer(Timer::Clean, Duration::ZERO);
     }
 }
@@ -130,7 +135,7 @@ fn outcome(
     let fields = lines::fields(id, line)?;
     let outcome = consumer.note(op, lines::outcome(op, &fields)?);
     let mut node = None;
-    if outcome.ok().is_some() && !member.programs.promises.weights.is_empty() {
+    if outcome.ok().is_some() && !member.settings.promises.weights.is_empty() {
         let named = fields.get("node").and_then(Value::as_str).and_then(|name| resolve(name, 0, member));
         let why = "`weights` needs `node`: the name or address of the node that has served the operation";
         let found = named.and_then(|address| member.layout.host_at(*address.ip())?.node());

@@ -5,15 +5,13 @@ use std::net::SocketAddrV4;
 use stormglass_core::history::Outcome;
 use stormglass_core::op::kv::KvRet;
 
-use crate::system::event::Timer;
-use crate::system::layout::Member;
-use crate::system::programs::Cx;
-use crate::system::workloads::Answer;
+use crate::system::host::context::Cx;
+use crate::system::host::event::Timer;
+use crate::system::host::member::Member;
+use crate::system::workloads::operation::Answer;
 
 /// Why the answer to a read is unreadable.
 pub(super) const NOT_A_NUMBER: &str = "has a value that is not a number";
-/// Reasons quote at most this many characters.
-const EXCERPT: usize = 160;
 
 /// Bytes for a server, which answers them with one reply.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,7 +49,7 @@ pub(super) enum Reply {
 pub(super) type Parsed = (Reply, bool);
 
 /// Completes the open operation.
-pub(in crate::system) fn complete(outcome: Outcome<Answer>, cx: &mut Cx<'_>) {
+pub(crate) fn complete(outcome: Outcome<Answer>, cx: &mut Cx<'_>) {
     cx.cancel_timer(Timer::Timeout);
     cx.complete(outcome);
 }
@@ -65,18 +63,4 @@ pub(super) fn resolve(host: &str, port: u16, member: &Member) -> Option<SocketAd
 pub(super) fn value(bytes: &[u8]) -> Reply {
     let number = str::from_utf8(bytes).ok().and_then(|text| text.parse().ok());
     number.map_or(Reply::Unreadable(NOT_A_NUMBER), |number| Reply::Done(KvRet::Value(Some(number))))
-}
-
-/// The beginning of a text, on one line and without control characters.
-pub(in crate::system) fn excerpt(bytes: impl AsRef<[u8]>) -> String {
-    let text = String::from_utf8_lossy(bytes.as_ref());
-    let mut line = String::new();
-    for (count, letter) in text.trim().chars().enumerate() {
-        match letter {
-            _ if count == EXCERPT => return line + "…",
-            _ if letter.is_control() => line.extend(letter.escape_default()),
-            _ => line.push(letter),
-        }
-    }
-    line
 }

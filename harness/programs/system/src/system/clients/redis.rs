@@ -6,8 +6,10 @@ use std::net::SocketAddrV4;
 
 use stormglass_core::op::kv::{KvOp, KvRet};
 
-use super::protocol::{Parsed, Purpose, Reply, Request, excerpt, resolve, value};
-use crate::system::layout::Member;
+use super::protocol::{Parsed, Purpose, Reply, Request, resolve, value};
+use crate::system::host::member::Member;
+use crate::system::output::text::excerpt;
+use crate::system::settings::client::Redis;
 
 const CAS: &str =
     "if redis.call('GET',KEYS[1])==ARGV[1] then redis.call('SET',KEYS[1],ARGV[2]) return 1 end return 0";
@@ -28,13 +30,6 @@ const REFUSALS: [&str; 12] = [
 ];
 /// Arrays are nested at most this deep.
 const DEPTH_MAX: u32 = 8;
-
-/// The Redis settings of a client.
-pub(super) struct Redis {
-    /// The name of the primary, if the servers are Sentinels.
-    pub(super) master: Option<String>,
-    pub(super) password: Option<String>,
-}
 
 #[derive(Debug, PartialEq)]
 enum Value<'v> {

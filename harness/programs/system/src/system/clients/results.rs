@@ -5,14 +5,11 @@ use stormglass_core::op::bank::BankRet;
 use stormglass_core::op::kv::KvRet;
 use stormglass_core::op::lock::LockRet;
 
-use super::described;
-use crate::system::workloads::{Operation, Returned};
+use super::lines::described;
+use crate::system::workloads::operation::{Operation, Returned};
 
 /// The name and the value of its field, if it has one.
-pub(in crate::system) fn result_as_json(
-    op: &Operation,
-    returned: &Returned,
-) -> Option<(&'static str, Value)> {
+pub(crate) fn result_as_json(op: &Operation, returned: &Returned) -> Option<(&'static str, Value)> {
     let with_reads = |reads: Vec<Value>| {
         let (.., mut steps) = described(op);
         let own = steps.as_array_mut().into_iter().flatten().filter(|step| step[0] == "r");

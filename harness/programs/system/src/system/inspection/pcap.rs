@@ -14,8 +14,8 @@ use stormglass_core::trace::{Kind, Record};
 use stormglass_linux::net::{self, Packet};
 
 use super::Run;
-use crate::system::event::Message;
-use crate::system::layout::ip_of;
+use crate::system::host::event::Message;
+use crate::system::settings::layout::ip_of;
 
 const SECTION: u32 = 0x0a0d_0d0a;
 const INTERFACE: u32 = 1;

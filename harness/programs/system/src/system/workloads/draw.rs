@@ -1,5 +1,9 @@
 //! Draws the operations of each workload, and makes those of a minimized plan easier to read.
 
+mod commands;
+mod logs;
+mod queues;
+
 use std::collections::BTreeMap;
 
 use stormglass_core::id::ClientId;
@@ -12,11 +16,12 @@ use stormglass_files::programs::{AddsAndReads, ListAppend, ProgramWorkload};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::{OperationSlot, Operations, Schedule, Workload};
 
-use super::{Operation, WorkloadKind, logs, queues};
-use crate::system::commands;
+use super::commands::{FOUND, Kind};
+use super::kind::WorkloadKind;
+use super::operation::Operation;
 
 /// The entry of a custom workload that says that the system is only eventually consistent.
-pub(in crate::system) const EVENTUAL: &str = "eventual";
+pub(crate) const EVENTUAL: &str = "eventual";
 /// A final transaction reads this many lists, or more if there would be too many of them.
 const FINAL_KEYS: usize = 4;
 const FINAL_TRANSACTIONS_MAX: usize = 32;
@@ -35,7 +40,7 @@ impl Operations for Operation {
         };
         let is_eventual = custom.remove(EVENTUAL).is_some();
         let found: Vec<[String; 2]> =
-            custom.remove(commands::FOUND).and_then(|it| it.try_into().ok()).unwrap_or_default();
+            custom.remove(FOUND).and_then(|it| it.try_into().ok()).unwrap_or_default();
         match ProgramWorkload::read(&custom)? {
             ProgramWorkload::RwRegister(settings) => transactions(settings.into(), on_registers, schedule),
             ProgramWorkload::Queue(settings) => queues::draw(settings, schedule),
@@ -92,9 +97,7 @@ impl Operations for Operation {
             Operation::Poll { .. } | Operation::Rewind { .. } => "poll",
             Operation::Commit => "commit",
             Operation::Resume { .. } => "committed",
-            Operation::Command { name, .. } => {
-                commands::Kind::of(name).map_or("command", commands::Kind::name)
-            }
+            Operation::Command { name, .. } => Kind::of(name).map_or("command", Kind::name),
         }
     }
 

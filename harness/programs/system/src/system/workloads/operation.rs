@@ -9,7 +9,7 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::op::txn::{ListOp, ListReads, RegisterOp, RegisterReads, Txn};
 
-use super::WorkloadKind;
+use super::kind::WorkloadKind;
 
 /// A result shows at most this many elements of a set.
 const SHOWN: usize = 8;
@@ -17,7 +17,7 @@ const SHOWN: usize = 8;
 /// An operation. Plans have those of `kv` in the same form as [`KvOp`].
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub(in crate::system) enum Operation {
+pub(crate) enum Operation {
     Read {
         key: u64,
     },
@@ -87,7 +87,7 @@ pub(in crate::system) enum Operation {
 
 /// What a successful operation has returned.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(in crate::system) enum Returned {
+pub(crate) enum Returned {
     Kv(KvRet),
     Lock(LockRet),
     Lists(ListReads),
@@ -108,13 +108,13 @@ pub(in crate::system) enum Returned {
 
 /// A result, and the node that has served the operation, if the client names it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(in crate::system) struct Answer {
-    pub(in crate::system) returned: Returned,
-    pub(in crate::system) node: Option<NodeId>,
+pub(crate) struct Answer {
+    pub(crate) returned: Returned,
+    pub(crate) node: Option<NodeId>,
 }
 
 impl Operation {
-    pub(in crate::system) const fn workload(&self) -> WorkloadKind {
+    pub(crate) const fn workload(&self) -> WorkloadKind {
         match self {
             Operation::Read { .. } | Operation::Write { .. } | Operation::Cas { .. } => WorkloadKind::Kv,
             Operation::Acquire { .. } | Operation::Use { .. } | Operation::Release { .. } => {
@@ -137,7 +137,7 @@ impl Operation {
         }
     }
 
-    pub(in crate::system) const fn as_kv(&self) -> Option<KvOp> {
+    pub(crate) const fn as_kv(&self) -> Option<KvOp> {
         match *self {
             Operation::Read { key } => Some(KvOp::Read { key }),
             Operation::Write { key, value } => Some(KvOp::Write { key, value }),
@@ -146,7 +146,7 @@ impl Operation {
         }
     }
 
-    pub(super) const fn as_lock(&self) -> Option<LockOp> {
+    pub(crate) const fn as_lock(&self) -> Option<LockOp> {
         match *self {
             Operation::Acquire { lock } => Some(LockOp::Acquire { lock }),
             Operation::Use { lock } => Some(LockOp::Use { lock, token: None }),

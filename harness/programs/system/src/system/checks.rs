@@ -1,0 +1,15 @@
+//! The monitors that watch a run, and the judges of its history.
+
+mod assertions;
+mod changes;
+mod checker;
+mod commands;
+mod excuses;
+pub(crate) mod monitors;
+mod progress;
+mod readiness;
+mod roles;
+mod set_up;
+pub(crate) mod system;
+mod warnings;
+pub(crate) mod workloads;

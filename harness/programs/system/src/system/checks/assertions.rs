@@ -1,0 +1,66 @@
+//! The check of the assertions that programs report.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation};
+
+use super::system::CheckedSystem;
+use crate::system::host::event::Event;
+
+pub(super) const CHECK: &str = "assertions";
+
+/// The check `assertions`, with the number of those that were evaluated.
+#[derive(Clone, Default)]
+pub(crate) struct AssertionsHold(u64);
+
+impl AssertionsHold {
+    fn judge(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
+        self.0 += u64::from(matches!(event, Event::Held(_) | Event::Refuted { .. }));
+        let Event::Refuted { what, evidence } = event else { return Verdict::Ok };
+        Violation {
+            at: Some(at),
+            evidence: evidence.clone(),
+            ..Violation::new(CHECK, format!("on {host}, {what}"))
+        }
+        .into()
+    }
+}
+
+impl<S: CheckedSystem> Monitor<S> for AssertionsHold {
+    fn name(&self) -> &'static str {
+        CHECK
+    }
+
+    fn about(&self) -> &'static str {
+        "no program reports that an `always` is false, or that an `unreachable` is reached"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _: &dyn View<S>) -> Verdict {
+        self.judge(at, node.into(), event)
+    }
+
+    fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
+        self.judge(at, client.into(), event)
+    }
+
+    fn on_end(&mut self, _: Time, world: &dyn View<S>) -> Verdict {
+        match world
+            .cluster()
+            .nodes()
+            .iter()
+            .find(|&&id| world.node(id).is_some_and(|node| node.host.asserted.is_unfinished()))
+        {
+            Some(node) => Verdict::unknown(
+                CHECK,
+                format!("a program on {node} has written an assertion whose JSON does not end"),
+            ),
+            None => Verdict::Ok,
+        }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("assertions", self.0, 0))
+    }
+}

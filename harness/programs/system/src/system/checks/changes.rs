@@ -1,0 +1,99 @@
+//! The check that the changes of a scenario have happened.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{KnownFault, Monitor, View};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::Verdict;
+
+use super::readiness::TIME_TO_START;
+use super::system::CheckedSystem;
+use crate::system::host::event::{Event, Progress};
+use crate::system::settings::system::SystemSettings;
+
+const CHECK: &str = "changes-happen";
+
+/// A run in which a change fails, or does not happen, has not tested what its scenario describes.
+#[derive(Clone)]
+pub(crate) struct ChangesHappen {
+    /// The times of the changes that no node has begun, by their indexes.
+    missed: BTreeMap<usize, Time>,
+    /// When each unfinished change began on a node.
+    unfinished: BTreeMap<(usize, NodeId), Time>,
+    done: u64,
+}
+
+impl ChangesHappen {
+    pub(crate) fn new(settings: &SystemSettings) -> ChangesHappen {
+        let missed = settings.changes.iter().map(|change| change.at).enumerate().collect();
+        ChangesHappen { missed, unfinished: BTreeMap::new(), done: 0 }
+    }
+}
+
+impl<S: CheckedSystem> Monitor<S> for ChangesHappen {
+    fn name(&self) -> &'static str {
+        CHECK
+    }
+
+    fn about(&self) -> &'static str {
+        "each `[[change]]` begins and succeeds, or the run is undecided; those that faults or the end of the run prevent are excused"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
+        let &Event::Change(index, ref progress) = event else { return Verdict::Ok };
+        match progress {
+            Progress::Began(_) => {
+                self.missed.remove(&index);
+                self.unfinished.insert((index, node), at);
+            }
+            Progress::Done => {
+                self.unfinished.remove(&(index, node));
+                self.done += 1;
+            }
+            Progress::Failed { what, evidence } => {
+                let began = self.unfinished.get(&(index, node)).copied().unwrap_or(at);
+                if !is_explained(node, began, world) {
+                    let log = evidence.text();
+                    return Verdict::unknown(
+                        CHECK,
+                        format!("on {node} at {at}, the command of change[{index}] {what}\n{log}"),
+                    );
+                }
+            }
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, end: Time, world: &dyn View<S>) -> Verdict {
+        let had_time = |at: Time| at + TIME_TO_START <= end;
+        // A fault of any node can change who has a role.
+        let is_disturbed = |at: Time| harmful(world).any(|fault| fault.at <= at + TIME_TO_START);
+        let missed = self.missed.iter().filter(|&(_, &at)| had_time(at) && !is_disturbed(at)).map(|(index, at)| {
+            format!("no node has begun change[{index}] at {at}, although no fault prevented it; does one have its role at that time?")
+        });
+        let stuck = self
+            .unfinished
+            .iter()
+            .filter(|&(&(_, node), &at)| had_time(at) && !is_explained(node, at, world));
+        let stuck = stuck.map(|((index, node), at)| {
+            format!("change[{index}] has begun on {node} at {at}, but has not ended; if it is only slow, lengthen `phases.settle`")
+        });
+        missed.chain(stuck).next().map_or(Verdict::Ok, |why| Verdict::unknown(CHECK, why))
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new("changes", self.done, (self.missed.len() + self.unfinished.len()) as u64))
+    }
+}
+
+/// Whether a fault of the node can have hindered a change that began at this time.
+fn is_explained(node: NodeId, began: Time, world: &dyn View<impl CheckedSystem>) -> bool {
+    harmful(world).any(|fault| fault.nodes.contains(&node) && fault.until.is_none_or(|end| end >= began))
+}
+
+fn harmful(world: &dyn View<impl CheckedSystem>) -> impl Iterator<Item = KnownFault> {
+    world.disturbances().into_iter().filter(|it| !it.does(Harm::Unnoticed)).map(|it| it.fault)
+}

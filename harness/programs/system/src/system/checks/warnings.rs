@@ -1,0 +1,149 @@
+//! What a report tells of programs although no check fails: what they have lacked, and what keeps checks from seeing anything.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::Address;
+use stormglass_core::monitor::View;
+use stormglass_core::time::Time;
+use stormglass_explore::report::WARNED;
+
+use super::set_up;
+use super::system::CheckedSystem;
+use crate::system::host::event::Event;
+use crate::system::settings::system::SystemSettings;
+use crate::system::workloads::kind::WorkloadKind;
+
+#[derive(Clone, Default)]
+pub(crate) struct Warnings {
+    /// How many boots of hosts have made each call, have looked up each name, and have not reached each address.
+    refused: BTreeMap<String, u32>,
+    unknown_names: BTreeMap<String, u32>,
+    unreached: BTreeMap<String, u32>,
+    synced_memory: BTreeSet<String>,
+    unread_logs: BTreeSet<String>,
+    texts: BTreeSet<String>,
+    /// Without clients, roles and health checks: whether no assertion has been evaluated either.
+    lacks_judges: Option<bool>,
+    set_up: Option<Time>,
+    /// The items of `logs`, and whether a program has opened such a file.
+    named_logs: BTreeMap<String, bool>,
+    logging: BTreeSet<Address>,
+    /// A run that ends early does not show that something never happens.
+    is_finished: bool,
+    /// The groups with patterns, and whether one of their nodes has logged a line.
+    patterned: BTreeMap<&'static str, bool>,
+}
+
+impl Warnings {
+    pub(crate) fn new(settings: &SystemSettings) -> Warnings {
+        let groups = settings.groups.iter().filter(|group| group.has_patterns());
+        let logs =
+            groups.clone().flat_map(|group| &group.launch().logs).filter(|(text, _)| !text.starts_with('!'));
+        Warnings {
+            named_logs: logs.map(|(text, _)| (text.clone(), false)).collect(),
+            patterned: groups.map(|group| (group.name, false)).collect(),
+            lacks_judges: (settings.promises.workload == WorkloadKind::Nothing
+                && settings.roles.is_empty()
+                && settings.groups.iter().all(|group| group.launch().health.is_none()))
+            .then_some(true),
+            texts: settings
+                .set_up
+                .skips_commands
+                .then(|| "nodes have test commands, which do not run beside another workload".to_owned())
+                .into_iter()
+                .collect(),
+            ..Warnings::default()
+        }
+    }
+
+    pub(crate) fn observe(&mut self, at: Time, host: Address, event: &Event) {
+        match event {
+            Event::Warning(text) => _ = self.texts.insert(text.clone()),
+            Event::Held(_) | Event::Refuted { .. } => self.lacks_judges = self.lacks_judges.and(Some(false)),
+            Event::SetUp => self.set_up = Some(at),
+            Event::Output(_) => _ = self.logging.insert(host),
+            Event::Refused(call) => *self.refused.entry(call.clone()).or_default() += 1,
+            Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
+            Event::Unreached(address) => *self.unreached.entry(address.clone()).or_default() += 1,
+            Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
+            Event::LogOpened(text) => _ = self.named_logs.entry(text.clone()).and_modify(|it| *it = true),
+            Event::UnreadLog(log) => _ = self.unread_logs.insert(log.clone()),
+            _ => {}
+        }
+    }
+
+    pub(crate) fn finish(&mut self, world: &dyn View<impl CheckedSystem>) {
+        self.is_finished = true;
+        for &id in world.cluster().nodes() {
+            match world.node(id) {
+                Some(node)
+                    if self.logging.contains(&id.into()) || node.unfinished_forbidden_line().is_some() =>
+                {
+                    _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true);
+                }
+                Some(_) => {}
+                // Its group is unknown, and may have logged.
+                None if self.logging.contains(&id.into()) => self.patterned.clear(),
+                None => {}
+            }
+        }
+    }
+
+    pub(crate) fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        for (call, &boots) in &self.refused {
+            figures.push(
+                Figure::count(&format!("unsupported call {call}"), boots.into())
+                    .about("refused; counted once per boot of a host"),
+            );
+        }
+        for (name, &boots) in &self.unknown_names {
+            figures.push(
+                Figure::count(&format!("unknown name {name}"), boots.into())
+                    .about("no group has it in `hostnames` or `aliases`"),
+            );
+        }
+        for (address, &boots) in &self.unreached {
+            figures.push(
+                Figure::count(&format!("unreached address {address}"), boots.into())
+                    .about("no host had it when a program tried; see `addresses`"),
+            );
+        }
+        for folder in &self.synced_memory {
+            let text = format!(
+                "a program has synced a file in {folder}, which is in memory and is lost with the power; keep its data elsewhere"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        for log in &self.unread_logs {
+            let text = format!(
+                "a program has mapped {log} or has renamed a file into it, and patterns and assertions do not see those lines"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+        }
+        self.texts.iter().for_each(|text| Coverage::new(WARNED, 0, 1).add_to(text, &mut figures));
+        figures.extend(self.set_up.map(|at| {
+            Figure::time(set_up::FIGURE, at.since(Time::ZERO)).about("until all nodes had started")
+        }));
+        if !self.is_finished {
+            return figures;
+        }
+        if let Some(lacks_judges) = self.lacks_judges {
+            let text = "only exits and ports were judged, and no data; add a client, health checks, assertions or test commands";
+            Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, &mut figures);
+        }
+        for (log, &is_opened) in &self.named_logs {
+            let text = format!("no program has opened a file that matches `{log}` in `logs`");
+            Coverage::new(WARNED, is_opened.into(), (!is_opened).into()).add_to(&text, &mut figures);
+        }
+        for (group, &has_logged) in &self.patterned {
+            let text = format!(
+                "`{group}` has logged no line, so its patterns have matched nothing; if it writes to a file, name that in `logs`"
+            );
+            Coverage::new(WARNED, has_logged.into(), (!has_logged).into()).add_to(&text, &mut figures);
+        }
+        figures
+    }
+}

@@ -1,0 +1,8 @@
+//! Assembles the system from its settings, nodes, clients and checks, and offers it to a registry.
+
+mod client_death;
+mod commands;
+mod inputs;
+pub(crate) mod programs;
+mod set_up;
+pub(crate) mod subject;

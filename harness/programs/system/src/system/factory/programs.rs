@@ -1,0 +1,156 @@
+//! The [`System`], which makes nodes, clients and monitors from the settings.
+
+use std::sync::Arc;
+
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Serialize, Serializer};
+use stormglass_core::cluster::Cluster;
+use stormglass_core::disk::{Disk, Paths};
+use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::monitor::Monitor;
+use stormglass_core::system::{Checksum, Role, System};
+use stormglass_core::time::Duration;
+use stormglass_files::programs::SYSTEM;
+use stormglass_plan::problem::Problem;
+
+use crate::system::checks::monitors;
+use crate::system::checks::system::CheckedSystem;
+use crate::system::clients::AnyClient;
+use crate::system::host::context::HostSystem;
+use crate::system::host::event::{Event, Message, Timer};
+use crate::system::host::member::{Member, Names, OpenedFiles};
+use crate::system::nodes::ProgramNode;
+use crate::system::settings::group::{Group, interned};
+use crate::system::settings::system::SystemSettings;
+use crate::system::workloads::commands;
+use crate::system::workloads::operation::{Answer, Operation};
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(try_from = "toml::Table")]
+pub(crate) struct Programs {
+    pub(super) settings: Arc<SystemSettings>,
+    pub(super) opened: Option<OpenedFiles>,
+    names: Names,
+}
+
+impl Programs {
+    pub(super) fn read(params: &toml::Table) -> Result<Programs, Problem> {
+        Ok(Programs {
+            settings: Arc::new(SystemSettings::read(params)?),
+            opened: None,
+            names: Names::default(),
+        })
+    }
+
+    fn member(&self, address: Address, cluster: &Cluster) -> Member {
+        Member {
+            names: self.names.clone(),
+            opened: self.opened.clone(),
+            ..Member::new(&self.settings, address, cluster)
+        }
+    }
+}
+
+/// Reports show only these settings with their defaults.
+impl Serialize for Programs {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut fields = serializer.serialize_struct("Programs", 2)?;
+        fields.serialize_field("survives", &self.settings.survives)?;
+        fields.serialize_field("recovers-within", &self.settings.recovers_within)?;
+        fields.end()
+    }
+}
+
+impl HostSystem for Programs {}
+
+impl CheckedSystem for Programs {
+    fn settings(&self) -> &Arc<SystemSettings> {
+        &self.settings
+    }
+}
+
+impl TryFrom<toml::Table> for Programs {
+    type Error = Problem;
+
+    fn try_from(params: toml::Table) -> Result<Programs, Problem> {
+        Programs::read(&params)
+    }
+}
+
+impl System for Programs {
+    const NAME: &'static str = SYSTEM;
+    const OPERATING_SYSTEM: bool = true;
+    const COSTLY: bool = true;
+    const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
+    const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
+    const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
+
+    type Node = ProgramNode;
+    type Client = AnyClient;
+    type Message = Message;
+    type Timer = Timer;
+    type Event = Event;
+    type Op = Operation;
+    type Ret = Answer;
+
+    fn node(&self, id: NodeId, cluster: &Cluster) -> ProgramNode {
+        ProgramNode::new(self.member(id.into(), cluster))
+    }
+
+    fn client(&self, id: ClientId, cluster: &Cluster) -> AnyClient {
+        AnyClient::new(self.member(id.into(), cluster))
+    }
+
+    fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        self.settings.check_cluster(cluster)
+    }
+
+    fn monitors(&self) -> Vec<Box<dyn Monitor<Programs>>> {
+        monitors::of(&self.settings)
+    }
+
+    fn survives(&self, _: usize) -> usize {
+        self.settings.survives as usize
+    }
+
+    fn checksum(&self) -> Option<Checksum> {
+        Some(crc32fast::hash)
+    }
+
+    fn recovers_within(&self, _: usize, stopped: usize) -> Option<Duration> {
+        self.settings.recovers_within.filter(|_| stopped <= self.settings.survives as usize)
+    }
+
+    fn ports(message: &Message) -> Option<[u16; 2]> {
+        if let Message::Packet(packet) = message { Some(packet.ports()) } else { None }
+    }
+
+    fn refusal(message: &Message) -> Option<Message> {
+        if let Message::Packet(packet) = message { packet.refusal().map(Message::Packet) } else { None }
+    }
+
+    fn has_payload(message: &Message) -> bool {
+        matches!(message, Message::Packet(packet) if packet.has_data())
+            || matches!(message, Message::Maelstrom(_))
+    }
+
+    fn conditions(&self) -> Vec<&'static str> {
+        let of_commands =
+            self.settings.set_up.commands.iter().map(|name| interned(&commands::condition(name)));
+        self.settings
+            .groups
+            .iter()
+            .flat_map(|group| &group.sometimes)
+            .map(|&(condition, _)| condition)
+            .chain(of_commands)
+            .collect()
+    }
+
+    fn configured_roles(&self) -> Vec<Role> {
+        let mut roles: Vec<Role> =
+            self.settings.groups.iter().flat_map(Group::all_roles).chain([Role::STOPPED]).collect();
+        roles.sort_unstable();
+        roles.dedup();
+        roles
+    }
+}

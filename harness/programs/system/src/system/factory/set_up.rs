@@ -1,0 +1,223 @@
+//! Completes a scenario with what only its nodes can tell: their test commands, and how long they take to start.
+//!
+//! If a scenario with containers, health checks, `depends-on`, `once-ready` or assertions leaves `phases.warm-up` at its default, and has no faults or changes
+//! at fixed times, the nodes boot once without faults. The warm-up is then a quarter longer than the time until the last of them became ready or finished, and two seconds
+//! more. The settle phase is as long, and lets each health check run twice. If the set-up of another seed takes longer, its faults wait.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_core::random::Seed;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
+use stormglass_files::programs::workload_name;
+use stormglass_kernel::MonitoredRun;
+use stormglass_plan::count::Count;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{Members, OpenScenario, Phases, Scenario};
+use stormglass_plan::workload::Workload;
+use toml::{Table, Value};
+
+use super::commands::find;
+use super::inputs;
+use super::programs::Programs;
+use crate::system::checks::monitors;
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::nodes::ProgramNode;
+use crate::system::workloads::commands;
+use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
+
+const SECOND: Duration = Duration::from_secs(1);
+/// The boot ends when nothing new has happened for this long after the set-up. A job can sleep before it does its work.
+const CALM: Duration = Duration::from_secs(30);
+/// It fails when nothing has happened for this long before that, apart from the time that health checks may take.
+const PATIENCE: Duration = Duration::from_secs(90);
+const LONGEST: Duration = Duration::from_secs(3_600);
+/// The default of the last phase with test commands. Only the time that they use is simulated.
+const FOR_LAST_COMMAND: Duration = Duration::from_secs(300);
+const CLIENTS_FOR_COMMANDS: u32 = 5;
+
+/// The time of the set-up for each scenario that this process has seen. It depends on nothing else.
+static KNOWN: Mutex<BTreeMap<String, Result<Duration, Problem>>> = Mutex::new(BTreeMap::new());
+
+pub(crate) fn complete(closed: &mut Scenario) -> Result<(), Problem> {
+    let (programs, mut scenario) = (Programs::read(&closed.params)?, closed.open()?);
+    let has_commands = add_commands(&programs, &mut scenario)?;
+    let is_measured = scenario.phases.warm_up == Phases::default().warm_up
+        && scenario.faults.is_empty()
+        && programs.settings.changes.is_empty();
+    if is_measured {
+        let warm_up = SECOND * ((duration(&scenario)?.as_millis() * 5 / 4).div_ceil(1_000) + 2);
+        let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
+        if scenario.phases.settle == Phases::default().settle {
+            scenario.phases.settle =
+                checks.map(|check| check.interval * 2 + SECOND).fold(warm_up.max(SECOND * 10), Duration::max);
+        }
+        scenario.phases.warm_up = warm_up;
+        if let Some(Value::Table(client)) = scenario.params.get_mut("client") {
+            client.entry("wait").or_insert(warm_up.max(SECOND * 5).to_string().into());
+        }
+    }
+    if is_measured || has_commands {
+        set(&mut scenario.params, "holds-faults", true.into());
+    }
+    *closed = scenario.into();
+    Ok(())
+}
+
+fn set(params: &mut Table, key: &str, value: Value) {
+    if let Value::Table(table) = params.entry("set-up").or_insert(Table::new().into()) {
+        table.insert(key.to_owned(), value);
+    }
+}
+
+/// Makes the test commands the workload, if there are any and it has no other. Returns whether they are.
+fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool, Problem> {
+    let mut bare = scenario.clone();
+    bare.workload = None;
+    let found = find(&programs.settings, &calm_plan(programs, &bare)?.placed_cluster())?;
+    match scenario.workload.as_ref().map(workload_name).transpose()? {
+        Some("commands") if found.is_empty() => {
+            return Err(Problem::new(
+                "workload.commands",
+                format!("no group with `assertions` has a test command in {}", commands::FOLDER),
+            ));
+        }
+        _ if found.is_empty() => return Ok(false),
+        None if programs.settings.client.is_none() => {
+            scenario.workload =
+                Some(Workload::Custom(Table::from_iter([("commands".to_owned(), Table::new().into())])));
+        }
+        Some("commands") => {}
+        _ => {
+            set(&mut scenario.params, "skips-commands", true.into());
+            return Ok(false);
+        }
+    }
+    // Commands keep what they know in their own files and clocks, and expect no fault there.
+    let has_own = |group: &str| found.iter().any(|[_, own]| own == group);
+    if let Some(Value::Table(groups)) = scenario
+        .params
+        .get_mut("program")
+        .filter(|_| programs.settings.groups.iter().any(|it| !has_own(it.name)))
+    {
+        groups
+            .iter_mut()
+            .filter(|(name, _)| has_own(name))
+            .filter_map(|(_, it)| it.as_table_mut())
+            .for_each(|it| _ = it.entry("spared").or_insert(true.into()));
+    }
+    scenario.params.insert(WORKLOAD.to_owned(), "commands".into());
+    set(&mut scenario.params, "commands", Vec::from_iter(found.iter().map(|[name, _]| name.clone())).into());
+    if let Some(Workload::Custom(table)) = &mut scenario.workload {
+        table.insert(commands::FOUND.to_owned(), Vec::from_iter(found.into_iter().map(Vec::from)).into());
+    }
+    if scenario.cluster.clients == Members::default().clients && scenario.topology.is_none() {
+        scenario.cluster.clients = Count::from(CLIENTS_FOR_COMMANDS);
+    }
+    if scenario.phases.finish == Phases::default().finish {
+        scenario.phases.finish = FOR_LAST_COMMAND;
+    }
+    // A command may take as long as it likes.
+    let checks = scenario.checks.get_or_insert_default();
+    if checks.iter().all(|name| name.starts_with('-') && name != "-recovers") {
+        checks.push("-recovers".to_owned());
+    }
+    Ok(true)
+}
+
+/// The plan of seed 0 without faults, whose warm-up is very long.
+fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Problem> {
+    let mut calm = scenario.clone();
+    (calm.nemesis, calm.outages, calm.availability, calm.checks, calm.alerts) =
+        (None, None, None, None, None);
+    calm.workload.take_if(|_| programs.settings.promises.workload != WorkloadKind::Commands);
+    (calm.faults, calm.phases.warm_up) = (Vec::new(), LONGEST);
+    for mode in calm.modes.values_mut().flat_map(BTreeMap::values_mut) {
+        (mode.fault, mode.change) = (Vec::new(), Vec::new());
+    }
+    stormglass_plan::plan_for(programs, &calm.into(), Seed(0))
+}
+
+/// How long the nodes take to start.
+fn duration(scenario: &OpenScenario) -> Result<Duration, Problem> {
+    let programs = Programs::read(&Scenario::from(scenario.clone()).params)?;
+    let plan = calm_plan(&programs, scenario)?;
+    let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));
+    let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
+    let found = known.unwrap_or_else(|| boot(&programs, plan));
+    KNOWN.lock().unwrap_or_else(PoisonError::into_inner).insert(key, found.clone());
+    found
+}
+
+fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
+    let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
+    let patience = PATIENCE
+        + checks
+            .map(|it| it.start_period + it.interval * u64::from(it.retries.min(20)))
+            .max()
+            .unwrap_or_default();
+    let (plan, has_commands) =
+        (Arc::new(plan), programs.settings.promises.workload == WorkloadKind::Commands);
+    let mut run = MonitoredRun::new(programs, &plan, Tracing::Off);
+    let (mut now, mut last, mut progress) = (Time::ZERO, Time::ZERO, 0);
+    while now.since(last) < patience && now < Time::ZERO + LONGEST {
+        now += SECOND / 4;
+        run.advance_to(now);
+        match run.verdicts().first() {
+            Some(Verdict::Unknown(limit)) if limit.check == monitors::LIMITS => {
+                let reason = limit.reason.clone();
+                let group = plan.cluster.nodes().iter().find_map(|&id| {
+                    let node = run.world_mut().node_mut(id)?;
+                    node.has_failed_start().then(|| node.group_name())
+                });
+                return Err(Problem::new(
+                    group.map(|name| format!("params.program.{name}")).unwrap_or_default(),
+                    reason,
+                ));
+            }
+            // The runs will report it.
+            Some(Verdict::Violated(_)) => return Ok(now.since(Time::ZERO)),
+            _ => {}
+        }
+        let state: &mut ClusterState = run.world_mut().commons().state();
+        if std::mem::replace(&mut progress, state.progress) != progress {
+            last = now;
+        }
+        let may_go_on = programs.settings.groups.iter().any(|it| it.restart.is_some())
+            || state.assertions.has_sdk && !state.is_signalled;
+        if state.is_set_up && (has_commands || !may_go_on || now.since(last) >= CALM) {
+            return Ok(last.since(Time::ZERO));
+        }
+    }
+    let is_signalled = run.world_mut().commons().state::<ClusterState>().is_signalled;
+    let mut nodes = Vec::from_iter(plan.cluster.nodes().iter().filter_map(|&id| {
+        Some((id, run.world_mut().node_mut(id).map(|it| (it.waits_for_others(), stuck(it)))?))
+    }));
+    nodes.sort_by_key(|(_, (waits, _))| *waits);
+    let problem = match nodes.into_iter().find_map(|(id, (_, stuck))| Some((id, stuck?))) {
+        Some((id, (group, why))) => Problem::new(
+            format!("params.program.{group}"),
+            format!("without any fault, {id} is not ready after {now}: {why}"),
+        ),
+        None if has_commands && !is_signalled => Problem::new(
+            "",
+            format!(
+                "the test commands cannot start, because no program has said within {now} that the set-up is complete; in a shell, `stormglass-assert set-up` does that"
+            ),
+        ),
+        None => {
+            Problem::new("", format!("the command `first_` or one of `once-ready` has not ended after {now}"))
+        }
+    };
+    Err(problem.help("if it is only slow, set `phases.warm-up` in a scenario"))
+}
+
+/// The group of a node that is not ready, and why.
+fn stuck(node: &ProgramNode) -> Option<(&'static str, String)> {
+    let group = node.group_name();
+    node.awaits()
+        .map(|awaited| (group, format!("`{group}` waits for {}\n{}", awaited.what, node.evidence().text())))
+}

@@ -1,0 +1,18 @@
+//! What nodes and clients have in common: a machine that runs in the steps of the kernel, its events, and the state that hosts share.
+
+mod assertions;
+mod boot;
+pub(crate) mod cluster_state;
+pub(crate) mod command_starts;
+pub(crate) mod context;
+pub(crate) mod driver;
+pub(crate) mod errors;
+pub(crate) mod event;
+pub(crate) mod exits;
+pub(crate) mod files_read;
+pub(crate) mod maelstrom;
+pub(crate) mod member;
+mod placeholders;
+mod prepared;
+pub(crate) mod shell;
+pub(crate) mod triggers;

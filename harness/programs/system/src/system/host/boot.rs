@@ -1,0 +1,105 @@
+//! Turns the settings of a program into the machine, the files and the commands of one host.
+
+use stormglass_core::behaviours::Behaviours;
+use stormglass_linux::{Command, Config};
+
+use super::member::Member;
+use crate::system::settings::command_line::CommandLine;
+use crate::system::settings::given_files::{Content, GivenFile, HostFile};
+use crate::system::settings::launch::Launch;
+use crate::system::settings::layout::ip_of;
+use crate::system::settings::maelstrom::Maelstrom;
+use crate::system::settings::sdk;
+use crate::system::software::packages::CONFIGURED;
+use crate::system::workloads::commands;
+
+const USUAL_LOGS: &str = "/var/log";
+
+impl Launch {
+    /// The settings of the machine of a node or client.
+    pub(crate) fn config(&self, member: &Member, behaviours: Behaviours) -> Config {
+        let mut config = Config::new(&member.hostname(member.address), ip_of(member.address));
+        config.hosts = member.layout.hosts();
+        config.cores = self.cores;
+        config.syncs_names = self.syncs_names || self.is_ext4;
+        config.has_disk = member.address.node().is_some();
+        config.mounts.clone_from(&self.mounts.shown);
+        config.layers = self.mounts.layers.folders().to_vec();
+        config.limits = self.limits;
+        config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
+        let host = &mut config.host;
+        (host.behaviours, host.user, host.orders_replacements) =
+            (behaviours, self.user.clone(), self.is_ext4);
+        (host.neighbourhood, host.date) = (member.neighbourhood(), member.settings.date());
+        host.listings = member.settings.listings.clone();
+        host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
+        host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
+        if behaviours.only_data_is_on_disk {
+            host.user.is_privileged = false;
+            config.layers.retain(|layer| !layer.ends_with(CONFIGURED));
+        } else {
+            self.accounts.apply(host);
+        }
+        if self.has_assertions {
+            host.assertion_files =
+                sdk::file_patterns(&|name| self.env.get(name).map(|value| value.text(member)));
+        }
+        self.container.apply(&mut config);
+        config
+    }
+
+    /// The files that a node or client gets, with its accounts.
+    pub(crate) fn files_for(&self, member: &Member, behaviours: Behaviours) -> Vec<HostFile> {
+        let is_needed = |path: &str| {
+            self.container.image.is_none()
+                && !behaviours.only_data_is_on_disk
+                && self.files.iter().all(|file| file.path != path)
+        };
+        let accounts = self.accounts.files().into_iter().filter(|(path, _)| is_needed(path));
+        let accounts = accounts.map(|(path, text)| HostFile {
+            path: path.to_owned(),
+            bytes: text.into(),
+            permissions: 0o644,
+        });
+        let tools = self.has_assertions.then(sdk::files).into_iter().flatten();
+        accounts.chain(self.files.iter().filter_map(|file| file.for_host(member))).chain(tools).collect()
+    }
+
+    /// One of its commands, for a node or client. Only clients and the programs of Maelstrom have an input.
+    pub(crate) fn command_for(&self, line: &CommandLine, member: &Member) -> Command {
+        let arguments = line.arguments.iter().map(|argument| argument.text(member));
+        let mut command = Command::default();
+        command.path.clone_from(&line.path);
+        // Interpreters find their libraries by the first argument.
+        command.arguments = [line.path.clone()].into_iter().chain(arguments).collect();
+        command.environment =
+            self.env.iter().map(|(name, value)| (name.clone(), value.text(member))).collect();
+        // A power loss could tear the compiled helpers of a test command, which says nothing about the system.
+        let is_spared = || {
+            member
+                .address
+                .node()
+                .is_some_and(|id| member.settings.groups[member.layout.position(id).0].is_spared)
+        };
+        if line.path.starts_with(commands::FOLDER) && !is_spared() {
+            command.environment.extend([("PYTHONDONTWRITEBYTECODE".to_owned(), "1".to_owned())]);
+        }
+        command.folder.clone_from(&self.container.folder);
+        let is_main = std::ptr::eq(line, &raw const self.command);
+        command.has_input = member.address.client().is_some()
+            || is_main && (self.has_open_input || Maelstrom::is_spoken_by(member));
+        command
+    }
+}
+
+impl GivenFile {
+    /// `None` if it is shown, and not written.
+    fn for_host(&self, member: &Member) -> Option<HostFile> {
+        let bytes = match &self.content {
+            Content::Bytes(bytes) => bytes.clone(),
+            Content::Text(template) => template.text(member).into_bytes(),
+            Content::Shown => return None,
+        };
+        Some(HostFile { path: self.path.clone(), bytes, permissions: self.permissions })
+    }
+}

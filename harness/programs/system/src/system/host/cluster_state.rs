@@ -1,0 +1,148 @@
+//! What the hosts of a run share outside of the network, and the order in which nodes may start.
+//!
+//! The *set-up* ends when all nodes have been ready or have finished, and the commands in `once-ready` have run. With test commands, it ends when a
+//! program has said so and the command `first_` has run. Containers then sync their disks, as if they had run for a while.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::commons::{Commons, State};
+use stormglass_core::id::NodeId;
+use stormglass_files::programs::Dependency;
+use stormglass_linux::SharedFiles;
+
+use super::command_starts::Starts;
+use super::context::Cx;
+use super::member::Member;
+use crate::system::settings::group::Group;
+use crate::system::workloads::kind::WorkloadKind;
+
+#[derive(Clone, Default)]
+pub(crate) struct ClusterState {
+    pub(crate) files: SharedFiles,
+    pub(crate) assertions: Assertions,
+    pub(crate) starts: Starts,
+    reached: BTreeMap<NodeId, Reached>,
+    /// Whether a program has said that the set-up is complete.
+    pub(crate) is_signalled: bool,
+    pub(crate) is_set_up: bool,
+    /// Whether a node has reported that.
+    pub(crate) is_announced: bool,
+    /// Counts the things that have happened for the first time.
+    pub(crate) progress: u64,
+}
+
+/// What a node has done at any time of the run.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Reached {
+    pub(crate) has_started: bool,
+    pub(crate) was_ready: bool,
+    pub(crate) has_listened: bool,
+    pub(crate) has_finished: bool,
+    /// How many of the commands in `once-ready` it has run.
+    pub(crate) steps: usize,
+}
+
+impl State for ClusterState {
+    fn copy(&self) -> Box<dyn State> {
+        Box::new(self.clone())
+    }
+}
+
+impl ClusterState {
+    pub(crate) fn of<'c>(cx: &'c mut Cx<'_>) -> &'c mut ClusterState {
+        cx.commons().state()
+    }
+
+    /// Changes the state, and tells all hosts.
+    pub(crate) fn change(member: &Member, cx: &mut Cx<'_>, change: impl FnOnce(&mut ClusterState)) {
+        let state = ClusterState::of(cx);
+        change(state);
+        state.progress += 1;
+        state.starts.advance(state.is_signalled);
+        state.is_set_up |= match member.settings.promises.workload {
+            WorkloadKind::Commands => state.starts.has_begun(),
+            _ => {
+                state.are_all_ready(member)
+                    && member.layout.cluster.nodes().iter().all(|&node| !state.has_steps_left(node, member))
+            }
+        };
+        let (is_set_up, commons) = (state.is_set_up, cx.commons());
+        commons.holds_faults &= !is_set_up;
+        wake_all(member, commons);
+    }
+
+    /// Notes what the node `member` has done.
+    pub(crate) fn note(member: &Member, cx: &mut Cx<'_>, note: impl FnOnce(&mut Reached)) {
+        let Some(node) = member.address.node().filter(|_| member.settings.promises.shares_state) else {
+            return;
+        };
+        let before = ClusterState::of(cx).reached(node);
+        let mut after = before;
+        note(&mut after);
+        if after != before {
+            ClusterState::change(member, cx, |state| _ = state.reached.insert(node, after));
+        }
+    }
+
+    pub(crate) fn reached(&self, node: NodeId) -> Reached {
+        self.reached.get(&node).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn finished(&self) -> usize {
+        self.reached.values().filter(|it| it.has_finished).count()
+    }
+
+    pub(crate) fn are_all_ready(&self, member: &Member) -> bool {
+        member.layout.cluster.nodes().iter().all(|&node| self.has(node, Dependency::Ready))
+    }
+
+    /// Whether this node must still run a command of `once-ready`.
+    pub(crate) fn has_steps_left(&self, node: NodeId, member: &Member) -> bool {
+        let (group, position) = member.layout.position(node);
+        position == 0 && self.reached(node).steps < member.settings.groups[group].launch().once_ready.len()
+    }
+
+    /// The first group for which another one waits.
+    pub(crate) fn awaited(&self, group: &Group, member: &Member) -> Option<(usize, Dependency)> {
+        let is_missing = |&(other, what): &(usize, Dependency)| {
+            member.layout.nodes_of(other).iter().any(|&node| !self.has(node, what))
+        };
+        group.depends_on.iter().copied().find(is_missing)
+    }
+
+    fn has(&self, node: NodeId, what: Dependency) -> bool {
+        let reached = self.reached(node);
+        match what {
+            Dependency::Started => reached.has_started,
+            Dependency::Ready => reached.was_ready || reached.has_finished,
+            _ => reached.has_finished,
+        }
+    }
+}
+
+/// Lets each host look at the state and at its shared files again.
+pub(crate) fn wake_all(member: &Member, commons: &mut Commons) {
+    let cluster = &member.layout.cluster;
+    let hosts = if member.settings.promises.workload == WorkloadKind::Commands {
+        cluster.len()
+    } else {
+        cluster.nodes().len()
+    };
+    commons.woken = (0..hosts).map(|index| cluster.address_at(index)).collect();
+}
+
+/// What the programs of a run have asserted, by the kind and the message.
+#[derive(Clone, Default)]
+pub(crate) struct Assertions {
+    pub(crate) known: BTreeMap<String, Seen>,
+    /// Whether an SDK has introduced itself.
+    pub(crate) has_sdk: bool,
+}
+
+#[derive(Clone)]
+pub(crate) struct Seen {
+    /// Its text with the place where it was first seen.
+    pub(crate) name: String,
+    pub(crate) has_held: bool,
+    pub(crate) was_refuted: bool,
+}

@@ -1,0 +1,364 @@
+//! Runs the machine of a node or client in the steps of the kernel.
+
+mod lines;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::sync::PoisonError;
+
+use stormglass_core::behaviours::Behaviours;
+use stormglass_core::clock::EPOCH;
+use stormglass_core::commons::Noticed;
+use stormglass_core::time::Time;
+use stormglass_linux::net::Packet;
+use stormglass_linux::{Exit, Host, Job, Machine, Notice, Stream};
+
+use super::cluster_state::{ClusterState, wake_all};
+use super::context::Cx;
+use super::errors::{not_written, with_cure};
+use super::event::{Event, Message, Timer};
+use super::member::Member;
+use super::shell::ShellSession;
+use super::{assertions, files_read, prepared, triggers};
+use crate::system::output::evidence::{Evidence, Log};
+use crate::system::output::text::printable;
+use crate::system::settings::command_line::CommandLine;
+use crate::system::settings::launch::Launch;
+use crate::system::software::lookup::PROJECT;
+
+/// What the node or client must know of its processes.
+pub(crate) enum ProcessEvent {
+    Line(Job, Stream, String),
+    /// A line of a log file, or of `/dev/log`.
+    Logged(String),
+    Exited(Job, Exit),
+    OrphanExited(Job, Exit),
+    Ended(Job),
+    /// Another process than the first has crashed. The text says which one and how.
+    Crashed(String, Exit),
+    Listening,
+    DiskFailed,
+    Synced(bool),
+}
+
+/// A machine that boots in its first step.
+#[derive(Default)]
+pub(crate) struct HostDriver {
+    machine: Option<Machine>,
+    has_failed: bool,
+    /// The output after the last complete line.
+    unfinished: BTreeMap<Writer, Vec<u8>>,
+    log: Log,
+    lines: u64,
+    pub(crate) asserted: assertions::Reader,
+    /// A command of the user who looks inside.
+    pub(crate) shell: Option<ShellSession>,
+}
+
+impl Clone for HostDriver {
+    /// Panics if the machine refuses the copy. The caller then runs its plan from the boot.
+    fn clone(&self) -> HostDriver {
+        let copy = |it: &Machine| it.copy().unwrap_or_else(|why| panic!("a host cannot be copied: {why}"));
+        let (unfinished, log) = (self.unfinished.clone(), self.log.clone());
+        HostDriver {
+            machine: self.machine.as_ref().map(copy),
+            unfinished,
+            log,
+            asserted: self.asserted.clone(),
+            shell: None,
+            ..*self
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Writer {
+    Job(Job, Stream),
+    File(u64),
+}
+
+/// The machine while it takes the inputs of a step.
+pub(crate) struct Input<'i, 'h> {
+    pub(crate) machine: &'i mut Machine,
+    pub(crate) host: &'i mut Host<'h>,
+    member: &'i Member,
+    launch: &'i Launch,
+    behaviours: Behaviours,
+}
+
+impl Input<'_, '_> {
+    pub(crate) fn spawn(&mut self, line: &CommandLine) -> Result<Job, String> {
+        let spawned = self.machine.spawn(&self.launch.command_for(line, self.member), self.host);
+        spawned
+            .map_err(|failure| format!("`{}` cannot start: {}", line.name, with_cure(&failure, self.launch)))
+    }
+
+    /// Writes the files that `prepare` has left. The inner error is one of the disk.
+    pub(crate) fn restore_prepared(&mut self) -> Result<Result<(), (String, io::Error)>, String> {
+        let restored = prepared::restore(self.member, self.launch, self.behaviours, self.machine, self.host)?;
+        Ok(restored.map_err(|error| ("the files of prepare".to_owned(), error)))
+    }
+
+    /// Writes those files of the scenario that lie there. An error comes with the path of its file.
+    pub(crate) fn write_files(&mut self, storage: Storage) -> Result<(), (String, io::Error)> {
+        for file in self.launch.files_for(self.member, self.behaviours) {
+            if self.machine.is_on_disk(&file.path) == (storage == Storage::Disk) {
+                let written =
+                    self.machine.write_file_with(&file.path, &file.bytes, file.permissions, self.host);
+                written.map_err(|error| (file.path, error))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Where a file lies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Storage {
+    Disk,
+    Installed,
+}
+
+impl HostDriver {
+    /// Passes the inputs of a step to the machine, and runs it. An error ends the run.
+    pub(crate) fn step(
+        &mut self,
+        member: &Member,
+        launch: &Launch,
+        cx: &mut Cx<'_>,
+        inputs: impl FnOnce(&mut Input<'_, '_>) -> Result<(), String>,
+    ) -> Vec<ProcessEvent> {
+        if self.has_failed {
+            return Vec::new();
+        }
+        let (elapsed, draws, behaviours) = (cx.elapsed(), cx.rng().clone(), cx.behaviours());
+        let wall = Time::from_nanos(
+            (cx.wall_clock().as_nanos() + member.settings.date().as_nanos()).saturating_sub(EPOCH.as_nanos()),
+        );
+        let shared =
+            launch.container.has_shared_volumes().then(|| std::mem::take(&mut ClusterState::of(cx).files));
+        let has_shared = shared.is_some();
+        let reached = (self.machine.is_none() && launch.has_coverage).then(|| cx.inside().cloned()).flatten();
+        let step = cx.change_disk(|disk| {
+            let host = &mut Host { elapsed, wall, draws, disk };
+            let boots = self.machine.is_none();
+            let machine = match &mut self.machine {
+                Some(machine) => {
+                    shared.into_iter().for_each(|files| machine.borrow_shared(files));
+                    machine
+                }
+                empty => {
+                    let mut config = launch.config(member, behaviours);
+                    config.host.reached = reached;
+                    let booted = Machine::boot_with(config, host, shared.unwrap_or_default());
+                    empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
+                }
+            };
+            let input = &mut Input { machine, host, member, launch, behaviours };
+            if boots {
+                input.write_files(Storage::Installed).map_err(not_written)?;
+            }
+            inputs(input)?;
+            self.shell.iter_mut().for_each(|shell| shell.proceed(machine, host));
+            Ok(machine.run(host))
+        });
+        if let Some((files, has_unlocked)) =
+            self.machine.as_mut().filter(|_| has_shared).map(Machine::return_shared)
+        {
+            ClusterState::of(cx).files = files;
+            if has_unlocked {
+                wake_all(member, cx.commons());
+            }
+        }
+        let step = step.unwrap_or_else(|error| {
+            self.fail(error, cx);
+            Default::default()
+        });
+        cx.work(step.work);
+        self.machine.iter_mut().for_each(|machine| triggers::after_step(machine, member, cx));
+        let mut events = Vec::new();
+        for notice in step.notices {
+            self.notice(notice, member, launch, cx, &mut events);
+        }
+        match step.wake_after {
+            Some(after) => cx.set_timer(Timer::Wake, after),
+            None => cx.cancel_timer(Timer::Wake),
+        }
+        events
+    }
+
+    /// Ends the run with an error.
+    pub(crate) fn fail(&mut self, error: String, cx: &mut Cx<'_>) {
+        (self.machine, self.has_failed) = (None, true);
+        cx.emit(Event::Error(error));
+    }
+
+    /// Reports a line of the log.
+    pub(crate) fn log(&mut self, line: String, cx: &mut Cx<'_>) {
+        self.log.push(line.clone());
+        cx.emit(Event::Output(line));
+    }
+
+    pub(crate) fn evidence(&self) -> Evidence {
+        self.log.evidence(self.machine.iter().flat_map(Machine::obstacles).collect())
+    }
+
+    /// The output that no newline has followed yet.
+    pub(crate) fn unfinished_lines(&self) -> impl Iterator<Item = String> {
+        self.unfinished.values().filter(|line| !line.is_empty()).map(|line| printable(line))
+    }
+
+    /// The evidence since the previous call.
+    pub(crate) fn take_evidence(&mut self) -> Evidence {
+        let evidence = self.evidence();
+        (self.unfinished, self.log) = Default::default();
+        self.forget_obstacles();
+        evidence
+    }
+
+    /// What a program has lacked so far has not kept it from starting.
+    pub(crate) fn forget_obstacles(&mut self) {
+        self.machine.iter_mut().for_each(Machine::forget_obstacles);
+    }
+
+    /// The evidence for a crash that the program survives.
+    pub(crate) fn evidence_of_crash(&mut self) -> Evidence {
+        let evidence = self.evidence();
+        self.log.stack = None;
+        evidence
+    }
+
+    pub(crate) const fn machine(&self) -> Option<&Machine> {
+        self.machine.as_ref()
+    }
+
+    pub(crate) const fn machine_mut(&mut self) -> Option<&mut Machine> {
+        self.machine.as_mut()
+    }
+
+    pub(crate) fn listening_ports(&self) -> Vec<u16> {
+        self.machine.as_ref().map(Machine::listening_ports).unwrap_or_default()
+    }
+
+    pub(crate) const fn has_failed(&self) -> bool {
+        self.has_failed
+    }
+
+    pub(crate) const fn has_booted(&self) -> bool {
+        self.machine.is_some()
+    }
+
+    pub(crate) fn take_disturbed_calls(&mut self) -> u64 {
+        self.machine.as_mut().map_or(0, Machine::take_disturbed_calls)
+    }
+
+    pub(crate) fn digest(&self) -> u64 {
+        self.machine.as_ref().map_or(0, Machine::digest)
+    }
+
+    fn notice(
+        &mut self,
+        notice: Notice,
+        member: &Member,
+        launch: &Launch,
+        cx: &mut Cx<'_>,
+        out: &mut Vec<ProcessEvent>,
+    ) {
+        match notice {
+            Notice::Send(to, packet) => send(to, packet, member, cx),
+            _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
+            Notice::Stack(stack) => self.log.stack = Some(stack),
+            Notice::Output(job, stream, bytes) => {
+                self.add_output(Writer::Job(job, stream), &bytes, (member, launch), cx, out);
+            }
+            Notice::Logged(file, bytes) => {
+                self.add_output(Writer::File(file), &bytes, (member, launch), cx, out);
+            }
+            Notice::LogBegins(file) => {
+                let line = self.unfinished.remove(&Writer::File(file)).filter(|line| !line.is_empty());
+                out.extend(line.map(|line| ProcessEvent::Logged(printable(&line))));
+            }
+            Notice::LogOpened(pattern) => {
+                let written = launch.logs.iter().filter(|(_, template)| template.text(member) == pattern);
+                written.for_each(|(text, _)| cx.emit(Event::LogOpened(text.clone())));
+            }
+            Notice::UnreadLog(log) => cx.emit(Event::UnreadLog(log)),
+            Notice::Exited(job, exit) => {
+                self.finish_lines(job, out);
+                out.push(ProcessEvent::Exited(job, exit));
+            }
+            Notice::OrphanExited(job, exit) => out.push(ProcessEvent::OrphanExited(job, exit)),
+            Notice::Ended(job) => {
+                self.finish_lines(job, out);
+                out.push(ProcessEvent::Ended(job));
+            }
+            Notice::Crashed(name, exit) => {
+                out.push(ProcessEvent::Crashed(format!("a process of `{name}` {exit}"), exit));
+            }
+            Notice::Renamed => cx.commons().noticed.push(Noticed::Rename),
+            Notice::Preempted(place, span, text) => {
+                cx.commons().noticed.push(Noticed::Preempted(place, span));
+                cx.emit(Event::Preempted(printable(text.as_bytes())));
+            }
+            Notice::Listening(_) => out.push(ProcessEvent::Listening),
+            Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
+            Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),
+            Notice::Refused(call) => cx.emit(Event::Refused(call)),
+            Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
+            Notice::Unreached(address) => cx.emit(Event::Unreached(address)),
+            Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
+            Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
+                "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
+            ))),
+            Notice::Unpreempted(program) => cx.emit(Event::Warning(format!(
+                "`preempt` misses most code of {}, which has neither unwind tables nor symbols, or checks its own bytes",
+                printable(program.as_bytes())
+            ))),
+            Notice::Asserted(process, bytes) => {
+                for event in self.asserted.read(process, &bytes, member, cx) {
+                    self.add_output(Writer::File(0), format!("{event}\n").as_bytes(), (member, launch), cx, out);
+                }
+            }
+            Notice::Told(words) => assertions::told(&words, member, cx).unwrap_or_else(|error| self.fail(error, cx)),
+            Notice::Opened(path, real) => self.note_input(path, real, member, cx),
+            Notice::Listed(path, real) if path.starts_with(PROJECT) => {
+                self.note_input(path + "/", real, member, cx);
+            }
+            Notice::Call(call) => tracing::trace!(target: "calls", "{call}"),
+            Notice::Failed(failure) => self.fail(with_cure(&failure, launch), cx),
+            _ => {}
+        }
+    }
+
+    /// A program has read a real file, or has listed a folder.
+    fn note_input(&mut self, path: String, real: PathBuf, member: &Member, cx: &mut Cx<'_>) {
+        if !member.settings.listings.is_unchanged(&real) {
+            let what = if path.ends_with('/') {
+                "a file has vanished from the folder"
+            } else {
+                "something has changed the file"
+            };
+            self.fail(format!("{what} {} {}", real.display(), files_read::CHANGED), cx);
+        }
+        files_read::note(&real);
+        if let Some(opened) = &member.opened {
+            opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
+        }
+    }
+}
+
+/// Sends a packet to one host, or to all others. It vanishes if no host has this address.
+pub(crate) fn send(to: Ipv4Addr, packet: Packet, member: &Member, cx: &mut Cx<'_>) {
+    if to.is_broadcast() {
+        let cluster = &member.layout.cluster;
+        for host in
+            (0..cluster.len()).map(|index| cluster.address_at(index)).filter(|&host| host != member.address)
+        {
+            cx.send(host, Message::Packet(packet.clone()));
+        }
+    } else if let Some(host) = member.layout.host_at(to) {
+        cx.send(host, Message::Packet(packet));
+    }
+}

@@ -1,0 +1,206 @@
+//! The messages, timers and events of the system, and how reports show their records.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize, Serializer};
+use stormglass_core::trace::{Kind, PREEMPTED, Record};
+use stormglass_linux::net::Packet;
+use stormglass_subject::Detail;
+
+use super::exits::{Excuse, ExitFacts, Meaning};
+use super::maelstrom::Envelope;
+use crate::system::output::evidence::Evidence;
+
+/// The text of an event begins with this if it is a line of output.
+const OUTPUT: &str = "| ";
+/// The text of a message begins with this if it carries nothing.
+const ROUTINE: &str = "(";
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum Message {
+    Packet(Packet),
+    /// A client asks a node to tell it when its program is ready.
+    Waiting,
+    /// The answer to this.
+    Ready,
+    Maelstrom(Envelope),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Timer {
+    /// The machine or the network has something to do.
+    Wake,
+    /// A node takes the next step of its start, or a client asks again whether the nodes are ready.
+    Proceed,
+    /// A command has exited, so the processes that it has left are killed.
+    Clean,
+    /// An operation has taken too long.
+    Timeout,
+    /// A change is due.
+    Change,
+    /// The program of a Maelstrom node has messages to read.
+    Input,
+    /// Such a node asks services again.
+    Resend,
+    /// A health check is due, or has taken too long.
+    Health,
+    /// A container has run for a while without listening on a port.
+    Silent,
+}
+
+#[derive(Clone, Serialize)]
+pub(crate) enum Event {
+    /// A line of a log.
+    Output(String),
+    Ready,
+    /// A client no longer waits for the nodes.
+    Began,
+    /// A call has failed because of a fault of the disk.
+    DiskFailed,
+    Role(&'static str),
+    /// A system call that the model does not support.
+    Refused(String),
+    /// A program has looked up a name that no host has.
+    UnknownName(String),
+    /// A program has tried to reach an address that no host had.
+    Unreached(String),
+    /// A program has synced a file in this folder, which is in memory.
+    SyncedMemory(String),
+    /// A program has opened a file that this item of `logs` names.
+    LogOpened(String),
+    /// Patterns do not see all lines of this log.
+    UnreadLog(String),
+    /// A command has ended. `what` says which one and how.
+    Exited {
+        what: String,
+        #[serde(rename = "explanation", serialize_with = "explanation")]
+        facts: ExitFacts,
+        evidence: Evidence,
+    },
+    /// The program keeps exiting, so it is not started again.
+    Stopped,
+    Forbidden {
+        pattern: String,
+        line: String,
+        #[serde(rename = "explanation", serialize_with = "explanation")]
+        facts: ExitFacts,
+    },
+    /// A client has received something that is no answer to its request.
+    Unreadable {
+        why: String,
+        evidence: String,
+    },
+    /// The change with this index.
+    Change(usize, Progress),
+    /// A program whose work ends has exited with status 0.
+    Finished,
+    /// Too many health checks in a row have failed. The text is the reason of the last one.
+    Unhealthy(String),
+    /// All nodes have started for the first time.
+    SetUp,
+    /// A command that is no change begins.
+    Runs(String),
+    /// A test command has ended with an error.
+    CommandFailed {
+        what: String,
+        #[serde(rename = "explanation", serialize_with = "explanation")]
+        facts: ExitFacts,
+        evidence: Evidence,
+    },
+    /// An assertion has held for the first time.
+    Held(String),
+    /// An assertion is violated.
+    Refuted {
+        what: String,
+        evidence: Vec<String>,
+    },
+    /// A thread is preempted. The text is no part of the digest, because it depends on the symbols of files.
+    Preempted(#[serde(skip)] String),
+    /// The report must warn of this.
+    Warning(String),
+    /// The run cannot continue. This is no verdict on the programs.
+    Error(String),
+}
+
+/// How far a change has come on a node.
+#[derive(Clone, Serialize)]
+pub(crate) enum Progress {
+    /// The text says what the node does.
+    Began(String),
+    Done,
+    Failed {
+        what: String,
+        evidence: Evidence,
+    },
+}
+
+/// A serialized event has only the kind of its excuse, so that further facts do not change it.
+fn explanation<S: Serializer>(facts: &ExitFacts, serializer: S) -> Result<S::Ok, S::Error> {
+    let (index, name) = match facts.meaning() {
+        Meaning::Finished | Meaning::FailedStart | Meaning::Unexplained => (0, "None"),
+        Meaning::Excused(Excuse::DiskError | Excuse::DamagedDisk) => (1, "DiskError"),
+        Meaning::Excused(Excuse::MayExit | Excuse::RepeatedJob) => (2, "Setting"),
+        Meaning::Excused(Excuse::RestartPolicy) => (3, "Policy"),
+    };
+    serializer.serialize_unit_variant("Explanation", index, name)
+}
+
+/// How reports show a record of this system.
+pub(crate) fn detail(record: &Record) -> Detail<'_> {
+    match record.kind {
+        Kind::Timer if record.text != "Timeout" => Detail::Routine,
+        Kind::Send | Kind::Deliver if record.text.starts_with(ROUTINE) => Detail::Routine,
+        // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
+        Kind::Event if record.text.starts_with("made the unsupported call the file /") => Detail::Routine,
+        Kind::Event => record.text.strip_prefix(OUTPUT).map_or(Detail::Usual, Detail::Output),
+        _ => Detail::Usual,
+    }
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Message::Packet(packet) if packet.is_acknowledgement() => write!(f, "{ROUTINE}{packet:?})"),
+            Message::Packet(packet) => packet.fmt(f),
+            Message::Maelstrom(envelope) => envelope.fmt(f),
+            Message::Waiting => write!(f, "{ROUTINE}is the program ready?)"),
+            Message::Ready => write!(f, "{ROUTINE}the program is ready)"),
+        }
+    }
+}
+
+impl fmt::Debug for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Event::Output(line) | Event::Held(line) => write!(f, "{OUTPUT}{line}"),
+            Event::Ready => f.write_str("is ready"),
+            Event::Began => f.write_str("begins"),
+            Event::DiskFailed => f.write_str("got an error of its disk"),
+            Event::Role(role) => write!(f, "became {role}"),
+            Event::Refused(call) => write!(f, "made the unsupported call {call}"),
+            Event::UnknownName(name) => write!(f, "looked up {name}, which no host has"),
+            Event::Unreached(address) => write!(f, "tried to reach {address}, for which no host answers"),
+            Event::SyncedMemory(folder) => write!(f, "synced a file in {folder}, which is in memory"),
+            Event::LogOpened(pattern) => write!(f, "opened the log {pattern}"),
+            Event::UnreadLog(log) => write!(f, "changed {log} without writing to it"),
+            Event::Exited { what, .. } | Event::CommandFailed { what, .. } | Event::Refuted { what, .. } => {
+                f.write_str(what)
+            }
+            Event::Stopped => f.write_str("stopped, because its program keeps exiting"),
+            Event::Forbidden { pattern, .. } => write!(f, "logged a line that matches `{pattern}`"),
+            Event::Unreadable { why, .. } => write!(f, "received an answer that {why}"),
+            Event::Change(_, Progress::Began(what)) => f.write_str(what),
+            Event::Change(index, Progress::Done) => write!(f, "finished change {index}"),
+            Event::Change(index, Progress::Failed { what, .. }) => {
+                write!(f, "the command of change {index} {what}")
+            }
+            Event::Finished => f.write_str("has finished"),
+            Event::Unhealthy(why) => write!(f, "is unhealthy: {why}"),
+            Event::SetUp => f.write_str("the set-up has ended"),
+            Event::Runs(command) => write!(f, "runs {command}"),
+            Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
+            Event::Warning(text) => f.write_str(text),
+            Event::Error(error) => write!(f, "cannot continue: {error}"),
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! The real files that the runs of this process have read.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+/// The end of the reason of a run that has met a changed file. All later runs of this process that read it are undecided too.
+pub const CHANGED: &str = "since an earlier run read it, so runs would not repeat; begin again";
+
+/// The real files that any run of this process has read.
+static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+pub(crate) fn note(real: &Path) {
+    READ.lock().unwrap_or_else(PoisonError::into_inner).insert(real.to_owned());
+}
+
+/// Adds the real files that runs of this process have read, each with its size and checksum.
+pub fn add_files_read(files: &mut BTreeMap<String, String>) {
+    let read = READ.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    for path in read.iter().filter_map(|path| path.to_str()) {
+        files.entry(path.to_owned()).or_insert_with(|| checksum(path.as_ref()).unwrap_or_default());
+    }
+}
+
+/// Whether one of these files differs now.
+#[must_use]
+pub fn have_files_changed(files: &BTreeMap<String, String>) -> bool {
+    files.iter().any(|(path, then)| checksum(path.as_ref()).unwrap_or_default() != *then)
+}
+
+pub(crate) fn checksum(path: &Path) -> io::Result<String> {
+    if !path.is_file() {
+        return Err(io::ErrorKind::NotFound.into());
+    }
+    let (mut file, mut hasher) = (File::open(path)?, crc32fast::Hasher::new());
+    let (mut buffer, mut size) = (vec![0; 1 << 16], 0);
+    loop {
+        match file.read(&mut buffer)? {
+            0 => return Ok(format!("{size} bytes, CRC-32 {:08x}", hasher.finalize())),
+            count => {
+                hasher.update(&buffer[..count]);
+                size += count;
+            }
+        }
+    }
+}

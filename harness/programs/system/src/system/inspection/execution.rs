@@ -1,0 +1,143 @@
+//! One command that runs without a scenario, in the working directory.
+
+use std::collections::BTreeMap;
+use std::env;
+use std::sync::Arc;
+
+use stormglass_core::behaviours::Behaviours;
+use stormglass_core::cluster::Cluster;
+use stormglass_core::id::NodeId;
+use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
+use stormglass_core::time::Duration;
+use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
+use stormglass_plan::problem::Problem;
+
+use crate::ending::{Ending, Surroundings};
+use crate::system::host::errors::with_advice;
+use crate::system::host::member::Member;
+use crate::system::output::evidence::{Cures, Log};
+use crate::system::sandbox::{Sandbox, Stuck};
+use crate::system::settings::system::SystemSettings;
+use crate::system::software::lookup::PROJECT;
+
+/// A report names at most this many threads that wait, and this many functions of each.
+const THREADS_MAX: usize = 10;
+const FUNCTIONS_MAX: usize = 12;
+
+/// One command that runs without a scenario.
+pub struct Execution {
+    config: Config,
+    command: Command,
+    member: Member,
+    most: Duration,
+}
+
+impl Execution {
+    /// `params` have one group, whose command is only the program. `arguments` and `env` have no placeholders.
+    pub fn new(
+        params: &toml::Table,
+        arguments: &[String],
+        env: BTreeMap<String, String>,
+        most: Duration,
+    ) -> Result<Execution, Problem> {
+        let member =
+            Member::new(&Arc::new(SystemSettings::read(params)?), NodeId(1).into(), &Cluster::dense(1, 0));
+        let launch = member.settings.groups[0].launch();
+        let (mut config, mut command) =
+            (launch.config(&member, Behaviours::default()), launch.command_for(&launch.command, &member));
+        // Scripts and virtual environments can have the real path of the working directory in them.
+        let own = env::current_dir()
+            .ok()
+            .filter(|own| !stormglass_linux::is_visible(own) && own.components().count() > 2);
+        config.mounts.extend(own.map(|own| (own.display().to_string(), own)));
+        (config.host.logs, config.host.listings) = (Vec::new(), Listings::default());
+        command.environment.retain(|(name, _)| !env.contains_key(name));
+        command.environment.extend(env);
+        command.arguments.extend_from_slice(arguments);
+        (command.folder, command.has_input) = (PROJECT.to_owned(), true);
+        Ok(Execution { config, command, member, most })
+    }
+
+    /// Runs the command until its first process ends.
+    pub fn run(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
+        let (mut refused, mut log) = (Vec::new(), Log::default());
+        // Many programs take their random numbers from the clock.
+        let fraction =
+            Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node).next() % 1_000_000_000;
+        let mut sandbox = match Sandbox::boot(
+            self.config.clone(),
+            self.config.host.date + Duration::from_nanos(fraction),
+            seed,
+        ) {
+            Ok(sandbox) => sandbox,
+            Err(failure) => {
+                return Ending { status: Err(failure.message), refused, hints: Vec::new(), digest: 0 };
+            }
+        };
+        let launch = self.member.settings.groups[0].launch();
+        for file in launch.files_for(&self.member, Behaviours::default()) {
+            _ = sandbox.with(|machine, host| {
+                machine.write_file_with(&file.path, &file.bytes, file.permissions, host)
+            });
+        }
+        let mut has_input = true;
+        let result = sandbox.run(&self.command, self.most, &mut |machine, job, notices| {
+            for notice in notices {
+                match notice {
+                    Notice::Output(_, stream, bytes) => {
+                        outside.print(stream == Stream::Error, &bytes);
+                        String::from_utf8_lossy(&bytes[bytes.len().saturating_sub(1_024)..])
+                            .lines()
+                            .for_each(|it| log.push(it.to_owned()));
+                    }
+                    Notice::WantsInput(_) if std::mem::take(&mut has_input) => {
+                        machine.write_input(job, &outside.input());
+                        machine.close_input(job);
+                    }
+                    Notice::Refused(what) => refused.push(what),
+                    Notice::Stack(stack) => log.stack = Some(stack),
+                    Notice::Call(call) => outside.print(true, format!("{call}\n").as_bytes()),
+                    _ => {}
+                }
+            }
+            !outside.is_cancelled()
+        });
+        sandbox.with(|machine, _| {
+            let threads = || Vec::from_iter(machine.describe_threads(FUNCTIONS_MAX).take(THREADS_MAX));
+            let status = match result {
+                Ok(Exit::Status(status)) => Ok(status),
+                Ok(Exit::Signal(signal)) => Ok(128 + signal),
+                Err(Stuck::Failed(failure)) => Err(match failure.limit {
+                    Some(limit) => with_advice(&failure.message, &format!("use `--limit {limit}=…`")),
+                    None => failure.message,
+                }),
+                Err(Stuck::Forever) => {
+                    Err(format!("all threads wait for ever:\n  {}", threads().join("\n  ")))
+                }
+                Err(Stuck::TooLong) => Err(format!(
+                    "the command still runs after {}; `--for` allows more:\n  {}",
+                    self.most,
+                    threads().join("\n  ")
+                )),
+                Err(Stuck::Cancelled) => Err("the command was stopped".to_owned()),
+            };
+            let obstacles = machine.obstacles().filter(|it| !matches!(it, Obstacle::Unsupported(_)));
+            Ending {
+                status,
+                refused,
+                hints: log
+                    .stack
+                    .iter()
+                    .cloned()
+                    .chain(log.hints(obstacles.collect(), Cures::Options))
+                    .collect(),
+                digest: machine.digest(),
+            }
+        })
+    }
+
+    /// From now on, each system call is a line of standard error.
+    pub const fn trace_calls(&mut self) {
+        self.config.traces_calls = true;
+    }
+}

@@ -1,0 +1,364 @@
+//! A node: it sets up its disk once, starts its program, reads its log, and starts it again after an exit.
+//!
+//! ```text
+//!  boot ──▶ erase, write files ──▶ setup ──▶ sync ──▶ write marker, sync ──▶ command ──exit──▶ delay ──▶ boot
+//!    └────────────────── the disk has the marker ─────────────────────────────▲
+//! ```
+
+mod exits;
+mod health;
+mod incarnation;
+mod messages;
+mod operator;
+pub(crate) mod port;
+mod process_events;
+mod schedule;
+mod service;
+mod side_commands;
+mod start_order;
+mod topology;
+
+use std::fmt;
+
+use stormglass_core::context::Context;
+use stormglass_core::disk::{DiskError, SyncId};
+use stormglass_core::id::Address;
+use stormglass_core::system::{Awaited, HostEvent, Node, Role};
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::{Command, Job, Machine};
+
+use crate::system::host::cluster_state::{ClusterState, wake_all};
+use crate::system::host::context::{Cx, HostSystem};
+use crate::system::host::driver::{HostDriver, Input};
+use crate::system::host::event::{Event, Message, Timer};
+use crate::system::host::member::Member;
+use crate::system::output::evidence::Evidence;
+use crate::system::settings::group::Group;
+use crate::system::settings::launch::Launch;
+use crate::system::settings::layout::ip_of;
+use health::Probes;
+use incarnation::Incarnation;
+use operator::Operator;
+use port::Port;
+use service::{Action, Service, Stage};
+use side_commands::Helper;
+
+/// A host that runs the command of its group.
+#[derive(Clone)]
+pub(crate) struct ProgramNode {
+    member: Member,
+    group: usize,
+    /// The index of the version with which its host has booted.
+    version: usize,
+    operator: Operator,
+    /// Only for the protocol of Maelstrom.
+    port: Option<Port>,
+    pub(crate) host: HostDriver,
+    service: Service,
+    /// The clients that wait until the program is ready.
+    waiting: Vec<Address>,
+    /// Whether the run has begun with this boot, and the program has neither started nor met a fault of its host since.
+    is_first_start: bool,
+    helpers: Vec<(Job, Helper)>,
+    probes: Probes,
+    /// How often the state of the cluster has called for a sync.
+    syncs: usize,
+    /// How its program has last exited, and what it had logged.
+    last_exit: Option<(String, Evidence)>,
+}
+
+impl ProgramNode {
+    pub(crate) fn new(member: Member) -> ProgramNode {
+        let (group, _) = member.layout.position(member.address.node().expect("this is a node"));
+        let incarnation = Incarnation::new(Time::ZERO, &member.settings.groups[group]);
+        let service = Service { stage: Stage::Killed, needs_marker: false, incarnation, exits: (0, 0) };
+        ProgramNode {
+            port: Port::new(&member),
+            member,
+            group,
+            version: 0,
+            operator: Operator::default(),
+            host: HostDriver::default(),
+            service,
+            waiting: Vec::new(),
+            is_first_start: false,
+            helpers: Vec::new(),
+            probes: Probes::default(),
+            syncs: 0,
+            last_exit: None,
+        }
+    }
+
+    pub(crate) fn has_ready_pattern(&self) -> bool {
+        self.group().ready.is_some() || self.port.is_some() || self.launch().health.is_some()
+    }
+
+    /// Whether a run in which it never becomes ready is undecided.
+    pub(crate) fn must_become_ready(&self) -> bool {
+        self.has_ready_pattern()
+            || self.group().restart.is_some()
+            || matches!(self.service.stage, Stage::Waiting(..))
+    }
+
+    /// When the last health check that has ended began, if it has a check and its program runs.
+    pub(crate) fn last_probe(&self) -> Option<Time> {
+        (self.launch().health.is_some() && self.service.incarnation.is_ready).then_some(self.probes.judged)
+    }
+
+    pub(crate) const fn waits_for_others(&self) -> bool {
+        matches!(self.service.stage, Stage::Waiting(..))
+    }
+
+    /// Why it may not be ready.
+    pub(crate) fn evidence(&self) -> Evidence {
+        if let (Some((_, evidence)), Stage::Before(_)) = (&self.last_exit, self.service.stage) {
+            return evidence.clone();
+        }
+        self.host.evidence().with_stacks(&self.stuck_threads())
+    }
+
+    /// The event for output that matches `never`, and that no newline has followed yet.
+    pub(crate) fn unfinished_forbidden_line(&self) -> Option<Event> {
+        self.host.unfinished_lines().find_map(|line| self.service.incarnation.forbidden(&line, self.group()))
+    }
+
+    pub(crate) fn stuck_threads(&self) -> Vec<String> {
+        self.host.machine().map(Machine::stuck_threads).unwrap_or_default()
+    }
+
+    /// The command of its group, with the environment of this node.
+    pub(crate) fn command(&self) -> Command {
+        self.launch().command_for(&self.launch().command, &self.member)
+    }
+
+    /// Whether it still counts as ready, as it does until enough health checks have failed.
+    pub(crate) const fn counts_as_ready(&self) -> bool {
+        self.service.incarnation.is_ready && matches!(self.service.stage, Stage::Running(_))
+    }
+
+    pub(crate) fn is_like_container(&self) -> bool {
+        self.group().is_like_container()
+    }
+
+    pub(crate) fn group_name(&self) -> &'static str {
+        self.group().name
+    }
+
+    /// Whether its program has exited during its first start, which ends the run.
+    pub(crate) fn has_failed_start(&self) -> bool {
+        self.service.stage == Stage::Stopped && self.host.has_failed()
+    }
+
+    pub(crate) fn awaits(&self) -> Option<Awaited> {
+        let (group, incarnation) = (self.group(), &self.service.incarnation);
+        let what = match (self.service.stage, &group.ready) {
+            (Stage::Stopped | Stage::Finished, _) => return None,
+            (Stage::Waiting(group, what), _) => self.describe_wait(group, what),
+            (Stage::Running(_), _) if let Some(why) = &self.probes.failure => {
+                format!("its health check to pass, but {why}")
+            }
+            (Stage::Running(_), _) if incarnation.is_ready => return None,
+            (Stage::Running(_), _) if let Some(port) = &self.port => port.awaits(),
+            (Stage::Running(_), _) if self.launch().health.is_some() => "its first health check".to_owned(),
+            (Stage::Running(_), Some(ready)) => format!("a log line that matches `{ready}`"),
+            (Stage::Running(_), None) => format!("`{}` to listen on a port", self.launch().command.name),
+            (Stage::Before(Action::Boot), _)
+                if let (Some((what, _)), Some(_)) = (&self.last_exit, group.restart) =>
+            {
+                format!("its next start, after {what}")
+            }
+            (Stage::Killed | Stage::Stopping(_) | Stage::Rebooting | Stage::Before(Action::Boot), _) => {
+                "the next start of its program".to_owned()
+            }
+            _ => "the set-up of its disk".to_owned(),
+        };
+        Some(Awaited { what, since: incarnation.began })
+    }
+
+    pub(crate) fn role(&self) -> Role {
+        if self.service.stage == Stage::Stopped { Role::STOPPED } else { self.service.incarnation.role }
+    }
+
+    fn group(&self) -> &Group {
+        &self.member.settings.groups[self.group]
+    }
+
+    fn launch(&self) -> &Launch {
+        &self.group().versions[self.version].launch
+    }
+
+    fn step(&mut self, cx: &mut Cx<'_>, inputs: impl FnOnce(&mut Input<'_, '_>)) {
+        let launch = &self.member.settings.groups[self.group].versions[self.version].launch;
+        let events = self.host.step(&self.member, launch, cx, |input| {
+            inputs(input);
+            Ok(())
+        });
+        self.handle(events, cx);
+    }
+
+    fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
+        if matches!(action, Action::Boot | Action::Launch) && self.begin_reboot(cx) {
+            return;
+        }
+        if let Some(stage) = (action == Action::Boot).then(|| self.held_stage(cx)).flatten() {
+            self.service.stage = stage;
+            return self.step(cx, |_| ());
+        }
+        let (group, service) = (&self.member.settings.groups[self.group], &mut self.service);
+        if action == Action::Boot {
+            service.incarnation = Incarnation::new(cx.elapsed(), group);
+            self.host.take_evidence();
+        }
+        let launch = &group.versions[self.version].launch;
+        let events = self.host.step(&self.member, launch, cx, |input| {
+            service.stage = service.act(action, launch, input)?;
+            Ok(())
+        });
+        if let (Stage::Running(_), Some(port)) = (service.stage, &mut self.port) {
+            port.begin(&self.member, cx);
+        }
+        if let Stage::Running(_) = service.stage {
+            self.operator.finish_restarts(cx);
+        }
+        if let Stage::Before(_) = service.stage {
+            cx.set_timer(Timer::Proceed, group.restart_after);
+        }
+        if let Stage::Running(_) = service.stage {
+            self.note_start(cx);
+        }
+        self.handle(events, cx);
+    }
+
+    fn schedule(&mut self, action: Action, after: Duration, cx: &mut Cx<'_>) {
+        self.service.stage = Stage::Before(action);
+        cx.set_timer(Timer::Proceed, after);
+    }
+
+    fn become_ready(&mut self, cx: &mut Cx<'_>) {
+        if !std::mem::replace(&mut self.service.incarnation.is_ready, true) {
+            self.service.incarnation.ports = self.host.listening_ports();
+            self.is_first_start &= !self.has_ready_pattern();
+            if !self.is_first_start {
+                self.host.forget_obstacles();
+            }
+            cx.emit(Event::Ready);
+            self.answer_clients(cx);
+            ClusterState::note(&self.member, cx, |reached| reached.was_ready = true);
+            if !self.launch().once_ready.is_empty() {
+                wake_all(&self.member, cx.commons());
+            }
+        }
+    }
+}
+
+impl<S: HostSystem> Node<S> for ProgramNode {
+    fn on_start(&mut self, cx: &mut Context<'_, S>) {
+        self.join(cx);
+        self.service.exits = (0, 0);
+        self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
+        self.proceed(Action::Boot, cx);
+        self.plan_changes(cx);
+    }
+
+    fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, S>) {
+        match message {
+            _ if self.is_over(cx) => {}
+            Message::Packet(packet) => {
+                if self.service.incarnation.is_ready && std::mem::take(&mut self.is_first_start) {
+                    self.host.forget_obstacles();
+                }
+                self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
+            }
+            Message::Maelstrom(envelope) => self.receive_message(from, envelope, cx),
+            Message::Waiting if self.serves_clients(cx) => cx.send(from, Message::Ready),
+            Message::Waiting if !self.waiting.contains(&from) => self.waiting.push(from),
+            Message::Waiting | Message::Ready => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
+        match (timer, self.service.stage) {
+            _ if self.is_over(cx) => {}
+            (Timer::Health, _) => self.on_health_timer(cx),
+            (Timer::Silent, Stage::Running(_)) => self.on_silence(cx),
+            (Timer::Proceed, Stage::Before(action)) => self.proceed(action, cx),
+            (Timer::Proceed, Stage::Stopping(_)) => self.stopped(cx),
+            (Timer::Input | Timer::Resend, _) => self.on_port_timer(timer, cx),
+            (Timer::Change, _) => self.begin_changes(cx),
+            (Timer::Clean, Stage::Before(_) | Stage::Stopped | Stage::Finished) => {
+                self.step(cx, |input| input.machine.kill(None, input.host));
+            }
+            _ => self.step(cx, |_| ()),
+        }
+    }
+
+    fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, S>) {
+        match result {
+            _ if self.service.stage != Stage::SyncingMarker(sync) => {
+                self.step(cx, |input| input.machine.synced(sync, result));
+            }
+            Ok(()) => {
+                self.service.needs_marker = false;
+                self.proceed(Action::Launch, cx);
+            }
+            Err(_) => self.schedule(Action::Boot, self.group().restart_after, cx),
+        }
+    }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
+        if event == HostEvent::Woken {
+            return if !self.is_over(cx) {
+                self.on_woken(cx);
+            };
+        }
+        self.is_first_start = false;
+        if event == HostEvent::Killed {
+            self.end_helpers("a fault has killed it", cx);
+            (self.service.stage, self.service.incarnation) =
+                (Stage::Killed, Incarnation::new(cx.elapsed(), self.group()));
+        }
+        self.step(cx, |input| match event {
+            HostEvent::Killed => {
+                input.machine.kill(None, input.host);
+                input.machine.abort_syncs();
+            }
+            HostEvent::ShortIo { short, interrupted } => input.machine.set_short_io(short, interrupted),
+            HostEvent::Preempt(fault) => input.machine.set_preemption(fault, input.host),
+            HostEvent::Paused => input.machine.set_paused(true),
+            HostEvent::Resumed => input.machine.set_paused(false),
+            HostEvent::Reset(peers) => input.machine.reset(&peers.into_iter().map(ip_of).collect::<Vec<_>>()),
+            _ => {}
+        });
+    }
+
+    fn awaits(&self) -> Option<Awaited> {
+        ProgramNode::awaits(self)
+    }
+
+    fn role(&self) -> Role {
+        ProgramNode::role(self)
+    }
+
+    fn take_disturbed_calls(&mut self) -> u64 {
+        self.host.take_disturbed_calls()
+    }
+
+    fn digest(&self) -> u64 {
+        self.host.digest()
+    }
+}
+
+impl fmt::Debug for ProgramNode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Service { stage, incarnation, exits, .. } = &self.service;
+        f.debug_struct("Program")
+            .field("group", &self.group().name)
+            .field("version", &self.group().versions[self.version].name)
+            .field("ip", &ip_of(self.member.address))
+            .field("stage", stage)
+            .field("role", &self.role().0)
+            .field("ready", &incarnation.is_ready)
+            .field("exits", &exits.0)
+            .finish()
+    }
+}

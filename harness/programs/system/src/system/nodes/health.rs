@@ -1,0 +1,91 @@
+//! The health check of a node, by the rules of Docker.
+
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::{Exit, Job};
+
+use super::ProgramNode;
+use super::service::Stage;
+use super::side_commands::Helper;
+use crate::system::host::context::Cx;
+use crate::system::host::event::{Event, Timer};
+use crate::system::output::text::excerpt;
+
+/// The checks since the last start of the program.
+#[derive(Clone, Default)]
+pub(super) struct Probes {
+    /// The failures in a row that count.
+    failures: u32,
+    /// When the running check began, and when the last one that has ended did.
+    began: Time,
+    pub(super) judged: Time,
+    /// The last line that the running one has printed.
+    pub(super) printed: String,
+    /// Why the last one has failed, if it has.
+    pub(super) failure: Option<String>,
+}
+
+impl ProgramNode {
+    pub(super) fn await_probe(&self, cx: &mut Cx<'_>) {
+        let Some(check) = &self.launch().health else { return };
+        cx.set_timer(
+            Timer::Health,
+            if self.is_in_start_period(cx) { check.start_interval } else { check.interval },
+        );
+    }
+
+    fn is_in_start_period(&self, cx: &Cx<'_>) -> bool {
+        let (period, incarnation) = (
+            self.launch().health.as_ref().map_or(Duration::ZERO, |it| it.start_period),
+            &self.service.incarnation,
+        );
+        !incarnation.was_healthy && cx.elapsed().since(incarnation.began) < period
+    }
+
+    /// A check is due, or the running one has taken too long.
+    pub(super) fn on_health_timer(&mut self, cx: &mut Cx<'_>) {
+        let (settings, running) = (self.member.settings.clone(), self.job_of(Helper::Probe));
+        let launch = &settings.groups[self.group].versions[self.version].launch;
+        let (Some(check), Stage::Running(_)) = (&launch.health, self.service.stage) else { return };
+        if let Some(job) = running {
+            self.kill_helper(job, cx);
+            return self
+                .end_probe(Some(format!("`{}` takes more than {}", check.command.name, check.timeout)), cx);
+        }
+        (self.probes.began, self.probes.printed) = (cx.elapsed(), String::new());
+        cx.set_timer(Timer::Health, check.timeout);
+        self.start_helper(Helper::Probe, &check.command, cx);
+    }
+
+    pub(super) fn is_probe(&self, job: Job) -> bool {
+        self.job_of(Helper::Probe) == Some(job)
+    }
+
+    pub(super) fn probe_exited(&mut self, exit: Exit, cx: &mut Cx<'_>) {
+        let name = self.launch().health.as_ref().map_or("", |check| &check.command.name);
+        let printed = if self.probes.printed.is_empty() {
+            String::new()
+        } else {
+            format!(": {}", excerpt(&self.probes.printed))
+        };
+        self.end_probe((exit != Exit::Status(0)).then(|| format!("`{name}` {exit}{printed}")), cx);
+    }
+
+    fn end_probe(&mut self, failure: Option<String>, cx: &mut Cx<'_>) {
+        (self.probes.judged, self.probes.failure) = (self.probes.began, failure.clone());
+        match failure {
+            None => {
+                (self.probes.failures, self.service.incarnation.was_healthy) = (0, true);
+                self.become_ready(cx);
+            }
+            Some(_) if self.is_in_start_period(cx) => {}
+            Some(why) => {
+                self.probes.failures += 1;
+                if self.launch().health.as_ref().is_some_and(|check| self.probes.failures == check.retries) {
+                    self.service.incarnation.is_ready = false;
+                    cx.emit(Event::Unhealthy(why));
+                }
+            }
+        }
+        self.await_probe(cx);
+    }
+}

@@ -1,0 +1,126 @@
+//! What the lines, exits and syncs of its programs mean to a node.
+
+use stormglass_core::time::Duration;
+use stormglass_linux::{Exit, Stream};
+
+use super::ProgramNode;
+use super::service::{Action, Stage};
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::Cx;
+use crate::system::host::driver::ProcessEvent;
+use crate::system::host::event::Event;
+use crate::system::host::triggers;
+use crate::system::output::text::printable;
+
+impl ProgramNode {
+    pub(super) fn handle(&mut self, events: Vec<ProcessEvent>, cx: &mut Cx<'_>) {
+        let (mut has_exited, mut parentless) = (false, None);
+        for event in events {
+            match (event, self.service.stage) {
+                (ProcessEvent::Line(job, Stream::Out, line), Stage::Running(own) | Stage::Stopping(own))
+                    if job == own && self.port.is_some() =>
+                {
+                    self.send_message(&line, cx);
+                }
+                (ProcessEvent::Line(job, _, line), _) if self.is_probe(job) => self.probes.printed = line,
+                (ProcessEvent::Line(_, Stream::Out, line), _) if self.port.is_some() => {
+                    self.read(printable(line.as_bytes()), cx);
+                }
+                (ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line), _) => self.read(line, cx),
+                (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
+                (ProcessEvent::Crashed(what, exit), _) => {
+                    let facts = self.service.incarnation.exit_facts(Some(exit), self.group(), cx.elapsed());
+                    cx.emit(Event::Exited { what, facts, evidence: self.host.evidence_of_crash() });
+                }
+                (ProcessEvent::Listening, Stage::Running(_)) if !self.has_ready_pattern() => {
+                    self.become_ready(cx);
+                    if self.service.incarnation.ports.is_empty() && self.group().restart.is_some() {
+                        self.service.incarnation.ports = self.host.listening_ports();
+                    }
+                    ClusterState::note(&self.member, cx, |reached| reached.has_listened = true);
+                }
+                (ProcessEvent::Synced(false), Stage::SyncingSetup) => {
+                    self.schedule(Action::Boot, self.group().restart_after, cx);
+                }
+                (ProcessEvent::Synced(true), Stage::SyncingSetup) => {
+                    self.service.needs_marker = true;
+                    self.schedule(Action::Mark, Duration::ZERO, cx);
+                }
+                (ProcessEvent::Exited(job, exit), Stage::SettingUp(index, own)) if job == own => match exit {
+                    Exit::Status(0) => self.schedule(Action::SetUp(index + 1), Duration::ZERO, cx),
+                    _ => {
+                        let what = format!("the set-up command `{}` {exit}", self.launch().setup[index].name);
+                        self.exited(what, None, cx);
+                    }
+                },
+                // A daemon continues in its children, but a container ends with its first process.
+                (ProcessEvent::Exited(job, Exit::Status(0)), Stage::Running(own))
+                    if job == own && self.launch().container.image.is_none() =>
+                {
+                    (has_exited, parentless) = (true, Some(Exit::Status(0)));
+                }
+                (ProcessEvent::OrphanExited(job, exit), Stage::Running(own))
+                    if job == own && (has_exited || self.service.incarnation.is_detached) =>
+                {
+                    parentless = parentless.filter(|&first| first != Exit::Status(0)).or(Some(exit));
+                }
+                (ProcessEvent::Exited(job, exit), Stage::Running(own)) if job == own => {
+                    self.exited(format!("`{}` {exit}", self.launch().command.name), Some(exit), cx);
+                }
+                (ProcessEvent::Ended(job), Stage::Running(own)) if job == own => {
+                    let name = &self.launch().command.name;
+                    let what = match self.service.incarnation.is_detached {
+                        true => format!("`{name}` went into the background, and its last process ends"),
+                        false => format!("`{name}` {}", Exit::Status(0)),
+                    };
+                    self.exited(what, parentless.or(Some(Exit::Status(0))), cx);
+                }
+                (ProcessEvent::Exited(job, exit), Stage::Stopping(own)) if job == own => match exit {
+                    _ if exit.is_fault() => {
+                        self.exited(format!("`{}` {exit}", self.launch().command.name), Some(exit), cx);
+                    }
+                    _ => self.stopped(cx),
+                },
+                (ProcessEvent::Ended(job), Stage::Stopping(own)) if job == own => self.stopped(cx),
+                (ProcessEvent::Synced(_), Stage::Rebooting) => self.finish_reboot(cx),
+                (ProcessEvent::Exited(job, exit), _) => {
+                    self.finish_command(job, exit, cx);
+                    self.finish_helper(job, exit, cx);
+                }
+                _ => {}
+            }
+        }
+        let Stage::Running(_) = self.service.stage else { return };
+        self.service.incarnation.is_detached |= has_exited;
+        if let Some(exit) = parentless
+            && let Some(how) = self.service.incarnation.end_in_background(exit, &self.host.listening_ports())
+        {
+            self.exited(format!("a process of `{}` {how}", self.launch().command.name), Some(exit), cx);
+        }
+    }
+
+    pub(super) fn read(&mut self, line: String, cx: &mut Cx<'_>) {
+        let (group, incarnation) = (&self.member.settings.groups[self.group], &mut self.service.incarnation);
+        incarnation.has_announced_exit |= group.launch().announces_exit(&line);
+        incarnation.note_line(&line, group, cx.elapsed());
+        incarnation.lines.add(&line, cx);
+        let forbidden = incarnation.forbidden(&line, group);
+        let is_running = matches!(self.service.stage, Stage::Running(_));
+        let role = group.roles.iter().find(|(_, pattern)| is_running && pattern.matches(&line));
+        let is_ready = is_running
+            && !incarnation.is_ready
+            && group.ready.as_ref().is_some_and(|ready| ready.matches(&line));
+        for (condition, pattern) in &group.sometimes {
+            triggers::sometimes(cx, condition, pattern.matches(&line));
+        }
+        self.host.log(line, cx);
+        forbidden.into_iter().for_each(|event| cx.emit(event));
+        if let Some(&(role, _)) = role.filter(|(role, _)| *role != incarnation.role) {
+            incarnation.role = role;
+            cx.emit(Event::Role(role.0));
+        }
+        if is_ready {
+            self.become_ready(cx);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! The stages of a node's start, and the action that leads from each one to the next.
+
+use std::io;
+
+use stormglass_core::disk::{SyncId, SyncTarget};
+use stormglass_files::programs::Dependency;
+use stormglass_linux::Job;
+use stormglass_linux::net::Errno;
+
+use super::incarnation::Incarnation;
+use crate::system::host::driver::{Input, Storage};
+use crate::system::host::errors::not_written;
+use crate::system::settings::launch::Launch;
+
+/// The metadata of a disk has this key once its set-up is durable. Programs cannot see it.
+const MARKER: &[u8] = b"setup";
+
+/// What a service manager would know.
+#[derive(Clone, Debug)]
+pub(super) struct Service {
+    pub(super) stage: Stage,
+    /// Whether the set-up is durable, but its marker may not be.
+    pub(super) needs_marker: bool,
+    pub(super) incarnation: Incarnation,
+    /// The exits in a row, and those of them that nothing explains.
+    pub(super) exits: (u32, u32),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stage {
+    Killed,
+    /// This action follows when the timer fires.
+    Before(Action),
+    /// The command with this index in `setup` runs.
+    SettingUp(usize, Job),
+    SyncingSetup,
+    SyncingMarker(SyncId),
+    Running(Job),
+    /// The program has got `SIGTERM`.
+    Stopping(Job),
+    /// The disk is synced before a boot in another version.
+    Rebooting,
+    Stopped,
+    /// Its first start waits for the group with this index.
+    Waiting(usize, Dependency),
+    /// Its program has done its work.
+    Finished,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Action {
+    Boot,
+    SetUp(usize),
+    Mark,
+    Launch,
+}
+
+impl Service {
+    /// Takes an action, and returns the next stage. `Stage::Before` means that the disk has failed.
+    pub(super) fn act(
+        &mut self,
+        action: Action,
+        launch: &Launch,
+        input: &mut Input<'_, '_>,
+    ) -> Result<Stage, String> {
+        let has_setup = !launch.prepare.is_empty()
+            || !launch.setup.is_empty()
+            || launch.files.iter().any(|file| input.machine.is_on_disk(&file.path));
+        let is_marked = || input.host.disk.metadata().any(|(key, _)| key == MARKER);
+        match action {
+            Action::Boot if self.needs_marker => self.act(Action::Mark, launch, input),
+            Action::Boot if has_setup && !is_marked() => {
+                input.machine.erase_disk(input.host);
+                match input.restore_prepared()?.and_then(|()| input.write_files(Storage::Disk)) {
+                    Ok(()) => self.act(Action::SetUp(0), launch, input),
+                    Err((_, error)) if is_disk_fault(&error) => Ok(Stage::Before(Action::Boot)),
+                    Err(error) => Err(not_written(error)),
+                }
+            }
+            Action::Boot | Action::Launch => Ok(Stage::Running(input.spawn(&launch.command)?)),
+            Action::SetUp(index) => match launch.setup.get(index) {
+                Some(command) => Ok(Stage::SettingUp(index, input.spawn(command)?)),
+                None => {
+                    input.machine.kill(None, input.host);
+                    input.machine.sync_all(input.host);
+                    Ok(Stage::SyncingSetup)
+                }
+            },
+            Action::Mark => {
+                input.host.disk.update_metadata(vec![(MARKER.into(), Some(Default::default()))]);
+                Ok(Stage::SyncingMarker(input.host.disk.begin_sync(SyncTarget::Directory)))
+            }
+        }
+    }
+}
+
+fn is_disk_fault(error: &io::Error) -> bool {
+    matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::ENOSPC | Errno::EIO))
+}

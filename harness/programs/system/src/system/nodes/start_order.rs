@@ -1,0 +1,132 @@
+//! When a node may start, and when it counts as started for other nodes and for clients.
+
+use stormglass_core::id::NodeId;
+use stormglass_core::time::Duration;
+use stormglass_files::programs::Dependency;
+
+use super::ProgramNode;
+use super::health::Probes;
+use super::service::{Action, Stage};
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::Cx;
+use crate::system::host::event::{Event, Message, Timer};
+use crate::system::workloads::kind::WorkloadKind;
+
+/// A container that has never listened on a port is ready when it has run for this long.
+const SILENT: Duration = Duration::from_secs(5);
+
+impl ProgramNode {
+    pub(super) fn id(&self) -> NodeId {
+        self.member.address.node().expect("this is a node")
+    }
+
+    fn shares_state(&self) -> bool {
+        self.member.settings.promises.shares_state
+    }
+
+    /// Whether the last test command has ended.
+    pub(super) fn is_over(&self, cx: &mut Cx<'_>) -> bool {
+        self.member.settings.promises.workload == WorkloadKind::Commands
+            && ClusterState::of(cx).starts.is_over
+    }
+
+    /// The host boots, or its program is started again after a fault.
+    pub(super) fn join(&mut self, cx: &mut Cx<'_>) {
+        if !self.shares_state() {
+            return;
+        }
+        self.end_helpers("a fault has killed it", cx);
+        let (is_set_up, syncs) = (ClusterState::of(cx).is_set_up, syncs(ClusterState::of(cx)));
+        (self.syncs, cx.commons().holds_faults) =
+            (syncs, self.member.settings.set_up.holds_faults && !is_set_up);
+        if self.group().is_spared && !cx.commons().spared.contains(&self.id()) {
+            cx.commons().spared.push(self.id());
+        }
+    }
+
+    /// The stage in which it stays instead of starting its program, if any.
+    pub(super) fn held_stage(&self, cx: &mut Cx<'_>) -> Option<Stage> {
+        let state = self.shares_state().then(|| ClusterState::of(cx))?;
+        match state.reached(self.id()) {
+            reached if reached.has_finished => Some(Stage::Finished),
+            reached if reached.has_started => None,
+            _ => state.awaited(self.group(), &self.member).map(|(group, what)| Stage::Waiting(group, what)),
+        }
+    }
+
+    pub(super) fn describe_wait(&self, group: usize, what: Dependency) -> String {
+        let what = match what {
+            Dependency::Started => "start",
+            Dependency::Ready => "be ready",
+            _ => "finish",
+        };
+        format!("`{}` to {what}", self.member.settings.groups[group].name)
+    }
+
+    /// Its program has started.
+    pub(super) fn note_start(&mut self, cx: &mut Cx<'_>) {
+        if !self.shares_state() {
+            return;
+        }
+        self.probes = Probes::default();
+        self.await_probe(cx);
+        if !self.has_ready_pattern() && !ClusterState::of(cx).reached(self.id()).has_listened {
+            cx.set_timer(Timer::Silent, SILENT);
+        }
+        ClusterState::note(&self.member, cx, |reached| reached.has_started = true);
+        let own = self.member.address;
+        cx.commons().woken.retain(|&other| other != own);
+        cx.commons().woken.push(own);
+    }
+
+    /// Its program has run for a while without listening on a port.
+    pub(super) fn on_silence(&mut self, cx: &mut Cx<'_>) {
+        if !self.service.incarnation.is_ready
+            && self.member.settings.promises.workload != WorkloadKind::Commands
+        {
+            let name = self.group().name;
+            cx.emit(Event::Warning(format!("`{name}` listens on no port after {SILENT} and has no health check, so it counts as ready whatever it does")));
+        }
+        self.become_ready(cx);
+    }
+
+    /// Whether clients need not wait for it any longer.
+    pub(super) fn serves_clients(&self, cx: &mut Cx<'_>) -> bool {
+        let has_steps_left =
+            self.shares_state() && ClusterState::of(cx).has_steps_left(self.id(), &self.member);
+        self.service.stage == Stage::Finished || self.service.incarnation.is_ready && !has_steps_left
+    }
+
+    pub(super) fn answer_clients(&mut self, cx: &mut Cx<'_>) {
+        if self.serves_clients(cx) {
+            self.waiting.drain(..).for_each(|client| cx.send(client, Message::Ready));
+        }
+    }
+
+    /// The state of the cluster has changed, or another host has released a lock.
+    pub(super) fn on_woken(&mut self, cx: &mut Cx<'_>) {
+        let state = ClusterState::of(cx);
+        let must_sync = std::mem::replace(&mut self.syncs, syncs(state)) != self.syncs
+            && self.launch().container.image.is_some();
+        if state.is_set_up && !std::mem::replace(&mut state.is_announced, true) {
+            cx.emit(Event::SetUp);
+        }
+        match self.service.stage {
+            Stage::Waiting(..) => return self.proceed(Action::Boot, cx),
+            Stage::Running(_) => self.step(cx, |input| {
+                if must_sync {
+                    input.machine.sync_all(input.host);
+                }
+            }),
+            _ => {}
+        }
+        self.answer_clients(cx);
+        self.start_step(cx);
+        self.serve_tests(cx);
+    }
+}
+
+/// Containers sync their disks whenever this number grows: at the end of the set-up, and when a later job has finished.
+fn syncs(state: &ClusterState) -> usize {
+    if state.is_set_up { 1 + state.finished() } else { 0 }
+}

@@ -1,0 +1,168 @@
+//! What a report shows of a program that has exited or does not become ready: the end of its log, and what it has wanted in vain.
+
+use std::collections::VecDeque;
+
+use serde::Serialize;
+use stormglass_linux::Obstacle;
+
+use super::words;
+
+/// The evidence has this many of the last lines, and this many errors before them.
+const LAST_LINES: usize = 10;
+const EARLIER_ERRORS: usize = 3;
+/// It has this many obstacles of each kind.
+const OF_EACH_KIND: usize = 3;
+/// Every program looks in vain for files with this in their paths.
+const PROBED: [&str; 15] = [
+    ".so",
+    "/locale/",
+    "/gconv/",
+    "/nscd/",
+    "glibc-hwcaps",
+    "/localtime",
+    ".py",
+    "pybuilddir",
+    "pyvenv.cfg",
+    "/lib/",
+    "/bin/",
+    "/sbin/",
+    "/sys/",
+    "selinux",
+    "/malloc.conf",
+];
+
+#[derive(Clone, Debug, Default, Serialize)]
+pub(crate) struct Evidence {
+    lines: Vec<String>,
+    hints: Vec<String>,
+    /// It is no part of the digest, because it depends on the symbols of files.
+    #[serde(skip)]
+    stack: Option<String>,
+}
+
+/// The end of a log.
+#[derive(Clone, Default)]
+pub(crate) struct Log {
+    last: VecDeque<String>,
+    errors: VecDeque<String>,
+    /// The stack of a thread that has just crashed.
+    pub(crate) stack: Option<String>,
+}
+
+/// Where the user changes settings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Cures {
+    Scenario,
+    Options,
+}
+
+impl Evidence {
+    pub(crate) fn quoted(&self) -> Vec<String> {
+        let heading = if self.lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
+        let lines = self.lines.iter().map(|line| format!("  {line}"));
+        let stack = self.stack.iter().flat_map(|stack| stack.lines()).map(str::to_owned);
+        [heading.to_owned()].into_iter().chain(lines).chain(stack).chain(self.hints.iter().cloned()).collect()
+    }
+
+    pub(crate) fn with_stacks(self, threads: &[String]) -> Evidence {
+        let stack = Some(threads[..threads.len().min(OF_EACH_KIND)].join("\n")).filter(|it| !it.is_empty());
+        Evidence { stack: stack.or(self.stack), ..self }
+    }
+
+    pub(crate) fn text(&self) -> String {
+        self.quoted().join("\n")
+    }
+}
+
+impl Log {
+    pub(crate) fn push(&mut self, line: String) {
+        self.last.push_back(line);
+        let Some(old) = (self.last.len() > LAST_LINES).then(|| self.last.pop_front()).flatten() else {
+            return;
+        };
+        if words::reports_error(&old) {
+            self.errors.push_back(old);
+            self.errors.drain(..self.errors.len().saturating_sub(EARLIER_ERRORS));
+        }
+    }
+
+    pub(crate) fn evidence(&self, obstacles: Vec<&Obstacle>) -> Evidence {
+        let gap = (!self.errors.is_empty()).then(|| "…".to_owned());
+        let lines = self.errors.iter().cloned().chain(gap).chain(self.last.iter().cloned()).collect();
+        Evidence { lines, hints: self.hints(obstacles, Cures::Scenario), stack: self.stack.clone() }
+    }
+
+    /// A line for each kind of obstacle, with its cure. Those that the log mentions come first, and then the latest ones.
+    pub(crate) fn hints(&self, mut obstacles: Vec<&Obstacle>, cures: Cures) -> Vec<String> {
+        let mentions = |text: &str| self.errors.iter().chain(&self.last).any(|line| line.contains(text));
+        let is_mentioned = |obstacle: &Obstacle| {
+            subject(obstacle).rsplit('/').next().is_some_and(|it| it.len() > 2 && mentions(it))
+        };
+        obstacles.retain(|it| match it {
+            Obstacle::MissingFile(path) => {
+                is_mentioned(it) && (mentions(path) || !path.contains("/lib/") && !path.contains("/sbin/"))
+                    || cures == Cures::Scenario && !PROBED.iter().any(|part| path.contains(part))
+            }
+            Obstacle::Unsupported(call) => !call.contains("posix_acl"),
+            _ => true,
+        });
+        obstacles.reverse();
+        obstacles.sort_by_key(|it| !is_mentioned(it));
+        let mut kinds: Vec<(_, Vec<String>)> = Vec::new();
+        for obstacle in obstacles {
+            let (kind, name) = (advice(obstacle, cures), format!("`{}`", subject(obstacle).escape_debug()));
+            match kinds.iter_mut().find(|(known, _)| *known == kind) {
+                Some((_, names)) => names.extend((names.len() < OF_EACH_KIND).then_some(name)),
+                None => kinds.push((kind, vec![name])),
+            }
+        }
+        let mut hints: Vec<_> = kinds
+            .into_iter()
+            .map(|((what, cure), names)| format!("{what} {}; {cure}", names.join(", ")))
+            .collect();
+        if self.errors.iter().chain(&self.last).any(|line| words::rejects_certificate_date(line)) {
+            let key = if cures == Cures::Scenario { "params.date" } else { "--date" };
+            hints
+                .push(format!("a certificate is not valid at the date of the simulation; `{key}` sets that"));
+        }
+        hints
+    }
+}
+
+fn subject(obstacle: &Obstacle) -> &str {
+    use Obstacle::*;
+    let (Unsupported(it) | MissingFile(it) | Forbidden(it) | NotPermitted(it) | UnknownName(it)
+    | Unreached(it) | ForeignAddress(it) | LineEnds(it)) = obstacle;
+    it
+}
+
+/// What has happened, and what the user can do.
+fn advice(obstacle: &Obstacle, cures: Cures) -> (&'static str, &'static str) {
+    let either = |scenario, options| if cures == Cures::Scenario { scenario } else { options };
+    let root = either("`user = \"root\"` allows everything", "`--user root` allows everything");
+    match obstacle {
+        Obstacle::Unsupported(_) => ("the simulation has refused", "a setting of the program may avoid that"),
+        Obstacle::MissingFile(_) => (
+            "it has not found",
+            either(
+                "if it needs one or its folder, add that with `files`, `setup` or `packages`, or in /run with `command`",
+                "the real /tmp, /var and /run are hidden, and so are some settings in /etc",
+            ),
+        ),
+        Obstacle::Forbidden(_) => ("permissions have kept it from", root),
+        Obstacle::NotPermitted(_) => ("its user may not call", root),
+        Obstacle::UnknownName(_) => (
+            "no host has the name",
+            either("give it to a group in `hostnames` or `aliases`", "the command has no network"),
+        ),
+        Obstacle::Unreached(_) => (
+            "no host answers at",
+            either("if it needs one there, give that to a node in `addresses`", "the command has no network"),
+        ),
+        Obstacle::ForeignAddress(_) => (
+            "its host does not have the address",
+            either("give it to the node in `addresses`", "it has 10.0.0.1 and 127.0.0.1"),
+        ),
+        Obstacle::LineEnds(_) => ("the lines end with CRLF in", "save it with LF"),
+    }
+}

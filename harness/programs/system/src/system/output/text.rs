@@ -1,0 +1,44 @@
+//! Makes the bytes of programs safe to show.
+
+/// Reasons quote at most this many characters.
+const EXCERPT: usize = 160;
+
+/// The text of a line without colours and other control characters, which would act on the user's terminal.
+pub(crate) fn printable(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(bytes);
+    let (mut line, mut letters) = (String::new(), text.trim_end_matches(['\n', '\r']).chars().peekable());
+    while let Some(letter) = letters.next() {
+        if letter == '\x1b' && letters.next_if_eq(&'[').is_some() {
+            letters.find(|last| ('@'..='~').contains(last));
+        } else if letter.is_control() && letter != '\t' {
+            line.extend(letter.escape_default());
+        } else {
+            line.push(letter);
+        }
+    }
+    line
+}
+
+/// The beginning of a text, on one line and without control characters.
+pub(crate) fn excerpt(bytes: impl AsRef<[u8]>) -> String {
+    let text = String::from_utf8_lossy(bytes.as_ref());
+    let mut line = String::new();
+    for (count, letter) in text.trim().chars().enumerate() {
+        match letter {
+            _ if count == EXCERPT => return line + "…",
+            _ if letter.is_control() => line.extend(letter.escape_default()),
+            _ => line.push(letter),
+        }
+    }
+    line
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_have_no_control_characters() {
+        assert_eq!(printable(b"\x1b[1;32mINFO\x1b[0m\tup\x07 \xff\r\n"), "INFO\tup\\u{7} \u{fffd}");
+    }
+}

@@ -1,0 +1,78 @@
+//! A machine without a network, a disk or faults, which runs one command after another.
+
+use stormglass_core::disk::Disk;
+use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::{Command, Config, Exit, Failure, Host, Job, Machine, Notice};
+
+pub(crate) struct Sandbox {
+    machine: Machine,
+    /// What the wall clock showed at the boot.
+    date: Time,
+    elapsed: Time,
+    draws: Draws,
+    disk: Disk,
+}
+
+/// Why a command has no exit.
+pub(crate) enum Stuck {
+    Failed(Failure),
+    /// All threads wait, and nothing can wake them.
+    Forever,
+    TooLong,
+    Cancelled,
+}
+
+impl Sandbox {
+    pub(crate) fn boot(mut config: Config, date: Time, seed: u64) -> Result<Sandbox, Failure> {
+        config.has_disk = false;
+        let (mut draws, mut disk) =
+            (Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node), Disk::new());
+        let host = &mut Host { elapsed: Time::ZERO, wall: date, draws: fork(&mut draws), disk: &mut disk };
+        Ok(Sandbox { machine: Machine::boot(config, host)?, date, elapsed: Time::ZERO, draws, disk })
+    }
+
+    pub(crate) fn with<T>(&mut self, act: impl FnOnce(&mut Machine, &mut Host<'_>) -> T) -> T {
+        let (elapsed, draws) = (self.elapsed, fork(&mut self.draws));
+        act(
+            &mut self.machine,
+            &mut Host { elapsed, wall: self.date + elapsed.since(Time::ZERO), draws, disk: &mut self.disk },
+        )
+    }
+
+    /// Runs a command until its first process ends, or the machine has run for `most`. `observe` gets the notices of each step, and
+    /// returns whether to go on.
+    pub(crate) fn run(
+        &mut self,
+        command: &Command,
+        most: Duration,
+        observe: &mut dyn FnMut(&mut Machine, Job, Vec<Notice>) -> bool,
+    ) -> Result<Exit, Stuck> {
+        let job = self.with(|machine, host| machine.spawn(command, host)).map_err(Stuck::Failed)?;
+        loop {
+            let step = self.with(Machine::run);
+            let end = step.notices.iter().find_map(|notice| match notice {
+                Notice::Exited(ended, exit) if *ended == job => Some(Ok(*exit)),
+                Notice::Failed(failure) => Some(Err(Stuck::Failed(failure.clone()))),
+                _ => None,
+            });
+            // The observer may have answered with input.
+            let has_asked = step.notices.iter().any(|notice| matches!(notice, Notice::WantsInput(_)));
+            let goes_on = observe(&mut self.machine, job, step.notices);
+            let after = if has_asked { Some(Duration::ZERO) } else { step.wake_after };
+            match (end, after) {
+                (Some(end), _) => return end,
+                _ if !goes_on => return Err(Stuck::Cancelled),
+                (None, None) => return Err(Stuck::Forever),
+                (None, Some(after)) if self.elapsed + after > Time::ZERO + most => {
+                    return Err(Stuck::TooLong);
+                }
+                (None, Some(after)) => self.elapsed += after.max(step.work),
+            }
+        }
+    }
+}
+
+fn fork(draws: &mut Draws) -> Draws {
+    Draws::new(CausalId::from_u64(draws.next()), Purpose::Node)
+}

@@ -1,0 +1,19 @@
+//! The tables of a scenario, checked, with all programs and files found. Nothing here knows a running host.
+
+pub(crate) mod changes;
+mod checker;
+pub(crate) mod client;
+pub(crate) mod command_line;
+mod container;
+pub(crate) mod given_files;
+pub(crate) mod group;
+pub(crate) mod http;
+pub(crate) mod launch;
+pub(crate) mod layout;
+pub(crate) mod maelstrom;
+pub(crate) mod promises;
+mod roles;
+pub(crate) mod sdk;
+pub(crate) mod system;
+pub(crate) mod template;
+mod written;

@@ -1,0 +1,186 @@
+//! What a host has if it is a container: an image, volumes, a working directory and a health check. All but the image also work without one.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use stormglass_core::time::Duration;
+use stormglass_files::programs::braces::escaped;
+use stormglass_files::programs::{self, Program};
+use stormglass_linux::{Config, Volume};
+use stormglass_plan::problem::Problem;
+
+use super::command_line::CommandLine;
+use super::given_files::HOME;
+use super::written::Written;
+use crate::system::software::images::{self, Image, USUAL_PATH};
+
+pub(crate) struct Container {
+    /// With its name in the scenario.
+    pub(crate) image: Option<(String, Arc<Image>)>,
+    pub(crate) folder: String,
+    volumes: Vec<Volume>,
+    names: Vec<(IpAddr, String)>,
+}
+
+/// A health check with all its settings.
+pub(crate) struct HealthCheck {
+    pub(crate) command: CommandLine,
+    pub(crate) interval: Duration,
+    pub(crate) timeout: Duration,
+    pub(crate) retries: u32,
+    pub(crate) start_period: Duration,
+    pub(crate) start_interval: Duration,
+}
+
+impl Container {
+    /// Checks the settings in the table at `path`.
+    pub(crate) fn new(written: &Written<'_>, path: &str) -> Result<Container, Problem> {
+        if written.image.is_some() && !written.packages.is_empty() {
+            return Err(Problem::new(
+                format!("{path}.packages"),
+                "a host has either an `image` or `packages`",
+            ));
+        }
+        let find =
+            |name: &str| images::find(name, &format!("{path}.image")).map(|image| (name.to_owned(), image));
+        let image = written.image.map(find).transpose()?;
+        let defaults = image.as_ref().map(|(_, image)| &image.defaults);
+        let of_image = defaults
+            .map(|it| format!("/{}", it.working_dir.as_deref().unwrap_or_default().trim_start_matches('/')));
+        let folder = written
+            .group
+            .and_then(|group| group.folder.clone())
+            .or(of_image)
+            .unwrap_or_else(|| HOME.to_owned());
+        let anonymous = defaults.into_iter().flat_map(|it| it.volumes.iter().flat_map(BTreeMap::keys));
+        let mut volumes: BTreeMap<PathBuf, Volume> = anonymous
+            .map(|path| (Path::new("/").join(path), Volume { path: path.clone(), ..Volume::default() }))
+            .collect();
+        for (at, own) in written.group.into_iter().flat_map(|group| &group.volumes) {
+            volumes.insert(at.into(), volume(at, own, &format!("{path}.volumes.\"{at}\""))?);
+        }
+        let names =
+            written.group.into_iter().flat_map(|group| &group.hosts).map(|(name, &ip)| (ip, name.clone()));
+        Ok(Container { image, folder, volumes: volumes.into_values().collect(), names: names.collect() })
+    }
+
+    pub(crate) fn image(&self) -> Option<&Image> {
+        self.image.as_ref().map(|(_, image)| &**image)
+    }
+
+    /// The words that an image puts before the command of a group, or in its place.
+    pub(crate) fn words(&self, command: &[String], group: Option<&Program>) -> Vec<String> {
+        let Some((image, group)) = self.image().zip(group) else { return command.to_vec() };
+        let literal =
+            |words: &Option<Vec<String>>| Vec::from_iter(words.iter().flatten().map(|word| escaped(word)));
+        let usual = if command.is_empty() && group.entrypoint.is_none() {
+            literal(&image.defaults.cmd)
+        } else {
+            Vec::new()
+        };
+        let mut words = group.entrypoint.clone().unwrap_or_else(|| literal(&image.defaults.entrypoint));
+        // Docker takes one empty word for none.
+        words.retain(|word| !word.is_empty());
+        [words, usual, command.to_vec()].concat()
+    }
+
+    /// The variables of an image, in the form that a scenario has them.
+    pub(crate) fn environment(&self, home: &str) -> Option<BTreeMap<String, String>> {
+        let own = self.image()?.defaults.env.iter().flatten().filter_map(|line| line.split_once('='));
+        let all = [("PATH", USUAL_PATH), ("HOME", home)]
+            .into_iter()
+            .chain(own)
+            .filter(|(name, _)| !name.is_empty());
+        let hostname = ("HOSTNAME".to_owned(), "{hostname}".to_owned());
+        Some(all.map(|(name, value)| (name.to_owned(), escaped(value))).chain([hostname]).collect())
+    }
+
+    /// The health check of its image. A pattern `ready` takes its place.
+    fn usual_check(&self, group: &Program) -> images::HealthCheck {
+        self.image()
+            .filter(|_| group.ready.is_none())
+            .and_then(|it| it.defaults.healthcheck.clone())
+            .unwrap_or_default()
+    }
+
+    /// The command of the health check of a group or its image; empty if there is none.
+    pub(super) fn health_words(&self, group: &Program, path: &str) -> Result<Vec<String>, Problem> {
+        let own = group.health.as_ref().and_then(|health| health.command.clone());
+        Ok(match (own, self.usual_check(group).test.as_deref().unwrap_or_default()) {
+            (Some(words), _) => words,
+            (None, [form, words @ ..]) if form == "CMD" => words.iter().map(|word| escaped(word)).collect(),
+            (None, [form, script]) if form == "CMD-SHELL" => {
+                vec!["/bin/sh".to_owned(), "-c".to_owned(), escaped(script)]
+            }
+            (None, _) if group.health.is_some() && self.image.is_none() => {
+                return Err(Problem::new(path, "the health check has no `command`"));
+            }
+            (None, _) => Vec::new(),
+        })
+    }
+
+    pub(super) fn health_check(&self, group: &Program, command: CommandLine) -> HealthCheck {
+        let (own, usual) = (group.health.clone().unwrap_or_default(), self.usual_check(group));
+        let time = |own: Option<Duration>, nanos, seconds| {
+            own.into_iter()
+                .chain([Duration::from_nanos(nanos)])
+                .find(|it| !it.is_zero())
+                .unwrap_or(Duration::from_secs(seconds))
+        };
+        HealthCheck {
+            command,
+            interval: time(own.interval, usual.interval, 30),
+            timeout: time(own.timeout, usual.timeout, 30),
+            retries: own.retries.into_iter().chain([usual.retries]).find(|&it| it > 0).unwrap_or(3),
+            start_period: time(own.start_period, usual.start_period, 0),
+            start_interval: time(own.start_interval, usual.start_interval, 5),
+        }
+    }
+
+    pub(crate) fn has_shared_volumes(&self) -> bool {
+        self.volumes.iter().any(|volume| volume.shared.is_some())
+    }
+
+    /// The real path of what programs see at `path`, if that is in a volume with `from`.
+    pub(crate) fn real(&self, path: &str) -> Option<PathBuf> {
+        let inside = |volume: &Volume| {
+            Some(volume.from.as_ref()?.join(Path::new(path).strip_prefix(&volume.path).ok()?))
+        };
+        self.volumes.iter().rev().find_map(inside).map(|real| real.components().collect())
+    }
+
+    pub(crate) fn apply(&self, config: &mut Config) {
+        config.host.image = self.image().map(|image| image.files.clone());
+        config.host.volumes.clone_from(&self.volumes);
+        config.host.names.clone_from(&self.names);
+        config.host.folders.extend((self.folder != HOME).then(|| self.folder.clone()));
+        // The resolver knows these names, unless containers have them.
+        config.hosts.retain(|_| self.image.is_none());
+    }
+}
+
+fn volume(at: &str, written: &programs::Volume, path: &str) -> Result<Volume, Problem> {
+    let real = |from: &String| {
+        std::fs::canonicalize(from).map_err(|error| {
+            Problem::new(format!("{path}.from"), format!("`{from}` cannot be read: {error}"))
+        })
+    };
+    let from = written.from.as_ref().map(real).transpose()?;
+    if from.as_ref().is_some_and(|real| !real.is_dir() && (written.shared.is_some() || !real.is_file())) {
+        return Err(Problem::new(
+            format!("{path}.from"),
+            "only a folder can be shared, and only a folder or a regular file can be mounted",
+        ));
+    }
+    let programs::Volume { empty, memory, read_only, shared, .. } = written.clone();
+    Ok(Volume {
+        path: at.to_owned(),
+        from,
+        is_empty: empty,
+        is_in_memory: memory,
+        is_read_only: read_only,
+        shared,
+    })
+}

@@ -1,0 +1,118 @@
+//! All settings of the system.
+
+use std::sync::Arc;
+
+use stormglass_core::clock::EPOCH;
+use stormglass_core::cluster::Cluster;
+use stormglass_core::system::Role;
+use stormglass_core::time::{Duration, Time};
+use stormglass_files::programs::{Date, Lookups, RoleBounds, SetUp, Settings};
+use stormglass_linux::Listings;
+use stormglass_plan::problem::Problem;
+
+use super::changes::{Change, Target};
+use super::client::ClientSettings;
+use super::group::Group;
+use super::launch::Launch;
+use super::layout::Layout;
+use super::maelstrom::Maelstrom;
+use super::promises::Promises;
+use super::template::Scope;
+use super::{checker, roles};
+
+/// Groups of nodes that run programs, and their clients.
+#[derive(Default)]
+pub(crate) struct SystemSettings {
+    pub(crate) groups: Vec<Group>,
+    pub(crate) client: Option<ClientSettings>,
+    pub(crate) maelstrom: Option<Maelstrom>,
+    pub(crate) changes: Vec<Change>,
+    pub(crate) promises: Promises,
+    /// How many nodes the placeholders expect in the group that gets the remaining nodes.
+    pub(crate) least_remaining: usize,
+    pub(crate) listings: Listings,
+    pub(crate) asks_hosts: bool,
+    date: Option<Date>,
+    pub(crate) checker: Option<Launch>,
+    pub(crate) set_up: SetUp,
+    pub(crate) roles: Arc<[(Role, RoleBounds)]>,
+    pub(crate) survives: u32,
+    pub(crate) recovers_within: Option<Duration>,
+}
+
+impl SystemSettings {
+    /// Reads the settings, and finds the programs and files that they name.
+    pub(crate) fn read(params: &toml::Table) -> Result<SystemSettings, Problem> {
+        let settings = Settings::read(params)?;
+        let scope = Scope::new(&settings.program);
+        let change =
+            |(index, change)| Change::new(change, &settings.program, &format!("params.change[{index}]"));
+        let changes: Vec<Change> =
+            settings.change.iter().enumerate().map(change).collect::<Result<_, _>>()?;
+        let groups = settings.program.iter().enumerate().map(|(index, (name, group))| {
+            let own = changes.iter().enumerate().filter(|(_, change)| change.may_concern(index, group));
+            Group::new(name, group, &own.collect::<Vec<_>>(), &scope.of_group(index))
+        });
+        let groups: Vec<Group> = groups.collect::<Result<_, _>>()?;
+        for (index, change) in changes.iter().enumerate() {
+            change.check(index, &groups, &settings.program)?;
+        }
+        let client =
+            settings.client.as_ref().map(|client| ClientSettings::new(client, &scope)).transpose()?;
+        Ok(SystemSettings {
+            checker: settings.checker.as_ref().map(|it| checker::launch(it, &scope)).transpose()?,
+            set_up: settings.set_up.clone(),
+            roles: roles::bounds(&settings, &groups)?.into(),
+            groups,
+            changes,
+            promises: Promises::new(&settings)?,
+            client,
+            maelstrom: Maelstrom::new(&settings, &scope),
+            least_remaining: scope.least_remaining(),
+            listings: listings(params),
+            asks_hosts: settings.lookups == Lookups::Remote,
+            date: settings.date,
+            survives: settings.survives,
+            recovers_within: settings.recovers_within,
+        })
+    }
+
+    /// Checks that the groups, changes and placeholders fit a cluster.
+    pub(crate) fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
+        let layout = Layout::new(&self.groups, cluster)?;
+        for (index, change) in self.changes.iter().enumerate() {
+            let Target::Node(node) = change.on else { continue };
+            if !cluster.nodes().contains(&node) {
+                return Err(format!("change[{index}] is on {node}, which is not in the cluster"));
+            }
+            if let Some(problem) = change.problem_in(index, &self.groups[layout.position(node).0]) {
+                return Err(format!("change[{index}] is impossible on {node}: {}", problem.message));
+            }
+        }
+        if let Some(node) = self.promises.weights.keys().find(|node| !cluster.nodes().contains(node)) {
+            return Err(format!("{node} has a weight, but is not in the cluster"));
+        }
+        let is_short = |&(index, group): &(usize, &Group)| {
+            group.nodes.is_none() && layout.nodes_of(index).len() < self.least_remaining
+        };
+        match self.groups.iter().enumerate().find(is_short) {
+            Some((_, group)) => Err(format!(
+                "a placeholder needs {} nodes in the group `{}`",
+                self.least_remaining, group.name
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// What the wall clocks show when a run begins.
+    pub(crate) fn date(&self) -> Time {
+        self.date.map_or(EPOCH, Date::time)
+    }
+}
+
+/// All runs of the same programs share their listings. They leave out `target`, which appears when the first plan is saved.
+fn listings(params: &toml::Table) -> Listings {
+    let folder = std::env::current_dir().unwrap_or_default();
+    let key = format!("{folder:?} {:?}", ["program", "client"].map(|table| params.get(table)));
+    Listings::shared(crc32fast::hash(key.as_bytes()).into(), folder.join("target"))
+}

@@ -1,0 +1,7 @@
+//! The programs that hosts can run: packages, images, and the files of this computer.
+
+pub(crate) mod accounts;
+pub(crate) mod images;
+mod layers;
+pub(crate) mod lookup;
+pub(crate) mod packages;

@@ -1,0 +1,96 @@
+//! The programs that keep, build and pull images. They use the user's own logins, mirrors and proxies.
+
+use std::io;
+use std::path::Path;
+use std::process::Command;
+
+use stormglass_files::programs::Build;
+
+use crate::system::software::packages::tools;
+
+/// In the order in which they are asked.
+const ENGINES: [Engine; 3] = [Engine("docker"), Engine("podman"), Engine("buildah")];
+const PLATFORM: &str = "--platform=linux/amd64";
+
+/// A program with a store of images.
+#[derive(Clone, Copy)]
+pub(super) struct Engine(pub(super) &'static str);
+
+impl Engine {
+    /// The first one that works. Docker's client alone does not.
+    pub(super) fn first() -> Option<Engine> {
+        ENGINES.into_iter().find(|engine| engine.run(&["info"]).is_ok())
+    }
+
+    /// The first one that has an image, with its id for it.
+    pub(super) fn with(name: &str) -> Option<(Engine, String)> {
+        ENGINES.into_iter().find_map(|engine| Some((engine, engine.id_of(name).ok()?)))
+    }
+
+    pub(super) fn id_of(self, name: &str) -> io::Result<String> {
+        let id = match self.0 {
+            "buildah" => self.run(&["inspect", "--type=image", "--format={{.FromImageID}}", name]),
+            _ => self.run(&["image", "inspect", "--format={{.Id}}", name]),
+        };
+        id.map(|id| id.trim().to_owned())
+    }
+
+    pub(super) fn save(self, name: &str, file: &Path) -> io::Result<()> {
+        let file = file.display();
+        match self.0 {
+            "buildah" => self.run(&["push", "--quiet", name, &format!("docker-archive:{file}")]),
+            _ => self.run(&["save", &format!("--output={file}"), name]),
+        }
+        .map(drop)
+    }
+
+    pub(super) fn pull(self, reference: &str) -> io::Result<()> {
+        let plain = (self.0 != "docker" && is_on_this_computer(reference)).then_some("--tls-verify=false");
+        self.run(&[&["pull", "--quiet", PLATFORM], plain.as_slice(), &[reference]].concat()).map(drop)
+    }
+
+    /// `work` is a folder for the Dockerfile, if the scenario has its text.
+    pub(super) fn build(self, name: &str, build: &Build, work: &Path) -> io::Result<()> {
+        let mut command = Command::new(self.0);
+        command.args(["build", PLATFORM, &format!("--tag={name}")]);
+        // Only Docker's format has health checks, and only with layers is a second build quick.
+        command.args(if self.0 == "docker" { &[][..] } else { &["--format=docker", "--layers"] });
+        if let Some(text) = &build.text {
+            std::fs::write(work.join("Dockerfile"), text)?;
+            command.arg("--file").arg(work.join("Dockerfile"));
+        }
+        command.args(build.file.iter().map(|file| format!("--file={file}")));
+        command.args(build.target.iter().map(|target| format!("--target={target}")));
+        command.args(build.args.iter().map(|(name, value)| format!("--build-arg={name}={value}")));
+        tools::run(command.arg("--").arg(&build.context), "").map(drop)
+    }
+
+    fn run(self, arguments: &[&str]) -> io::Result<String> {
+        tools::run(Command::new(self.0).args(arguments), "")
+    }
+}
+
+/// Copies an image from its registry into an archive.
+pub(super) fn download(reference: &str, file: &Path) -> io::Result<()> {
+    let mut command = Command::new("skopeo");
+    let own = std::env::home_dir().unwrap_or_default().join(".config/containers/policy.json");
+    // Without any policy on signatures, Skopeo would refuse all images, where Docker accepts them.
+    command.args(
+        (!own.exists() && !Path::new("/etc/containers/policy.json").exists()).then_some("--insecure-policy"),
+    );
+    command.args(["--override-os=linux", "--override-arch=amd64", "copy", "--quiet"]);
+    command.args(is_on_this_computer(reference).then_some("--src-tls-verify=false"));
+    // This format keeps the configuration as it is, with its health check.
+    command.arg(format!("docker://{reference}")).arg(format!("docker-archive:{}", file.display()));
+    tools::run(
+        &mut command,
+        "install it, Docker or Podman, or name an archive of `docker save` as `docker-archive:FILE`",
+    )
+    .map(drop)
+}
+
+/// As in Docker, such a registry needs no TLS.
+fn is_on_this_computer(reference: &str) -> bool {
+    let host = reference.split([':', '/']).next().unwrap_or_default();
+    host == "localhost" || host.parse().is_ok_and(|ip: std::net::Ipv4Addr| ip.is_loopback())
+}
