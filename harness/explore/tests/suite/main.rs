@@ -13,6 +13,7 @@ mod recording;
 mod recovery;
 mod serving;
 mod shrinking;
+mod imports;
 mod structure;
 mod stuck;
 mod sweeps;

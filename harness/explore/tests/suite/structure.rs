@@ -1,89 +1,42 @@
 //! The rules for the source of this crate.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::collections::BTreeSet;
 
-/// The code of each file without its comments and tests, by the path of its module.
-fn modules(folder: &Path, parent: &[String], found: &mut Vec<(Vec<String>, String)>) {
-    for path in folder.read_dir().unwrap().map(|entry| entry.unwrap().path()) {
-        let name = path.file_stem().unwrap().to_str().unwrap().to_owned();
-        let module = if name == "mod" { parent.to_vec() } else { [parent, &[name]].concat() };
-        if path.is_dir() {
-            modules(&path, &module, found);
-            continue;
-        }
-        let text = std::fs::read_to_string(&path).unwrap();
-        let code = text
-            .lines()
-            .take_while(|line| *line != "#[cfg(test)]")
-            .filter(|line| !line.trim_start().starts_with("//"));
-        found.push((module, code.collect::<Vec<_>>().join("\n")));
-    }
-}
-
-fn sources(folder: &str) -> Vec<(Vec<String>, String)> {
-    let mut found = Vec::new();
-    modules(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &[], &mut found);
-    found
-}
-
-/// The paths in a module that begin with `crate::` or `super::`, from the root. Each name in braces ends one.
-fn imports(module: &[String], code: &str) -> Vec<Vec<String>> {
-    let starts = code
-        .match_indices("crate::")
-        .chain(code.match_indices("super::"))
-        .filter(|(at, _)| !code[..*at].ends_with("::") && !code[..*at].ends_with("(in "));
-    let mut paths = Vec::new();
-    for (at, _) in starts {
-        let (mut path, mut rest) = (module.to_vec(), &code[at..]);
-        loop {
-            let (word, after) =
-                rest.split_at(rest.find(|it: char| !it.is_alphanumeric() && it != '_').unwrap());
-            match word {
-                "crate" => path.clear(),
-                "super" => _ = path.pop(),
-                "" => {}
-                name => path.push(name.to_owned()),
-            }
-            rest = after;
-            let Some(after) = rest.strip_prefix("::") else { break };
-            rest = after;
-        }
-        let names = rest.strip_prefix('{').and_then(|rest| rest.split('}').next()).unwrap_or_default();
-        paths.extend(
-            names
-                .split(',')
-                .map(|name| [&path[..], &[name.trim().split(':').next().unwrap().to_owned()]].concat()),
-        );
-    }
-    paths
-}
+use crate::imports::{Sources, cycles, sources, uses};
 
 /// At each level, modules can be ordered so that each uses only earlier ones. `compat` has only former names.
 #[test]
 fn no_modules_import_each_other() {
-    let (sources, mut uses) = (sources("src"), BTreeMap::<String, BTreeSet<String>>::new());
-    for (module, code) in sources.iter().filter(|(module, _)| module[0] != "compat") {
-        for path in imports(module, code).into_iter().filter(|path| path[0] != "compat") {
-            let level = module.iter().zip(&path).take_while(|(own, other)| own == other).count();
-            if level < module.len().min(path.len())
-                && sources.iter().any(|(known, _)| *known == path[..=level])
-            {
-                uses.entry(module[..=level].join("::")).or_default().insert(path[..=level].join("::"));
-            }
-        }
-    }
+    let mut sources = sources("src");
+    sources.retain(|module, _| module.first().is_none_or(|name| name != "compat"));
+    let uses = uses(&sources);
     for (later, earlier) in [("run", "prepare"), ("judging", "run"), ("explain", "judging")] {
         assert!(uses[later].contains(earlier), "{later} does not use {earlier}");
     }
-    while let Some(leaf) = uses
-        .iter()
-        .find(|(_, used)| used.iter().all(|it| !uses.contains_key(it)))
-        .map(|(name, _)| name.clone())
-    {
-        uses.remove(&leaf);
+    let cycles = cycles(uses);
+    assert!(cycles.is_empty(), "these modules are in a cycle, or use one: {cycles:#?}");
+}
+
+#[test]
+fn no_form_of_an_import_hides_a_cycle() {
+    let has_cycle = |root: &str, inner: &str| {
+        let modules = [("", root), ("low", ""), ("low inner", inner), ("high", "use crate::low::Low;")];
+        let modules = modules
+            .map(|(path, code)| (path.split_whitespace().map(str::to_owned).collect(), code.to_owned()));
+        !cycles(uses(&Sources::from(modules))).is_empty()
+    };
+    assert!(!has_cycle("pub use high::High;", "use super::Low;"));
+    for (root, inner) in [
+        ("", "use super::super::high::High;"),
+        ("", "use crate::{low::{self, Low}, high::High};"),
+        ("", "fn f() { crate::high::f::<u8>() }"),
+        ("pub use high::High;", "use crate::High;"),
+        ("pub use high::High;", "use crate::*;"),
+        ("pub use high::*;", "use crate::High;"),
+        ("use self::high::{High as Other};", "use super::super::Other;"),
+    ] {
+        assert!(has_cycle(root, inner), "{root} {inner}");
     }
-    assert!(uses.is_empty(), "these modules are in a cycle, or use one: {uses:#?}");
 }
 
 #[test]

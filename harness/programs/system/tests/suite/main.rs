@@ -10,6 +10,9 @@ mod mistakes;
 mod nodes;
 mod progress;
 mod reports;
+#[path = "../../../../explore/tests/suite/imports.rs"]
+mod imports;
+mod structure;
 mod supervision;
 mod support;
 mod test_commands;
