@@ -20,6 +20,14 @@ impl App {
         self.registry.get(&scenario.system).map(Subject::facts).unwrap_or_default()
     }
 
+    /// The real files that the runs of a scenario read, if they read any.
+    pub(crate) fn real_files_of(
+        &self,
+        scenario: &Scenario,
+    ) -> Option<&'static dyn stormglass_explore::internal::RealFiles> {
+        self.registry.get(&scenario.system)?.real_files()
+    }
+
     /// The system with this name.
     ///
     /// # Errors

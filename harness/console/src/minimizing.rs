@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::Identity;
 use stormglass_explore::report::ALERTS;
-use stormglass_explore::shrink::{Effort, EndReason, Options, Progress, Signature};
+use stormglass_explore::shrink::{Effort, EndReason, Options, Progress};
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, Minimized, Report};
 use stormglass_plan::problem::Problem;
@@ -22,12 +23,12 @@ use crate::{files, plan_file, progress, stop};
 /// When minimizing writes its first line into a log.
 const LONG: Duration = Duration::from_secs(3);
 
-/// Failures of the same kind have the same system, planted bug and form of violation, even in different scenarios.
+/// Failures of the same kind have the same system, planted bug and identity, even in different scenarios.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FailureKind {
     system: String,
     bug: Option<String>,
-    signature: Signature,
+    identity: Identity,
 }
 
 impl FailureKind {
@@ -37,8 +38,8 @@ impl FailureKind {
         let check = check_to_minimize(report, &scenario.expect).filter(|&check| check != ALERTS)?;
         let mut violations = report.verdicts.iter().filter_map(Verdict::violation);
         let violation = violations.find(|violation| violation.check == check)?;
-        let signature = Signature::of(violation);
-        Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), signature })
+        let identity = Identity::of(violation, &report.figures);
+        Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), identity })
     }
 }
 

@@ -34,6 +34,7 @@ use stormglass_core::figure::Key;
 use stormglass_core::history::Operation;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Tracing};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::history::Outline;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
@@ -78,6 +79,7 @@ impl Trial {
             let measures = self.setup.measures.then(|| Err(limit.clone()));
             let mut verdicts = std::mem::take(&mut run.verdicts);
             verdicts.retain(|verdict| self.is_enabled(verdict.check()));
+            ViolationDetails::detach(&mut verdicts, &mut run.figures);
             let (expected_loss, _) = self.remove_expected_losses(&run, &mut verdicts);
             return JudgedRun { outline: run.history.outline(), run, verdicts, measures, expected_loss };
         }
@@ -122,6 +124,7 @@ impl Trial {
             _ => {}
         }
         verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
+        ViolationDetails::detach(&mut verdicts, &mut run.figures);
         outside::prefer_refusal(&mut verdicts);
         let (expected_loss, excused) = self.remove_expected_losses(&run, &mut verdicts);
         self.count_judged_operations(&mut run, &outline, &excused);

@@ -18,6 +18,7 @@ pub mod report;
 #[cfg(feature = "command")]
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
 mod pattern;
+mod identity;
 mod prepare;
 mod run;
 mod judging;
@@ -31,6 +32,8 @@ pub mod failure_groups;
 #[cfg(feature = "command")]
 pub mod availability_model;
 mod unreached_points;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 #[cfg(feature = "command")]

@@ -18,6 +18,7 @@ use stormglass_plan::workload::Operations;
 use stormglass_subject::{AnySystem, CheckInfo, Migrations};
 
 use crate::case::Case;
+use crate::internal::RealFiles;
 use crate::prepare::{Prepared, Saved};
 use crate::run::panics::catch_panic;
 
@@ -34,6 +35,12 @@ pub trait Subject: Send + Sync {
     /// What it states about itself.
     fn facts(&self) -> Facts {
         Facts::default()
+    }
+
+    /// The real files that its runs read, if they read any.
+    #[doc(hidden)]
+    fn real_files(&self) -> Option<&'static dyn RealFiles> {
+        None
     }
 
     /// Its planted bugs.
@@ -156,6 +163,10 @@ impl Subject for SystemSubject {
 
     fn facts(&self) -> Facts {
         self.0.facts()
+    }
+
+    fn real_files(&self) -> Option<&'static dyn RealFiles> {
+        None
     }
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {

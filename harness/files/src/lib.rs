@@ -62,6 +62,9 @@ pub mod settings;
 #[cfg(feature = "scenarios")]
 pub mod draft;
 pub mod memory;
+#[cfg(feature = "scenarios")]
+#[doc(hidden)]
+pub mod internal;
 mod parsing;
 mod plan_document;
 mod program_tables;

@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use stormglass_files::programs;
-use stormglass_plan::boot;
+use stormglass_files::internal::seeds_per_boot;
 use stormglass_plan::scenario::Scenario;
 
 use crate::canary::Canary;
@@ -122,7 +121,7 @@ impl PlannedSweep {
 impl SweepRequest {
     /// The number of seeds that share a boot.
     pub(crate) fn group(&self) -> u64 {
-        if self.scenario.system == programs::SYSTEM { boot::GROUP } else { 1 }
+        seeds_per_boot(&self.scenario)
     }
 }
 

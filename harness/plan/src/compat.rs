@@ -10,5 +10,6 @@ pub(crate) mod effects;
 pub(crate) mod plan;
 pub(crate) mod scenario;
 pub(crate) mod storm;
+mod violation;
 pub(crate) mod reserved;
 pub(crate) mod names;

@@ -48,6 +48,8 @@ pub mod effect;
 mod environment;
 mod impact;
 mod random;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 pub use draw::{plan, plan_for};

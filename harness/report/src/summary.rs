@@ -12,6 +12,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
 use stormglass_explore::Report;
 use stormglass_explore::failure_groups::{FailureGroup, FailureGroups, MAX_GROUPS, MORE_SEEDS};
+use stormglass_explore::internal::Identity;
 use stormglass_explore::shrink::Signature;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::effect::Effect;
@@ -85,7 +86,7 @@ impl Summary {
     #[must_use]
     pub fn of(tally: &Tally) -> Summary {
         let kinds = tally.failure_groups.groups().iter().map(|group| FailureKind {
-            signature: group.signature.clone(),
+            signature: stored_signature(group),
             seeds: group.seeds,
             first: std::iter::once(group.first.seed).chain(group.more.iter().copied()).collect(),
         });
@@ -200,6 +201,15 @@ impl FailureKind {
         } else {
             let report = replay(seed)?;
             match report.verdict.violation() {
+                Some(violation) if Identity::of(violation, &report.figures).stored() == signature => {
+                    return Ok(FailureGroup {
+                        signature: Signature::of(violation),
+                        first: report,
+                        seeds,
+                        more: first,
+                    });
+                }
+                // Older summaries have only the form of the message.
                 Some(violation) if Signature::of(violation) == signature => report,
                 _ => {
                     let summary =
@@ -210,6 +220,12 @@ impl FailureKind {
         };
         Ok(FailureGroup { signature, first: report, seeds, more: first })
     }
+}
+
+/// A group whose first run could not be repeated keeps the signature with which it was stored.
+fn stored_signature(FailureGroup { signature, first, .. }: &FailureGroup) -> Signature {
+    let violation = first.verdict.violation().filter(|violation| Signature::of(violation) == *signature);
+    violation.map_or_else(|| signature.clone(), |violation| Identity::of(violation, &first.figures).stored())
 }
 
 /// The smaller of two values, if there are any.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Measures;
 use stormglass_availability::interval::student_quantile;
-use stormglass_core::figure::{Figure, Unit};
+use stormglass_core::figure::{Figure, Key, Unit};
 use stormglass_explore::Report;
 
 use crate::code::Visits;
@@ -202,7 +202,8 @@ impl Figures {
 
     /// Adds the figures of a run. A value such as 0 / 0 is no measurement.
     pub fn add(&mut self, figures: &[Figure]) {
-        for figure in figures.iter().filter(|figure| figure.value.is_finite()) {
+        let details = Key::Violation.name();
+        for figure in figures.iter().filter(|figure| figure.value.is_finite() && figure.name != details) {
             self.add_statistics(&figure.name, &Statistics::of(figure));
         }
     }

@@ -1,5 +1,7 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
+pub mod log_lines;
+
 use stormglass_core::internal::event::{Details, Event};
 
 use crate::{AnySystem, Detail, FinishedRun};

@@ -29,6 +29,7 @@ use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Recovery;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;
@@ -55,10 +56,9 @@ pub fn judge(system: &dyn ConfiguredSystem, plan: &Plan, run: &FinishedRun, outl
     let coverage = silences.coverage(recovery.by);
     if let Some(node) = recovery.gave_up.first() {
         let summary = format!("{node} has stopped permanently, but no fault destroyed data on its disk");
-        return Judgement::new(
-            Violation { at: Some(recovery.by), ..Violation::new(RECOVERS.name, summary) }.into(),
-            coverage,
-        );
+        let violation = Violation { at: Some(recovery.by), ..Violation::new(RECOVERS.name, summary) };
+        let details = ViolationDetails::of_rule("a node has stopped permanently", &[*node]);
+        return Judgement::new(details.attach(violation).into(), coverage);
     }
     // With too many nodes stopped permanently, the system promises nothing.
     let (nodes, stopped) = (plan.cluster.nodes().len(), recovery.stopped.len());
@@ -124,7 +124,7 @@ fn after_the_promised_time(
     for node in &recovery.stopped {
         evidence.push(format!("  {node} has stopped permanently"));
     }
-    Violation {
+    let violation = Violation {
         at: Some(first.invoked.at),
         evidence,
         operations: late.iter().copied().take(SHOWN).collect(),
@@ -138,8 +138,8 @@ fn after_the_promised_time(
                 recovery.within
             ),
         )
-    }
-    .into()
+    };
+    ViolationDetails::of_rule("operations fail after the time to recover", &[]).attach(violation).into()
 }
 
 /// Whether an operation failed or has an unknown outcome. An operation that was open when the run ended counts only if

@@ -29,10 +29,12 @@ use std::ops::Range;
 
 use stormglass_availability::{Interruption, Measures};
 use stormglass_core::coverage::Coverage;
-use stormglass_core::excuse::{Disturbance, Harm};
+use stormglass_core::excuse::Harm;
 use stormglass_core::figure::Figure;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::{Involved, ViolationDetails};
 use stormglass_plan::plan::Plan;
 
 use crate::fault_model::{FaultModel, Window};
@@ -182,7 +184,8 @@ impl<'a> RecoveryObjective<'a> {
         it: &Interruption,
         wait: &Range<Time>,
     ) -> Violation {
-        let faults = faults_during(wait, plan, run);
+        let active = faults_during(wait, plan, run);
+        let faults = describe(&active, plan);
         let when = match &faults[..] {
             [] => "without a fault".to_owned(),
             [only] => format!("during {only}"),
@@ -191,7 +194,15 @@ impl<'a> RecoveryObjective<'a> {
         let (client, region, waited) = (it.client, plan.region_of(it.client), length(wait).rounded());
         let summary =
             format!("{client} in {region} was not served for {waited} {when}, but the RTO is {}", self.rto);
-        Violation {
+        let rule = match active[..] {
+            [only] => format!(
+                "a client in {region} is not served during the fault {}",
+                plan.disturbance(only).fault.kind
+            ),
+            _ => format!("a client in {region} is not served {when}"),
+        };
+        let involved = Some(Involved { nodes: Vec::new(), faults: active.iter().map(|it| it.id).collect() });
+        ViolationDetails { rule: Some(rule), involved, ..ViolationDetails::default() }.attach(Violation {
             at: Some(wait.start + self.rto),
             operations: it.operation.into_iter().collect(),
             evidence: (faults.len() > 1)
@@ -199,21 +210,24 @@ impl<'a> RecoveryObjective<'a> {
                 .into_iter()
                 .collect(),
             ..Violation::new(check, summary)
-        }
+        })
     }
 }
 
 /// The faults that were active during a wait, and could delay its end.
-fn faults_during(wait: &Range<Time>, plan: &Plan, run: &FinishedRun) -> Vec<String> {
+fn faults_during<'r>(wait: &Range<Time>, plan: &Plan, run: &'r FinishedRun) -> Vec<&'r InjectedFault> {
     let hit = run.injected_faults.iter().filter(|injected| !injected.on.is_empty());
     let active = hit.filter(|it| it.at < wait.end && span_of(it, run.stats.ended).end >= wait.start);
-    let known = active.map(|injected| plan.disturbance(injected)).filter(Disturbance::hinders);
-    known.map(|it| format!("the {} at {}", it.fault.kind, it.fault.at)).collect()
+    active.filter(|injected| plan.disturbance(injected).hinders()).collect()
+}
+
+fn describe(faults: &[&InjectedFault], plan: &Plan) -> Vec<String> {
+    faults.iter().map(|it| format!("the {} at {}", plan.disturbance(it).fault.kind, it.at)).collect()
 }
 
 /// Why a check excuses an interruption that was longer than the objective.
 fn excuse(check: &str, plan: &Plan, run: &FinishedRun, it: &Interruption) -> String {
-    match &faults_during(&it.span, plan, run)[..] {
+    match &describe(&faults_during(&it.span, plan, run), plan)[..] {
         [] => format!("`{check}` does not count the time before {} sent its request", it.client),
         faults => format!("`{check}` promises nothing under {}", faults.join(" and ")),
     }

@@ -22,6 +22,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 
 use crate::judge::CheckInfo;
@@ -166,16 +167,20 @@ fn progress(
 
 fn violation(absence: &Absence<'_>, within: Duration, stream: Stream, failed: &[OperationId]) -> Violation {
     let away = absence.away.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-    let what = match stream {
-        Stream::Client(client) => format!("request of {client}"),
-        Stream::Kind(kind) => kind.to_owned(),
+    let (what, rule) = match stream {
+        Stream::Client(client) => (format!("request of {client}"), "a client is not served".to_owned()),
+        Stream::Kind(kind) => (kind.to_owned(), format!("no {kind} succeeds")),
     };
     let Range { start, end } = absence.span;
     let summary = format!(
         "the system promises to serve without {away} after {within}, but no {what} succeeded then; the absence lasted from {start} to {end}"
     );
     let operations = failed[failed.len().saturating_sub(FEW)..].to_vec();
-    Violation { at: Some(end), operations, ..Violation::new(SERVES.name, summary) }
+    ViolationDetails::of_rule(rule, &absence.away).attach(Violation {
+        at: Some(end),
+        operations,
+        ..Violation::new(SERVES.name, summary)
+    })
 }
 
 /// The absences that lasted longer than `within`, in order.

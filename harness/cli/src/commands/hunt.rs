@@ -62,12 +62,13 @@ impl Hunt {
         let folder = self.output.clone().unwrap_or_else(|| record::usual_folder(&loaded.scenario));
         files::check_folder(&folder)?;
         let (mut record, _lock) = Record::open(&folder, &loaded.scenario)?;
-        let has_changed = record.begin_again_if_changed(&*case, &loaded.scenario);
+        let real_files = app.real_files_of(&loaded.scenario);
+        let has_changed = record.begin_again_if_changed(&*case, &loaded.scenario, real_files);
         if has_changed {
             notice("the code under test has changed, so the hunt begins again with its first seed");
         }
         let stoppable = stop::stoppable();
-        let search = Search::begin(Arc::clone(&case), app, &loaded, &record, (self.time, self.jobs.get()));
+        let search = Search::begin(Arc::clone(&case), real_files, &record, (self.time, self.jobs.get()));
         let explainer = Explainer {
             app,
             loaded: &loaded,
@@ -81,9 +82,8 @@ impl Hunt {
         let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
         loop {
             let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
-            #[cfg(feature = "programs")]
-            if case.is_costly() {
-                stormglass_programs::add_files_read(&mut record.files);
+            if let Some(real_files) = real_files {
+                real_files.add_read(&mut record.files);
             }
             record.save(&folder)?;
             for find in std::mem::take(&mut record.waiting) {

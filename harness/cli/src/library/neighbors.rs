@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use stormglass_files::Source;
 use stormglass_files::composed::{Composed, sibling};
-use stormglass_files::programs;
+use stormglass_files::internal::runs_real_programs;
 
 use super::Shipped;
 use crate::containers::{self, Use};
@@ -58,12 +58,9 @@ impl Neighbors {
         }
     }
 
-    /// Whether a scenario or its base names the system `programs`.
+    /// Whether a scenario or its base runs real programs.
     pub(super) fn names_programs(&self, scenario: Source) -> bool {
-        // Most files need not be parsed.
-        [programs::SYSTEM, "extends"].iter().any(|word| scenario.text.contains(word))
-            && Composed::system(scenario, &|path| self.read_base(path, Use::Listed, &drop))
-                .is_some_and(|name| name == programs::SYSTEM)
+        runs_real_programs(scenario, &|path| self.read_base(path, Use::Listed, &drop))
     }
 }
 

@@ -44,6 +44,8 @@ pub enum Key<'n> {
     /// A real program has waited with this time limit.
     #[doc(hidden)]
     Wait(Duration),
+    /// The figure carries what is known about a violation of the run, beyond its text. Sweeps do not add it up.
+    Violation,
 }
 
 const COUNTED: [(Counted, &str); 2] = [(Counted::Judged, " judged"), (Counted::Excused, " excused")];
@@ -55,6 +57,7 @@ const REACHED: [(Subject, &str, &str); 3] = [
 const DISTRIBUTION: &str = "distribution of ";
 const EFFECT: &str = "effect of faults: ";
 const CODE: &str = "code reached of ";
+const VIOLATION: &str = "details of a violation";
 const WAIT: &str = "wait of programs for ";
 
 impl<'n> Key<'n> {
@@ -81,7 +84,7 @@ impl<'n> Key<'n> {
         .or_else(|| name.strip_prefix(DISTRIBUTION).map(Key::Distribution))
         .or_else(effect)
         .or_else(|| name.strip_prefix(WAIT)?.parse().ok().map(Key::Wait))
-        .unwrap_or(Key::Measurement(name))
+        .unwrap_or(if name == VIOLATION { Key::Violation } else { Key::Measurement(name) })
     }
 
     /// The name of a figure with this key.
@@ -98,6 +101,7 @@ impl<'n> Key<'n> {
             Key::Effect { kind, counter } => [EFFECT, kind, " ", counter].concat(),
             Key::Code { of, total } => format!("{CODE}{total} {of}"),
             Key::Wait(limit) => format!("{WAIT}{limit}"),
+            Key::Violation => VIOLATION.to_owned(),
         }
     }
 }
@@ -110,6 +114,7 @@ mod tests {
     fn every_key_is_read_from_its_name() {
         let mut keys = vec![
             Key::Measurement("RTO"),
+            Key::Violation,
             Key::Distribution("latency"),
             Key::Effect { kind: "only", counter: "dropped" },
             Key::Code { of: "functions of a: b judged", total: 7 },

@@ -9,6 +9,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
@@ -145,14 +146,16 @@ pub(crate) fn run_catching_panics(run: &dyn Repeatable, tracing: Tracing) -> Res
 fn of_panic(panic: Panic, run: &dyn Repeatable, tracing: Tracing) -> Report {
     let last = if tracing == Tracing::Off { None } else { run.last_steps() };
     let mut violation = Violation {
-        evidence: panic.location.into_iter().collect(),
+        evidence: panic.location.iter().cloned().collect(),
         at: last.as_ref().map(|last| last.at),
         subject: last.as_ref().and_then(|last| last.address).map(|address| address.to_string()),
         ..Violation::new(PANIC, panic.text)
     };
     outside::classify(&mut violation);
     let timeline = last.map(|last| last.timeline).unwrap_or_default();
-    let report = Report { timeline, ..Report::without_result(run.seed(), violation) };
+    let place = panic.location.filter(|_| violation.check == PANIC);
+    let figures = vec![ViolationDetails::of_panic(place).into_figure(&violation)];
+    let report = Report { timeline, figures, ..Report::without_result(run.seed(), violation) };
     let Ok(Ok((plan, mut simulation))) = catch_panic(|| run.start()) else { return report };
     drop(catch_panic(|| simulation.run_until(Time::MAX)));
     let outline = simulation.history().outline();

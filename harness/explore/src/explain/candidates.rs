@@ -7,6 +7,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, PlannedOperation};
 use stormglass_subject::history::Outline;
 use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
@@ -16,6 +17,7 @@ use super::shrink::costly::Observed;
 use super::shrink::effort::RUN_COST;
 use super::shrink::{Attempt, Finding, Signature};
 use super::single_check::{SingleCheckRun, continue_single_check, run_single_check};
+use crate::identity::Identity;
 use crate::names::PANIC;
 use crate::prepare::{Trial, check_plan};
 use crate::run::fresh_thread;
@@ -26,7 +28,7 @@ pub(super) struct Candidates<'c> {
     pub(super) trial: &'c Trial,
     /// The same without its planted bug, if it has one.
     pub(super) correct_version: Option<Trial>,
-    pub(super) original: &'c Signature,
+    pub(super) original: &'c Identity,
     pub(super) cause: OutageCause,
 }
 
@@ -36,6 +38,7 @@ pub(super) type Resume<'r> = &'r mut dyn FnMut(&Trial) -> Option<Box<dyn Simulat
 /// The result of one run for one check.
 pub(super) struct CheckResult {
     pub(super) finding: Option<Finding>,
+    pub(super) identity: Option<Identity>,
     /// The cause of the outage, if the violation is one.
     pub(super) cause: OutageCause,
     /// The cost in simulated events.
@@ -48,7 +51,7 @@ impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
     /// settings are invalid, or which lacks the workload that the measure needs.
     pub(super) fn run(&self, plan: &Arc<OpenPlan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
-        let check = &self.original.check;
+        let check = self.original.check();
         let has_workload = !self.cause.needs_workload
             || plan.cluster == self.trial.plan.cluster && plan.operations == self.trial.plan.operations;
         let Some(Ok(trial)) = has_workload.then(|| self.trial.with_plan(plan.clone())) else {
@@ -57,9 +60,10 @@ impl Candidates<'_> {
         if check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).is_err() {
             return (Attempt { finding: None, work: 0 }, None);
         }
-        let CheckResult { finding, cause, mut work, observed } = resume_check(&trial, check, resume);
-        let mut finding =
-            finding.filter(|found| self.is_alike(&found.signature) && cause.preserves(&self.cause));
+        let CheckResult { finding, identity, cause, mut work, observed } =
+            resume_check(&trial, check, resume);
+        let mut finding = finding
+            .filter(|_| identity.is_some_and(|found| self.is_alike(&found)) && cause.preserves(&self.cause));
         if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
             let mut plan = OpenPlan::clone(plan);
             plan.bug = None;
@@ -71,12 +75,8 @@ impl Candidates<'_> {
     }
 
     /// A message may leave out a small number. A costly search has too few runs to wait for one with the same wording.
-    fn is_alike(&self, found: &Signature) -> bool {
-        let words = |signature: &Signature| signature.shape.replace("# ", "");
-        found == self.original
-            || self.trial.system.facts().is_costly
-                && found.check == self.original.check
-                && words(found) == words(self.original)
+    fn is_alike(&self, found: &Identity) -> bool {
+        found == self.original || self.trial.system.facts().is_costly && found.resembles(self.original)
     }
 }
 
@@ -103,27 +103,33 @@ fn result(
         let ids = planned(plan, &*judged.run.history, &judged.outline);
         Observed::new(plan, judged, &ids, (&answers, preemptions), judged.violation(check))
     });
-    let (finding, cause) = match judged {
+    let (found, cause) = match judged {
         Ok(judged) => match judged.violation(check) {
             Some(violation) => (
-                Some(finding(plan, &judged.run, &judged.outline, violation)),
+                Some((
+                    finding(plan, &judged.run, &judged.outline, violation),
+                    Identity::of(violation, &judged.run.figures),
+                )),
                 OutageCause::of(plan, &judged, violation),
             ),
             None => (None, OutageCause::default()),
         },
-        Err(Panic { text, .. }) => {
-            let finding = (check == PANIC).then(|| Finding {
-                signature: Signature::of(&Violation::new(PANIC, text)),
+        Err(Panic { text, location }) => {
+            let violation = Violation::new(PANIC, text);
+            let finding = Finding {
+                signature: Signature::of(&violation),
                 at: None,
                 conflicting: Vec::new(),
                 invoked: Vec::new(),
                 injected_faults: Vec::new(),
-            });
-            (finding, OutageCause::default())
+            };
+            let identity = Identity::new(&violation, ViolationDetails::of_panic(location));
+            ((check == PANIC).then_some((finding, identity)), OutageCause::default())
         }
     };
     let work = work + trial.setup.subject.extra_cost() + fresh_thread::cost(&*trial.system);
-    CheckResult { finding, cause, work, observed }
+    let (finding, identity) = found.unzip();
+    CheckResult { finding, identity, cause, work, observed }
 }
 
 /// What minimization needs to know about a run and its violation.

@@ -102,16 +102,12 @@ struct Minimizing<'m> {
 impl Minimizing<'_> {
     fn cheap(&self) -> Result<Option<Minimized>, Problem> {
         let Minimizing { trial, check, options, .. } = *self;
-        let CheckResult { finding: Some(original), cause, work, .. } = run_check(trial, check) else {
+        let CheckResult { identity: Some(identity), cause, work, .. } = run_check(trial, check) else {
             return Ok(None);
         };
         let uses_copies = are_copies_faithful(trial, work);
-        let candidates = Candidates {
-            correct_version: trial.correct_version()?,
-            trial,
-            original: &original.signature,
-            cause,
-        };
+        let candidates =
+            Candidates { correct_version: trial.correct_version()?, trial, original: &identity, cause };
         let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
             candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
         };
@@ -135,23 +131,19 @@ impl Minimizing<'_> {
         let start = for_one_check(trial, check);
         // Its copies serve the candidates only if it has the same checks.
         let first = trial.with_plan(Arc::new(start.clone()))?;
-        let CheckResult { finding: Some(original), cause, work, observed } =
+        let CheckResult { finding, identity: Some(identity), cause, work, observed } =
             resume_check(&first, check, &mut |trial| checkpoints.resume_hosts(trial))
         else {
             return Ok(None);
         };
-        let candidates = Candidates {
-            correct_version: trial.correct_version()?,
-            trial,
-            original: &original.signature,
-            cause,
-        };
+        let candidates =
+            Candidates { correct_version: trial.correct_version()?, trial, original: &identity, cause };
         let uses_copies = checkpoints.hosts.serve(trial);
         let failure = costly::Failure {
             subject: &*trial.setup.subject,
             facts: trial.system.facts(),
             plan: start,
-            run: (Attempt { finding: Some(original.clone()), work }, observed),
+            run: (Attempt { finding, work }, observed),
         };
         // Each further thread would boot the system again, for candidates that are often not needed.
         let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };

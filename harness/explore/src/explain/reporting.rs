@@ -10,6 +10,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::{Effects, to_closed};
 use stormglass_plan::engine::{Effect, Tracing};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
@@ -59,6 +60,7 @@ impl Repeatable for Trial {
                     injected_faults,
                     events: &events,
                     contrast: &contrast,
+                    details: &ViolationDetails::of(violation, &run.figures),
                 };
                 timeline::of_system(&*self.setup.subject, violation, &run)
             }

@@ -36,6 +36,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record, Trace};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_subject::internal::detail;
 use stormglass_subject::{AnySystem, ClientHistory, Detail, Simulation};
@@ -72,6 +73,8 @@ pub(crate) struct TracedRun<'r> {
     pub(crate) injected_faults: &'r [InjectedFault],
     pub(crate) events: &'r [Event],
     pub(crate) contrast: &'r Contrast,
+    /// What the check has stated about the violation.
+    pub(crate) details: &'r ViolationDetails,
 }
 
 impl TracedRun<'_> {
@@ -188,7 +191,8 @@ fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) 
     let without_each_fault = trial.contrast.iter().flat_map(|it| it.without_each_fault.clone()).collect();
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
     let (outline, contrast) = (&history.outline(), &Contrast { without_each_fault, ..Contrast::default() });
-    let run = TracedRun { plan, history, outline, injected_faults, events, contrast };
+    let details = &ViolationDetails::default();
+    let run = TracedRun { plan, history, outline, injected_faults, events, contrast, details };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };
     let panicked = path::Path::of(&violation, &run, &parents(events)).shown;
     let address = panicked.last().and_then(|&index| events[index].address);

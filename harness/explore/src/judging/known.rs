@@ -8,15 +8,17 @@ use std::cell::LazyCell;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
-use stormglass_core::sorted::SortedSet;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::Detail;
 use stormglass_subject::internal::detail;
 
+use crate::identity::accused;
 use crate::prepare::Trial;
 use crate::report::KNOWN;
 use crate::run;
@@ -32,7 +34,7 @@ const AFTER_A_KNOWN_ONE: &str =
 
 /// Removes the known violations, and counts them in `figures`. Of the others, a check of programs keeps only its first.
 pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut Vec<Figure>) {
-    let known = explanations(trial, verdicts);
+    let known = explanations(trial, verdicts, figures);
     for (index, entry) in trial.setup.known.iter().enumerate() {
         let is_shown = known.contains(&Some(index));
         Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, figures);
@@ -58,9 +60,10 @@ pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut V
 pub(crate) fn comes_first(trial: &Trial, check: &str) -> bool {
     is_listed(trial, check)
         && catch_panic(|| {
-            let mut verdicts = trial.run_and_judge(Probe::default()).verdicts;
+            let judged = trial.run_and_judge(Probe::default());
+            let mut verdicts = judged.verdicts;
             verdicts.retain(|verdict| verdict.violation().is_some_and(|it| it.check == check));
-            explanations(trial, &verdicts).first().is_some_and(Option::is_some)
+            explanations(trial, &verdicts, &judged.run.figures).first().is_some_and(Option::is_some)
         })
         .unwrap_or(false)
 }
@@ -70,17 +73,18 @@ pub(crate) fn is_listed(trial: &Trial, check: &str) -> bool {
 }
 
 /// For each verdict, the index of the first known failure that matches it. A log line explains only the next violation of a check on its node.
-fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
+fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<Option<usize>> {
     let log = LazyCell::new(|| log_of(trial));
-    let explanation = |(index, verdict): (usize, &Verdict)| {
+    // The time of the last violation of each check on the same nodes.
+    let mut last = SortedMap::new();
+    let explanation = |verdict: &Verdict| {
         let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
-        let nodes = accused(violation);
-        let mut earlier = verdicts[..index].iter().filter_map(Verdict::violation);
-        let previous = earlier.rfind(|it| it.check == violation.check && accused(it) == nodes);
+        let nodes = accused(violation, &ViolationDetails::of(violation, figures));
+        let previous = last.insert((violation.check.clone(), nodes.clone()), violation.at).flatten();
         let counts = |&&(at, host, _): &&Line| {
             violation.at.is_none_or(|end| at <= end && end <= at + RECENT)
-                && previous.and_then(|it| it.at).is_none_or(|used| used < at)
-                && (nodes.is_empty() || host.is_some_and(|it| nodes.contains(&it)))
+                && previous.is_none_or(|used| used < at)
+                && (nodes.is_empty() || host.and_then(Address::node).is_some_and(|it| nodes.contains(&it)))
         };
         let message =
             || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
@@ -90,13 +94,7 @@ fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
                     || log.iter().filter(counts).any(|(.., line)| (known.matches)(line)))
         })
     };
-    verdicts.iter().enumerate().map(explanation).collect()
-}
-
-/// The nodes that the summary names.
-fn accused(violation: &Violation) -> Vec<Address> {
-    let names = violation.summary.split([' ', ',']).filter_map(|word| word.parse::<Address>().ok());
-    names.filter(|address| address.node().is_some()).collect()
+    verdicts.iter().map(explanation).collect()
 }
 
 fn log_of(trial: &Trial) -> Vec<Line> {

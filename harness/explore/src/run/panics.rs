@@ -28,10 +28,14 @@ impl Panic {
         Panic { text: format!("{PREFIX}{message}"), location }
     }
 
+    pub(crate) fn message(&self) -> &str {
+        &self.text[PREFIX.len()..]
+    }
+
     /// Continues a panic of another thread on this one.
     pub(crate) fn resume(self) -> ! {
         assert!(IS_CATCHING.get(), "{}", self.line());
-        let message = self.text[PREFIX.len()..].to_owned();
+        let message = self.message().to_owned();
         SEEN.with_borrow_mut(|seen| seen.push(self));
         resume_unwind(Box::new(message))
     }

@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde::{Serialize, Serializer};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
-use stormglass_threads::panics::catch_quietly;
+use stormglass_explore::internal::catch_located;
+use stormglass_plan::internal::ViolationDetails;
 
 use super::standstill::Standstill;
 
@@ -93,14 +94,21 @@ impl AssertingMonitor {
     }
 
     fn check(&mut self, at: Time, from: Address, event: &Event) -> Verdict {
-        let result = catch_quietly(|| (self.assertion)(from, &*event.0 as &dyn Any));
+        let result = catch_located(|| (self.assertion)(from, &*event.0 as &dyn Any));
         if result != Ok(false) {
             self.judged += 1;
             self.standstill.on_event(at);
             self.was_called.store(true, Ordering::Relaxed);
         }
         result.map_or_else(
-            |message| Violation { at: Some(at), ..Violation::new(self.name, message) }.into(),
+            |(message, place)| {
+                let violation = Violation {
+                    at: Some(at),
+                    evidence: Vec::from_iter(place.clone()),
+                    ..Violation::new(self.name, message)
+                };
+                ViolationDetails::of_panic(place).attach(violation).into()
+            },
             |_| Verdict::Ok,
         )
     }

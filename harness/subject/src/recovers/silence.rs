@@ -10,6 +10,7 @@ use stormglass_core::id::ClientId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{Plan, Timeline};
 
 use super::held_locks::{Request, owed};
@@ -87,7 +88,8 @@ impl<'r> Silences<'r> {
         if !is_late || !self.is_no_bad_luck(failed.len(), last) {
             return Verdict::Ok;
         }
-        let mut violation = self.violation(&failed, self.end, "to the end of the run");
+        let mut violation = ViolationDetails::of_rule("no request succeeds until the end of the run", &[])
+            .attach(self.violation(&failed, self.end, "to the end of the run"));
         violation.evidence.push(format!("the last operation succeeded at {last}"));
         violation.into()
     }
@@ -117,7 +119,9 @@ impl<'r> Silences<'r> {
                     if late.len() >= FEW {
                         let failed = self.due_in(first.at..until);
                         let ending = format!("to {until}, longer than the promised {within}");
-                        return self.violation(failed, until, &ending).into();
+                        let details =
+                            ViolationDetails::of_rule("no request succeeds for longer than promised", &[]);
+                        return details.attach(self.violation(failed, until, &ending)).into();
                     }
                 }
             }
@@ -139,7 +143,10 @@ impl<'r> Silences<'r> {
                         self.calm_since()
                     );
                     let at = Some(planned.at + longest_wait);
-                    return Violation { at, operations: vec![id], ..Violation::new(RECOVERS.name, summary) }
+                    let violation =
+                        Violation { at, operations: vec![id], ..Violation::new(RECOVERS.name, summary) };
+                    return ViolationDetails::of_rule("a client waits for ever", &[])
+                        .attach(violation)
                         .into();
                 }
                 _ => {}

@@ -1,8 +1,8 @@
 //! Groups the failures of a hunt by their causes, and minimizes one of each.
 //!
-//! A *symptom* is the violated check with the form of its message. For programs, it also has the most telling line of their log. A *cause* is a
+//! A *symptom* is the identity of a failure. For programs, it also has the line of their log that best explains it. A *cause* is a
 //! symptom with the sorts of faults that its minimized plan needs. A failure joins a cause if it has that symptom and all of those sorts. So two bugs with
-//! one symptom and the same faults are one cause until the first is mended, and a bug with two symptoms is two.
+//! one symptom and the same faults are one cause until the first is fixed, and a bug with two symptoms is two.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,10 +13,12 @@ use serde::{Deserialize, Serialize};
 use stormglass_console::minimizing::check_to_minimize;
 use stormglass_console::single_run::SingleRun;
 use stormglass_core::random::Seed;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::Identity;
 use stormglass_explore::report::ALERTS;
-use stormglass_explore::shrink::{Effort, EndReason, Options, Signature};
+use stormglass_explore::shrink::{Effort, EndReason, Options};
 use stormglass_explore::{Case, Report, audited};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::scenario::Expect;
 use stormglass_report::{Failure, failure_page};
@@ -29,9 +31,7 @@ use crate::{plan_file, progress};
 
 /// Further failures with the same symptom join the last of this many causes.
 const CAUSES_PER_SYMPTOM: usize = 3;
-/// The words that make a line of a log telling, the strongest first.
-const TELLING: [&str; 5] = ["panic", "fatal", "assert", "exception", "error"];
-/// A symptom has this many words of such a line.
+/// A symptom has this many words of a log line.
 const WORDS: usize = 16;
 
 /// A seed that has failed, or is undecided.
@@ -42,7 +42,10 @@ pub(super) struct Find {
     pub(super) is_violation: bool,
     /// The check for which it can be minimized.
     check: Option<String>,
+    /// Describes the symptom. It alone identifies an undecided run, and a wrong history.
     symptom: String,
+    #[serde(default)]
+    identity: Option<Identity>,
     /// The sorts of its faults. For the first failure of a cause, those of its minimized plan.
     faults: BTreeSet<String>,
 }
@@ -62,36 +65,36 @@ pub(super) struct Cause {
 
 impl Find {
     /// `None` if the run has passed.
-    pub(super) fn of(report: &Report, has_logs: bool) -> Option<Find> {
-        let symptom = match &report.verdict {
+    pub(super) fn of(report: &Report) -> Option<Find> {
+        let (symptom, identity) = match &report.verdict {
             Verdict::Ok => return None,
-            Verdict::Unknown(undecided) => format!("{} could not decide", undecided.check),
+            Verdict::Unknown(undecided) => (format!("{} could not decide", undecided.check), None),
             // Any operation can show that a history is wrong.
-            Verdict::Violated(it) if !it.operations.is_empty() => it.check.clone(),
+            Verdict::Violated(it) if !it.operations.is_empty() => (it.check.clone(), None),
             Verdict::Violated(it) => {
-                let line = telling_line(it).filter(|_| has_logs).map(|line| format!(" ({line})"));
-                format!("{}: {}{}", it.check, Signature::of(it).shape, line.unwrap_or_default())
+                let identity = Identity::of(it, &report.figures);
+                let line = ViolationDetails::of(it, &report.figures)
+                    .log_line
+                    .map(|line| format!(" ({})", words_of(&line)));
+                (format!("{identity}{}", line.unwrap_or_default()), Some(identity))
             }
         };
         let check =
             check_to_minimize(report, &Expect::Ok).filter(|&check| check != ALERTS).map(str::to_owned);
         let is_violation = report.verdict.violation().is_some();
-        Some(Find { seed: report.seed, is_violation, check, symptom, faults: sorts(report) })
+        Some(Find { seed: report.seed, is_violation, check, symptom, identity, faults: sorts(report) })
+    }
+
+    fn has_symptom_of(&self, other: &Find) -> bool {
+        (&self.identity, &self.symptom) == (&other.identity, &other.symptom)
     }
 }
 
-/// The words of a quoted line of the log, without those that have digits.
-fn telling_line(violation: &Violation) -> Option<String> {
-    let lines = || violation.evidence.iter().filter(|line| line.starts_with("  "));
-    // A traceback of Python ends with its exception. The errors before it differ from run to run.
-    let is_traceback = lines().any(|line| line.trim_start().starts_with("File \""));
-    let exception = lines().next_back().filter(|_| is_traceback);
-    let telling =
-        TELLING.iter().find_map(|word| lines().find(|line| line.to_ascii_lowercase().contains(word)));
-    let line = exception.or(telling).or(lines().next().filter(|_| violation.evidence.len() == 1))?;
+/// The words of a log line, without those that have digits.
+fn words_of(line: &str) -> String {
     let words = line.split(|letter: char| !letter.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
-    Some(words.take(WORDS).collect::<Vec<_>>().join(" "))
+    words.take(WORDS).collect::<Vec<_>>().join(" ")
 }
 
 fn sorts(report: &Report) -> BTreeSet<String> {
@@ -144,16 +147,30 @@ impl Explainer<'_> {
             let saved =
                 saved.map(|source| SingleRun::saved(self.app.console(), &name, &source)).transpose()?;
             let case = saved.as_ref().map_or(self.case, |saved| &*saved.case);
-            if has_changed && self.run(case, cause.first.seed)?.verdict == Verdict::Ok {
+            if has_changed {
+                let again = Find::of(&self.run(case, cause.first.seed)?);
                 // A minimized plan loses its failure more easily than its seed does.
-                let has_logs = self.app.facts_of(&self.loaded.scenario).has_operating_system;
-                match Find::of(&self.run(self.case, cause.first.seed)?, has_logs) {
-                    Some(find) => _ = self.add(&find, causes)?,
-                    None => notice(&format!("passes now, and is no longer listed: {cause}")),
+                let of_seed = if saved.is_some() {
+                    Find::of(&self.run(self.case, cause.first.seed)?)
+                } else {
+                    again.clone()
+                };
+                let Some(again) = again else {
+                    match of_seed {
+                        Some(find) => _ = self.add(&find, causes)?,
+                        None => notice(&format!("passes now, and is no longer listed: {cause}")),
+                    }
+                    continue;
+                };
+                // An edit can move an assertion, and older releases stored no identity. Further failures have the log line of a whole run.
+                if again.check == cause.first.check {
+                    let now = of_seed
+                        .filter(|it| (&it.check, &it.identity) == (&again.check, &again.identity))
+                        .unwrap_or(again);
+                    (cause.first.symptom, cause.first.identity) = (now.symptom, now.identity);
                 }
-                continue;
+                cause.seeds = 1;
             }
-            cause.seeds = if has_changed { 1 } else { cause.seeds };
             if !cause.is_finished {
                 self.minimize(case, &mut cause)?;
             }
@@ -169,7 +186,7 @@ impl Explainer<'_> {
         causes: &'c mut Vec<Cause>,
     ) -> Result<Option<&'c Cause>, UsageError> {
         let mut similar: Vec<&mut Cause> =
-            causes.iter_mut().filter(|it| it.first.symptom == find.symptom).collect();
+            causes.iter_mut().filter(|it| it.first.has_symptom_of(find)).collect();
         let explains =
             |it: &&mut Cause| !it.is_finished || !it.has_plan || it.first.faults.is_subset(&find.faults);
         let known = similar
@@ -188,7 +205,7 @@ impl Explainer<'_> {
         // An earlier plan with more sorts of faults has only been minimized less.
         let is_same = |old: &mut Cause| {
             cause.has_plan
-                && old.first.symptom == find.symptom
+                && old.first.has_symptom_of(find)
                 && cause.first.faults.is_subset(&old.first.faults)
         };
         let same: u64 = causes.extract_if(.., is_same).map(|old| old.seeds).sum();
@@ -241,9 +258,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_traceback_is_known_by_its_exception() {
-        let log = ["  ERROR: no answer in 3s", "    File \"a.py\", line 2, in run", "  Failed: no machines"];
-        let violation = Violation { evidence: log.map(str::to_owned).into(), ..Violation::new("check", "") };
-        assert_eq!(telling_line(&violation).as_deref(), Some("Failed no machines"));
+    fn a_symptom_has_the_words_of_a_line_that_do_not_vary() {
+        assert_eq!(words_of("12:30 Failed: no machines"), "Failed no machines");
     }
 }

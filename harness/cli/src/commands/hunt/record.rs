@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
+use stormglass_explore::internal::RealFiles;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Summary, Tally};
 
@@ -95,15 +96,19 @@ impl Record {
     }
 
     /// Runs that have passed say nothing about other code. That is this program, and the real files that they have read.
-    pub(super) fn begin_again_if_changed(&mut self, case: &dyn Case, scenario: &Scenario) -> bool {
+    pub(super) fn begin_again_if_changed(
+        &mut self,
+        case: &dyn Case,
+        scenario: &Scenario,
+        real_files: Option<&dyn RealFiles>,
+    ) -> bool {
         let (own, first) =
             (std::env::current_exe().and_then(std::fs::metadata).ok(), scenario.seed_range().start);
         let own = own.map(|about| (about.len(), about.modified().ok()));
         let code = checksum_of(&format!("{own:?} {:?}", case.file(Seed(first)).ok()));
         let old = std::mem::replace(&mut self.code, code);
-        let has_changed = old != self.code && !old.is_empty();
-        #[cfg(feature = "programs")]
-        let has_changed = has_changed || stormglass_programs::have_files_changed(&self.files);
+        let has_changed =
+            old != self.code && !old.is_empty() || real_files.is_some_and(|it| it.have_changed(&self.files));
         if has_changed {
             self.files.clear();
             (self.next_seed, self.millis, self.summary, self.waiting) =

@@ -6,6 +6,8 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
+use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::RealFiles;
 use stormglass_explore::{Case, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
@@ -13,8 +15,6 @@ use stormglass_report::{Summary, Tally};
 
 use super::causes::Find;
 use super::record::Record;
-use crate::app::App;
-use crate::library::Loaded;
 use crate::{progress, stop};
 
 /// How often the results are collected.
@@ -48,8 +48,7 @@ impl Search {
     #[allow(clippy::disallowed_methods, reason = "the user gives it real time")]
     pub(super) fn begin(
         case: Arc<dyn Case>,
-        app: &App,
-        loaded: &Loaded,
+        real_files: Option<&'static dyn RealFiles>,
         record: &Record,
         (time, jobs): (stormglass_core::time::Duration, usize),
     ) -> Search {
@@ -65,20 +64,18 @@ impl Search {
             own.is_over.store(true, Ordering::Relaxed);
         });
         let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
-        let has_logs = app.facts_of(&loaded.scenario).has_operating_system;
         let sweep = thread::spawn(move || {
             let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
             let ended = sweep.run(&*case, |report| {
-                #[cfg(feature = "programs")]
-                if let stormglass_core::verdict::Verdict::Unknown(undecided) = &report.verdict
-                    && undecided.reason.contains(stormglass_programs::CHANGED)
+                if matches!(report.verdict, Verdict::Unknown(_))
+                    && let Some(change) = real_files.and_then(RealFiles::noticed_change)
                 {
-                    own.spoiled.get_or_init(|| undecided.reason.clone());
+                    own.spoiled.get_or_init(|| change);
                     own.is_over.store(true, Ordering::Relaxed);
                     return ControlFlow::Break(());
                 }
                 let mut results = results();
-                results.finds.extend(Find::of(&report, has_logs));
+                results.finds.extend(Find::of(&report));
                 results.tally.add(report, &Expect::Ok);
                 if own.is_over.load(Ordering::Relaxed) {
                     ControlFlow::Break(())

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use stormglass_core::internal::CheckFacts;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_plan::change::Change;
@@ -81,6 +82,7 @@ pub(crate) struct Search<'s> {
     pub(crate) best: Arc<OpenPlan>,
     /// The violation that it shows.
     pub(crate) finding: Finding,
+    pub(super) checks: CheckFacts,
     pub(crate) runs: u64,
     /// The work done so far, and its limit.
     pub(crate) work: u64,
@@ -142,6 +144,7 @@ impl<'s> Search<'s> {
             warm_up: best.timeline.warm_up,
             best,
             finding,
+            checks: CheckFacts::NONE,
             runs: 1,
             work,
             budget,
@@ -156,7 +159,9 @@ impl<'s> Search<'s> {
     /// Whether the violation is a lack of service. Any system shows that if it gets no time.
     pub(super) fn is_about_service(&self) -> bool {
         let check = &self.finding.signature.check[..];
-        check.ends_with("recovers") || ["availability", "vacuity", "converges", "weights"].contains(&check)
+        check.ends_with("recovers")
+            || ["availability", "vacuity"].contains(&check)
+            || self.checks.about_service.contains(&check)
     }
 
     /// Whether a change must stay. Without the command that sets a cluster up or repairs it, a run fails in the same way for another reason.

@@ -14,21 +14,33 @@ const NAMED: usize = 2;
 
 /// Describes the beginning or end of a fault: `isolate n3 (leader)`, `isolate n3 ends`.
 pub(super) fn words(record: &Event, plan: &OpenPlan, injected_faults: &[InjectedFault]) -> String {
-    if let Some(injected) = injected_faults.iter().find(|injected| injected.id == record.id) {
-        return begins(record, plan, injected);
-    }
-    let Some(Note::FaultEnds { kind: name }) = record.note() else { return record.text.clone() };
-    let is_of = |injected: &&InjectedFault| plan.faults[injected.fault].inject.name() == name;
-    let ended = injected_faults.iter().filter(|injected| injected.until == Some(record.at)).find(is_of);
+    let injected = injected(record, plan, injected_faults);
+    let Some(Note::FaultEnds { kind: name }) = record.note() else {
+        return injected.map_or_else(|| record.text.clone(), |injected| begins(record, plan, injected));
+    };
     // A fault of links lists all nodes at one end of the links, which is not helpful here.
     let is_of_nodes = |injected: &&InjectedFault| {
         let fields = plan.faults[injected.fault].inject.fields();
         fields.first().is_some_and(|(field, _)| ["target", "side"].contains(field))
     };
-    match ended.filter(is_of_nodes).map(|injected| nodes(plan, injected)) {
+    match injected.filter(is_of_nodes).map(|injected| nodes(plan, injected)) {
         Some(nodes) if (1..=NAMED).contains(&nodes.len()) => format!("{name} {} ends", Target::Nodes(nodes)),
         _ => record.text.clone(),
     }
+}
+
+/// The fault that begins or ends with this event.
+pub(super) fn injected<'f>(
+    record: &Event,
+    plan: &OpenPlan,
+    all: &'f [InjectedFault],
+) -> Option<&'f InjectedFault> {
+    all.iter().find(|it| match record.note() {
+        Some(Note::FaultEnds { kind }) => {
+            it.until == Some(record.at) && plan.faults[it.fault].inject.name() == kind
+        }
+        _ => it.id == record.id,
+    })
 }
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the

@@ -19,6 +19,7 @@ use super::wording::mentions;
 use super::{
     TracedRun, UNEQUALLED, conditions, durability, exchange, fault, loss, news, roles, values, wording,
 };
+use crate::identity::accused;
 
 /// A message is late if it took this long and several times longer than usual.
 const LATE: Duration = Duration::from_millis(20);
@@ -81,6 +82,7 @@ struct ViolationContext<'g> {
     path: Path,
     /// The names and numbers in the summary of the violation.
     named: SortedSet<String>,
+    accused: Vec<NodeId>,
     /// The parts of the run that its words name.
     words: Named,
     operations: Vec<OperationId>,
@@ -143,6 +145,7 @@ impl<'g> ViolationContext<'g> {
             records,
             path: Path::of(violation, run, &parents),
             named: path::tokens(&violation.summary),
+            accused: accused(violation, run.details),
             parents,
             violated_at,
             injected_faults: relevant_faults(violation, run, violated_at),
@@ -217,7 +220,7 @@ impl<'g> ViolationContext<'g> {
         };
         let conflicting = self.path.shown.contains(&index);
         let about = self.violation.subject.as_ref().is_some_and(|subject| mentions(&text, subject))
-            || record.kind == Kind::Fault && self.is_about_accused(&text)
+            || record.kind == Kind::Fault && self.hits_accused(record)
             || record.kind == Kind::Event && (self.is_named(record) || self.run.rarity(record)[1]);
         let importance = match record.kind {
             Kind::Fault if !record.ends_fault() => Importance::Turn,
@@ -308,9 +311,13 @@ impl<'g> ViolationContext<'g> {
         tokens.len() >= NAMED && tokens.is_subset(&self.named)
     }
 
-    /// Whether a text names a node that the summary of the violation names.
-    fn is_about_accused(&self, text: &str) -> bool {
-        self.named.iter().any(|name| name.parse::<NodeId>().is_ok() && mentions(text, name))
+    /// Whether the fault that begins or ends here affects a node that the violation is about, and not all nodes.
+    fn hits_accused(&self, record: &Event) -> bool {
+        let cluster = &self.run.plan.cluster;
+        let is_accused =
+            |&host: &usize| cluster.address_at(host).node().is_some_and(|it| self.accused.contains(&it));
+        let injected = fault::injected(record, self.run.plan, self.run.injected_faults);
+        injected.is_some_and(|it| it.on.len() < cluster.nodes().len() && it.on.iter().any(is_accused))
     }
 
     fn at(&self, at: Time) -> impl Iterator<Item = &Event> {

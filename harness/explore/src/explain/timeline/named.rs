@@ -1,4 +1,6 @@
-//! What the words of a violation name: faults, operations and moments. Its timeline always contains them.
+//! The faults, operations and moments that a violation names. Its timeline always contains them.
+//!
+//! If its check has returned only a message, as the monitors of systems do, they are searched for in that message.
 
 use std::cmp::Reverse;
 
@@ -28,6 +30,16 @@ pub(super) struct Named {
 
 impl Named {
     pub(super) fn of(violation: &Violation, run: &TracedRun<'_>, violated_at: Time) -> Named {
+        if let Some(involved) = &run.details.involved {
+            let since =
+                run.injected_faults.iter().find(|it| involved.faults.contains(&it.id)).map(|it| it.at);
+            return Named {
+                faults: involved.faults.clone(),
+                operations: SortedSet::new(),
+                events: SortedSet::new(),
+                since,
+            };
+        }
         let text = format!("{}\n{}", violation.summary, violation.evidence.join("\n"));
         let is_named = |injected: &&InjectedFault| {
             let words = format!("{} at {}", run.plan.faults[injected.fault].inject.name(), injected.at);

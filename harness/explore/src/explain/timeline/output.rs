@@ -9,10 +9,11 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Violation;
+use stormglass_subject::internal::log_lines;
 
 use super::item::{Item, Subject};
-use super::wording::mentions;
 use super::{TracedRun, UNEQUALLED, kind_of};
+use crate::identity::accused;
 
 /// The largest number of lines.
 const LINES: usize = 10;
@@ -25,40 +26,6 @@ const WIDTH: usize = 160;
 const START: usize = 110;
 /// Each line makes those of its host within this time count for less.
 const BURST: Duration = Duration::from_millis(20);
-
-const LOSSES: [&str; 16] = [
-    "discard",
-    "flushing",
-    "truncat",
-    "corrupt",
-    "damag",
-    "rewind",
-    "roll back",
-    "rollback",
-    "rolled back",
-    "overwrit",
-    "conflict",
-    "mismatch",
-    "inconsisten",
-    "data loss",
-    "integrity",
-    "ignoring",
-];
-const ERRORS: [&str; 12] = [
-    "error",
-    "fatal",
-    "panic",
-    "exception",
-    "fail",
-    "invalid",
-    "unexpected",
-    "not found",
-    "missing",
-    "lost",
-    "cannot",
-    "unable",
-];
-const TURNS: [&str; 6] = ["failover", "promot", "demot", "elected", "switch", "step down"];
 
 struct Candidate<'r> {
     record: &'r Event,
@@ -93,9 +60,12 @@ pub(super) fn add_to(
         (*count, *is_old) = (*count + 1, *is_old || candidate.record.at < calm_until);
     }
     candidates.retain(|candidate| candidate.record.at >= from);
-    let involved = involved(timeline, violation);
+    let shown = timeline.iter().filter(|item| item.conflicting).flat_map(|item| item.subject.hosts());
+    let involved: Vec<_> =
+        shown.filter_map(|host| host.node()).chain(accused(violation, run.details)).collect();
     for candidate in &mut candidates {
-        let is_involved = candidate.record.address.is_some_and(|host| mentions(&involved, &host.to_string()));
+        let is_involved =
+            candidate.record.address.and_then(Address::node).is_some_and(|node| involved.contains(&node));
         let ((count, is_old), rarity) =
             (counts[&(candidate.record.address, candidate.kind.clone())], run.rarity(candidate.record));
         let rarity = match rarity {
@@ -103,8 +73,9 @@ pub(super) fn add_to(
             _ if is_old || run.contrast.with_faults.is_some() => -4,
             [is_new, _] => 2 * i32::from(is_new),
         };
-        candidate.weight = 2 + rarity + 2 * i32::from(is_involved) + weight_of_words(candidate.text)
-            - count.ilog2().min(6) as i32 / 2;
+        candidate.weight =
+            2 + rarity + 2 * i32::from(is_involved) + log_lines::weight(candidate.text).unwrap_or(NEVER)
+                - count.ilog2().min(6) as i32 / 2;
     }
     let chosen = choose(candidates, most.saturating_sub(timeline.len()).min(LINES));
     let lines = chosen.iter().filter_map(|Candidate { record, text, kind, .. }| {
@@ -115,26 +86,6 @@ pub(super) fn add_to(
     // A line comes before what follows from it at the same moment.
     timeline.splice(..0, lines);
     sort_by_key(timeline, |line| line.at);
-}
-
-/// A text with the names of the hosts that the violation is about.
-fn involved(timeline: &[Item], violation: &Violation) -> String {
-    let lines = timeline.iter().filter(|line| line.conflicting).map(|line| &line.text[..]);
-    let words = lines.chain([&violation.summary[..]]).flat_map(|text| text.split([' ', ',']));
-    words
-        .filter(|word| word.parse::<Address>().is_ok_and(|it| it.node().is_some()))
-        .collect::<Vec<_>>()
-        .join(" ")
-}
-
-fn weight_of_words(text: &str) -> i32 {
-    let lower = text.to_ascii_lowercase();
-    let has = |words: &[&str]| i32::from(words.iter().any(|word| lower.contains(word)));
-    let is_frame = text.starts_with(['\t', ' '])
-        && (text.contains(".go:") || text.trim_start().starts_with("at "))
-        || text.contains("(0x")
-        || text.ends_with("()");
-    if is_frame { NEVER } else { (4 * has(&LOSSES)).max(2 * has(&ERRORS)).max(2 * has(&TURNS)) }
 }
 
 /// The heaviest lines in order of time, one of each kind. Of equally heavy ones, the first is taken, which may have caused the others.

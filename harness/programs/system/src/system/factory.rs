@@ -2,6 +2,7 @@
 
 mod client_death;
 mod commands;
+mod compat;
 mod inputs;
 pub(crate) mod programs;
 mod set_up;

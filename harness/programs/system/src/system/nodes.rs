@@ -179,7 +179,7 @@ impl ProgramNode {
         if self.service.stage == Stage::Stopped { Role::STOPPED } else { self.service.incarnation.role }
     }
 
-    fn group(&self) -> &Group {
+    pub(crate) fn group(&self) -> &Group {
         &self.member.settings.groups[self.group]
     }
 

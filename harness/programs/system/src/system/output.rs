@@ -1,5 +1,4 @@
-//! What programs print: how it is made safe to show, what its words suggest, and what reports quote of it.
+//! What programs print: how it is made safe to show, and what reports quote of it.
 
 pub(crate) mod evidence;
 pub(crate) mod text;
-pub(crate) mod words;

@@ -39,6 +39,7 @@ mod timing;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::facts::Facts;
+use stormglass_core::internal::CheckFacts;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot;
@@ -71,10 +72,6 @@ const AIMS: usize = 3;
 /// How long a cut run continues after the violation.
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
-/// The checks of programs that give them the settle phase to deliver something. The user's checker may be one.
-const DUE_AFTER_SETTLING: [&str; 6] =
-    ["messages-are-kept", "redelivery", "sends-are-kept", "commits", "transfers-are-kept", "checker"];
-
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
 pub(crate) type Observe<'o> =
     &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
@@ -106,8 +103,9 @@ pub(crate) fn shrink(
         options.jobs,
         checkpoints,
         |runners| {
-            let search =
+            let mut search =
                 Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
+            search.checks = CheckFacts::of(facts);
             let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
             let mut costly = CostlySearch {
                 search,
@@ -196,7 +194,7 @@ impl CostlySearch<'_> {
     /// Whether the violation is something that was due after the settle phase. A correct system would miss it too if that phase became shorter.
     fn needs_settle_phase(&self) -> bool {
         let finding = &self.search.finding;
-        DUE_AFTER_SETTLING.contains(&&finding.signature.check[..])
+        self.search.checks.due_after_settling.contains(&&finding.signature.check[..])
             && finding.at.is_none_or(|at| at >= self.search.best.timeline.settle)
     }
 

@@ -5,6 +5,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
@@ -18,13 +19,11 @@ pub(crate) struct AssertionsHold(u64);
 impl AssertionsHold {
     fn judge(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
         self.0 += u64::from(matches!(event, Event::Held(_) | Event::Refuted { .. }));
-        let Event::Refuted { what, evidence } = event else { return Verdict::Ok };
-        Violation {
-            at: Some(at),
-            evidence: evidence.clone(),
-            ..Violation::new(CHECK, format!("on {host}, {what}"))
-        }
-        .into()
+        let Event::Refuted { what, assertion, evidence } = event else { return Verdict::Ok };
+        let summary = format!("on {host}, {what}");
+        let violation =
+            Violation { at: Some(at), evidence: evidence.clone(), ..Violation::new(CHECK, summary) };
+        ViolationDetails::of_rule(assertion, host.node().as_slice()).attach(violation).into()
     }
 }
 

@@ -22,6 +22,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::internal::ViolationDetails;
 
 use super::assertions;
 use super::changes::ChangesHappen;
@@ -83,8 +84,14 @@ pub(crate) fn of<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Mon
     monitors
 }
 
-fn violation(check: &str, at: Time, summary: String, evidence: Vec<String>) -> Verdict {
-    Violation { at: Some(at), evidence, ..Violation::new(check, summary) }.into()
+fn violation(
+    check: &str,
+    at: Time,
+    summary: String,
+    evidence: Vec<String>,
+    details: &ViolationDetails,
+) -> Verdict {
+    details.attach(Violation { at: Some(at), evidence, ..Violation::new(check, summary) }).into()
 }
 
 #[derive(Clone)]
@@ -107,6 +114,7 @@ impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
                 at,
                 format!("on {node}, {what}, and no fault explains it"),
                 evidence.quoted(),
+                &evidence.details(what, node),
             ),
             _ => Verdict::Ok,
         }
@@ -132,9 +140,13 @@ impl<S: CheckedSystem> Monitor<S> for CommandsSucceed {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
         let offence = if let Event::CommandFailed { facts, .. } = event { Some(*facts) } else { None };
         match (self.0.judge((at, node, event), offence, world), event) {
-            (true, Event::CommandFailed { what, evidence, .. }) => {
-                violation(COMMANDS_SUCCEED, at, format!("on {node}, {what}"), evidence.quoted())
-            }
+            (true, Event::CommandFailed { what, evidence, .. }) => violation(
+                COMMANDS_SUCCEED,
+                at,
+                format!("on {node}, {what}"),
+                evidence.quoted(),
+                &evidence.details(what, node),
+            ),
             _ => Verdict::Ok,
         }
     }
@@ -159,8 +171,19 @@ impl<S: CheckedSystem> Monitor<S> for NoForbiddenLines {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
         let offence = if let Event::Forbidden { facts, .. } = event { Some(*facts) } else { None };
         match (self.0.judge((at, node, event), offence, world), event) {
-            (true, Event::Forbidden { line, .. }) => {
-                violation(NO_FORBIDDEN_LINES, at, format!("{node} {event:?}"), vec![format!("  {line}")])
+            (true, Event::Forbidden { line, pattern, .. }) => {
+                let rule = format!("a line matches `{pattern}`");
+                let details = ViolationDetails {
+                    log_line: Some(line.clone()),
+                    ..ViolationDetails::of_rule(rule, &[node])
+                };
+                violation(
+                    NO_FORBIDDEN_LINES,
+                    at,
+                    format!("{node} {event:?}"),
+                    vec![format!("  {line}")],
+                    &details,
+                )
             }
             _ => Verdict::Ok,
         }
@@ -196,7 +219,16 @@ impl<S: CheckedSystem> Monitor<S> for ReadableAnswers {
     fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
         match event {
             Event::Unreadable { evidence, .. } => {
-                violation(READABLE_ANSWERS, at, format!("{client} {event:?}"), vec![format!("  {evidence}")])
+                // The reason can quote the answer, so it is no rule.
+                let details =
+                    ViolationDetails { log_line: Some(evidence.clone()), ..ViolationDetails::default() };
+                violation(
+                    READABLE_ANSWERS,
+                    at,
+                    format!("{client} {event:?}"),
+                    vec![format!("  {evidence}")],
+                    &details,
+                )
             }
             _ => Verdict::Ok,
         }

@@ -10,6 +10,7 @@ use stormglass_core::op::lock::LockRet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::LATE_OPERATIONS;
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::workload::Operations;
 use stormglass_subject::{Judgement, WholeRun};
 
@@ -99,7 +100,8 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Jud
         );
         let violation =
             Violation { at: Some(run.ended), evidence: vec![usual], ..Violation::new(EVERY_KIND, summary) };
-        if count < FAILURES { Verdict::Ok } else { violation.into() }
+        let details = ViolationDetails::of_rule(format!("no {kind} succeeds"), &[]);
+        if count < FAILURES { Verdict::Ok } else { details.attach(violation).into() }
     };
     // With a promise, `recovers` judges the failures that are excused here.
     let (mut late, is_promised) =

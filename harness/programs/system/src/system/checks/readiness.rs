@@ -9,6 +9,7 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::WARNED;
+use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Progress};
@@ -147,12 +148,17 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                 _ => continue,
             };
             return match (self.of_failures, has_failed && node.is_like_container()) {
-                (true, true) => Violation {
-                    at: Some(at),
-                    evidence: node.evidence().quoted(),
-                    ..Violation::new(self.check(), why)
+                (true, true) => {
+                    let (evidence, rule) =
+                        (node.evidence(), format!("`{}` does not become ready again", node.group().name));
+                    let violation = Violation {
+                        at: Some(at),
+                        evidence: evidence.quoted(),
+                        ..Violation::new(self.check(), why)
+                    };
+                    // The program has not crashed at the end of its log.
+                    ViolationDetails { place: None, ..evidence.details(&rule, id) }.attach(violation).into()
                 }
-                .into(),
                 (false, false) => {
                     Verdict::unknown(self.check(), format!("{why}\n{}", node.evidence().text()))
                 }

@@ -10,6 +10,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_files::programs::RoleBounds;
+use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
@@ -52,7 +53,11 @@ impl RolesAreBounded {
     }
 
     fn judge(&self, (role, bounds): (Role, RoleBounds), end: Time, faults: &[KnownFault]) -> Verdict {
-        let violated = |at, summary| Violation { at: Some(at), ..Violation::new(CHECK, summary) }.into();
+        let violated = |at, how: &str, nodes: &[NodeId], summary| {
+            let details =
+                ViolationDetails::of_rule(format!("too {how} nodes have the role `{}`", role.0), nodes);
+            details.attach(Violation { at: Some(at), ..Violation::new(CHECK, summary) }).into()
+        };
         let names = |nodes: &[NodeId]| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
         let of_faults = faults.iter().flat_map(|fault| [fault.at].into_iter().chain(fault.until));
         let mut moments: Vec<Time> =
@@ -70,6 +75,8 @@ impl RolesAreBounded {
                 };
                 return violated(
                     *since + bounds.overlap,
+                    "many",
+                    nodes,
                     format!("{} have the role `{}` together{long}", names(nodes), role.0),
                 );
             }
@@ -85,9 +92,12 @@ impl RolesAreBounded {
                 CHECK,
                 format!("no node has ever had the role `{}`; does its pattern match?", role.0),
             ),
-            count if bounds.least.is_some_and(|least| count < least as usize) => {
-                violated(end, format!("at the end of the run, {count} nodes have the role `{}`", role.0))
-            }
+            count if bounds.least.is_some_and(|least| count < least as usize) => violated(
+                end,
+                "few",
+                &[],
+                format!("at the end of the run, {count} nodes have the role `{}`", role.0),
+            ),
             _ => Verdict::Ok,
         }
     }

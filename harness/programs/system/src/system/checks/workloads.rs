@@ -10,6 +10,7 @@ mod weights;
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::history::{History, OperationId};
+use stormglass_core::internal::CheckFacts;
 use stormglass_core::op::counter::{CounterOp, CounterRet};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
@@ -32,6 +33,19 @@ use crate::system::settings::promises::Promises;
 use crate::system::workloads::kind::WorkloadKind;
 use crate::system::workloads::operation::{Operation, Returned};
 use histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};
+
+/// The user's checker may also demand something after the settle phase.
+pub(crate) const FACTS: CheckFacts = CheckFacts {
+    about_service: &[CONVERGES, weights::CHECK],
+    due_after_settling: &[
+        queues::KEPT,
+        queues::REDELIVERY,
+        logs::KEPT,
+        logs::COMMITS,
+        banks::KEPT,
+        checker::CHECK,
+    ],
+};
 
 const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads show every acknowledged add";
 

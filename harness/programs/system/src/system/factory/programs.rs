@@ -7,14 +7,16 @@ use serde::{Deserialize, Serialize, Serializer};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::internal::CheckFacts;
+use stormglass_core::internal::event::{DetailsOf, Traced};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_files::programs::SYSTEM;
 use stormglass_plan::problem::Problem;
 
-use crate::system::checks::monitors;
 use crate::system::checks::system::CheckedSystem;
+use crate::system::checks::{monitors, workloads};
 use crate::system::clients::AnyClient;
 use crate::system::host::context::HostSystem;
 use crate::system::host::event::{Event, Message, Timer};
@@ -81,6 +83,12 @@ impl System for Programs {
     const NAME: &'static str = SYSTEM;
     const OPERATING_SYSTEM: bool = true;
     const COSTLY: bool = true;
+    const CHECK_FACTS: CheckFacts = workloads::FACTS;
+    const DETAILS: Option<DetailsOf<Programs>> = Some(|value| match value {
+        Traced::Message(message) => message.details(),
+        Traced::Timer(timer) => timer.details(),
+        Traced::Event(event) => event.details(),
+    });
     const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
     const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
     const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);

@@ -16,6 +16,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::RealFiles;
 use stormglass_explore::{Case, Regression, Subject};
 use stormglass_files::programs::{SYSTEM, Settings, last_change, outline, workload_name};
 use stormglass_files::{Diagnostics, Source};
@@ -36,7 +37,7 @@ use super::{inputs, set_up};
 use crate::requirement::{PLATFORM, Requirement};
 use crate::system::checks::monitors::LIMITS;
 use crate::system::checks::workloads::{judged, key_values};
-use crate::system::host::event;
+use crate::system::host::files_read::FilesRead;
 use crate::system::settings::promises::Promises;
 use crate::system::settings::system::SystemSettings;
 use crate::system::workloads::draw::EVENTUAL;
@@ -89,6 +90,10 @@ impl AnyWorkload {
 
 #[deny(clippy::missing_trait_methods)]
 impl Subject for AnyWorkload {
+    fn real_files(&self) -> Option<&'static dyn RealFiles> {
+        Some(&FilesRead)
+    }
+
     fn name(&self) -> &'static str {
         SYSTEM
     }
@@ -188,7 +193,7 @@ impl AnySystem for WithRealFiles {
     }
 
     fn detail<'r>(&self, record: &'r Record) -> Detail<'r> {
-        event::detail(record)
+        super::compat::detail(record)
     }
 
     fn shown_settings(&self, settings: &toml::Table) -> toml::Table {

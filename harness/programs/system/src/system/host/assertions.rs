@@ -173,12 +173,14 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
         kind @ ("always" | "sometimes") => (kind, is_hit && assertion["condition"].as_bool()?),
         _ => return None,
     };
-    let what = format!("{kind} \"{}\"", excerpt(assertion["message"].as_str().or(assertion["id"].as_str())?));
+    let message = assertion["message"].as_str().or(assertion["id"].as_str())?;
+    let what = format!("{kind} \"{}\"", excerpt(message));
+    let key = format!("{kind} {message:?}");
     let (file, line) =
         (assertion["location"]["file"].as_str().unwrap_or_default(), &assertion["location"]["begin_line"]);
     let place = (!file.is_empty()).then(|| format!("{}:{line}", printable(file.as_bytes())));
     let known = &mut ClusterState::of(cx).assertions.known;
-    if known.len() == MOST_ASSERTIONS && !known.contains_key(&what) {
+    if known.len() == MOST_ASSERTIONS && !known.contains_key(&key) {
         cx.emit(Event::Error(format!("programs have more than {MOST_ASSERTIONS} assertions; what varies belongs in their details, and not in their messages")));
         return Some(());
     }
@@ -187,7 +189,7 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
             .as_ref()
             .map_or(what.clone(), |place| format!("{what} at {}", place.rsplit('/').next().unwrap_or(place)))
     };
-    let seen = known.entry(what.clone()).or_insert_with(|| Seen {
+    let seen = known.entry(key.clone()).or_insert_with(|| Seen {
         name: name(),
         has_held: false,
         was_refuted: false,
@@ -210,7 +212,7 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
             .into_iter()
             .chain(details.map(|it| format!("details: {it}")));
         let what = format!("{what} is {}", if kind == "always" { "false" } else { "reached" });
-        cx.emit(Event::Refuted { what, evidence: evidence.collect() });
+        cx.emit(Event::Refuted { what, assertion: key, evidence: evidence.collect() });
     } else if is_new && holds {
         cx.emit(Event::Held(format!(
             "{name} holds{}",

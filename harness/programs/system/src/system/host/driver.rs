@@ -340,7 +340,7 @@ impl HostDriver {
             } else {
                 "something has changed the file"
             };
-            self.fail(format!("{what} {} {}", real.display(), files_read::CHANGED), cx);
+            self.fail(files_read::note_change(what, &real), cx);
         }
         files_read::note(&real);
         if let Some(opened) = &member.opened {

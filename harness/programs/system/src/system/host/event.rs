@@ -3,18 +3,20 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize, Serializer};
-use stormglass_core::trace::{Kind, PREEMPTED, Record};
+use stormglass_core::internal::event::Details;
+use stormglass_core::trace::PREEMPTED;
 use stormglass_linux::net::Packet;
-use stormglass_subject::Detail;
 
 use super::exits::{Excuse, ExitFacts, Meaning};
 use super::maelstrom::Envelope;
 use crate::system::output::evidence::Evidence;
 
 /// The text of an event begins with this if it is a line of output.
-const OUTPUT: &str = "| ";
+pub(crate) const OUTPUT: &str = "| ";
 /// The text of a message begins with this if it carries nothing.
-const ROUTINE: &str = "(";
+pub(crate) const ROUTINE: &str = "(";
+/// The released `Notice::Refused` has only a name, which begins with this for a file.
+const REFUSED_FILE: &str = "the file /";
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) enum Message {
@@ -112,6 +114,9 @@ pub(crate) enum Event {
     /// An assertion is violated.
     Refuted {
         what: String,
+        /// Its kind and its whole message.
+        #[serde(skip)]
+        assertion: String,
         evidence: Vec<String>,
     },
     /// A thread is preempted. The text is no part of the digest, because it depends on the symbols of files.
@@ -145,15 +150,31 @@ fn explanation<S: Serializer>(facts: &ExitFacts, serializer: S) -> Result<S::Ok,
     serializer.serialize_unit_variant("Explanation", index, name)
 }
 
-/// How reports show a record of this system.
-pub(crate) fn detail(record: &Record) -> Detail<'_> {
-    match record.kind {
-        Kind::Timer if record.text != "Timeout" => Detail::Routine,
-        Kind::Send | Kind::Deliver if record.text.starts_with(ROUTINE) => Detail::Routine,
-        // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
-        Kind::Event if record.text.starts_with("made the unsupported call the file /") => Detail::Routine,
-        Kind::Event => record.text.strip_prefix(OUTPUT).map_or(Detail::Usual, Detail::Output),
-        _ => Detail::Usual,
+impl Message {
+    pub(crate) fn details(&self) -> Details {
+        match self {
+            Message::Packet(packet) if packet.is_acknowledgement() => Details::Routine,
+            Message::Waiting | Message::Ready => Details::Routine,
+            Message::Packet(_) | Message::Maelstrom(_) => Details::Notable,
+        }
+    }
+}
+
+impl Timer {
+    pub(crate) fn details(self) -> Details {
+        if self == Timer::Timeout { Details::Notable } else { Details::Routine }
+    }
+}
+
+impl Event {
+    pub(crate) fn details(&self) -> Details {
+        match self {
+            Event::Output(line) | Event::Held(line) => Details::Output(line.as_str().into()),
+            // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
+            Event::Refused(name) if name.starts_with(REFUSED_FILE) => Details::Routine,
+            Event::Preempted(_) => Details::Preemption,
+            _ => Details::Notable,
+        }
     }
 }
 

@@ -4,13 +4,41 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
+
+use stormglass_explore::internal::RealFiles;
 
 /// The end of the reason of a run that has met a changed file. All later runs of this process that read it are undecided too.
 pub const CHANGED: &str = "since an earlier run read it, so runs would not repeat; begin again";
 
 /// The real files that any run of this process has read.
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+/// The first change of one of them that a run has met.
+static NOTICED: OnceLock<String> = OnceLock::new();
+
+pub(crate) struct FilesRead;
+
+impl RealFiles for FilesRead {
+    fn add_read(&self, files: &mut BTreeMap<String, String>) {
+        add_files_read(files);
+    }
+
+    fn have_changed(&self, files: &BTreeMap<String, String>) -> bool {
+        have_files_changed(files)
+    }
+
+    fn noticed_change(&self) -> Option<String> {
+        NOTICED.get().cloned()
+    }
+}
+
+/// Returns why the run that has met this change is undecided.
+pub(crate) fn note_change(what: &str, real: &Path) -> String {
+    let reason = format!("{what} {} {CHANGED}", real.display());
+    NOTICED.get_or_init(|| reason.clone());
+    reason
+}
 
 pub(crate) fn note(real: &Path) {
     READ.lock().unwrap_or_else(PoisonError::into_inner).insert(real.to_owned());

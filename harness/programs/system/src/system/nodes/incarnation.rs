@@ -3,12 +3,12 @@
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::Exit;
+use stormglass_subject::internal::log_lines;
 
 use crate::system::host::context::Cx;
 use crate::system::host::event::Event;
 use crate::system::host::exits::{ExitFacts, LastDiskError};
 use crate::system::host::triggers::RecentLines;
-use crate::system::output::words;
 use crate::system::settings::group::Group;
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
@@ -66,10 +66,10 @@ impl Incarnation {
 
     /// Notes whether a line of the log shows a programming error.
     pub(super) fn note_line(&mut self, line: &str, group: &Group, now: Time) {
-        if group.restart.is_some() && words::is_panic(line) {
+        if group.restart.is_some() && log_lines::is_panic(line) {
             self.panicked = Some(now);
         }
-        self.is_buggy |= self.disk_failed.is_some() && words::is_programming_error(line);
+        self.is_buggy |= self.disk_failed.is_some() && log_lines::is_programming_error(line);
     }
 
     /// A process that has no parent has ended, and others remain. Tells what has happened if it was the server, and they are its helpers.

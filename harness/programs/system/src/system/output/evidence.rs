@@ -3,9 +3,10 @@
 use std::collections::VecDeque;
 
 use serde::Serialize;
+use stormglass_core::id::NodeId;
 use stormglass_linux::Obstacle;
-
-use super::words;
+use stormglass_plan::internal::ViolationDetails;
+use stormglass_subject::internal::log_lines;
 
 /// The evidence has this many of the last lines, and this many errors before them.
 const LAST_LINES: usize = 10;
@@ -57,6 +58,15 @@ pub(crate) enum Cures {
 }
 
 impl Evidence {
+    /// The details of a violation of this rule, with what the log says about its cause.
+    pub(crate) fn details(&self, rule: &str, node: NodeId) -> ViolationDetails {
+        ViolationDetails {
+            place: log_lines::place_of_crash(&self.lines),
+            log_line: log_lines::cause(&self.lines).cloned(),
+            ..ViolationDetails::of_rule(rule, &[node])
+        }
+    }
+
     pub(crate) fn quoted(&self) -> Vec<String> {
         let heading = if self.lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
         let lines = self.lines.iter().map(|line| format!("  {line}"));
@@ -80,7 +90,7 @@ impl Log {
         let Some(old) = (self.last.len() > LAST_LINES).then(|| self.last.pop_front()).flatten() else {
             return;
         };
-        if words::reports_error(&old) {
+        if log_lines::reports_error(&old) {
             self.errors.push_back(old);
             self.errors.drain(..self.errors.len().saturating_sub(EARLIER_ERRORS));
         }
@@ -120,7 +130,7 @@ impl Log {
             .into_iter()
             .map(|((what, cure), names)| format!("{what} {}; {cure}", names.join(", ")))
             .collect();
-        if self.errors.iter().chain(&self.last).any(|line| words::rejects_certificate_date(line)) {
+        if self.errors.iter().chain(&self.last).any(|line| log_lines::rejects_certificate_date(line)) {
             let key = if cures == Cures::Scenario { "params.date" } else { "--date" };
             hints
                 .push(format!("a certificate is not valid at the date of the simulation; `{key}` sets that"));

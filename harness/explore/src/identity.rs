@@ -1,0 +1,159 @@
+//! When two violations are the same failure. Sweeps, fleets, minimizing and hunts all compare an [`Identity`].
+//!
+//! A check states the [details](ViolationDetails) of its violation. One that returns only a message, as a user's monitor does, gets
+//! them estimated from that message here.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::figure::Figure;
+use stormglass_core::id::NodeId;
+use stormglass_core::verdict::Violation;
+use stormglass_plan::internal::ViolationDetails;
+
+use crate::names::PANIC;
+use crate::report::Report;
+
+/// Equal for all runs that fail in the same way.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Identity {
+    check: String,
+    rule: Rule,
+    /// The place in the tested code.
+    place: Option<String>,
+}
+
+/// Which rule of a check is broken.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum Rule {
+    Stated(String),
+    /// The check has stated none, so its message without names and numbers stands for it.
+    Message(String),
+}
+
+impl Identity {
+    /// The identity of a violation of the run with these figures.
+    #[must_use]
+    pub fn of(violation: &Violation, figures: &[Figure]) -> Identity {
+        Identity::new(violation, ViolationDetails::of(violation, figures))
+    }
+
+    /// The identity of the verdict of a run; `None` if that is no violation.
+    #[must_use]
+    pub fn of_report(report: &Report) -> Option<Identity> {
+        Some(Identity::of(report.verdict.violation()?, &report.figures))
+    }
+
+    pub(crate) fn new(violation: &Violation, details: ViolationDetails) -> Identity {
+        let rule = details.rule.map_or_else(|| Rule::Message(skeleton(&violation.summary)), Rule::Stated);
+        // An `Engine` returns the place of a panic as its first evidence.
+        let of_engine =
+            || violation.evidence.first().filter(|it| violation.check == PANIC && it.starts_with("at "));
+        Identity {
+            check: violation.check.clone(),
+            rule,
+            place: details.place.or_else(|| of_engine().cloned()),
+        }
+    }
+
+    pub(crate) fn check(&self) -> &str {
+        &self.check
+    }
+
+    /// Whether they are equal, apart from numbers that one message leaves out.
+    pub(crate) fn resembles(&self, other: &Identity) -> bool {
+        let is_alike = match (&self.rule, &other.rule) {
+            (Rule::Message(one), Rule::Message(other)) => one.replace("# ", "") == other.replace("# ", ""),
+            (one, other) => one == other,
+        };
+        is_alike && (&self.check, &self.place) == (&other.check, &other.place)
+    }
+
+    /// The form in which summaries store it.
+    #[must_use]
+    pub fn stored(&self) -> Signature {
+        let (Rule::Stated(rule) | Rule::Message(rule)) = &self.rule;
+        let shape = self.place.as_ref().map_or_else(|| rule.clone(), |place| format!("{rule}, {place}"));
+        Signature { check: self.check.clone(), shape }
+    }
+}
+
+impl fmt::Display for Identity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Signature { check, shape } = self.stored();
+        write!(f, "{check}: {shape}")
+    }
+}
+
+/// The nodes that a violation is about.
+pub(crate) fn accused(violation: &Violation, details: &ViolationDetails) -> Vec<NodeId> {
+    let in_message = || violation.summary.split([' ', ',']).filter_map(|word| word.parse().ok()).collect();
+    details.involved.as_ref().map_or_else(in_message, |involved| involved.nodes.clone())
+}
+
+/// The form of a violation: the check, and its summary without names and numbers. Different assertions can have the same form.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Signature {
+    /// The name of the check.
+    pub check: String,
+    /// The summary without names and numbers: `read # → #: no order of these # operations can explain it`.
+    pub shape: String,
+}
+
+impl Signature {
+    /// The signature of this violation.
+    #[must_use]
+    pub fn of(violation: &Violation) -> Signature {
+        Signature { check: violation.check.clone(), shape: skeleton(&violation.summary) }
+    }
+}
+
+/// Removes everything that differs from run to run: numbers, times, and names of nodes and clients.
+fn skeleton(sentence: &str) -> String {
+    let mut shape = String::new();
+    let mut blank = false;
+    for word in sentence.split_whitespace() {
+        let bare = word.trim_matches(|letter: char| !letter.is_alphanumeric());
+        // `AC5` and `G1a` are names of rules and stay; `n5`, `58`, `1.902s` and `596us` do not.
+        let term = bare.chars().next().is_some_and(char::is_uppercase);
+        let varies = bare.contains(|letter: char| letter.is_ascii_digit()) && !term;
+        if varies && blank {
+            continue;
+        }
+        blank = varies;
+        if !shape.is_empty() {
+            shape.push(' ');
+        }
+        shape.push_str(if varies { "#" } else { word });
+    }
+    shape
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Two runs that fail in the same way have the same shape, whatever their numbers.
+    #[test]
+    fn a_shape_leaves_out_names_and_numbers() {
+        let cases = [
+            (
+                "read 0 → 1062: no order of these 2 operations can explain it",
+                "read # → # no order of these # operations can explain it",
+            ),
+            (
+                "n1 came back in term 4 after it had acted in term 12",
+                "# came back in term # after it had acted in term #",
+            ),
+            (
+                "AC5: nothing fails any more, and n17 never decided",
+                "AC5: nothing fails any more, and # never decided",
+            ),
+            ("held by n1, n2 n3 for 1.5s", "held by # for #"),
+        ];
+        for (sentence, shape) in cases {
+            assert_eq!(skeleton(sentence), shape);
+        }
+    }
+}

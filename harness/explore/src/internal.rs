@@ -1,0 +1,26 @@
+//! What only the crates of Stormglass share. Nothing here is promised to other programs.
+
+use std::collections::BTreeMap;
+
+pub use crate::identity::Identity;
+use crate::run::panics::catch_panic;
+
+/// The real files that the runs of a system read. A seed means the same only while they stay the same.
+pub trait RealFiles: Sync {
+    /// Adds the files that runs of this process have read, each with its checksum.
+    fn add_read(&self, files: &mut BTreeMap<String, String>);
+
+    /// Whether one of these files differs now.
+    fn have_changed(&self, files: &BTreeMap<String, String>) -> bool;
+
+    /// Describes the first file that has changed between two runs of this process. Runs that read it are undecided.
+    fn noticed_change(&self) -> Option<String>;
+}
+
+/// Runs code of the user. Its panic is not printed.
+///
+/// # Errors
+/// The message and the place of the panic.
+pub fn catch_located<T>(work: impl FnOnce() -> T) -> Result<T, (String, Option<String>)> {
+    catch_panic(work).map_err(|panic| (panic.message().to_owned(), panic.location))
+}

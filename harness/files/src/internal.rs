@@ -1,0 +1,24 @@
+//! What only the crates of Stormglass share. Nothing here is promised to other programs.
+//!
+//! These facts follow from a file alone. They serve code that runs without a registry of systems, or before a scenario is loaded.
+
+use stormglass_plan::boot;
+use stormglass_plan::scenario::Scenario;
+
+use crate::composed::Composed;
+use crate::program_tables;
+use crate::source::Source;
+
+/// The number of consecutive seeds that share a boot.
+#[must_use]
+pub fn seeds_per_boot(scenario: &Scenario) -> u64 {
+    if program_tables::is_named(&scenario.system) { boot::GROUP } else { 1 }
+}
+
+/// Whether a scenario or its base runs real programs, which may be missing on this machine.
+#[must_use]
+pub fn runs_real_programs(scenario: Source, read_base: &dyn Fn(&str) -> Result<Source, String>) -> bool {
+    // Most files need not be parsed.
+    [program_tables::SYSTEM, "extends"].iter().any(|word| scenario.text.contains(word))
+        && Composed::system(scenario, read_base).is_some_and(|name| program_tables::is_named(&name))
+}
