@@ -29,6 +29,8 @@ mod formulas;
 mod generated_drills;
 mod hunt;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod identity;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod images;
 mod incident;
 mod inputs;

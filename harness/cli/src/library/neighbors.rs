@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_files::Source;
-use stormglass_files::composed::{Composed, sibling};
+use stormglass_files::composed::sibling;
 use stormglass_files::internal::runs_real_programs;
 
 use super::Shipped;

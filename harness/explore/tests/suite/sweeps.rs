@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_explore::shrink::{Effort, Options, Progress};
-use stormglass_explore::{Case, Registry, Report, Sweep, audited, linearizable_kv};
+use stormglass_explore::{Case, FailureGroups, Registry, Report, Sweep, audited, linearizable_kv};
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Kv;
 
@@ -30,6 +30,9 @@ pub(crate) enum Behavior {
     Nondeterministic,
     /// Panics at the tenth request.
     Panics,
+    /// Fails one of two assertions with similar messages at the tenth request.
+    Asserts,
+
     /// Never responds.
     Silent,
 }
@@ -61,6 +64,11 @@ impl Node<Single> for Store {
                 cx.set_timer(0, Duration::from_nanos(CALLS.fetch_add(1, Ordering::Relaxed)));
             }
             Behavior::Panics => assert!(self.asked < 10, "ten requests are too many"),
+            Behavior::Asserts => {
+                assert!(self.asked < 10 || op.key() == 0, "the s3 copy of {request} is complete");
+                assert!(self.asked < 10, "the ext4 copy of {request} is complete");
+            }
+
             Behavior::Silent => return,
         }
         let ret = op.apply(&mut self.values);
@@ -213,4 +221,19 @@ fn panics_of_attempts_are_not_printed() {
 fn a_run_in_which_nothing_succeeded_is_unknown() {
     let report = audited(&*case("silent"), Seed(1)).unwrap();
     assert_eq!(check_of(&report), "vacuity");
+}
+
+#[test]
+fn assertions_at_two_places_are_two_failures_and_each_is_minimized_to_itself() {
+    let (case, mut failures) = (case("asserts"), FailureGroups::default());
+    (0..20).for_each(|seed| failures.add(&audited(&*case, Seed(seed)).unwrap()));
+    assert_eq!(failures.groups().len(), 2);
+    let options =
+        Options { effort: Effort::default(), jobs: 1, stop: &AtomicBool::new(false), watch: &|_| () };
+    let is_s3 = |report: &Report| report.verdict.violation().unwrap().summary.contains("s3");
+    for group in failures.groups() {
+        let minimized = case.shrink(group.first.seed, "panic", &options).unwrap().unwrap();
+        assert_eq!(is_s3(&minimized.report), is_s3(&group.first));
+        assert_eq!(minimized.signature, group.signature);
+    }
 }

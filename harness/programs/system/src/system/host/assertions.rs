@@ -175,7 +175,7 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
     };
     let message = assertion["message"].as_str().or(assertion["id"].as_str())?;
     let what = format!("{kind} \"{}\"", excerpt(message));
-    let key = format!("{kind} {message:?}");
+    let key = format!("{kind} {:?}", message.trim());
     let (file, line) =
         (assertion["location"]["file"].as_str().unwrap_or_default(), &assertion["location"]["begin_line"]);
     let place = (!file.is_empty()).then(|| format!("{}:{line}", printable(file.as_bytes())));

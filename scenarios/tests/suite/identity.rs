@@ -1,0 +1,75 @@
+//! Different failures of programs stay apart, however similar their messages are.
+
+use std::fs;
+
+use serde_json::Value;
+use tempfile::{TempDir, tempdir};
+
+use crate::installed::{read, run};
+use crate::support::stormglass;
+
+const TWO: &str = include_str!("identity/two-assertions.toml");
+
+fn folder_with(scenario: &str) -> TempDir {
+    let folder = tempdir().unwrap();
+    fs::write(folder.path().join("two.toml"), scenario).unwrap();
+    folder
+}
+
+/// The same scenario with other commands, in which `$coin` is 0 in three seeds and 1 in three others.
+fn running(commands: &str) -> String {
+    let (start, _) = TWO.split_once("stormglass-assert always").unwrap();
+    format!("{start}{commands}\nexec sleep infinity\"\"\"]\n")
+}
+
+/// The number of seeds of each kind of failure.
+fn kinds(scenario: &str) -> Vec<u64> {
+    let folder = folder_with(scenario);
+    let file = folder.path().join("two.toml");
+    let (json, _) = stormglass(&["run", file.to_str().unwrap(), "--no-shrink", "--format", "json"]).unwrap();
+    assert!(!json.contains("details of a violation") && !json.contains("stormglass details"), "{json}");
+    let result: Value = serde_json::from_str(&json).unwrap();
+    result["kinds"].as_array().unwrap().iter().map(|kind| kind["seeds"].as_u64().unwrap()).collect()
+}
+
+#[test]
+fn two_assertions_are_two_failures() {
+    assert_eq!(kinds(TWO), [3, 3]);
+    assert_eq!(kinds(&TWO.replace("'the ", &format!("'{}", "a long start ".repeat(30)))), [3, 3]);
+    let folder = folder_with(TWO);
+    for line in ["run two.toml", "fleet run two.toml --output fleet"] {
+        let report = run(&folder, line, 1);
+        assert!(report.contains("the s3 copy") && report.contains("the ext4 copy"), "{report}");
+        assert_eq!(report.matches(" shrunk ").count(), 2, "{report}");
+    }
+}
+
+#[test]
+fn one_assertion_is_one_failure_whatever_its_details() {
+    assert_eq!(kinds(&running("stormglass-assert always 'the s3 copy is complete' test $coin = 2")), [6]);
+}
+
+#[test]
+fn exits_differ_by_status_and_place_and_forbidden_lines_by_pattern() {
+    let kinds = |commands: &str| kinds(&format!("{}never = ['E0', 'E1']", running(commands)));
+    assert_eq!(kinds("exit 1$coin"), [3, 3]);
+    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; exit 101"), [3, 3]);
+    assert_eq!(kinds("echo panicked at main.rs:10:5:; echo key $coin; exit 101"), [6]);
+    assert_eq!(kinds("echo E$coin"), [3, 3]);
+}
+
+#[test]
+fn a_hunt_has_a_cause_for_each_assertion() {
+    let folder = folder_with(TWO);
+    let [file, output] = ["two.toml", "hunt"].map(|name| folder.path().join(name).display().to_string());
+    let hunt = |_| {
+        stormglass(&["hunt", &file, "--for", "200ms", "--jobs", "1", "--output", &output]).unwrap();
+        serde_json::from_str::<Value>(&read(&output, "hunt.json")).unwrap()
+    };
+    // Each part runs at least one seed.
+    let record = (0..6).map(hunt).find(|record| record["next-seed"].as_u64() >= Some(6)).unwrap();
+    let causes = record["causes"].as_array().unwrap();
+    let count =
+        |word| causes.iter().filter(|it| it["first"]["symptom"].as_str().unwrap().contains(word)).count();
+    assert_eq!((causes.len(), count("s3"), count("ext4")), (2, 1, 1), "{record}");
+}
