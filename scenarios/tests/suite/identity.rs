@@ -37,7 +37,7 @@ fn two_assertions_are_two_failures() {
     assert_eq!(kinds(TWO), [3, 3]);
     assert_eq!(kinds(&TWO.replace("'the ", &format!("'{}", "a long start ".repeat(30)))), [3, 3]);
     let folder = folder_with(TWO);
-    for line in ["run two.toml", "fleet run two.toml --output fleet"] {
+    for line in ["run two.toml", "fleet run two.toml --out fleet"] {
         let report = run(&folder, line, 1);
         assert!(report.contains("the s3 copy") && report.contains("the ext4 copy"), "{report}");
         assert_eq!(report.matches(" shrunk ").count(), 2, "{report}");
