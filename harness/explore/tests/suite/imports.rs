@@ -24,7 +24,7 @@ pub(crate) fn uses(sources: &Sources) -> Uses {
     let mut uses = Uses::new();
     for (module, own) in &imports {
         let mut used = BTreeSet::new();
-        own.iter().for_each(|import| follow(import.path.clone(), &imports, &mut used));
+        own.iter().for_each(|import| follow(&import.path, &imports, &mut used));
         for path in used {
             let level = module.iter().zip(&path).take_while(|(own, other)| own == other).count();
             if level < module.len().min(path.len()) && sources.contains_key(&path[..=level]) {
@@ -122,17 +122,17 @@ fn skip(tokens: &mut &[&str], token: &str) -> bool {
 }
 
 /// Adds a path, and those that it can stand for.
-fn follow(path: ItemPath, imports: &BTreeMap<ItemPath, Vec<Import>>, used: &mut BTreeSet<ItemPath>) {
+fn follow(path: &[String], imports: &BTreeMap<ItemPath, Vec<Import>>, used: &mut BTreeSet<ItemPath>) {
     let depth = (0..=path.len()).rfind(|&depth| imports.contains_key(&path[..depth])).unwrap();
     let (module, item) = path.split_at(depth);
-    if !used.insert(path.clone()) || item.is_empty() {
+    if !used.insert(path.to_vec()) || item.is_empty() {
         return;
     }
     for Import { path, name } in &imports[module] {
         match name.as_deref() {
-            Some("*") => follow([&path[..path.len() - 1], &item[..1]].concat(), imports, used),
+            Some("*") => follow(&[&path[..path.len() - 1], &item[..1]].concat(), imports, used),
             Some(name) if item[0] == name || item[0] == "*" => {
-                follow([path, &item[1..]].concat(), imports, used)
+                follow(&[path, &item[1..]].concat(), imports, used);
             }
             _ => {}
         }
