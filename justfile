@@ -410,10 +410,10 @@ book command="build":
     cargo build
     PYTHONDONTWRITEBYTECODE=1 mkdocs {{command}}
 
-# Writes the references of commands, faults and scenario keys to docs/reference.
+# Writes the references of commands, faults, scenario keys and system calls to docs/reference.
 [group('documents')]
 reference:
-    STORMGLASS_WRITE_REFERENCE=1 cargo test -p stormglass-scenarios --test suite reference::
+    STORMGLASS_WRITE_REFERENCE=1 cargo test -p stormglass-linux -p stormglass-scenarios --test suite reference::
 
 # Updates the JSON Schema of scenario files.
 [group('documents')]

@@ -1,4 +1,4 @@
-//! System calls. Each area has a table of its calls at the top of its file. A call in no table is refused.
+//! System calls. [`table`] lists them, and each area has a file with their handlers.
 //!
 //! A call that would block returns what it waits for. The scheduler executes it again when that has happened, when its deadline has
 //! passed, or when a signal interrupts it. [`Progress`] has what it must remember in between.
@@ -14,6 +14,7 @@ mod control_messages;
 mod copy;
 mod describe;
 mod descriptor;
+mod entry;
 mod extended_attributes;
 mod file;
 mod futex;
@@ -31,6 +32,7 @@ mod obstacles;
 mod open;
 mod poll;
 mod process;
+mod reference;
 mod scheduling;
 mod segments;
 mod semaphores;
@@ -38,6 +40,7 @@ mod short_io;
 mod signal;
 mod socket;
 mod socket_options;
+mod table;
 mod telling;
 mod terminal;
 mod time;
@@ -62,47 +65,18 @@ use crate::scheduler::{Turn, note_turn};
 use crate::tasks::futex::Key;
 use crate::tasks::{Id, State, signals};
 use call::Call;
+use entry::{Entry, Polling};
 
 pub(crate) use async_io::{AsyncIo, complete as complete_async_io};
 pub(crate) use describe::text;
 pub(crate) use limits::MOST_DESCRIPTORS;
 pub(crate) use message::open_log;
+pub use reference::reference_page;
 pub(crate) use segments::Segment;
 pub(crate) use semaphores::Semaphores;
 pub(crate) use short_io::ShortIo;
 
-/// The tables, with the most frequent calls first.
-const AREAS: [fn(&mut Call<'_>, Sysno) -> Outcome; 28] = [
-    io::execute,
-    poll::execute,
-    futex::execute,
-    time::execute,
-    descriptor::execute,
-    message::execute,
-    open::execute,
-    attributes::execute,
-    signal::execute,
-    file::execute,
-    socket::execute,
-    socket_options::execute,
-    memory::execute,
-    process::execute,
-    name::execute,
-    lock::execute,
-    timer::execute,
-    clone::execute,
-    machine::execute,
-    segments::execute,
-    users::execute,
-    scheduling::execute,
-    limits::execute,
-    copy::execute,
-    async_io::execute,
-    watch::execute,
-    extended_attributes::execute,
-    semaphores::execute,
-];
-
+type Arguments = [u64; 6];
 type Outcome = Result<u64, Abort>;
 
 /// Why a call has no ordinary result.
@@ -114,8 +88,6 @@ pub(crate) enum Abort {
     Restart,
     /// The call has replaced the registers of its thread.
     NoResult,
-    /// The call is not in this table.
-    Unknown,
     Failed(Failure),
 }
 
@@ -229,23 +201,22 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     // The call may close its descriptor, or replace the memory with its arguments.
     let described = os.config.traces_calls.then(|| describe::Described::new(os, id, number, arguments));
     let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
-    let outcome =
-        dispatch(&mut call, name).or_else(|| telling::execute(&mut call, number)).unwrap_or_else(|| {
-            call.refuse(
-                name.map_or_else(|| format!("system call {number}"), |name| name.to_string()),
-                Errno::ENOSYS,
-            )
-        });
-    let only_waits =
-        matches!(name, Some(Sysno::futex | Sysno::nanosleep | Sysno::epoll_wait | Sysno::epoll_pwait));
-    call.os.activity += u64::from(!only_waits);
+    let entry = table::find(number);
+    let outcome = match entry {
+        Some(entry) => entry.execute(&mut call),
+        None => telling::execute(&mut call, number).unwrap_or_else(|| {
+            let name = name.map_or_else(|| format!("system call {number}"), |name| name.to_string());
+            call.refuse(name, Errno::ENOSYS)
+        }),
+    };
+    call.os.activity += u64::from(!entry.is_some_and(|entry| entry.only_waits));
     if let Some(described) = described
         && !(call.progress.is_repeated && matches!(outcome, Err(Abort::Blocked(_))))
     {
         let line = described.with_result(&call, &outcome);
         call.os.report.notices.push(Notice::Call(line));
     }
-    let turn = turn_of(&call, name, &outcome);
+    let turn = turn_of(&call, entry, &outcome);
     if let Err(Abort::Error(errno)) = outcome {
         obstacles::note(&mut call, name, errno);
     }
@@ -285,26 +256,18 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
 }
 
 /// Whether a call was work, or polling.
-fn turn_of(call: &Call<'_>, name: Option<Sysno>, outcome: &Outcome) -> Turn {
-    use Sysno::*;
-    match (name, outcome) {
-        (Some(sched_yield), _) => Turn::Other,
+fn turn_of(call: &Call<'_>, entry: Option<&Entry>, outcome: &Outcome) -> Turn {
+    match (entry.map(|entry| entry.polling), outcome) {
+        (Some(Polling::Yields), _) => Turn::Other,
         _ if call.has_transferred || call.progress.is_repeated => Turn::Progress,
         (_, Err(Abort::Error(Errno::EAGAIN | Errno::ETIMEDOUT | Errno::EALREADY))) => Turn::InVain,
         (_, Err(Abort::Error(Errno::ENOENT))) if obstacles::is_repeated(call) => Turn::InVain,
-        (Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | epoll_pwait2), _) => Turn::InVain,
-        (Some(wait4 | waitid | io_getevents | recvfrom | recvmsg | clock_gettime), Ok(0)) => Turn::InVain,
+        (Some(Polling::Always), _) | (Some(Polling::IfZero), Ok(0)) => Turn::InVain,
         _ => Turn::Other,
     }
 }
 
-/// `None` if no table has the call.
-fn dispatch(call: &mut Call<'_>, name: Option<Sysno>) -> Option<Outcome> {
-    for area in AREAS {
-        match area(call, name?) {
-            Err(Abort::Unknown) => {}
-            outcome => return Some(outcome),
-        }
-    }
-    None
+/// The outcome of a call whose result is 0.
+fn done(result: Result<(), Errno>) -> Outcome {
+    Ok(result.map(|()| 0)?)
 }

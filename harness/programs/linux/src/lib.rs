@@ -9,7 +9,7 @@
 //! | `scheduler` | chooses the thread that runs, and ends waits |
 //! | `coverage` | notes which code programs reach |
 //! | `debugger` | halts a process at breakpoints, without a change of the run |
-//! | `calls` | the system calls, one file for each area |
+//! | `calls` | the table of system calls, and a file of handlers for each area |
 //! | `tasks`, `credentials` | processes, threads, signals and users |
 //! | `descriptors` | open files, pipes, Unix sockets, terminals and epoll |
 //! | `fs`, `paths`, `proc` | the tree of files, how paths lead through it, and `/proc` |
@@ -48,3 +48,9 @@ pub use requirements::requirements;
 pub use stormglass_tracer::arch::{
     GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, messenger, real_processor, sdk_library,
 };
+
+/// What only the crates and tests of Stormglass use. It can change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::calls::reference_page;
+}

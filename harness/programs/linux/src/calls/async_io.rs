@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use nix::errno::Errno;
 use stormglass_core::disk::SyncId;
-use syscalls::Sysno;
 
 use super::buffers::Buffers;
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait, file};
+use super::{Abort, Arguments, Outcome, Wait, file};
 use crate::descriptors::{self, FileId, Object};
 use crate::fs::{PAGE, Scope};
 use crate::os::Os;
@@ -46,37 +45,41 @@ struct Request {
     syncs: Vec<SyncId>,
 }
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, _] = call.arguments;
-    match number {
-        Sysno::io_setup => set_up(call, (first as u32).into(), second),
-        Sysno::io_submit => {
-            context(call, first)?;
-            for index in 0..u64::try_from(second as i64).map_err(|_| Errno::EINVAL)? {
-                match submit(call, first, third + 8 * index) {
-                    Err(Abort::Error(_)) if index > 0 => return Ok(index),
-                    other => other?,
-                }
-            }
-            Ok(second)
+pub(super) fn sys_io_setup(call: &mut Call<'_>, [capacity, id_at, ..]: Arguments) -> Outcome {
+    set_up(call, (capacity as u32).into(), id_at)
+}
+
+pub(super) fn sys_io_submit(call: &mut Call<'_>, [id, count, requests, ..]: Arguments) -> Outcome {
+    context(call, id)?;
+    for index in 0..u64::try_from(count as i64).map_err(|_| Errno::EINVAL)? {
+        match submit(call, id, requests + 8 * index) {
+            Err(Abort::Error(_)) if index > 0 => return Ok(index),
+            other => other?,
         }
-        Sysno::io_getevents | Sysno::io_pgetevents => {
-            take_events(call, first, (second as i64, third as i64), fourth, fifth)
-        }
-        // Linux cancels no request for a file either.
-        Sysno::io_cancel => Err(Errno::EINVAL.into()),
-        Sysno::io_destroy => {
-            let syncs: Vec<SyncId> =
-                context(call, first)?.running.iter().flat_map(|it| it.syncs.clone()).collect();
-            if !syncs.is_empty() {
-                return Err(Abort::Blocked(Wait::Syncs(syncs)));
-            }
-            call.os.files.async_io.0.remove(&(call.process, first));
-            call.os.files.changes += 1;
-            Ok(call.own_thread().real.unmap(&(first..first + PAGE)).map(|()| 0)?)
-        }
-        _ => Err(Abort::Unknown),
     }
+    Ok(count)
+}
+
+pub(super) fn sys_io_getevents(
+    call: &mut Call<'_>,
+    [id, least, most, events, timeout, _]: Arguments,
+) -> Outcome {
+    take_events(call, id, (least as i64, most as i64), events, timeout)
+}
+
+pub(super) fn sys_io_cancel(_: &mut Call<'_>, _: Arguments) -> Outcome {
+    // Linux cancels no request for a file either.
+    Err(Errno::EINVAL.into())
+}
+
+pub(super) fn sys_io_destroy(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    let syncs: Vec<SyncId> = context(call, id)?.running.iter().flat_map(|it| it.syncs.clone()).collect();
+    if !syncs.is_empty() {
+        return Err(Abort::Blocked(Wait::Syncs(syncs)));
+    }
+    call.os.files.async_io.0.remove(&(call.process, id));
+    call.os.files.changes += 1;
+    Ok(call.own_thread().real.unmap(&(id..id + PAGE)).map(|()| 0)?)
 }
 
 fn context<'c>(call: &'c mut Call<'_>, id: u64) -> Result<&'c mut Context, Errno> {

@@ -5,10 +5,9 @@ use std::rc::Rc;
 use libc::{AT_EMPTY_PATH, AT_SYMLINK_NOFOLLOW};
 use nix::errno::Errno;
 use stormglass_tracer::arch::Stat;
-use syscalls::Sysno;
 
 use super::call::{Call, HERE, only, span_of};
-use super::{Abort, Outcome};
+use super::{Arguments, Outcome, done};
 use crate::clock::{MICROSECOND, Nanos, SECOND};
 use crate::descriptors::{FileId, Object};
 use crate::fs::{Change, Device, Ino, Kind, PAGE, Place};
@@ -17,59 +16,105 @@ use crate::proc::Destination;
 /// The flags of calls that can also mean their descriptor.
 const AT_FLAGS: i32 = AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW | libc::AT_NO_AUTOMOUNT;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, _] = call.arguments;
-    let done = match number {
-        Sysno::fstat => call.memory.write(second, &encode(open_status(call, call.any_file(first)?))),
-        Sysno::stat => write_status(call, HERE, first, 0, second),
-        Sysno::lstat => write_status(call, HERE, first, AT_SYMLINK_NOFOLLOW, second),
-        Sysno::newfstatat => write_status(call, first, second, only(fourth, AT_FLAGS)?, third),
-        Sysno::statx => {
-            let status = status(call, first, second, only(third, AT_FLAGS | libc::AT_STATX_SYNC_TYPE)?)?;
-            call.memory.write_words(fifth, extended_status(status))
-        }
-        Sysno::statfs | Sysno::fstatfs => {
-            let inode =
-                if number == Sysno::statfs { call.find_at(HERE, first, 0)? } else { call.inode_of(first)? };
-            let words = file_system(call, inode);
-            call.memory.write_words(second, words)
-        }
-        Sysno::access => access(call, HERE, first, second, 0),
-        Sysno::faccessat => access(call, first, second, third, 0),
-        Sysno::faccessat2 => access(call, first, second, third, only(fourth, AT_FLAGS | libc::AT_EACCESS)?),
-        Sysno::chmod => change_at(call, (HERE, first, 0), Change::Permissions(second as u32)),
-        Sysno::fchmodat => change_at(call, (first, second, 0), Change::Permissions(third as u32)),
-        Sysno::fchmodat2 => match call.find_at(first, second, only(fourth, AT_FLAGS)?)? {
-            Some(link) if call.os.fs.inode(link).file_type() == libc::S_IFLNK => Err(Errno::EOPNOTSUPP),
-            inode => change(call, inode, Change::Permissions(third as u32)),
-        },
-        Sysno::fchmod => change(call, call.open(call.file(first)?).inode, Change::Permissions(second as u32)),
-        Sysno::chown => change_at(call, (HERE, first, 0), owners(second, third)),
-        Sysno::lchown => change_at(call, (HERE, first, AT_SYMLINK_NOFOLLOW), owners(second, third)),
-        Sysno::fchown => change(call, call.open(call.file(first)?).inode, owners(second, third)),
-        Sysno::fchownat => change_at(call, (first, second, only(fifth, AT_FLAGS)?), owners(third, fourth)),
-        Sysno::utimensat => {
-            let flags = only(fourth, AT_FLAGS)? | if second == 0 { AT_EMPTY_PATH } else { 0 };
-            call.find_at(first, second, flags).and_then(|inode| set_times(call, inode, third, 1))
-        }
-        Sysno::utimes => {
-            call.find_at(HERE, first, 0).and_then(|inode| set_times(call, inode, second, MICROSECOND))
-        }
-        Sysno::futimesat => {
-            call.find_at(first, second, 0).and_then(|inode| set_times(call, inode, third, MICROSECOND))
-        }
-        Sysno::utime => {
-            let now = call.os.fs.now;
-            let times = if second == 0 {
-                [now; 2]
-            } else {
-                call.memory.words(second)?.map(|it| (it as Nanos).saturating_mul(SECOND))
-            };
-            change_at(call, (HERE, first, 0), Change::Times(times.map(Some)))
-        }
-        _ => return Err(Abort::Unknown),
+pub(super) fn sys_fstat(call: &mut Call<'_>, [fd, buf, ..]: Arguments) -> Outcome {
+    done(call.memory.write(buf, &encode(open_status(call, call.any_file(fd)?))))
+}
+
+pub(super) fn sys_stat(call: &mut Call<'_>, [path, buf, ..]: Arguments) -> Outcome {
+    done(write_status(call, HERE, path, 0, buf))
+}
+
+pub(super) fn sys_lstat(call: &mut Call<'_>, [path, buf, ..]: Arguments) -> Outcome {
+    done(write_status(call, HERE, path, AT_SYMLINK_NOFOLLOW, buf))
+}
+
+pub(super) fn sys_newfstatat(call: &mut Call<'_>, [dirfd, path, buf, flags, ..]: Arguments) -> Outcome {
+    done(write_status(call, dirfd, path, only(flags, AT_FLAGS)?, buf))
+}
+
+pub(super) fn sys_statx(call: &mut Call<'_>, [dirfd, path, flags, _, buf, _]: Arguments) -> Outcome {
+    let status = status(call, dirfd, path, only(flags, AT_FLAGS | libc::AT_STATX_SYNC_TYPE)?)?;
+    done(call.memory.write_words(buf, extended_status(status)))
+}
+
+pub(super) fn sys_statfs(call: &mut Call<'_>, [path, buf, ..]: Arguments) -> Outcome {
+    let words = call.find_at(HERE, path, 0).map(|inode| file_system(call, inode))?;
+    done(call.memory.write_words(buf, words))
+}
+
+pub(super) fn sys_fstatfs(call: &mut Call<'_>, [fd, buf, ..]: Arguments) -> Outcome {
+    let words = call.inode_of(fd).map(|inode| file_system(call, inode))?;
+    done(call.memory.write_words(buf, words))
+}
+
+pub(super) fn sys_access(call: &mut Call<'_>, [path, mode, ..]: Arguments) -> Outcome {
+    done(access(call, HERE, path, mode, 0))
+}
+
+pub(super) fn sys_faccessat(call: &mut Call<'_>, [dirfd, path, mode, ..]: Arguments) -> Outcome {
+    done(access(call, dirfd, path, mode, 0))
+}
+
+pub(super) fn sys_faccessat2(call: &mut Call<'_>, [dirfd, path, mode, flags, ..]: Arguments) -> Outcome {
+    done(access(call, dirfd, path, mode, only(flags, AT_FLAGS | libc::AT_EACCESS)?))
+}
+
+pub(super) fn sys_chmod(call: &mut Call<'_>, [path, mode, ..]: Arguments) -> Outcome {
+    done(change_at(call, (HERE, path, 0), Change::Permissions(mode as u32)))
+}
+
+pub(super) fn sys_fchmodat(call: &mut Call<'_>, [dirfd, path, mode, ..]: Arguments) -> Outcome {
+    done(change_at(call, (dirfd, path, 0), Change::Permissions(mode as u32)))
+}
+
+pub(super) fn sys_fchmodat2(call: &mut Call<'_>, [dirfd, path, mode, flags, ..]: Arguments) -> Outcome {
+    done(match call.find_at(dirfd, path, only(flags, AT_FLAGS)?)? {
+        Some(link) if call.os.fs.inode(link).file_type() == libc::S_IFLNK => Err(Errno::EOPNOTSUPP),
+        inode => change(call, inode, Change::Permissions(mode as u32)),
+    })
+}
+
+pub(super) fn sys_fchmod(call: &mut Call<'_>, [fd, mode, ..]: Arguments) -> Outcome {
+    done(change(call, call.open(call.file(fd)?).inode, Change::Permissions(mode as u32)))
+}
+
+pub(super) fn sys_chown(call: &mut Call<'_>, [path, owner, group, ..]: Arguments) -> Outcome {
+    done(change_at(call, (HERE, path, 0), owners(owner, group)))
+}
+
+pub(super) fn sys_lchown(call: &mut Call<'_>, [path, owner, group, ..]: Arguments) -> Outcome {
+    done(change_at(call, (HERE, path, AT_SYMLINK_NOFOLLOW), owners(owner, group)))
+}
+
+pub(super) fn sys_fchown(call: &mut Call<'_>, [fd, owner, group, ..]: Arguments) -> Outcome {
+    done(change(call, call.open(call.file(fd)?).inode, owners(owner, group)))
+}
+
+pub(super) fn sys_fchownat(call: &mut Call<'_>, [dirfd, path, owner, group, flags, _]: Arguments) -> Outcome {
+    done(change_at(call, (dirfd, path, only(flags, AT_FLAGS)?), owners(owner, group)))
+}
+
+pub(super) fn sys_utimensat(call: &mut Call<'_>, [dirfd, path, times, flags, ..]: Arguments) -> Outcome {
+    let flags = only(flags, AT_FLAGS)? | if path == 0 { AT_EMPTY_PATH } else { 0 };
+    done(call.find_at(dirfd, path, flags).and_then(|inode| set_times(call, inode, times, 1)))
+}
+
+pub(super) fn sys_utimes(call: &mut Call<'_>, [path, times, ..]: Arguments) -> Outcome {
+    done(call.find_at(HERE, path, 0).and_then(|inode| set_times(call, inode, times, MICROSECOND)))
+}
+
+pub(super) fn sys_futimesat(call: &mut Call<'_>, [dirfd, path, times, ..]: Arguments) -> Outcome {
+    done(call.find_at(dirfd, path, 0).and_then(|inode| set_times(call, inode, times, MICROSECOND)))
+}
+
+pub(super) fn sys_utime(call: &mut Call<'_>, [path, times_at, ..]: Arguments) -> Outcome {
+    let now = call.os.fs.now;
+    let times = if times_at == 0 {
+        [now; 2]
+    } else {
+        call.memory.words(times_at)?.map(|it| (it as Nanos).saturating_mul(SECOND))
     };
-    Ok(done.map(|()| 0)?)
+    done(change_at(call, (HERE, path, 0), Change::Times(times.map(Some))))
 }
 
 fn write_status(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, address: u64) -> Result<(), Errno> {

@@ -5,10 +5,9 @@ use std::ffi::CString;
 use libc::{CLONE_FILES, CLONE_FS, CLONE_SIGHAND, CLONE_THREAD, CLONE_VFORK, CLONE_VM, SIGCHLD};
 use nix::errno::Errno;
 use stormglass_tracer::arch::CloneArguments;
-use syscalls::Sysno;
 
 use super::call::{Call, HERE, only};
-use super::{Abort, Outcome, Wait, constants, limits};
+use super::{Abort, Arguments, Outcome, Wait, constants, limits};
 use crate::clock::Base;
 use crate::descriptors::Object;
 use crate::tasks::{self, Family, Id, Process, Thread};
@@ -34,37 +33,45 @@ const CLEAR_HANDLERS: u64 = 1 << 32;
 const LONGEST_STRING: usize = 128 << 10;
 const LONGEST_LIST: usize = 2 << 20;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, _] = call.arguments;
-    let with = |flags: i32| CloneArguments { flags: flags as u64, ..CloneArguments::default() };
-    match number {
-        Sysno::clone => clone(
-            call,
-            &CloneArguments { flags: first & u64::from(u32::MAX), ..call.arguments.into() },
-            third,
-        ),
-        Sysno::clone3 if second < 64 => Err(Errno::EINVAL.into()),
-        Sysno::clone3 => {
-            let [flags, descriptor_at, child_id, parent_id, signal, stack, len, thread_pointer] =
-                call.memory.words(first)?;
-            if flags >> 32 & !(CLEAR_HANDLERS >> 32) != 0 {
-                return call.refuse("clone3 with CLONE_INTO_CGROUP", Errno::EINVAL);
-            }
-            let (flags, stack) = (flags | signal & 0xff, stack.wrapping_add(len));
-            clone(call, &CloneArguments { flags, stack, parent_id, child_id, thread_pointer }, descriptor_at)
-        }
-        Sysno::fork => clone(call, &with(SIGCHLD), 0),
-        Sysno::vfork => clone(call, &with(SIGCHLD | CLONE_VM | CLONE_VFORK), 0),
-        Sysno::execve => exec(call, HERE, first, [second, third], 0),
-        Sysno::execveat => exec(
-            call,
-            first,
-            second,
-            [third, fourth],
-            only(fifth, libc::AT_EMPTY_PATH | libc::AT_SYMLINK_NOFOLLOW)?,
-        ),
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_clone(call: &mut Call<'_>, [flags, _, descriptor_at, ..]: Arguments) -> Outcome {
+    clone(
+        call,
+        &CloneArguments { flags: flags & u64::from(u32::MAX), ..call.arguments.into() },
+        descriptor_at,
+    )
+}
+
+pub(super) fn sys_clone3(call: &mut Call<'_>, [args, size, ..]: Arguments) -> Outcome {
+    if size < 64 {
+        return Err(Errno::EINVAL.into());
     }
+    let [flags, descriptor_at, child_id, parent_id, signal, stack, len, thread_pointer] =
+        call.memory.words(args)?;
+    if flags >> 32 & !(CLEAR_HANDLERS >> 32) != 0 {
+        return call.refuse("clone3 with CLONE_INTO_CGROUP", Errno::EINVAL);
+    }
+    let (flags, stack) = (flags | signal & 0xff, stack.wrapping_add(len));
+    clone(call, &CloneArguments { flags, stack, parent_id, child_id, thread_pointer }, descriptor_at)
+}
+
+pub(super) fn sys_fork(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    clone(call, &with_flags(SIGCHLD), 0)
+}
+
+pub(super) fn sys_vfork(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    clone(call, &with_flags(SIGCHLD | CLONE_VM | CLONE_VFORK), 0)
+}
+
+pub(super) fn sys_execve(call: &mut Call<'_>, [path, argv, envp, ..]: Arguments) -> Outcome {
+    exec(call, HERE, path, [argv, envp], 0)
+}
+
+pub(super) fn sys_execveat(call: &mut Call<'_>, [dirfd, path, argv, envp, flags, _]: Arguments) -> Outcome {
+    exec(call, dirfd, path, [argv, envp], only(flags, libc::AT_EMPTY_PATH | libc::AT_SYMLINK_NOFOLLOW)?)
+}
+
+fn with_flags(flags: i32) -> CloneArguments {
+    CloneArguments { flags: flags as u64, ..CloneArguments::default() }
 }
 
 /// With `CLONE_PIDFD`, the descriptor is written to `descriptor_at`.

@@ -6,21 +6,31 @@ use syscalls::Sysno;
 
 use super::call::Call;
 use super::io::{self, CHUNK};
-use super::{Abort, Outcome, file};
+use super::{Arguments, Outcome, file};
 use crate::descriptors::{FileId, Object};
 use crate::fs::Device;
 
 /// A file, with the address of its offset, or 0.
 type End = (FileId, u64);
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let (input, input_at, output, output_at, count, flags) = match (number, call.arguments) {
-        (Sysno::sendfile, [output, input, input_at, count, ..]) => (input, input_at, output, 0, count, 0),
-        (Sysno::copy_file_range | Sysno::splice, [a, b, c, d, count, flags]) => {
-            (a, b, c, d, count, flags as u32)
-        }
-        _ => return Err(Abort::Unknown),
-    };
+pub(super) fn sys_sendfile(call: &mut Call<'_>, [output, input, input_at, count, ..]: Arguments) -> Outcome {
+    check_and_copy(call, Sysno::sendfile, [input, input_at, output, 0, count, 0])
+}
+
+pub(super) fn sys_splice(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    check_and_copy(call, Sysno::splice, call.arguments)
+}
+
+pub(super) fn sys_copy_file_range(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    check_and_copy(call, Sysno::copy_file_range, call.arguments)
+}
+
+fn check_and_copy(
+    call: &mut Call<'_>,
+    number: Sysno,
+    [input, input_at, output, output_at, count, flags]: Arguments,
+) -> Outcome {
+    let flags = flags as u32;
     let (input, output) = (call.any_file(input)?, call.any_file(output)?);
     if !call.progress.syncs.is_empty() {
         return file::finish_write(call, output, 0, 0);

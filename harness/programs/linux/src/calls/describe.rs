@@ -1,7 +1,6 @@
 //! Calls as text: `openat(dirfd=AT_FDCWD, path="/data/log", flags=O_RDWR|O_CREAT, mode=0644) = 3</data/log>`.
 
 mod names;
-mod signatures;
 
 use std::net::SocketAddr;
 
@@ -11,7 +10,7 @@ use syscalls::Sysno;
 
 use super::addresses::Address;
 use super::call::Call;
-use super::{Abort, Outcome, Pending};
+use super::{Abort, Outcome, Pending, table};
 use crate::descriptors::Object;
 use crate::interface::Stream;
 use crate::os::Os;
@@ -23,7 +22,7 @@ const ARGUMENTS: u64 = 16;
 
 /// A call before it is executed.
 pub(super) struct Described {
-    name: Option<Sysno>,
+    returns_descriptor: bool,
     /// The text up to the bytes that it transfers, their address, and the rest.
     parts: [String; 3],
 }
@@ -45,7 +44,8 @@ impl Described {
         let arguments = Arguments { os, process, memory, values };
         let start = name.map_or_else(|| format!("call_{number}("), |name| format!("{name}("));
         let (mut parts, mut part) = ([start, String::new(), String::new()], 0);
-        let signature = name.and_then(signatures::of).unwrap_or("a:p b:p c:p");
+        let entry = table::find(number);
+        let signature = entry.and_then(|entry| entry.signature).unwrap_or("a:p b:p c:p");
         for (index, (label, kind)) in signature.split(' ').filter_map(|it| it.split_once(':')).enumerate() {
             parts[part] += &format!("{}{label}=", if index == 0 { "" } else { ", " });
             part += usize::from(kind == "bytes");
@@ -53,12 +53,12 @@ impl Described {
             part += usize::from(kind == "bytes");
         }
         parts[2].push(')');
-        Described { name, parts }
+        Described { returns_descriptor: entry.is_some_and(|entry| entry.returns_descriptor), parts }
     }
 
     pub(super) fn with_result(self, call: &Call<'_>, outcome: &Outcome) -> String {
         let result = match *outcome {
-            Ok(value) if self.name.is_some_and(signatures::opens) => {
+            Ok(value) if self.returns_descriptor => {
                 format!(" = {}", descriptor(call.os, call.process, value as i32))
             }
             Ok(value @ ..0x1_0000_0000) => format!(" = {value}"),

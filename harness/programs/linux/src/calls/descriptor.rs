@@ -2,10 +2,9 @@
 
 use libc::{O_CLOEXEC, O_NONBLOCK};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, only};
-use super::{Abort, Outcome, Wait, constants, interfaces, lock, terminal};
+use super::{Abort, Arguments, Outcome, Wait, constants, interfaces, lock, terminal};
 use crate::clock::SECOND;
 use crate::descriptors::{self, FileId, Object};
 use crate::readiness::Edges;
@@ -14,34 +13,58 @@ use crate::readiness::Edges;
 const CHANGEABLE: i32 = libc::O_APPEND | O_NONBLOCK | libc::O_DIRECT | libc::O_NOATIME | libc::O_ASYNC;
 const LARGEST_PIPE: u64 = 1 << 20;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, ..] = call.arguments;
-    match number {
-        Sysno::close => close(call, first as i32),
-        Sysno::close_range => close_range(call, first as u32, second as u32, third),
-        Sysno::dup => duplicate(call, first, 0, false),
-        Sysno::dup2 if first as i32 == second as i32 => Ok(call.any_file(first).map(|_| second)?),
-        Sysno::dup3 if first as i32 == second as i32 => Err(Errno::EINVAL.into()),
-        Sysno::dup2 => replace(call, first, second as i32, false),
-        Sysno::dup3 => replace(call, first, second as i32, only(third, O_CLOEXEC)? != 0),
-        Sysno::fcntl => control(call, first, second as i32, third),
-        Sysno::ioctl => control_device(call, first, second as u32, third),
-        Sysno::pipe | Sysno::pipe2 => {
-            let flags = if number == Sysno::pipe { 0 } else { only(second, O_CLOEXEC | O_NONBLOCK)? };
-            let ends = call.os.files.open_pipe(flags & O_NONBLOCK);
-            call.install_pair(ends, flags, first)
-        }
-        Sysno::eventfd | Sysno::eventfd2 => {
-            let flags = if number == Sysno::eventfd {
-                0
-            } else {
-                only(second, O_CLOEXEC | O_NONBLOCK | libc::EFD_SEMAPHORE)?
-            };
-            let (value, is_semaphore) = ((first as u32).into(), flags & libc::EFD_SEMAPHORE != 0);
-            call.install_object(Object::Counter { value, is_semaphore, edges: Edges::default() }, flags)
-        }
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_close(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    close(call, fd as i32)
+}
+
+pub(super) fn sys_close_range(call: &mut Call<'_>, [first, last, flags, ..]: Arguments) -> Outcome {
+    close_range(call, first as u32, last as u32, flags)
+}
+
+pub(super) fn sys_dup(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    duplicate(call, fd, 0, false)
+}
+
+pub(super) fn sys_dup2(call: &mut Call<'_>, [oldfd, newfd, ..]: Arguments) -> Outcome {
+    if oldfd as i32 == newfd as i32 {
+        return Ok(call.any_file(oldfd).map(|_| newfd)?);
     }
+    replace(call, oldfd, newfd as i32, false)
+}
+
+pub(super) fn sys_dup3(call: &mut Call<'_>, [oldfd, newfd, flags, ..]: Arguments) -> Outcome {
+    if oldfd as i32 == newfd as i32 {
+        return Err(Errno::EINVAL.into());
+    }
+    replace(call, oldfd, newfd as i32, only(flags, O_CLOEXEC)? != 0)
+}
+
+pub(super) fn sys_fcntl(call: &mut Call<'_>, [fd, cmd, arg, ..]: Arguments) -> Outcome {
+    control(call, fd, cmd as i32, arg)
+}
+
+pub(super) fn sys_ioctl(call: &mut Call<'_>, [fd, request, arg, ..]: Arguments) -> Outcome {
+    control_device(call, fd, request as u32, arg)
+}
+
+pub(super) fn sys_pipe(call: &mut Call<'_>, [fds, ..]: Arguments) -> Outcome {
+    sys_pipe2(call, [fds, 0, 0, 0, 0, 0])
+}
+
+pub(super) fn sys_pipe2(call: &mut Call<'_>, [fds, flags, ..]: Arguments) -> Outcome {
+    let flags = only(flags, O_CLOEXEC | O_NONBLOCK)?;
+    let ends = call.os.files.open_pipe(flags & O_NONBLOCK);
+    call.install_pair(ends, flags, fds)
+}
+
+pub(super) fn sys_eventfd(call: &mut Call<'_>, [value, ..]: Arguments) -> Outcome {
+    sys_eventfd2(call, [value, 0, 0, 0, 0, 0])
+}
+
+pub(super) fn sys_eventfd2(call: &mut Call<'_>, [value, flags, ..]: Arguments) -> Outcome {
+    let flags = only(flags, O_CLOEXEC | O_NONBLOCK | libc::EFD_SEMAPHORE)?;
+    let (value, is_semaphore) = ((value as u32).into(), flags & libc::EFD_SEMAPHORE != 0);
+    call.install_object(Object::Counter { value, is_semaphore, edges: Edges::default() }, flags)
 }
 
 /// The last descriptor of a socket with `SO_LINGER` waits until the peer has all its bytes.

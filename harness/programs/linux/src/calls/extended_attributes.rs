@@ -1,42 +1,92 @@
 //! The extended attributes of files. Only those of users can be set.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, HERE, only};
-use super::{Abort, Outcome};
+use super::{Abort, Arguments, Outcome, done};
 use crate::fs::{Change, Ino, Kind};
 
 const LONGEST_NAME: usize = 256;
 const LONGEST_VALUE: u64 = 1 << 16;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    use Sysno::*;
-    let [file, second, third, fourth, flags, _] = call.arguments;
-    let inode = match number {
-        getxattr | setxattr | listxattr | removexattr => call.find_at(HERE, file, 0)?,
-        lgetxattr | lsetxattr | llistxattr | lremovexattr => {
-            call.find_at(HERE, file, libc::AT_SYMLINK_NOFOLLOW)?
-        }
-        fgetxattr | fsetxattr | flistxattr | fremovexattr => call.open(call.file(file)?).inode,
-        _ => return Err(Abort::Unknown),
-    };
-    let inode = inode.ok_or(Errno::EOPNOTSUPP)?;
+pub(super) fn sys_getxattr(call: &mut Call<'_>, [path, name, value, size, ..]: Arguments) -> Outcome {
+    at_path(call, path, 0).and_then(|inode| get(call, inode, name, (value, size)))
+}
+
+pub(super) fn sys_setxattr(call: &mut Call<'_>, [path, name, value, size, flags, _]: Arguments) -> Outcome {
+    at_path(call, path, 0).and_then(|inode| set(call, inode, read_name(call, name)?, (value, size), flags))
+}
+
+pub(super) fn sys_listxattr(call: &mut Call<'_>, [path, names, size, ..]: Arguments) -> Outcome {
+    at_path(call, path, 0).and_then(|inode| list(call, inode, (names, size)))
+}
+
+pub(super) fn sys_removexattr(call: &mut Call<'_>, [path, name, ..]: Arguments) -> Outcome {
+    at_path(call, path, 0).and_then(|inode| remove(call, inode, name))
+}
+
+pub(super) fn sys_lgetxattr(call: &mut Call<'_>, [path, name, value, size, ..]: Arguments) -> Outcome {
+    at_path(call, path, libc::AT_SYMLINK_NOFOLLOW).and_then(|inode| get(call, inode, name, (value, size)))
+}
+
+pub(super) fn sys_lsetxattr(call: &mut Call<'_>, [path, name, value, size, flags, _]: Arguments) -> Outcome {
+    at_path(call, path, libc::AT_SYMLINK_NOFOLLOW)
+        .and_then(|inode| set(call, inode, read_name(call, name)?, (value, size), flags))
+}
+
+pub(super) fn sys_llistxattr(call: &mut Call<'_>, [path, names, size, ..]: Arguments) -> Outcome {
+    at_path(call, path, libc::AT_SYMLINK_NOFOLLOW).and_then(|inode| list(call, inode, (names, size)))
+}
+
+pub(super) fn sys_lremovexattr(call: &mut Call<'_>, [path, name, ..]: Arguments) -> Outcome {
+    at_path(call, path, libc::AT_SYMLINK_NOFOLLOW).and_then(|inode| remove(call, inode, name))
+}
+
+pub(super) fn sys_fgetxattr(call: &mut Call<'_>, [fd, name, value, size, ..]: Arguments) -> Outcome {
+    of_descriptor(call, fd).and_then(|inode| get(call, inode, name, (value, size)))
+}
+
+pub(super) fn sys_fsetxattr(call: &mut Call<'_>, [fd, name, value, size, flags, _]: Arguments) -> Outcome {
+    of_descriptor(call, fd).and_then(|inode| set(call, inode, read_name(call, name)?, (value, size), flags))
+}
+
+pub(super) fn sys_flistxattr(call: &mut Call<'_>, [fd, names, size, ..]: Arguments) -> Outcome {
+    of_descriptor(call, fd).and_then(|inode| list(call, inode, (names, size)))
+}
+
+pub(super) fn sys_fremovexattr(call: &mut Call<'_>, [fd, name, ..]: Arguments) -> Outcome {
+    of_descriptor(call, fd).and_then(|inode| remove(call, inode, name))
+}
+
+fn at_path(call: &mut Call<'_>, path: u64, flags: i32) -> Result<Ino, Abort> {
+    Ok(call.find_at(HERE, path, flags)?.ok_or(Errno::EOPNOTSUPP)?)
+}
+
+fn of_descriptor(call: &Call<'_>, fd: u64) -> Result<Ino, Abort> {
+    Ok(call.open(call.file(fd)?).inode.ok_or(Errno::EOPNOTSUPP)?)
+}
+
+fn read_name(call: &Call<'_>, address: u64) -> Result<Vec<u8>, Errno> {
+    call.memory
+        .string(address, LONGEST_NAME)
+        .map_err(|it| if it == Errno::EFAULT { it } else { Errno::ERANGE })
+}
+
+fn get(call: &Call<'_>, inode: Ino, name_at: u64, (address, room): (u64, u64)) -> Outcome {
+    let value = call.os.fs.inode(inode).attributes.extended.get(&read_name(call, name_at)?);
+    give(call, value.ok_or(Errno::ENODATA)?, address, room)
+}
+
+fn list(call: &Call<'_>, inode: Ino, (address, room): (u64, u64)) -> Outcome {
     let known = &call.os.fs.inode(inode).attributes.extended;
-    if matches!(number, listxattr | llistxattr | flistxattr) {
-        let names: Vec<u8> = known.keys().flat_map(|name| name.iter().copied().chain([0])).collect();
-        return give(call, &names, second, third);
-    }
-    let name = call
-        .memory
-        .string(second, LONGEST_NAME)
-        .map_err(|it| if it == Errno::EFAULT { it } else { Errno::ERANGE })?;
-    match (number, known.get(&name)) {
-        (setxattr | lsetxattr | fsetxattr, _) => set(call, inode, name, (third, fourth), flags),
-        (_, None) => Err(Errno::ENODATA.into()),
-        (getxattr | lgetxattr | fgetxattr, Some(value)) => give(call, value, third, fourth),
-        (_, Some(_)) => Ok(call.os.fs.change(inode, Change::Extended(name, None)).map(|()| 0)?),
-    }
+    let names: Vec<u8> = known.keys().flat_map(|name| name.iter().copied().chain([0])).collect();
+    give(call, &names, address, room)
+}
+
+fn remove(call: &mut Call<'_>, inode: Ino, name_at: u64) -> Outcome {
+    let name = read_name(call, name_at)?;
+    call.os.fs.inode(inode).attributes.extended.get(&name).ok_or(Errno::ENODATA)?;
+    done(call.os.fs.change(inode, Change::Extended(name, None)))
 }
 
 /// Without any room, only the length is wanted.

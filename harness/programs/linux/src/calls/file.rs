@@ -4,12 +4,11 @@ use std::ops::Range;
 
 use nix::errno::Errno;
 use stormglass_core::disk::{SECTOR, SyncId};
-use syscalls::Sysno;
 
 use super::buffers::Buffers;
 use super::call::{Call, HERE};
 use super::io::CHUNK;
-use super::{Abort, Outcome, Wait, limits};
+use super::{Abort, Arguments, Outcome, Wait, limits};
 use crate::descriptors::{FileId, Object};
 use crate::fs::{FileSystem, Ino, Place, Scope};
 use crate::interface::Notice;
@@ -17,41 +16,61 @@ use crate::paths::Follow;
 
 const PUNCH_HOLE: i32 = libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_KEEP_SIZE;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    match number {
-        Sysno::lseek => seek(call, call.file(first)?, second as i64, third as i32),
-        Sysno::fsync | Sysno::fdatasync => {
-            let id = call.file(first)?;
-            let is_stored = matches!(call.open(id).object, Object::File { .. } | Object::Folder { .. });
-            call.open(id).inode.filter(|_| is_stored).ok_or(Errno::EINVAL)?;
-            sync_file(call, id, &if number == Sysno::fsync { Scope::ALL } else { Scope::DATA })
-        }
-        Sysno::sync => sync(call, &FileSystem::begin_all_syncs).or_else(|abort| match abort {
-            Abort::Error(_) => Ok(0),
-            other => Err(other),
-        }),
-        Sysno::syncfs => {
-            call.file(first).map_err(Abort::from).and_then(|_| sync(call, &FileSystem::begin_all_syncs))
-        }
-        // These calls promise nothing.
-        Sysno::sync_file_range | Sysno::fadvise64 | Sysno::readahead => {
-            Ok(call.open(call.file(first)?).inode.map(|_| 0).ok_or(Errno::ESPIPE)?)
-        }
-        Sysno::truncate | Sysno::ftruncate if (second as i64) < 0 => Err(Errno::EINVAL.into()),
-        Sysno::truncate => {
-            let inode = call.find(HERE, first, Follow::Yes)?.existing()?;
-            call.os.fs.allows(inode, libc::W_OK)?;
-            set_len(call, inode, second)
-        }
-        Sysno::ftruncate => {
-            let file = call.open(call.file(first)?);
-            let inode = file.inode.filter(|_| file.can_write()).ok_or(Errno::EINVAL)?;
-            set_len(call, inode, second)
-        }
-        Sysno::fallocate => allocate(call, call.file(first)?, second as i32, third as i64, fourth as i64),
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_lseek(call: &mut Call<'_>, [fd, offset, whence, ..]: Arguments) -> Outcome {
+    seek(call, call.file(fd)?, offset as i64, whence as i32)
+}
+
+pub(super) fn sys_fsync(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    sync_file(call, stored_file(call, fd)?, &Scope::ALL)
+}
+
+pub(super) fn sys_fdatasync(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    sync_file(call, stored_file(call, fd)?, &Scope::DATA)
+}
+
+pub(super) fn sys_sync(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    sync(call, &FileSystem::begin_all_syncs).or_else(|abort| match abort {
+        Abort::Error(_) => Ok(0),
+        other => Err(other),
+    })
+}
+
+pub(super) fn sys_syncfs(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    call.file(fd).map_err(Abort::from).and_then(|_| sync(call, &FileSystem::begin_all_syncs))
+}
+
+pub(super) fn sys_fadvise64(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    // Like `readahead` and `sync_file_range`, which share this handler, it promises nothing.
+    Ok(call.open(call.file(fd)?).inode.map(|_| 0).ok_or(Errno::ESPIPE)?)
+}
+
+pub(super) fn sys_truncate(call: &mut Call<'_>, [path, length, ..]: Arguments) -> Outcome {
+    if (length as i64) < 0 {
+        return Err(Errno::EINVAL.into());
     }
+    let inode = call.find(HERE, path, Follow::Yes)?.existing()?;
+    call.os.fs.allows(inode, libc::W_OK)?;
+    set_len(call, inode, length)
+}
+
+pub(super) fn sys_ftruncate(call: &mut Call<'_>, [fd, length, ..]: Arguments) -> Outcome {
+    if (length as i64) < 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    let file = call.open(call.file(fd)?);
+    let inode = file.inode.filter(|_| file.can_write()).ok_or(Errno::EINVAL)?;
+    set_len(call, inode, length)
+}
+
+pub(super) fn sys_fallocate(call: &mut Call<'_>, [fd, mode, offset, length, ..]: Arguments) -> Outcome {
+    allocate(call, call.file(fd)?, mode as i32, offset as i64, length as i64)
+}
+
+/// The regular file or the folder of a descriptor.
+fn stored_file(call: &Call<'_>, fd: u64) -> Result<FileId, Errno> {
+    let id = call.file(fd)?;
+    let is_stored = matches!(call.open(id).object, Object::File { .. } | Object::Folder { .. });
+    is_stored.then_some(id).ok_or(Errno::EINVAL)
 }
 
 fn set_len(call: &mut Call<'_>, inode: Ino, len: u64) -> Outcome {

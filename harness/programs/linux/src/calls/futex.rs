@@ -1,41 +1,43 @@
 //! The call `futex`.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait, constants};
+use super::{Abort, Arguments, Outcome, Wait, constants};
 use crate::clock::{Base, Deadline};
 use crate::tasks::futex::{self, ANY_BITS, HAS_WAITERS, Key, OWNER_DIED};
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, ..] = call.arguments;
-    match number {
-        Sysno::futex => operate(call),
-        Sysno::set_robust_list if second != 24 => Err(Errno::EINVAL.into()),
-        Sysno::set_robust_list => {
-            call.own_thread().robust_list = first;
-            Ok(0)
-        }
-        Sysno::get_robust_list => {
-            let id = if first as i32 == 0 { call.thread } else { first as i32 };
-            call.memory
-                .write_words(second, [call.os.tasks.threads.get(&id).ok_or(Errno::ESRCH)?.robust_list])?;
-            call.write_optional(third, [24])
-        }
-        // Every thread is on the first core. The flag ends the registration.
-        Sysno::rseq if third == 0 && call.own_thread().sequences != 0 => Err(Errno::EBUSY.into()),
-        Sysno::rseq => {
-            call.memory.write_words(first, [if third == 0 { 0 } else { u64::MAX << 32 }])?;
-            call.own_thread().sequences = if third == 0 { first } else { 0 };
-            Ok(0)
-        }
-        Sysno::set_tid_address => {
-            call.own_thread().id_address = first;
-            Ok(call.thread as u64)
-        }
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_futex(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    operate(call)
+}
+
+pub(super) fn sys_set_robust_list(call: &mut Call<'_>, [head, len, ..]: Arguments) -> Outcome {
+    if len != 24 {
+        return Err(Errno::EINVAL.into());
     }
+    call.own_thread().robust_list = head;
+    Ok(0)
+}
+
+pub(super) fn sys_get_robust_list(call: &mut Call<'_>, [tid, head_at, len_at, ..]: Arguments) -> Outcome {
+    let id = if tid as i32 == 0 { call.thread } else { tid as i32 };
+    call.memory.write_words(head_at, [call.os.tasks.threads.get(&id).ok_or(Errno::ESRCH)?.robust_list])?;
+    call.write_optional(len_at, [24])
+}
+
+pub(super) fn sys_rseq(call: &mut Call<'_>, [addr, _, flags, ..]: Arguments) -> Outcome {
+    // A flag ends the registration.
+    if flags == 0 && call.own_thread().sequences != 0 {
+        return Err(Errno::EBUSY.into());
+    }
+    call.memory.write_words(addr, [if flags == 0 { 0 } else { u64::MAX << 32 }])?;
+    call.own_thread().sequences = if flags == 0 { addr } else { 0 };
+    Ok(0)
+}
+
+pub(super) fn sys_set_tid_address(call: &mut Call<'_>, [addr, ..]: Arguments) -> Outcome {
+    call.own_thread().id_address = addr;
+    Ok(call.thread as u64)
 }
 
 fn operate(call: &mut Call<'_>) -> Outcome {

@@ -2,11 +2,10 @@
 
 use libc::{POLLIN, POLLOUT, POLLRDHUP};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::buffers::Buffers;
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait, file, message, socket_options};
+use super::{Abort, Arguments, Outcome, Wait, file, message, socket_options};
 use crate::descriptors::{self, FileId, Object};
 use crate::fs::Device;
 use crate::interface::Notice;
@@ -18,26 +17,58 @@ pub(super) const CHUNK: usize = 256 << 10;
 const TRANSFER_FLAGS: i32 =
     libc::RWF_HIPRI | libc::RWF_NOWAIT | libc::RWF_DSYNC | libc::RWF_SYNC | libc::RWF_APPEND;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [descriptor, address, count, offset, _, flags] = call.arguments;
-    let (one, vector) =
-        (|| Buffers::one(address, count), |call: &Call<'_>| Buffers::vector(call.memory, address, count));
-    let optional = Some(offset).filter(|&offset| offset as i64 != -1);
-    match number {
-        Sysno::read => read(call, descriptor, &one(), None),
-        Sysno::write => write(call, descriptor, &one(), None, 0),
-        Sysno::readv => read(call, descriptor, &vector(call)?, None),
-        Sysno::writev => write(call, descriptor, &vector(call)?, None, 0),
-        Sysno::pread64 => read(call, descriptor, &one(), Some(offset)),
-        Sysno::pwrite64 => write(call, descriptor, &one(), Some(offset), 0),
-        Sysno::preadv => read(call, descriptor, &vector(call)?, Some(offset)),
-        Sysno::pwritev => write(call, descriptor, &vector(call)?, Some(offset), 0),
-        Sysno::preadv2 | Sysno::pwritev2 if flags as i32 & !TRANSFER_FLAGS != 0 => {
-            call.refuse(format!("{number} with the flags {flags:#x}"), Errno::EOPNOTSUPP)
-        }
-        Sysno::preadv2 => read(call, descriptor, &vector(call)?, optional),
-        Sysno::pwritev2 => write(call, descriptor, &vector(call)?, optional, flags as i32),
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_read(call: &mut Call<'_>, [fd, buf, count, ..]: Arguments) -> Outcome {
+    read(call, fd, &Buffers::one(buf, count), None)
+}
+
+pub(super) fn sys_write(call: &mut Call<'_>, [fd, buf, count, ..]: Arguments) -> Outcome {
+    write(call, fd, &Buffers::one(buf, count), None, 0)
+}
+
+pub(super) fn sys_readv(call: &mut Call<'_>, [fd, iov, count, ..]: Arguments) -> Outcome {
+    read(call, fd, &Buffers::vector(call.memory, iov, count)?, None)
+}
+
+pub(super) fn sys_writev(call: &mut Call<'_>, [fd, iov, count, ..]: Arguments) -> Outcome {
+    write(call, fd, &Buffers::vector(call.memory, iov, count)?, None, 0)
+}
+
+pub(super) fn sys_pread64(call: &mut Call<'_>, [fd, buf, count, offset, ..]: Arguments) -> Outcome {
+    read(call, fd, &Buffers::one(buf, count), Some(offset))
+}
+
+pub(super) fn sys_pwrite64(call: &mut Call<'_>, [fd, buf, count, offset, ..]: Arguments) -> Outcome {
+    write(call, fd, &Buffers::one(buf, count), Some(offset), 0)
+}
+
+pub(super) fn sys_preadv(call: &mut Call<'_>, [fd, iov, count, offset, ..]: Arguments) -> Outcome {
+    read(call, fd, &Buffers::vector(call.memory, iov, count)?, Some(offset))
+}
+
+pub(super) fn sys_pwritev(call: &mut Call<'_>, [fd, iov, count, offset, ..]: Arguments) -> Outcome {
+    write(call, fd, &Buffers::vector(call.memory, iov, count)?, Some(offset), 0)
+}
+
+pub(super) fn sys_preadv2(call: &mut Call<'_>, [fd, iov, count, offset, _, flags]: Arguments) -> Outcome {
+    check_flags(call, "preadv2", flags)?;
+    read(call, fd, &Buffers::vector(call.memory, iov, count)?, (offset as i64 != -1).then_some(offset))
+}
+
+pub(super) fn sys_pwritev2(call: &mut Call<'_>, [fd, iov, count, offset, _, flags]: Arguments) -> Outcome {
+    check_flags(call, "pwritev2", flags)?;
+    write(
+        call,
+        fd,
+        &Buffers::vector(call.memory, iov, count)?,
+        (offset as i64 != -1).then_some(offset),
+        flags as i32,
+    )
+}
+
+fn check_flags(call: &mut Call<'_>, name: &str, flags: u64) -> Outcome {
+    match flags as i32 & !TRANSFER_FLAGS {
+        0 => Ok(0),
+        _ => call.refuse(format!("{name} with the flags {flags:#x}"), Errno::EOPNOTSUPP),
     }
 }
 

@@ -2,10 +2,9 @@
 
 use libc::{RLIMIT_AS, RLIMIT_CPU, RLIMIT_DATA, RLIMIT_FSIZE, RLIMIT_NOFILE, RLIMIT_NPROC, RLIMIT_STACK};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::Call;
-use super::{Abort, Outcome};
+use super::{Abort, Arguments, Outcome};
 use crate::credentials::Capability;
 use crate::tasks::Id;
 use crate::tasks::signals::{self, Info, Target};
@@ -18,14 +17,16 @@ const LARGEST_STACK: u64 = 120 << 20;
 /// The real process has these limits too, each with its first value.
 const REAL: [(u32, u64); 3] = [(RLIMIT_STACK, 8 << 20), (RLIMIT_AS, u64::MAX), (RLIMIT_DATA, u64::MAX)];
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    match number {
-        Sysno::prlimit64 => limit(call, first as Id, second as u32, third, fourth),
-        Sysno::getrlimit => limit(call, 0, first as u32, 0, second),
-        Sysno::setrlimit => limit(call, 0, first as u32, second, 0),
-        _ => Err(Abort::Unknown),
-    }
+pub(super) fn sys_prlimit64(call: &mut Call<'_>, [pid, resource, new, old, ..]: Arguments) -> Outcome {
+    limit(call, pid as Id, resource as u32, new, old)
+}
+
+pub(super) fn sys_getrlimit(call: &mut Call<'_>, [resource, limits, ..]: Arguments) -> Outcome {
+    limit(call, 0, resource as u32, 0, limits)
+}
+
+pub(super) fn sys_setrlimit(call: &mut Call<'_>, [resource, limits, ..]: Arguments) -> Outcome {
+    limit(call, 0, resource as u32, limits, 0)
 }
 
 fn limit(call: &mut Call<'_>, id: Id, resource: u32, new: u64, old: u64) -> Outcome {

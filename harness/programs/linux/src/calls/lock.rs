@@ -1,20 +1,15 @@
 //! Locks of whole files and of ranges of bytes.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Pending, Wait};
+use super::{Arguments, Outcome, Pending, Wait};
 use crate::descriptors::{FileId, Object};
 use crate::fs::{Lock, Owner};
 use crate::tasks::{State, Thread};
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [descriptor, operation, ..] = call.arguments;
-    match number {
-        Sysno::flock => lock_file(call, call.file(descriptor)?, operation as i32),
-        _ => Err(Abort::Unknown),
-    }
+pub(super) fn sys_flock(call: &mut Call<'_>, [fd, operation, ..]: Arguments) -> Outcome {
+    lock_file(call, call.file(fd)?, operation as i32)
 }
 
 fn lock_file(call: &mut Call<'_>, id: FileId, operation: i32) -> Outcome {

@@ -5,10 +5,9 @@ use std::ops::Range;
 use nix::errno::Errno;
 use stormglass_tracer::Loaded;
 use stormglass_tracer::{Mapping, Memory};
-use syscalls::Sysno;
 
 use super::call::{Call, only};
-use super::{Abort, Outcome, file};
+use super::{Abort, Arguments, Outcome, file};
 use crate::descriptors::Object;
 use crate::fs::{Device, PAGE, Scope};
 use crate::tasks::futex::SharedMapping;
@@ -17,34 +16,40 @@ const ANONYMOUS: u64 = 1 << 63;
 /// `MPOL_F_MEMS_ALLOWED`.
 const ALLOWED_NODES: u64 = 4;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [address, len, flags, ..] = call.arguments;
-    match number {
-        Sysno::mmap if !is_private_memory(call) => map(call),
-        // Only those stop that are for code.
-        Sysno::mmap | Sysno::mprotect => {
-            let arguments = call.arguments;
-            Ok(call.own_thread().real.allow_code(number.id().into(), arguments)??)
-        }
-        Sysno::mincore if !address.is_multiple_of(PAGE) => Err(Errno::EINVAL.into()),
-        Sysno::mincore => match shared_files(call.memory, address..address.saturating_add(len)) {
-            (_, true) => Err(Errno::ENOMEM.into()),
-            _ => Ok(call
-                .memory
-                .write(flags, &vec![1; len.div_ceil(PAGE).min(1 << 26) as usize])
-                .map(|()| 0)?),
-        },
-        // The machine has one node of memory.
-        Sysno::mbind | Sysno::set_mempolicy => Ok(0),
-        Sysno::get_mempolicy => {
-            (address != 0).then(|| call.write_int(address, 0)).transpose()?;
-            call.write_optional(len, [(call.arguments[4] & ALLOWED_NODES != 0).into()])
-        }
-        Sysno::msync => sync(call, address, len, flags),
-        // Nothing is ever swapped out.
-        Sysno::mlock | Sysno::mlock2 | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_mmap(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    if is_private_memory(call) { allow_code(call, libc::SYS_mmap) } else { map(call) }
+}
+
+pub(super) fn sys_mprotect(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    allow_code(call, libc::SYS_mprotect)
+}
+
+pub(super) fn sys_mincore(call: &mut Call<'_>, [address, len, pages, ..]: Arguments) -> Outcome {
+    if !address.is_multiple_of(PAGE) {
+        return Err(Errno::EINVAL.into());
     }
+    match shared_files(call.memory, address..address.saturating_add(len)) {
+        (_, true) => Err(Errno::ENOMEM.into()),
+        _ => Ok(call.memory.write(pages, &vec![1; len.div_ceil(PAGE).min(1 << 26) as usize]).map(|()| 0)?),
+    }
+}
+
+pub(super) fn sys_get_mempolicy(
+    call: &mut Call<'_>,
+    [mode_at, nodes_at, _, _, flags, _]: Arguments,
+) -> Outcome {
+    (mode_at != 0).then(|| call.write_int(mode_at, 0)).transpose()?;
+    call.write_optional(nodes_at, [(flags & ALLOWED_NODES != 0).into()])
+}
+
+pub(super) fn sys_msync(call: &mut Call<'_>, [address, len, flags, ..]: Arguments) -> Outcome {
+    sync(call, address, len, flags)
+}
+
+/// A call for private memory stops only if that is for code.
+fn allow_code(call: &mut Call<'_>, number: i64) -> Outcome {
+    let arguments = call.arguments;
+    Ok(call.own_thread().real.allow_code(number, arguments)??)
 }
 
 fn is_private_memory(call: &Call<'_>) -> bool {

@@ -2,14 +2,13 @@
 
 use libc::{MSG_PEEK, MSG_TRUNC, POLLIN};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::addresses::Address;
 use super::buffers::Buffers;
 use super::call::Call;
 use super::control_messages::{self, Control};
 use super::socket::{Socket, socket_of};
-use super::{Abort, Outcome, io, netlink};
+use super::{Abort, Arguments, Outcome, io, netlink};
 use crate::descriptors::unix::{Binding, Identity, Purpose, SocketId};
 use crate::descriptors::{self, FileId};
 use crate::interface::Notice;
@@ -40,30 +39,36 @@ pub(super) struct Received {
     files: Vec<FileId>,
 }
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [descriptor, address, third, fourth, fifth, sixth] = call.arguments;
-    match number {
-        Sysno::sendto => {
-            let to = (fifth != 0).then(|| Address::read(call, fifth, sixth)).transpose()?;
-            send(
-                call,
-                call.file(descriptor)?,
-                &Buffers::one(address, third),
-                fourth as i32,
-                &Envelope { address: to, ..Envelope::default() },
-            )
-        }
-        Sysno::recvfrom => {
-            let received =
-                receive(call, call.file(descriptor)?, &Buffers::one(address, third), fourth as i32)?;
-            Ok(received.sender.write(call, fifth, sixth).map(|()| received.len)?)
-        }
-        Sysno::sendmsg => send_message(call, call.file(descriptor)?, address, third as i32),
-        Sysno::recvmsg => receive_message(call, call.file(descriptor)?, address, third as i32),
-        Sysno::sendmmsg => batch(call, send_message),
-        Sysno::recvmmsg => batch(call, receive_message),
-        _ => Err(Abort::Unknown),
-    }
+pub(super) fn sys_sendto(call: &mut Call<'_>, [fd, buf, count, flags, addr, addr_len]: Arguments) -> Outcome {
+    let to = (addr != 0).then(|| Address::read(call, addr, addr_len)).transpose()?;
+    send(
+        call,
+        call.file(fd)?,
+        &Buffers::one(buf, count),
+        flags as i32,
+        &Envelope { address: to, ..Envelope::default() },
+    )
+}
+
+pub(super) fn sys_recvfrom(call: &mut Call<'_>, [fd, buf, count, flags, addr, len_at]: Arguments) -> Outcome {
+    let received = receive(call, call.file(fd)?, &Buffers::one(buf, count), flags as i32)?;
+    Ok(received.sender.write(call, addr, len_at).map(|()| received.len)?)
+}
+
+pub(super) fn sys_sendmsg(call: &mut Call<'_>, [fd, msg, flags, ..]: Arguments) -> Outcome {
+    send_message(call, call.file(fd)?, msg, flags as i32)
+}
+
+pub(super) fn sys_recvmsg(call: &mut Call<'_>, [fd, msg, flags, ..]: Arguments) -> Outcome {
+    receive_message(call, call.file(fd)?, msg, flags as i32)
+}
+
+pub(super) fn sys_sendmmsg(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    batch(call, send_message)
+}
+
+pub(super) fn sys_recvmmsg(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    batch(call, receive_message)
 }
 
 /// Transfers several messages. Only the first one can block.

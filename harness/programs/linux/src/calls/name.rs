@@ -1,38 +1,86 @@
 //! Creates, removes and changes names: folders, links and special files.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, HERE, only};
-use super::{Abort, Outcome, file};
+use super::{Abort, Arguments, Outcome, done, file};
 use crate::fs::{Content, Folder, Kind, Renaming, Scope};
 use crate::paths::Follow;
 
 /// The descriptor of a folder, and the address of a path.
 type At = (u64, u64);
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, _] = call.arguments;
-    let done = match number {
-        Sysno::mkdir => make(call, (HERE, first), libc::S_IFDIR | second as u32 & 0o1777),
-        Sysno::mkdirat => make(call, (first, second), libc::S_IFDIR | third as u32 & 0o1777),
-        Sysno::mknod => make_special(call, (HERE, first), second as u32),
-        Sysno::mknodat => make_special(call, (first, second), third as u32),
-        Sysno::unlink => remove(call, (HERE, first), false),
-        Sysno::rmdir => remove(call, (HERE, first), true),
-        Sysno::unlinkat => remove(call, (first, second), only(third, libc::AT_REMOVEDIR)? != 0),
-        Sysno::rename => return rename(call, (HERE, first), (HERE, second), 0),
-        Sysno::renameat => return rename(call, (first, second), (third, fourth), 0),
-        Sysno::renameat2 => return rename(call, (first, second), (third, fourth), fifth as u32),
-        Sysno::link => link(call, (HERE, first), (HERE, second), 0),
-        Sysno::linkat => link(call, (first, second), (third, fourth), fifth),
-        Sysno::symlink => symlink(call, first, (HERE, second)),
-        Sysno::symlinkat => symlink(call, first, (second, third)),
-        Sysno::readlink => return read_link(call, (HERE, first), second, third as i32),
-        Sysno::readlinkat => return read_link(call, (first, second), third, fourth as i32),
-        _ => return Err(Abort::Unknown),
-    };
-    Ok(done.map(|()| 0)?)
+pub(super) fn sys_mkdir(call: &mut Call<'_>, [path, mode, ..]: Arguments) -> Outcome {
+    done(make(call, (HERE, path), libc::S_IFDIR | mode as u32 & 0o1777))
+}
+
+pub(super) fn sys_mkdirat(call: &mut Call<'_>, [dirfd, path, mode, ..]: Arguments) -> Outcome {
+    done(make(call, (dirfd, path), libc::S_IFDIR | mode as u32 & 0o1777))
+}
+
+pub(super) fn sys_mknod(call: &mut Call<'_>, [path, mode, ..]: Arguments) -> Outcome {
+    done(make_special(call, (HERE, path), mode as u32))
+}
+
+pub(super) fn sys_mknodat(call: &mut Call<'_>, [dirfd, path, mode, ..]: Arguments) -> Outcome {
+    done(make_special(call, (dirfd, path), mode as u32))
+}
+
+pub(super) fn sys_unlink(call: &mut Call<'_>, [path, ..]: Arguments) -> Outcome {
+    done(remove(call, (HERE, path), false))
+}
+
+pub(super) fn sys_rmdir(call: &mut Call<'_>, [path, ..]: Arguments) -> Outcome {
+    done(remove(call, (HERE, path), true))
+}
+
+pub(super) fn sys_unlinkat(call: &mut Call<'_>, [dirfd, path, flags, ..]: Arguments) -> Outcome {
+    done(remove(call, (dirfd, path), only(flags, libc::AT_REMOVEDIR)? != 0))
+}
+
+pub(super) fn sys_rename(call: &mut Call<'_>, [oldpath, newpath, ..]: Arguments) -> Outcome {
+    rename(call, (HERE, oldpath), (HERE, newpath), 0)
+}
+
+pub(super) fn sys_renameat(
+    call: &mut Call<'_>,
+    [olddirfd, oldpath, newdirfd, newpath, ..]: Arguments,
+) -> Outcome {
+    rename(call, (olddirfd, oldpath), (newdirfd, newpath), 0)
+}
+
+pub(super) fn sys_renameat2(
+    call: &mut Call<'_>,
+    [olddirfd, oldpath, newdirfd, newpath, flags, _]: Arguments,
+) -> Outcome {
+    rename(call, (olddirfd, oldpath), (newdirfd, newpath), flags as u32)
+}
+
+pub(super) fn sys_link(call: &mut Call<'_>, [oldpath, newpath, ..]: Arguments) -> Outcome {
+    done(link(call, (HERE, oldpath), (HERE, newpath), 0))
+}
+
+pub(super) fn sys_linkat(
+    call: &mut Call<'_>,
+    [olddirfd, oldpath, newdirfd, newpath, flags, _]: Arguments,
+) -> Outcome {
+    done(link(call, (olddirfd, oldpath), (newdirfd, newpath), flags))
+}
+
+pub(super) fn sys_symlink(call: &mut Call<'_>, [target, path, ..]: Arguments) -> Outcome {
+    done(symlink(call, target, (HERE, path)))
+}
+
+pub(super) fn sys_symlinkat(call: &mut Call<'_>, [target, dirfd, path, ..]: Arguments) -> Outcome {
+    done(symlink(call, target, (dirfd, path)))
+}
+
+pub(super) fn sys_readlink(call: &mut Call<'_>, [path, buf, size, ..]: Arguments) -> Outcome {
+    read_link(call, (HERE, path), buf, size as i32)
+}
+
+pub(super) fn sys_readlinkat(call: &mut Call<'_>, [dirfd, path, buf, size, ..]: Arguments) -> Outcome {
+    read_link(call, (dirfd, path), buf, size as i32)
 }
 
 fn make(call: &mut Call<'_>, (folder, path): At, mode: u32) -> Result<(), Errno> {

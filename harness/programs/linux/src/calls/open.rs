@@ -5,10 +5,9 @@ use libc::{
 };
 use nix::errno::Errno;
 use stormglass_core::random::mix;
-use syscalls::Sysno;
 
 use super::call::{Call, HERE, OnSignal, only};
-use super::{Abort, Outcome, Wait, terminal};
+use super::{Arguments, Outcome, Wait, terminal};
 use crate::credentials::Capability;
 use crate::descriptors::{FileId, Object, Pipe};
 use crate::fs::{Content, Ino, Inode, Kind, PROC, Place, TERMINALS, is_shared};
@@ -20,50 +19,67 @@ const OPENING: i32 = O_CREAT | O_EXCL | O_TRUNC | libc::O_NOCTTY | libc::O_CLOEX
 /// Linux sets this flag by itself, and libc defines it as 0.
 const LARGE_FILE: i32 = 0o100_000;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    match number {
-        Sysno::openat => open(call, first, second, third as i32, fourth as u32),
-        Sysno::openat2 => match call.memory.words(third)? {
-            _ if fourth < 24 => Err(Errno::EINVAL.into()),
-            [flags, mode, 0] => open(call, first, second, flags as i32, mode as u32),
-            _ => call.refuse("openat2 with RESOLVE flags", Errno::ENOSYS),
-        },
-        Sysno::open => open(call, HERE, first, second as i32, third as u32),
-        Sysno::creat => open(call, HERE, first, O_CREAT | O_WRONLY | O_TRUNC, second as u32),
-        Sysno::memfd_create => {
-            let flags = only(second, 0x1b)?;
-            let (name, inode) =
-                ([b"memfd:", &call.path(first)?[..]].concat(), call.os.fs.add_memory_file(0o777));
-            call.os.fs.inode_mut(inode).name = name;
-            let file = open_inode(call, Object::File { offset: 0 }, inode, libc::O_RDWR);
-            call.install(file, if flags & libc::MFD_CLOEXEC as i32 == 0 { 0 } else { libc::O_CLOEXEC })
-        }
-        Sysno::getdents64 => list(call, call.file(first)?, second, third as u32 as usize),
-        Sysno::chdir | Sysno::chroot => {
-            let inode = call.find(HERE, first, Follow::Yes)?.existing()?;
-            change_folder(call, inode, number == Sysno::chroot)
-        }
-        Sysno::fchdir => {
-            change_folder(call, call.open(call.any_file(first)?).inode.ok_or(Errno::ENOTDIR)?, false)
-        }
-        Sysno::getcwd => {
-            let folder = call.own_process().folder;
-            let root = call.own_process().root;
-            let [whole, root] = [folder, root].map(|it| call.os.fs.path_of(it));
-            let inside =
-                whole.strip_prefix(&root[..]).filter(|rest| rest.first().is_none_or(|&it| it == b'/'));
-            let path =
-                [inside.map_or(&whole[..], |rest| if rest.is_empty() { b"/" } else { rest }), &[0]].concat();
-            match call.os.fs.inode(folder).links {
-                0 => Err(Errno::ENOENT.into()),
-                _ if path.len() as u64 > second => Err(Errno::ERANGE.into()),
-                _ => Ok(call.memory.write(first, &path).map(|()| path.len() as u64)?),
-            }
-        }
-        Sysno::umask => Ok(std::mem::replace(&mut call.own_process().umask, first as u32 & 0o777).into()),
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_openat(call: &mut Call<'_>, [dirfd, path, flags, mode, ..]: Arguments) -> Outcome {
+    open(call, dirfd, path, flags as i32, mode as u32)
+}
+
+pub(super) fn sys_openat2(call: &mut Call<'_>, [dirfd, path, how, size, ..]: Arguments) -> Outcome {
+    match call.memory.words(how)? {
+        _ if size < 24 => Err(Errno::EINVAL.into()),
+        [flags, mode, 0] => open(call, dirfd, path, flags as i32, mode as u32),
+        _ => call.refuse("openat2 with RESOLVE flags", Errno::ENOSYS),
     }
+}
+
+pub(super) fn sys_open(call: &mut Call<'_>, [path, flags, mode, ..]: Arguments) -> Outcome {
+    open(call, HERE, path, flags as i32, mode as u32)
+}
+
+pub(super) fn sys_creat(call: &mut Call<'_>, [path, mode, ..]: Arguments) -> Outcome {
+    open(call, HERE, path, O_CREAT | O_WRONLY | O_TRUNC, mode as u32)
+}
+
+pub(super) fn sys_memfd_create(call: &mut Call<'_>, [name_at, flags, ..]: Arguments) -> Outcome {
+    let flags = only(flags, 0x1b)?;
+    let (name, inode) = ([b"memfd:", &call.path(name_at)?[..]].concat(), call.os.fs.add_memory_file(0o777));
+    call.os.fs.inode_mut(inode).name = name;
+    let file = open_inode(call, Object::File { offset: 0 }, inode, libc::O_RDWR);
+    call.install(file, if flags & libc::MFD_CLOEXEC as i32 == 0 { 0 } else { libc::O_CLOEXEC })
+}
+
+pub(super) fn sys_getdents64(call: &mut Call<'_>, [fd, buf, size, ..]: Arguments) -> Outcome {
+    list(call, call.file(fd)?, buf, size as u32 as usize)
+}
+
+pub(super) fn sys_chdir(call: &mut Call<'_>, [path, ..]: Arguments) -> Outcome {
+    let inode = call.find(HERE, path, Follow::Yes)?.existing()?;
+    change_folder(call, inode, false)
+}
+
+pub(super) fn sys_chroot(call: &mut Call<'_>, [path, ..]: Arguments) -> Outcome {
+    let inode = call.find(HERE, path, Follow::Yes)?.existing()?;
+    change_folder(call, inode, true)
+}
+
+pub(super) fn sys_fchdir(call: &mut Call<'_>, [fd, ..]: Arguments) -> Outcome {
+    change_folder(call, call.open(call.any_file(fd)?).inode.ok_or(Errno::ENOTDIR)?, false)
+}
+
+pub(super) fn sys_getcwd(call: &mut Call<'_>, [buf, size, ..]: Arguments) -> Outcome {
+    let folder = call.own_process().folder;
+    let root = call.own_process().root;
+    let [whole, root] = [folder, root].map(|it| call.os.fs.path_of(it));
+    let inside = whole.strip_prefix(&root[..]).filter(|rest| rest.first().is_none_or(|&it| it == b'/'));
+    let path = [inside.map_or(&whole[..], |rest| if rest.is_empty() { b"/" } else { rest }), &[0]].concat();
+    match call.os.fs.inode(folder).links {
+        0 => Err(Errno::ENOENT.into()),
+        _ if path.len() as u64 > size => Err(Errno::ERANGE.into()),
+        _ => Ok(call.memory.write(buf, &path).map(|()| path.len() as u64)?),
+    }
+}
+
+pub(super) fn sys_umask(call: &mut Call<'_>, [mask, ..]: Arguments) -> Outcome {
+    Ok(std::mem::replace(&mut call.own_process().umask, mask as u32 & 0o777).into())
 }
 
 fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> Outcome {

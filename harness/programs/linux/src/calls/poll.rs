@@ -3,48 +3,99 @@
 use libc::{POLLERR, POLLHUP, POLLIN, POLLOUT, POLLPRI};
 use nix::errno::Errno;
 use stormglass_tracer::arch::{EPOLL_EVENT_SIZE, decode_epoll_event, encode_epoll_event};
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, only, words_of};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Arguments, Outcome, Wait};
 use crate::clock::{MICROSECOND, MILLISECOND, Nanos};
 use crate::descriptors::{self, Object, epoll};
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, sixth] = call.arguments;
-    let milliseconds =
-        |timeout: u64| (timeout as i32 >= 0).then(|| Nanos::from(timeout as i32) * MILLISECOND);
-    let (timeout, (mask, mask_size)) = match number {
-        Sysno::epoll_wait => (milliseconds(fourth), (0, 0)),
-        Sysno::epoll_pwait => (milliseconds(fourth), (fifth, sixth)),
-        Sysno::epoll_pwait2 => (call.span(fourth, 1)?, (fifth, sixth)),
-        Sysno::poll => (milliseconds(third), (0, 0)),
-        Sysno::ppoll => (call.span(third, 1)?, (fourth, fifth)),
-        Sysno::select => (call.span(fifth, MICROSECOND)?, (0, 0)),
-        Sysno::pselect6 => {
-            (call.span(fifth, 1)?, if sixth == 0 { (0, 0) } else { call.memory.words(sixth)?.into() })
-        }
-        Sysno::epoll_ctl => return control(call, first, second as i32, third, fourth),
-        Sysno::epoll_create if first as i32 <= 0 => return Err(Errno::EINVAL.into()),
-        Sysno::epoll_create => return call.install_object(Object::Epoll(epoll::Epoll::default()), 0),
-        Sysno::epoll_create1 => {
-            return call
-                .install_object(Object::Epoll(epoll::Epoll::default()), only(first, libc::O_CLOEXEC)?);
-        }
-        _ => return Err(Abort::Unknown),
-    };
+/// The address and the size of a mask, for a call that leaves the signals as they are.
+const NO_MASK: [u64; 2] = [0; 2];
+
+pub(super) fn sys_epoll_wait(call: &mut Call<'_>, [epfd, events, count, timeout, ..]: Arguments) -> Outcome {
+    wait(call, milliseconds(timeout), NO_MASK, None, |call| take_events(call, epfd, events, count as i32))
+}
+
+pub(super) fn sys_epoll_pwait(
+    call: &mut Call<'_>,
+    [epfd, events, count, timeout, mask, size]: Arguments,
+) -> Outcome {
+    wait(call, milliseconds(timeout), [mask, size], None, |call| {
+        take_events(call, epfd, events, count as i32)
+    })
+}
+
+pub(super) fn sys_epoll_pwait2(
+    call: &mut Call<'_>,
+    [epfd, events, count, timeout, mask, size]: Arguments,
+) -> Outcome {
+    wait(call, call.span(timeout, 1)?, [mask, size], None, |call| {
+        take_events(call, epfd, events, count as i32)
+    })
+}
+
+pub(super) fn sys_poll(call: &mut Call<'_>, [fds, count, timeout, ..]: Arguments) -> Outcome {
+    wait(call, milliseconds(timeout), NO_MASK, None, |call| poll(call, fds, count))
+}
+
+pub(super) fn sys_ppoll(call: &mut Call<'_>, [fds, count, timeout, mask, size, _]: Arguments) -> Outcome {
+    wait(call, call.span(timeout, 1)?, [mask, size], Some((timeout, 1)), |call| poll(call, fds, count))
+}
+
+pub(super) fn sys_select(
+    call: &mut Call<'_>,
+    [count, read, write, except, timeout, _]: Arguments,
+) -> Outcome {
+    wait(call, call.span(timeout, MICROSECOND)?, NO_MASK, Some((timeout, MICROSECOND)), |call| {
+        select(call, count as i32, [read, write, except])
+    })
+}
+
+pub(super) fn sys_pselect6(
+    call: &mut Call<'_>,
+    [count, read, write, except, timeout, mask_at]: Arguments,
+) -> Outcome {
+    let span = call.span(timeout, 1)?;
+    let mask = if mask_at == 0 { NO_MASK } else { call.memory.words(mask_at)? };
+    wait(call, span, mask, Some((timeout, 1)), |call| select(call, count as i32, [read, write, except]))
+}
+
+pub(super) fn sys_epoll_ctl(call: &mut Call<'_>, [epfd, op, fd, event, ..]: Arguments) -> Outcome {
+    control(call, epfd, op as i32, fd, event)
+}
+
+pub(super) fn sys_epoll_create(call: &mut Call<'_>, [size, ..]: Arguments) -> Outcome {
+    if size as i32 <= 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    call.install_object(Object::Epoll(epoll::Epoll::default()), 0)
+}
+
+pub(super) fn sys_epoll_create1(call: &mut Call<'_>, [flags, ..]: Arguments) -> Outcome {
+    call.install_object(Object::Epoll(epoll::Epoll::default()), only(flags, libc::O_CLOEXEC)?)
+}
+
+fn milliseconds(timeout: u64) -> Option<Nanos> {
+    (timeout as i32 >= 0).then(|| Nanos::from(timeout as i32) * MILLISECOND)
+}
+
+/// Looks at files with a timeout and a mask of signals. `remaining` has the address and the unit for the time that is left.
+fn wait(
+    call: &mut Call<'_>,
+    timeout: Option<Nanos>,
+    [mask, mask_size]: [u64; 2],
+    remaining: Option<(u64, Nanos)>,
+    look: impl FnOnce(&mut Call<'_>) -> Outcome,
+) -> Outcome {
     call.set_timeout(timeout);
     call.replace_mask(mask, mask_size)?;
     descriptors::fire_timers(call.os);
-    let (outcome, remaining) = match number {
-        Sysno::poll => (poll(call, first, second), (0, 1)),
-        Sysno::ppoll => (poll(call, first, second), (third, 1)),
-        Sysno::select => (select(call, first as i32, [second, third, fourth]), (fifth, MICROSECOND)),
-        Sysno::pselect6 => (select(call, first as i32, [second, third, fourth]), (fifth, 1)),
-        _ => (take_events(call, first, second, third as i32), (0, 1)),
-    };
-    if let (Some(left), false) = (call.time_left().min(timeout), matches!(outcome, Err(Abort::Blocked(_)))) {
-        _ = call.write_optional(remaining.0, words_of(left, remaining.1));
+    let outcome = look(call);
+    if let Some((address, unit)) = remaining
+        && let Some(left) = call.time_left().min(timeout)
+        && !matches!(outcome, Err(Abort::Blocked(_)))
+    {
+        _ = call.write_optional(address, words_of(left, unit));
     }
     call.restore_mask(outcome)
 }

@@ -1,10 +1,9 @@
 //! The ids, groups and settings of processes, their end, and waiting for it.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, only};
-use super::{Abort, Outcome, Wait, constants, users};
+use super::{Abort, Arguments, Outcome, Wait, done, users};
 use crate::descriptors::Object;
 use crate::interface::Exit;
 use crate::tasks::signals::Info;
@@ -21,50 +20,77 @@ const SETTINGS: [(i32, i32, u64); 4] = [
     (libc::PR_SET_NO_NEW_PRIVS, libc::PR_GET_NO_NEW_PRIVS, 1),
 ];
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, fifth, _] = call.arguments;
-    match number {
-        Sysno::getpid => Ok(call.process as u64),
-        Sysno::gettid => Ok(call.thread as u64),
-        Sysno::getppid => Ok(call.own_process().family.parent as u64),
-        Sysno::getpgrp => Ok(call.own_process().family.group as u64),
-        Sysno::getpgid => Ok(family(call, first as Id)?.group as u64),
-        Sysno::getsid => Ok(family(call, first as Id)?.session as u64),
-        Sysno::setpgid => set_group(call, first as Id, second as Id),
-        Sysno::setsid if call.os.tasks.families().any(|(_, it)| it.group == call.process) => {
-            Err(Errno::EPERM.into())
-        }
-        Sysno::setsid => {
-            let (id, family) = (call.process, &mut call.own_process().family);
-            (family.group, family.session) = (id, id);
-            Ok(id as u64)
-        }
-        Sysno::exit => {
-            tasks::end_thread(call.os, call.thread, first as u8);
-            Err(Abort::NoResult)
-        }
-        Sysno::exit_group => {
-            tasks::end_process(call.os, call.process, Exit::Status(first as u8));
-            Err(Abort::NoResult)
-        }
-        Sysno::wait4 => wait_for_status(call, first as Id, second, third, fourth),
-        Sysno::waitid => wait_for_info(call, (first as u32, second as Id), third, fourth, fifth),
-        Sysno::pidfd_open if first as Id <= 0 => Err(Errno::EINVAL.into()),
-        Sysno::pidfd_open => {
-            let flags = only(second, libc::O_NONBLOCK)?;
-            family(call, first as Id)?;
-            call.install_object(Object::Process(first as Id), flags | libc::O_CLOEXEC)
-        }
-        Sysno::prctl => match users::control(call, first as i32, [second, third]) {
-            Err(Abort::Unknown) => control(call, first as i32, second),
-            outcome => outcome,
-        },
-        Sysno::arch_prctl => {
-            let memory = call.memory;
-            Ok(call.own_thread().real.registers_mut().arch_prctl(first, second, memory).map(|()| 0)?)
-        }
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_getpid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(call.process as u64)
+}
+
+pub(super) fn sys_gettid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(call.thread as u64)
+}
+
+pub(super) fn sys_getppid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(call.own_process().family.parent as u64)
+}
+
+pub(super) fn sys_getpgrp(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(call.own_process().family.group as u64)
+}
+
+pub(super) fn sys_getpgid(call: &mut Call<'_>, [pid, ..]: Arguments) -> Outcome {
+    Ok(family(call, pid as Id)?.group as u64)
+}
+
+pub(super) fn sys_getsid(call: &mut Call<'_>, [pid, ..]: Arguments) -> Outcome {
+    Ok(family(call, pid as Id)?.session as u64)
+}
+
+pub(super) fn sys_setpgid(call: &mut Call<'_>, [pid, group, ..]: Arguments) -> Outcome {
+    set_group(call, pid as Id, group as Id)
+}
+
+pub(super) fn sys_setsid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    if call.os.tasks.families().any(|(_, it)| it.group == call.process) {
+        return Err(Errno::EPERM.into());
     }
+    let (id, family) = (call.process, &mut call.own_process().family);
+    (family.group, family.session) = (id, id);
+    Ok(id as u64)
+}
+
+pub(super) fn sys_exit(call: &mut Call<'_>, [status, ..]: Arguments) -> Outcome {
+    tasks::end_thread(call.os, call.thread, status as u8);
+    Err(Abort::NoResult)
+}
+
+pub(super) fn sys_exit_group(call: &mut Call<'_>, [status, ..]: Arguments) -> Outcome {
+    tasks::end_process(call.os, call.process, Exit::Status(status as u8));
+    Err(Abort::NoResult)
+}
+
+pub(super) fn sys_wait4(call: &mut Call<'_>, [pid, status, options, usage, ..]: Arguments) -> Outcome {
+    wait_for_status(call, pid as Id, status, options, usage)
+}
+
+pub(super) fn sys_waitid(call: &mut Call<'_>, [kind, id, info, options, usage, _]: Arguments) -> Outcome {
+    wait_for_info(call, (kind as u32, id as Id), info, options, usage)
+}
+
+pub(super) fn sys_pidfd_open(call: &mut Call<'_>, [pid, flags, ..]: Arguments) -> Outcome {
+    if pid as Id <= 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    let flags = only(flags, libc::O_NONBLOCK)?;
+    family(call, pid as Id)?;
+    call.install_object(Object::Process(pid as Id), flags | libc::O_CLOEXEC)
+}
+
+pub(super) fn sys_prctl(call: &mut Call<'_>, [option, argument, ..]: Arguments) -> Outcome {
+    control(call, option as i32, argument)
+}
+
+pub(super) fn sys_arch_prctl(call: &mut Call<'_>, [code, addr, ..]: Arguments) -> Outcome {
+    let memory = call.memory;
+    done(call.own_thread().real.registers_mut().arch_prctl(code, addr, memory))
 }
 
 fn family(call: &Call<'_>, id: Id) -> Result<Family, Errno> {
@@ -222,7 +248,7 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
         _ if let Some((setter, _, first)) = SETTINGS.into_iter().find(|it| it.1 == option) => {
             return Ok(*call.own_process().settings.get(&setter).unwrap_or(&first));
         }
-        _ => return call.refuse(format!("prctl {}", constants::process_control(option)), Errno::EINVAL),
+        _ => return users::control(call, option, [argument, call.arguments[2]]),
     }
     Ok(0)
 }

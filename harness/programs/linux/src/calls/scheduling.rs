@@ -2,77 +2,118 @@
 
 use libc::{SCHED_BATCH, SCHED_FIFO, SCHED_IDLE, SCHED_OTHER, SCHED_RESET_ON_FORK, SCHED_RR};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::Call;
-use super::{Abort, Outcome};
+use super::{Arguments, Outcome, done};
 use crate::credentials::Capability;
 use crate::tasks::{Id, Scheduling};
 
 /// The size of the first version of `struct sched_attr`.
 const ATTRIBUTES: u64 = 48;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, ..] = call.arguments;
-    let cores = u64::MAX >> (64 - call.os.config.cores.clamp(1, 64));
-    let done = match number {
-        Sysno::sched_getaffinity if second < 8 || !second.is_multiple_of(8) => Err(Errno::EINVAL),
-        Sysno::sched_getaffinity => {
-            let allowed = cores & !of(call, first).map_err(|_| Errno::ESRCH)?.avoided_cores;
-            return Ok(call.memory.write_words(third, [allowed]).map(|()| 8)?);
-        }
-        Sysno::sched_setaffinity => {
-            let mut wanted = [0; 8];
-            call.memory.read(third, &mut wanted[..second.min(8) as usize])?;
-            let own = of(call, first).map_err(|_| Errno::ESRCH)?;
-            Some(u64::from_le_bytes(wanted) & cores)
-                .filter(|&it| it != 0)
-                .map(|it| own.avoided_cores = !it)
-                .ok_or(Errno::EINVAL)
-        }
-        Sysno::getcpu => {
-            [first, second].into_iter().filter(|&at| at != 0).try_for_each(|at| call.write_int(at, 0))
-        }
-        Sysno::sched_get_priority_min => return Ok(*priorities(first as i32)?.start() as u64),
-        Sysno::sched_get_priority_max => return Ok(*priorities(first as i32)?.end() as u64),
-        // This is the parent of each command, and has no thread here.
-        Sysno::sched_getscheduler if first == 1 => return Ok(SCHED_OTHER as u64),
-        Sysno::sched_getscheduler => return Ok(of(call, first)?.policy as u64),
-        Sysno::sched_getparam | Sysno::sched_setparam if second == 0 => Err(Errno::EINVAL),
-        Sysno::sched_getparam => {
-            of(call, first).map(|own| own.priority).and_then(|it| call.write_int(second, it))
-        }
-        Sysno::sched_setparam => set_policy(call, first, None, call.read_int(second)?),
-        Sysno::sched_setscheduler if third == 0 => Err(Errno::EINVAL),
-        Sysno::sched_setscheduler => set_policy(call, first, Some(second as i32), call.read_int(third)?),
-        Sysno::sched_rr_get_interval => {
-            of(call, first).map(drop).and_then(|()| call.memory.write_words(second, [0, 4_000_000]))
-        }
-        Sysno::sched_getattr if third < ATTRIBUTES => Err(Errno::EINVAL),
-        Sysno::sched_getattr => {
-            let Scheduling { policy, priority, nice, .. } = *of(call, first)?;
-            let pair = |low: i32, high: i32| u64::from(low as u32) | (high as u64) << 32;
-            let words =
-                [pair(ATTRIBUTES as i32, policy & !SCHED_RESET_ON_FORK), 0, pair(nice, priority), 0, 0, 0];
-            call.memory.write_words(second, words)
-        }
-        Sysno::sched_setattr => {
-            let [head, _, both] = call.memory.words(second)?;
-            set_policy(call, first, Some((head >> 32) as i32), (both >> 32) as i32)?;
-            set_nice(call, libc::PRIO_PROCESS, first as Id, both as i32)
-        }
-        Sysno::getpriority => {
-            let meant = meant(call, first as u32, second as Id)?;
-            return Ok((20
-                - meant.iter().map(|&id| call.os.tasks.thread(id).scheduling.nice).min().unwrap_or(0))
-                as u64);
-        }
-        Sysno::setpriority => set_nice(call, first as u32, second as Id, third as i32),
-        Sysno::ioprio_get => return Ok(of(call, second)?.io_priority),
-        Sysno::ioprio_set => of(call, second).map(|own| own.io_priority = third & 0xffff),
-        _ => return Err(Abort::Unknown),
-    };
-    Ok(done.map(|()| 0)?)
+pub(super) fn sys_sched_getaffinity(call: &mut Call<'_>, [pid, size, mask, ..]: Arguments) -> Outcome {
+    let cores = cores(call);
+    if size < 8 || !size.is_multiple_of(8) {
+        return Err(Errno::EINVAL.into());
+    }
+    let allowed = cores & !of(call, pid).map_err(|_| Errno::ESRCH)?.avoided_cores;
+    Ok(call.memory.write_words(mask, [allowed]).map(|()| 8)?)
+}
+
+pub(super) fn sys_sched_setaffinity(call: &mut Call<'_>, [pid, size, mask, ..]: Arguments) -> Outcome {
+    let cores = cores(call);
+    let mut wanted = [0; 8];
+    call.memory.read(mask, &mut wanted[..size.min(8) as usize])?;
+    let own = of(call, pid).map_err(|_| Errno::ESRCH)?;
+    done(
+        Some(u64::from_le_bytes(wanted) & cores)
+            .filter(|&it| it != 0)
+            .map(|it| own.avoided_cores = !it)
+            .ok_or(Errno::EINVAL),
+    )
+}
+
+pub(super) fn sys_getcpu(call: &mut Call<'_>, [core_at, node_at, ..]: Arguments) -> Outcome {
+    done([core_at, node_at].into_iter().filter(|&at| at != 0).try_for_each(|at| call.write_int(at, 0)))
+}
+
+pub(super) fn sys_sched_get_priority_min(_: &mut Call<'_>, [policy, ..]: Arguments) -> Outcome {
+    Ok(*priorities(policy as i32)?.start() as u64)
+}
+
+pub(super) fn sys_sched_get_priority_max(_: &mut Call<'_>, [policy, ..]: Arguments) -> Outcome {
+    Ok(*priorities(policy as i32)?.end() as u64)
+}
+
+pub(super) fn sys_sched_getscheduler(call: &mut Call<'_>, [pid, ..]: Arguments) -> Outcome {
+    // This is the parent of each command, and has no thread here.
+    if pid == 1 {
+        return Ok(SCHED_OTHER as u64);
+    }
+    Ok(of(call, pid)?.policy as u64)
+}
+
+pub(super) fn sys_sched_getparam(call: &mut Call<'_>, [pid, param, ..]: Arguments) -> Outcome {
+    if param == 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    done(of(call, pid).map(|own| own.priority).and_then(|it| call.write_int(param, it)))
+}
+
+pub(super) fn sys_sched_setparam(call: &mut Call<'_>, [pid, param, ..]: Arguments) -> Outcome {
+    if param == 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    done(set_policy(call, pid, None, call.read_int(param)?))
+}
+
+pub(super) fn sys_sched_setscheduler(call: &mut Call<'_>, [pid, policy, param, ..]: Arguments) -> Outcome {
+    if param == 0 {
+        return Err(Errno::EINVAL.into());
+    }
+    done(set_policy(call, pid, Some(policy as i32), call.read_int(param)?))
+}
+
+pub(super) fn sys_sched_rr_get_interval(call: &mut Call<'_>, [pid, interval_at, ..]: Arguments) -> Outcome {
+    done(of(call, pid).map(drop).and_then(|()| call.memory.write_words(interval_at, [0, 4_000_000])))
+}
+
+pub(super) fn sys_sched_getattr(call: &mut Call<'_>, [pid, attr, size, ..]: Arguments) -> Outcome {
+    if size < ATTRIBUTES {
+        return Err(Errno::EINVAL.into());
+    }
+    let Scheduling { policy, priority, nice, .. } = *of(call, pid)?;
+    let pair = |low: i32, high: i32| u64::from(low as u32) | (high as u64) << 32;
+    let words = [pair(ATTRIBUTES as i32, policy & !SCHED_RESET_ON_FORK), 0, pair(nice, priority), 0, 0, 0];
+    done(call.memory.write_words(attr, words))
+}
+
+pub(super) fn sys_sched_setattr(call: &mut Call<'_>, [pid, attr, ..]: Arguments) -> Outcome {
+    let [head, _, both] = call.memory.words(attr)?;
+    set_policy(call, pid, Some((head >> 32) as i32), (both >> 32) as i32)?;
+    done(set_nice(call, libc::PRIO_PROCESS, pid as Id, both as i32))
+}
+
+pub(super) fn sys_getpriority(call: &mut Call<'_>, [which, who, ..]: Arguments) -> Outcome {
+    let meant = meant(call, which as u32, who as Id)?;
+    Ok((20 - meant.iter().map(|&id| call.os.tasks.thread(id).scheduling.nice).min().unwrap_or(0)) as u64)
+}
+
+pub(super) fn sys_setpriority(call: &mut Call<'_>, [which, who, nice, ..]: Arguments) -> Outcome {
+    done(set_nice(call, which as u32, who as Id, nice as i32))
+}
+
+pub(super) fn sys_ioprio_get(call: &mut Call<'_>, [_, who, ..]: Arguments) -> Outcome {
+    Ok(of(call, who)?.io_priority)
+}
+
+pub(super) fn sys_ioprio_set(call: &mut Call<'_>, [_, who, priority, ..]: Arguments) -> Outcome {
+    done(of(call, who).map(|own| own.io_priority = priority & 0xffff))
+}
+
+/// A bit for each core of the machine.
+fn cores(call: &Call<'_>) -> u64 {
+    u64::MAX >> (64 - call.os.config.cores.clamp(1, 64))
 }
 
 fn of<'c>(call: &'c mut Call<'_>, id: u64) -> Result<&'c mut Scheduling, Errno> {

@@ -1,10 +1,9 @@
 //! The shared memory of System V. A segment is a file in memory without a name, and outlives the processes that use it.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::Call;
-use super::{Abort, Outcome, constants};
+use super::{Arguments, Outcome, constants};
 use crate::fs::Ino;
 use crate::tasks::Id;
 use crate::tasks::futex::SharedMapping;
@@ -19,15 +18,20 @@ pub(crate) struct Segment {
     is_removed: bool,
 }
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, ..] = call.arguments;
-    match number {
-        Sysno::shmget => get(call, first as i32, second, third as i32),
-        Sysno::shmat => attach(call, first as i32, second, third as i32),
-        Sysno::shmdt => detach(call, first),
-        Sysno::shmctl => control(call, first as i32, second as i32, third),
-        _ => Err(Abort::Unknown),
-    }
+pub(super) fn sys_shmget(call: &mut Call<'_>, [key, size, flags, ..]: Arguments) -> Outcome {
+    get(call, key as i32, size, flags as i32)
+}
+
+pub(super) fn sys_shmat(call: &mut Call<'_>, [id, address, flags, ..]: Arguments) -> Outcome {
+    attach(call, id as i32, address, flags as i32)
+}
+
+pub(super) fn sys_shmdt(call: &mut Call<'_>, [address, ..]: Arguments) -> Outcome {
+    detach(call, address)
+}
+
+pub(super) fn sys_shmctl(call: &mut Call<'_>, [id, command, buf, ..]: Arguments) -> Outcome {
+    control(call, id as i32, command as i32, buf)
 }
 
 /// The number of mappings of a segment in all processes.

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal};
-use super::{Abort, Outcome, Wait, constants};
+use super::{Arguments, Outcome, Wait, constants};
 use crate::os::Os;
 use crate::tasks::Id;
 
@@ -31,15 +30,23 @@ struct Set {
     operated: u64,
 }
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    match number {
-        Sysno::semget => get(call, first as i32, (second as u32).into(), third as i32),
-        Sysno::semop => operate(call, first as i32, second, third, 0),
-        Sysno::semtimedop => operate(call, first as i32, second, third, fourth),
-        Sysno::semctl => control(call, first as i32, second as u32 as usize, third as i32, fourth),
-        _ => Err(Abort::Unknown),
-    }
+pub(super) fn sys_semget(call: &mut Call<'_>, [key, count, flags, ..]: Arguments) -> Outcome {
+    get(call, key as i32, (count as u32).into(), flags as i32)
+}
+
+pub(super) fn sys_semop(call: &mut Call<'_>, [id, operations, count, ..]: Arguments) -> Outcome {
+    operate(call, id as i32, operations, count, 0)
+}
+
+pub(super) fn sys_semtimedop(
+    call: &mut Call<'_>,
+    [id, operations, count, timeout, ..]: Arguments,
+) -> Outcome {
+    operate(call, id as i32, operations, count, timeout)
+}
+
+pub(super) fn sys_semctl(call: &mut Call<'_>, [id, index, command, argument, ..]: Arguments) -> Outcome {
+    control(call, id as i32, index as u32 as usize, command as i32, argument)
 }
 
 fn get(call: &mut Call<'_>, key: i32, count: u64, flags: i32) -> Outcome {

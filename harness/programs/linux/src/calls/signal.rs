@@ -1,10 +1,9 @@
 //! The calls that send, block, handle and await signals.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, only};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Arguments, Outcome, Wait, done};
 use crate::descriptors::Object;
 use crate::interface::Exit;
 use crate::tasks::signals::{self, Action, Info, Target, UNBLOCKABLE};
@@ -12,49 +11,95 @@ use crate::tasks::{self, Id};
 
 const SMALLEST_STACK: u64 = 2048;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    let origin = call.process as u64 | u64::from(call.credentials().users[0]) << 32;
-    let info = |signal: u64, code: i32| Info { signal: signal as i32, code, origin, value: 0 };
-    match number {
-        Sysno::rt_sigaction | Sysno::rt_sigprocmask | Sysno::rt_sigtimedwait if fourth != 8 => {
-            Err(Errno::EINVAL.into())
-        }
-        Sysno::rt_sigaction => set_action(call, first as i32, second, third),
-        Sysno::rt_sigprocmask => set_mask(call, first as i32, second, third),
-        Sysno::rt_sigreturn => leave_handler(call),
-        Sysno::sigaltstack => set_stack(call, first, second),
-        Sysno::rt_sigpending => {
-            let set = signals::pending(&call.os.tasks, call.thread) & call.own_thread().signals.mask;
-            Ok(call.memory.write_words(first, [set]).map(|()| 0)?)
-        }
-        Sysno::pause => call.block(Wait::Time, OnSignal::Fails),
-        Sysno::rt_sigsuspend => call
-            .replace_mask(first, second)
-            .map_err(Abort::from)
-            .and_then(|()| call.block(Wait::Time, OnSignal::Fails)),
-        Sysno::rt_sigtimedwait => await_signal(call, first, second, third),
-        Sysno::signalfd => watch_signals(call, first, second, third, 0),
-        Sysno::signalfd4 => {
-            watch_signals(call, first, second, third, only(fourth, libc::O_CLOEXEC | libc::O_NONBLOCK)?)
-        }
-        Sysno::kill => kill(call, first as Id, info(second, libc::SI_USER)),
-        Sysno::pidfd_send_signal => {
-            let id = super::process::process_of(call, first)?;
-            kill(
-                call,
-                id,
-                if third == 0 { info(second, libc::SI_USER) } else { read_info(call, second, third)? },
-            )
-        }
-        Sysno::tkill => kill_thread(call, None, first as Id, info(second, libc::SI_TKILL)),
-        Sysno::tgkill => kill_thread(call, Some(first as Id), second as Id, info(third, libc::SI_TKILL)),
-        Sysno::rt_sigqueueinfo => kill(call, first as Id, read_info(call, second, third)?),
-        Sysno::rt_tgsigqueueinfo => {
-            kill_thread(call, Some(first as Id), second as Id, read_info(call, third, fourth)?)
-        }
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_rt_sigaction(call: &mut Call<'_>, [signal, new, old, size, ..]: Arguments) -> Outcome {
+    if size != 8 {
+        return Err(Errno::EINVAL.into());
     }
+    set_action(call, signal as i32, new, old)
+}
+
+pub(super) fn sys_rt_sigprocmask(call: &mut Call<'_>, [how, new, old, size, ..]: Arguments) -> Outcome {
+    if size != 8 {
+        return Err(Errno::EINVAL.into());
+    }
+    set_mask(call, how as i32, new, old)
+}
+
+pub(super) fn sys_rt_sigtimedwait(
+    call: &mut Call<'_>,
+    [set, info_at, timeout, size, ..]: Arguments,
+) -> Outcome {
+    if size != 8 {
+        return Err(Errno::EINVAL.into());
+    }
+    await_signal(call, set, info_at, timeout)
+}
+
+pub(super) fn sys_rt_sigreturn(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    leave_handler(call)
+}
+
+pub(super) fn sys_sigaltstack(call: &mut Call<'_>, [new, old, ..]: Arguments) -> Outcome {
+    set_stack(call, new, old)
+}
+
+pub(super) fn sys_rt_sigpending(call: &mut Call<'_>, [set_at, ..]: Arguments) -> Outcome {
+    let set = signals::pending(&call.os.tasks, call.thread) & call.own_thread().signals.mask;
+    done(call.memory.write_words(set_at, [set]))
+}
+
+pub(super) fn sys_pause(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    call.block(Wait::Time, OnSignal::Fails)
+}
+
+pub(super) fn sys_rt_sigsuspend(call: &mut Call<'_>, [mask, size, ..]: Arguments) -> Outcome {
+    call.replace_mask(mask, size).map_err(Abort::from).and_then(|()| call.block(Wait::Time, OnSignal::Fails))
+}
+
+pub(super) fn sys_signalfd(call: &mut Call<'_>, [fd, mask, size, ..]: Arguments) -> Outcome {
+    watch_signals(call, fd, mask, size, 0)
+}
+
+pub(super) fn sys_signalfd4(call: &mut Call<'_>, [fd, mask, size, flags, ..]: Arguments) -> Outcome {
+    watch_signals(call, fd, mask, size, only(flags, libc::O_CLOEXEC | libc::O_NONBLOCK)?)
+}
+
+pub(super) fn sys_kill(call: &mut Call<'_>, [pid, signal, ..]: Arguments) -> Outcome {
+    kill(call, pid as Id, own_info(call, signal, libc::SI_USER))
+}
+
+pub(super) fn sys_pidfd_send_signal(call: &mut Call<'_>, [fd, signal, info_at, ..]: Arguments) -> Outcome {
+    let id = super::process::process_of(call, fd)?;
+    kill(
+        call,
+        id,
+        if info_at == 0 { own_info(call, signal, libc::SI_USER) } else { read_info(call, signal, info_at)? },
+    )
+}
+
+pub(super) fn sys_tkill(call: &mut Call<'_>, [pid, signal, ..]: Arguments) -> Outcome {
+    kill_thread(call, None, pid as Id, own_info(call, signal, libc::SI_TKILL))
+}
+
+pub(super) fn sys_tgkill(call: &mut Call<'_>, [pid, tid, signal, ..]: Arguments) -> Outcome {
+    kill_thread(call, Some(pid as Id), tid as Id, own_info(call, signal, libc::SI_TKILL))
+}
+
+pub(super) fn sys_rt_sigqueueinfo(call: &mut Call<'_>, [pid, signal, info_at, ..]: Arguments) -> Outcome {
+    kill(call, pid as Id, read_info(call, signal, info_at)?)
+}
+
+pub(super) fn sys_rt_tgsigqueueinfo(
+    call: &mut Call<'_>,
+    [pid, tid, signal, info_at, ..]: Arguments,
+) -> Outcome {
+    kill_thread(call, Some(pid as Id), tid as Id, read_info(call, signal, info_at)?)
+}
+
+/// A signal that the caller sends.
+fn own_info(call: &Call<'_>, signal: u64, code: i32) -> Info {
+    let origin = call.process as u64 | u64::from(call.credentials().users[0]) << 32;
+    Info { signal: signal as i32, code, origin, value: 0 }
 }
 
 fn set_action(call: &mut Call<'_>, signal: i32, new: u64, old: u64) -> Outcome {

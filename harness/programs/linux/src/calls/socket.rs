@@ -5,11 +5,10 @@ use libc::{
     SOCK_STREAM,
 };
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::addresses::Address;
 use super::call::{Call, HERE, OnSignal, only};
-use super::{Abort, Outcome, Wait, constants, io, netlink};
+use super::{Abort, Arguments, Outcome, Wait, constants, done, io, netlink};
 use crate::credentials::Capability;
 use crate::descriptors::unix::{Binding, Purpose, SocketId};
 use crate::descriptors::{FileId, Object};
@@ -32,21 +31,41 @@ pub(super) fn socket_of(call: &Call<'_>, id: FileId) -> Result<Socket, Errno> {
     }
 }
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    let socket = |call: &Call<'_>| socket_of(call, call.file(first)?);
-    let done = match number {
-        Sysno::socket => return create(call, first as i32, second, third as i32),
-        Sysno::socketpair => return create_pair(call, (first as i32, third as i32), second, fourth),
-        Sysno::connect => return connect(call, call.file(first)?, &Address::read(call, second, third)?),
-        Sysno::accept => return accept(call, call.file(first)?, second, third, 0),
-        Sysno::accept4 => {
-            return accept(call, call.file(first)?, second, third, only(fourth, O_CLOEXEC | O_NONBLOCK)?);
-        }
-        Sysno::bind => bind(call, socket(call)?, &Address::read(call, second, third)?),
-        Sysno::listen => listen(call, socket(call)?, second as u32 as usize),
-        Sysno::shutdown => shut_down(call, socket(call)?, second as i32),
-        Sysno::getsockname => match socket(call)? {
+pub(super) fn sys_socket(call: &mut Call<'_>, [family, kind, protocol, ..]: Arguments) -> Outcome {
+    create(call, family as i32, kind, protocol as i32)
+}
+
+pub(super) fn sys_socketpair(call: &mut Call<'_>, [family, kind, protocol, fds, ..]: Arguments) -> Outcome {
+    create_pair(call, (family as i32, protocol as i32), kind, fds)
+}
+
+pub(super) fn sys_connect(call: &mut Call<'_>, [fd, addr, len, ..]: Arguments) -> Outcome {
+    connect(call, call.file(fd)?, &Address::read(call, addr, len)?)
+}
+
+pub(super) fn sys_accept(call: &mut Call<'_>, [fd, addr, len_at, ..]: Arguments) -> Outcome {
+    accept(call, call.file(fd)?, addr, len_at, 0)
+}
+
+pub(super) fn sys_accept4(call: &mut Call<'_>, [fd, addr, len_at, flags, ..]: Arguments) -> Outcome {
+    accept(call, call.file(fd)?, addr, len_at, only(flags, O_CLOEXEC | O_NONBLOCK)?)
+}
+
+pub(super) fn sys_bind(call: &mut Call<'_>, [fd, addr, len, ..]: Arguments) -> Outcome {
+    done(bind(call, socket_of(call, call.file(fd)?)?, &Address::read(call, addr, len)?))
+}
+
+pub(super) fn sys_listen(call: &mut Call<'_>, [fd, backlog, ..]: Arguments) -> Outcome {
+    done(listen(call, socket_of(call, call.file(fd)?)?, backlog as u32 as usize))
+}
+
+pub(super) fn sys_shutdown(call: &mut Call<'_>, [fd, how, ..]: Arguments) -> Outcome {
+    done(shut_down(call, socket_of(call, call.file(fd)?)?, how as i32))
+}
+
+pub(super) fn sys_getsockname(call: &mut Call<'_>, [fd, addr, len_at, ..]: Arguments) -> Outcome {
+    done(
+        match socket_of(call, call.file(fd)?)? {
             Socket::Inet(socket) => {
                 Address::of_inet(call.os.network.local_address(socket), call.os.network.is_ipv6(socket))
             }
@@ -55,11 +74,12 @@ pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
                 _ => Address::of_unix(&call.os.files.unix.get(socket).name),
             },
         }
-        .write(call, second, third),
-        Sysno::getpeername => peer(call, socket(call)?).ok_or(Errno::ENOTCONN)?.write(call, second, third),
-        _ => return Err(Abort::Unknown),
-    };
-    Ok(done.map(|()| 0)?)
+        .write(call, addr, len_at),
+    )
+}
+
+pub(super) fn sys_getpeername(call: &mut Call<'_>, [fd, addr, len_at, ..]: Arguments) -> Outcome {
+    done(peer(call, socket_of(call, call.file(fd)?)?).ok_or(Errno::ENOTCONN)?.write(call, addr, len_at))
 }
 
 fn create(call: &mut Call<'_>, family: i32, kind: u64, protocol: i32) -> Outcome {

@@ -2,12 +2,11 @@
 
 use libc::{IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, SOL_SOCKET};
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::addresses::{Address, ip_of};
 use super::call::{Call, span_of, words_of};
 use super::socket::{Socket, socket_of};
-use super::{Abort, Outcome, constants};
+use super::{Arguments, Outcome, constants, done};
 use crate::clock::MICROSECOND;
 use crate::credentials::Capability;
 use crate::descriptors::FileId;
@@ -20,19 +19,20 @@ const BUFFER: (i64, i64) = (4608, 8 << 20);
 /// The only instruction of the filter that drops every packet.
 const DROP_ALL: u64 = libc::BPF_RET as u64;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [descriptor, level, name, address, len, _] = call.arguments;
+pub(super) fn sys_setsockopt(call: &mut Call<'_>, [fd, level, name, address, len, _]: Arguments) -> Outcome {
     let key = (level as i32, name as i32);
-    match number {
-        Sysno::setsockopt => set(call, call.file(descriptor)?, key, address, len as i32),
-        Sysno::getsockopt => {
-            let Some(mut value) = get(call, call.file(descriptor)?, key)? else { return refuse(call, key) };
-            value.truncate(usize::try_from(call.read_int(len)?).map_err(|_| Errno::EINVAL)?);
-            call.memory.write(address, &value)?;
-            Ok(call.write_int(len, value.len() as i32).map(|()| 0)?)
-        }
-        _ => Err(Abort::Unknown),
-    }
+    set(call, call.file(fd)?, key, address, len as i32)
+}
+
+pub(super) fn sys_getsockopt(
+    call: &mut Call<'_>,
+    [fd, level, name, address, len_at, _]: Arguments,
+) -> Outcome {
+    let key = (level as i32, name as i32);
+    let Some(mut value) = get(call, call.file(fd)?, key)? else { return refuse(call, key) };
+    value.truncate(usize::try_from(call.read_int(len_at)?).map_err(|_| Errno::EINVAL)?);
+    call.memory.write(address, &value)?;
+    done(call.write_int(len_at, value.len() as i32))
 }
 
 /// `None` if the file is no socket.

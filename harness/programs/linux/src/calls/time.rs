@@ -1,10 +1,9 @@
 //! Reads clocks, and sleeps. Most readings need no call: see the vDSO of the tracer.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, OnSignal, words_of};
-use super::{Abort, Outcome, Wait};
+use super::{Abort, Arguments, Outcome, Wait, done};
 use crate::clock::{Base, Deadline, MICROSECOND, MILLISECOND, Nanos, SECOND};
 
 /// A thread that yields waits for this time. It doubles with each yield in a row, six times at most.
@@ -12,66 +11,82 @@ const FIRST_YIELD: Nanos = 16 * MICROSECOND;
 /// The unit of `times`.
 const TICK: Nanos = 10 * MILLISECOND;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    match number {
-        Sysno::nanosleep => sleep(call, None, first, second),
-        Sysno::clock_nanosleep => {
-            let base = base_of(first)?;
-            sleep(call, (second as i32 & libc::TIMER_ABSTIME != 0).then_some(base), third, fourth)
-        }
-        Sysno::sched_yield if call.progress.is_repeated => Ok(0),
-        Sysno::sched_yield => {
-            let yields = call.own_thread().yields;
-            call.own_thread().yields = (yields + 1).min(6);
-            call.progress.deadline = Some(call.os.clock.after(FIRST_YIELD << yields));
-            Err(Abort::Blocked(Wait::Time))
-        }
-        Sysno::clock_gettime => {
-            Ok(call.memory.write_words(second, words_of(read(call, first)?, 1)).map(|()| 0)?)
-        }
-        Sysno::clock_getres => {
-            read(call, first).map_err(Abort::from).and_then(|_| call.write_optional(second, [0, 1]))
-        }
-        Sysno::gettimeofday => {
-            call.write_optional(first, words_of(call.os.clock.read(Base::Wall), MICROSECOND))?;
-            call.write_optional(second, [0])
-        }
-        Sysno::time => {
-            let seconds = (call.os.clock.read(Base::Wall) / SECOND) as u64;
-            call.write_optional(first, [seconds]).map(|_| seconds)
-        }
-        Sysno::clock_settime | Sysno::settimeofday => call.refuse(number.to_string(), Errno::EPERM),
-        // The clock is synchronized, and cannot be tuned.
-        Sysno::adjtimex | Sysno::clock_adjtime => {
-            let address = if number == Sysno::adjtimex { first } else { second };
-            if call.read_int(address)? != 0 {
-                return call.refuse(format!("{number} with changes"), Errno::EPERM);
-            }
-            let mut words = [0; 26];
-            words[9..11].copy_from_slice(&words_of(call.os.clock.read(Base::Wall), MICROSECOND));
-            words[11] = (TICK / MICROSECOND) as u64;
-            call.write_optional(address, words)
-        }
-        Sysno::times => {
-            let ticks = (call.own_process().time / TICK) as u64;
-            let of_children = (call.own_process().children_time / TICK) as u64;
-            call.write_optional(first, [ticks, 0, of_children, 0])
-                .map(|_| (call.os.clock.read(Base::Monotonic) / TICK) as u64)
-        }
-        Sysno::getrusage => {
-            let time = match first as i32 {
-                libc::RUSAGE_SELF => call.own_process().time,
-                libc::RUSAGE_THREAD => call.own_thread().time,
-                libc::RUSAGE_CHILDREN => call.own_process().children_time,
-                _ => return Err(Errno::EINVAL.into()),
-            };
-            let mut usage = [0; 18];
-            usage[..2].copy_from_slice(&words_of(time, MICROSECOND));
-            Ok(call.memory.write_words(second, usage).map(|()| 0)?)
-        }
-        _ => Err(Abort::Unknown),
+pub(super) fn sys_nanosleep(call: &mut Call<'_>, [request, remaining, ..]: Arguments) -> Outcome {
+    sleep(call, None, request, remaining)
+}
+
+pub(super) fn sys_clock_nanosleep(
+    call: &mut Call<'_>,
+    [clock, flags, request, remaining, ..]: Arguments,
+) -> Outcome {
+    let base = base_of(clock)?;
+    sleep(call, (flags as i32 & libc::TIMER_ABSTIME != 0).then_some(base), request, remaining)
+}
+
+pub(super) fn sys_sched_yield(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    if call.progress.is_repeated {
+        return Ok(0);
     }
+    let yields = call.own_thread().yields;
+    call.own_thread().yields = (yields + 1).min(6);
+    call.progress.deadline = Some(call.os.clock.after(FIRST_YIELD << yields));
+    Err(Abort::Blocked(Wait::Time))
+}
+
+pub(super) fn sys_clock_gettime(call: &mut Call<'_>, [clock, time, ..]: Arguments) -> Outcome {
+    done(call.memory.write_words(time, words_of(read(call, clock)?, 1)))
+}
+
+pub(super) fn sys_clock_getres(call: &mut Call<'_>, [clock, time, ..]: Arguments) -> Outcome {
+    read(call, clock).map_err(Abort::from).and_then(|_| call.write_optional(time, [0, 1]))
+}
+
+pub(super) fn sys_gettimeofday(call: &mut Call<'_>, [time_at, zone_at, ..]: Arguments) -> Outcome {
+    call.write_optional(time_at, words_of(call.os.clock.read(Base::Wall), MICROSECOND))?;
+    call.write_optional(zone_at, [0])
+}
+
+pub(super) fn sys_time(call: &mut Call<'_>, [time_at, ..]: Arguments) -> Outcome {
+    let seconds = (call.os.clock.read(Base::Wall) / SECOND) as u64;
+    call.write_optional(time_at, [seconds]).map(|_| seconds)
+}
+
+pub(super) fn sys_adjtimex(call: &mut Call<'_>, [buf, ..]: Arguments) -> Outcome {
+    read_tuning(call, "adjtimex", buf)
+}
+
+pub(super) fn sys_clock_adjtime(call: &mut Call<'_>, [_, buf, ..]: Arguments) -> Outcome {
+    read_tuning(call, "clock_adjtime", buf)
+}
+
+pub(super) fn sys_times(call: &mut Call<'_>, [buf, ..]: Arguments) -> Outcome {
+    let ticks = (call.own_process().time / TICK) as u64;
+    let of_children = (call.own_process().children_time / TICK) as u64;
+    call.write_optional(buf, [ticks, 0, of_children, 0])
+        .map(|_| (call.os.clock.read(Base::Monotonic) / TICK) as u64)
+}
+
+pub(super) fn sys_getrusage(call: &mut Call<'_>, [who, usage_at, ..]: Arguments) -> Outcome {
+    let time = match who as i32 {
+        libc::RUSAGE_SELF => call.own_process().time,
+        libc::RUSAGE_THREAD => call.own_thread().time,
+        libc::RUSAGE_CHILDREN => call.own_process().children_time,
+        _ => return Err(Errno::EINVAL.into()),
+    };
+    let mut usage = [0; 18];
+    usage[..2].copy_from_slice(&words_of(time, MICROSECOND));
+    done(call.memory.write_words(usage_at, usage))
+}
+
+/// The clock is synchronized, and cannot be tuned.
+fn read_tuning(call: &mut Call<'_>, name: &str, address: u64) -> Outcome {
+    if call.read_int(address)? != 0 {
+        return call.refuse(format!("{name} with changes"), Errno::EPERM);
+    }
+    let mut words = [0; 26];
+    words[9..11].copy_from_slice(&words_of(call.os.clock.read(Base::Wall), MICROSECOND));
+    words[11] = (TICK / MICROSECOND) as u64;
+    call.write_optional(address, words)
 }
 
 /// The clock with an id, unless it counts processor time.

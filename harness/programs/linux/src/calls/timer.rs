@@ -1,85 +1,102 @@
 //! Timers that send signals, and timers that are files.
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::{Call, only, span_of, words_of};
 use super::time::base_of;
-use super::{Abort, Outcome};
-use crate::clock::{Alarm, Base, Clock, Deadline, MICROSECOND, Nanos, SECOND};
+use super::{Arguments, Outcome};
+use crate::clock::{Alarm, Base, Deadline, MICROSECOND, Nanos, SECOND};
 use crate::descriptors::{self, Object};
 use crate::readiness::Edges;
 use crate::tasks::signals::{ALARM, Info, Target, Timer};
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    let [first, second, third, fourth, ..] = call.arguments;
-    let (clock, is_absolute) = (call.os.clock, second as i32 & libc::TIMER_ABSTIME != 0);
-    let (old, old_at, unit) = match number {
-        Sysno::alarm => {
-            let next = (first as u32 > 0).then(|| clock.after(Nanos::from(first as u32) * SECOND));
-            let left = std::mem::replace(&mut alarm_timer(call).alarm, Alarm { next, interval: 0 })
-                .remaining(&clock);
-            return Ok(((left + SECOND / 2) / SECOND).max(left.min(1)) as u64);
-        }
-        Sysno::setitimer | Sysno::getitimer if first as i32 != libc::ITIMER_REAL => {
-            let (new, old) = if number == Sysno::setitimer { (Some(second), third) } else { (None, second) };
-            return processor_timer(call, first as i32, new, old);
-        }
-        Sysno::setitimer => {
-            let new =
-                if second == 0 { Alarm::default() } else { read_alarm(call, second, MICROSECOND, None)? };
-            (std::mem::replace(&mut alarm_timer(call).alarm, new), third, MICROSECOND)
-        }
-        Sysno::getitimer => (alarm_timer(call).alarm, second, MICROSECOND),
-        Sysno::timer_create
-            if matches!(
-                first as i32,
-                ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID
-            ) =>
-        {
-            return call.refuse("timer_create for processor time", Errno::EINVAL);
-        }
-        Sysno::timer_create => return create(call, base_of(first)?, second, third),
-        Sysno::timer_settime => {
-            let base = timer(call, first)?.base;
-            let new = read_alarm(call, third, 1, is_absolute.then_some(base))?;
-            (std::mem::replace(&mut timer(call, first)?.alarm, new), fourth, 1)
-        }
-        Sysno::timer_gettime => (timer(call, first)?.alarm, second, 1),
-        Sysno::timer_getoverrun => return Ok(timer(call, first)?.overruns),
-        Sysno::timer_delete => {
-            timer(call, first)?;
-            call.own_process().signals.timers.remove(&(first as i32));
-            return Ok(0);
-        }
-        Sysno::timerfd_create => {
-            let timer = Object::Timer {
-                base: base_of(first)?,
-                alarm: Alarm::default(),
-                expirations: 0,
-                watches_clock: None,
-                edges: Edges::default(),
-            };
-            return call.install_object(timer, only(second, libc::O_CLOEXEC | libc::O_NONBLOCK)?);
-        }
-        Sysno::timerfd_settime => {
-            only(second, libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET)?;
-            let base = timer_file(call, first)?.0;
-            let new = read_alarm(call, third, 1, is_absolute.then_some(base))?;
-            let file = call.file(first)?;
-            if let Object::Timer { watches_clock, .. } = &mut call.os.files.get_mut(file).object {
-                let watches =
-                    is_absolute && base == Base::Wall && second as i32 & libc::TFD_TIMER_CANCEL_ON_SET != 0;
-                *watches_clock = watches.then_some(false);
-            }
-            let (_, alarm, expirations) = timer_file(call, first)?;
-            *expirations = 0;
-            (std::mem::replace(alarm, new), fourth, 1)
-        }
-        Sysno::timerfd_gettime => (*timer_file(call, first)?.1, second, 1),
-        _ => return Err(Abort::Unknown),
+pub(super) fn sys_alarm(call: &mut Call<'_>, [seconds, ..]: Arguments) -> Outcome {
+    let clock = call.os.clock;
+    let next = (seconds as u32 > 0).then(|| clock.after(Nanos::from(seconds as u32) * SECOND));
+    let left = std::mem::replace(&mut alarm_timer(call).alarm, Alarm { next, interval: 0 }).remaining(&clock);
+    Ok(((left + SECOND / 2) / SECOND).max(left.min(1)) as u64)
+}
+
+pub(super) fn sys_setitimer(call: &mut Call<'_>, [which, new_at, old_at, ..]: Arguments) -> Outcome {
+    if which as i32 != libc::ITIMER_REAL {
+        return processor_timer(call, which as i32, Some(new_at), old_at);
+    }
+    let new = if new_at == 0 { Alarm::default() } else { read_alarm(call, new_at, MICROSECOND, None)? };
+    let old = std::mem::replace(&mut alarm_timer(call).alarm, new);
+    write_alarm(call, &old, old_at, MICROSECOND)
+}
+
+pub(super) fn sys_getitimer(call: &mut Call<'_>, [which, value_at, ..]: Arguments) -> Outcome {
+    if which as i32 != libc::ITIMER_REAL {
+        return processor_timer(call, which as i32, None, value_at);
+    }
+    let alarm = alarm_timer(call).alarm;
+    write_alarm(call, &alarm, value_at, MICROSECOND)
+}
+
+pub(super) fn sys_timer_create(call: &mut Call<'_>, [clock, event, id_at, ..]: Arguments) -> Outcome {
+    if matches!(clock as i32, ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID) {
+        return call.refuse("timer_create for processor time", Errno::EINVAL);
+    }
+    create(call, base_of(clock)?, event, id_at)
+}
+
+pub(super) fn sys_timer_settime(call: &mut Call<'_>, [id, flags, new_at, old_at, ..]: Arguments) -> Outcome {
+    let is_absolute = flags as i32 & libc::TIMER_ABSTIME != 0;
+    let base = timer(call, id)?.base;
+    let new = read_alarm(call, new_at, 1, is_absolute.then_some(base))?;
+    let old = std::mem::replace(&mut timer(call, id)?.alarm, new);
+    write_alarm(call, &old, old_at, 1)
+}
+
+pub(super) fn sys_timer_gettime(call: &mut Call<'_>, [id, value_at, ..]: Arguments) -> Outcome {
+    let alarm = timer(call, id)?.alarm;
+    write_alarm(call, &alarm, value_at, 1)
+}
+
+pub(super) fn sys_timer_getoverrun(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    Ok(timer(call, id)?.overruns)
+}
+
+pub(super) fn sys_timer_delete(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    timer(call, id)?;
+    call.own_process().signals.timers.remove(&(id as i32));
+    Ok(0)
+}
+
+pub(super) fn sys_timerfd_create(call: &mut Call<'_>, [clock, flags, ..]: Arguments) -> Outcome {
+    let timer = Object::Timer {
+        base: base_of(clock)?,
+        alarm: Alarm::default(),
+        expirations: 0,
+        watches_clock: None,
+        edges: Edges::default(),
     };
-    call.write_optional(old_at, describe(&old, &clock, unit))
+    call.install_object(timer, only(flags, libc::O_CLOEXEC | libc::O_NONBLOCK)?)
+}
+
+pub(super) fn sys_timerfd_settime(
+    call: &mut Call<'_>,
+    [fd, flags, new_at, old_at, ..]: Arguments,
+) -> Outcome {
+    let is_absolute = flags as i32 & libc::TIMER_ABSTIME != 0;
+    only(flags, libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET)?;
+    let base = timer_file(call, fd)?.0;
+    let new = read_alarm(call, new_at, 1, is_absolute.then_some(base))?;
+    let file = call.file(fd)?;
+    if let Object::Timer { watches_clock, .. } = &mut call.os.files.get_mut(file).object {
+        let watches = is_absolute && base == Base::Wall && flags as i32 & libc::TFD_TIMER_CANCEL_ON_SET != 0;
+        *watches_clock = watches.then_some(false);
+    }
+    let (_, alarm, expirations) = timer_file(call, fd)?;
+    *expirations = 0;
+    let old = std::mem::replace(alarm, new);
+    write_alarm(call, &old, old_at, 1)
+}
+
+pub(super) fn sys_timerfd_gettime(call: &mut Call<'_>, [fd, value_at, ..]: Arguments) -> Outcome {
+    let alarm = *timer_file(call, fd)?.1;
+    write_alarm(call, &alarm, value_at, 1)
 }
 
 /// Reads and sets a timer that counts the time of the process. `new` is the address of its new values.
@@ -114,9 +131,9 @@ fn read_alarm(call: &mut Call<'_>, address: u64, unit: Nanos, base: Option<Base>
     Ok(Alarm { next, interval })
 }
 
-fn describe(alarm: &Alarm, clock: &Clock, unit: Nanos) -> [u64; 4] {
-    let ([a, b], [c, d]) = (words_of(alarm.interval, unit), words_of(alarm.remaining(clock), unit));
-    [a, b, c, d]
+fn write_alarm(call: &Call<'_>, alarm: &Alarm, address: u64, unit: Nanos) -> Outcome {
+    let ([a, b], [c, d]) = (words_of(alarm.interval, unit), words_of(alarm.remaining(&call.os.clock), unit));
+    call.write_optional(address, [a, b, c, d])
 }
 
 fn alarm_timer<'c>(call: &'c mut Call<'_>) -> &'c mut Timer {

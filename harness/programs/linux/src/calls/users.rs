@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use nix::errno::Errno;
-use syscalls::Sysno;
 
 use super::call::Call;
-use super::{Abort, Outcome};
+use super::{Arguments, Outcome, constants, done};
 use crate::credentials::{Capability, Credentials, LAST_CAPABILITY};
 
 /// The versions of the structure of `capget`.
@@ -14,57 +13,148 @@ const VERSION: i32 = 0x2008_0522;
 const OLDEST_VERSION: i32 = 0x1998_0330;
 const MOST_GROUPS: u64 = 65_536;
 
-pub(super) fn execute(call: &mut Call<'_>, number: Sysno) -> Outcome {
-    use Sysno::*;
-    let [first, second, third, ..] = call.arguments;
-    let is_user = matches!(number, getuid | geteuid | getresuid | setuid | setreuid | setresuid | setfsuid);
-    let own = call.credentials();
-    let (old, capability) =
-        if is_user { (own.users, Capability::SetUser) } else { (own.groups, Capability::SetGroup) };
-    let [a, b, c] = [first, second, third].map(|id| Some(id as u32).filter(|&id| id != u32::MAX));
-    let (is_free, [real, effective, saved]) = (own.has(capability), old);
-    let (new, is_allowed) = match number {
-        getuid | getgid => return Ok(real.into()),
-        geteuid | getegid => return Ok(effective.into()),
-        getresuid | getresgid => {
-            return Ok([first, second, third]
-                .into_iter()
-                .zip(old)
-                .try_for_each(|(at, id)| call.write_int(at, id as i32))
-                .map(|()| 0)?);
-        }
-        setfsuid | setfsgid => {
-            if a.is_some_and(|id| id != effective && is_free) {
-                call.os.report.refuse(number.to_string());
-            }
-            return Ok(effective.into());
-        }
-        setuid | setgid => match a.ok_or(Errno::EINVAL)? {
-            id if is_free => ([id; 3], true),
-            id => ([real, id, saved], [real, saved].contains(&id)),
-        },
-        setreuid | setregid => {
-            let new = b.unwrap_or(effective);
-            let saved = if a.is_some() || new != real && b.is_some() { new } else { saved };
-            let may_be_real = |id| [real, effective].contains(&id);
-            ([a.unwrap_or(real), new, saved], a.is_none_or(may_be_real) && old.contains(&new))
-        }
-        setresuid | setresgid => {
-            let new = [a.unwrap_or(real), b.unwrap_or(effective), c.unwrap_or(saved)];
-            (new, new.iter().all(|id| old.contains(id)))
-        }
-        getgroups => return get_groups(call, first as i32, second),
-        setgroups => return set_groups(call, (first as u32).into(), second),
-        capget => return get_capabilities(call, first, second),
-        capset => return set_capabilities(call, first, second),
-        _ => return Err(Abort::Unknown),
-    };
-    match is_user {
-        _ if !is_free && !is_allowed => return Err(Errno::EPERM.into()),
-        true => changed(call).set_users(new),
-        false => changed(call).groups = new,
+pub(super) fn sys_getuid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(Ids::User.of(call)[0].into())
+}
+
+pub(super) fn sys_geteuid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(Ids::User.of(call)[1].into())
+}
+
+pub(super) fn sys_getresuid(
+    call: &mut Call<'_>,
+    [real_at, effective_at, saved_at, ..]: Arguments,
+) -> Outcome {
+    Ids::User.write(call, [real_at, effective_at, saved_at])
+}
+
+pub(super) fn sys_setuid(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    Ids::User.set_one(call, id)
+}
+
+pub(super) fn sys_setreuid(call: &mut Call<'_>, [real, effective, ..]: Arguments) -> Outcome {
+    Ids::User.set_two(call, [real, effective].map(given))
+}
+
+pub(super) fn sys_setresuid(call: &mut Call<'_>, [real, effective, saved, ..]: Arguments) -> Outcome {
+    Ids::User.set_three(call, [real, effective, saved].map(given))
+}
+
+pub(super) fn sys_setfsuid(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    Ids::User.set_for_files(call, "setfsuid", id)
+}
+
+pub(super) fn sys_getgid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(Ids::Group.of(call)[0].into())
+}
+
+pub(super) fn sys_getegid(call: &mut Call<'_>, _: Arguments) -> Outcome {
+    Ok(Ids::Group.of(call)[1].into())
+}
+
+pub(super) fn sys_getresgid(
+    call: &mut Call<'_>,
+    [real_at, effective_at, saved_at, ..]: Arguments,
+) -> Outcome {
+    Ids::Group.write(call, [real_at, effective_at, saved_at])
+}
+
+pub(super) fn sys_setgid(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    Ids::Group.set_one(call, id)
+}
+
+pub(super) fn sys_setregid(call: &mut Call<'_>, [real, effective, ..]: Arguments) -> Outcome {
+    Ids::Group.set_two(call, [real, effective].map(given))
+}
+
+pub(super) fn sys_setresgid(call: &mut Call<'_>, [real, effective, saved, ..]: Arguments) -> Outcome {
+    Ids::Group.set_three(call, [real, effective, saved].map(given))
+}
+
+pub(super) fn sys_setfsgid(call: &mut Call<'_>, [id, ..]: Arguments) -> Outcome {
+    Ids::Group.set_for_files(call, "setfsgid", id)
+}
+
+pub(super) fn sys_getgroups(call: &mut Call<'_>, [room, list, ..]: Arguments) -> Outcome {
+    get_groups(call, room as i32, list)
+}
+
+pub(super) fn sys_setgroups(call: &mut Call<'_>, [count, list, ..]: Arguments) -> Outcome {
+    set_groups(call, (count as u32).into(), list)
+}
+
+pub(super) fn sys_capget(call: &mut Call<'_>, [header, sets, ..]: Arguments) -> Outcome {
+    get_capabilities(call, header, sets)
+}
+
+pub(super) fn sys_capset(call: &mut Call<'_>, [header, sets, ..]: Arguments) -> Outcome {
+    set_capabilities(call, header, sets)
+}
+
+/// The real, effective and saved ids of either kind. Both kinds have the same rules.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ids {
+    User,
+    Group,
+}
+
+impl Ids {
+    fn of(self, call: &Call<'_>) -> [u32; 3] {
+        if self == Ids::User { call.credentials().users } else { call.credentials().groups }
     }
-    Ok(0)
+
+    /// Whether the process may take any id.
+    fn are_free(self, call: &Call<'_>) -> bool {
+        call.credentials().has(if self == Ids::User { Capability::SetUser } else { Capability::SetGroup })
+    }
+
+    fn write(self, call: &Call<'_>, addresses: [u64; 3]) -> Outcome {
+        done(addresses.into_iter().zip(self.of(call)).try_for_each(|(at, id)| call.write_int(at, id as i32)))
+    }
+
+    fn set_one(self, call: &mut Call<'_>, id: u64) -> Outcome {
+        let (id, [real, _, saved]) = (given(id).ok_or(Errno::EINVAL)?, self.of(call));
+        let new = if self.are_free(call) { [id; 3] } else { [real, id, saved] };
+        self.replace(call, new, [real, saved].contains(&id))
+    }
+
+    fn set_two(self, call: &mut Call<'_>, [new_real, new_effective]: [Option<u32>; 2]) -> Outcome {
+        let old @ [real, effective, saved] = self.of(call);
+        let new = new_effective.unwrap_or(effective);
+        let saved = if new_real.is_some() || new != real && new_effective.is_some() { new } else { saved };
+        let is_allowed = new_real.is_none_or(|id| [real, effective].contains(&id)) && old.contains(&new);
+        self.replace(call, [new_real.unwrap_or(real), new, saved], is_allowed)
+    }
+
+    fn set_three(self, call: &mut Call<'_>, wanted: [Option<u32>; 3]) -> Outcome {
+        let old = self.of(call);
+        let new = [0, 1, 2].map(|index| wanted[index].unwrap_or(old[index]));
+        self.replace(call, new, new.iter().all(|id| old.contains(id)))
+    }
+
+    /// Files always see the effective id.
+    fn set_for_files(self, call: &mut Call<'_>, name: &str, id: u64) -> Outcome {
+        let effective = self.of(call)[1];
+        if given(id).is_some_and(|id| id != effective && self.are_free(call)) {
+            call.os.report.refuse(name.to_owned());
+        }
+        Ok(effective.into())
+    }
+
+    /// `is_allowed` tells whether the change needs no capability.
+    fn replace(self, call: &mut Call<'_>, new: [u32; 3], is_allowed: bool) -> Outcome {
+        match self {
+            _ if !is_allowed && !self.are_free(call) => return Err(Errno::EPERM.into()),
+            Ids::User => changed(call).set_users(new),
+            Ids::Group => changed(call).groups = new,
+        }
+        Ok(0)
+    }
+}
+
+/// The id -1 leaves the old one.
+fn given(id: u64) -> Option<u32> {
+    Some(id as u32).filter(|&id| id != u32::MAX)
 }
 
 fn changed<'c>(call: &'c mut Call<'_>) -> &'c mut Credentials {
@@ -135,7 +225,7 @@ fn set_capabilities(call: &mut Call<'_>, header: u64, address: u64) -> Outcome {
     Ok(0)
 }
 
-/// The options of `prctl` for capabilities. Others are [unknown](Abort::Unknown).
+/// The options of `prctl` for capabilities. Others are refused.
 pub(super) fn control(call: &mut Call<'_>, option: i32, [second, third]: [u64; 2]) -> Outcome {
     let bit = |number: u64| if number <= LAST_CAPABILITY { Ok(1 << number) } else { Err(Errno::EINVAL) };
     let own = changed(call);
@@ -156,7 +246,7 @@ pub(super) fn control(call: &mut Call<'_>, option: i32, [second, third]: [u64; 2
             return Err(Errno::EPERM.into());
         }
         (libc::PR_CAP_AMBIENT, _) => own.ambient |= bit(third)?,
-        _ => return Err(Abort::Unknown),
+        _ => return call.refuse(format!("prctl {}", constants::process_control(option)), Errno::EINVAL),
     }
     Ok(0)
 }

@@ -12,3 +12,4 @@ mod determinism;
 mod disks;
 mod limits;
 mod network;
+mod reference;
