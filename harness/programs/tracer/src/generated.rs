@@ -36,7 +36,7 @@ impl Thread {
         number: i64,
         mut arguments: [u64; 6],
     ) -> Result<Result<u64, nix::errno::Errno>, Error> {
-        let (len, rights) = (arguments[1].next_multiple_of(PAGE), arguments[2] as i32);
+        let (len, rights) = (arguments[1], arguments[2] as i32);
         let watches =
             self.generated().changes < MOST_CHANGES && rights & !PROT_WRITE == PROT_READ | PROT_EXEC;
         if watches {
@@ -45,7 +45,7 @@ impl Thread {
         let result = self.call(number, arguments)?;
         let Ok(mapped) = result else { return Ok(result) };
         let start = if number == libc::SYS_mmap { mapped } else { arguments[0] };
-        let (addresses, mut generated) = (start..start + len, self.generated());
+        let (addresses, mut generated) = (start..start + len.next_multiple_of(PAGE), self.generated());
         // The traps stay, because the program may have changed the code around them.
         generated.executable.retain(|page, _| !addresses.contains(page));
         let rest = |(old, rights): (Range<u64>, i32)| {

@@ -156,3 +156,7 @@ CASE(keys_of_segments) {
     SHOW(shmctl(id, IPC_RMID, NULL));
     SHOW(shmget(key, PAGE, 0));
 }
+
+CASE(too_much_code) {
+    SHOW((long)mmap(NULL, (size_t)-1, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+}
