@@ -3,10 +3,19 @@
 //! Each packet has the time at which it was sent. One that never arrived has the reason as its comment.
 
 use std::collections::BTreeMap;
+use std::error::Error;
 use std::io::Write;
-use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
+use pcap_file::DataLink;
+use pcap_file::pcapng::blocks::enhanced_packet::{EnhancedPacketBlock, EnhancedPacketOption};
+use pcap_file::pcapng::blocks::interface_description::{
+    InterfaceDescriptionBlock, InterfaceDescriptionOption, InterfaceTsResolution,
+};
+use pcap_file::pcapng::blocks::name_resolution::{self, Ipv4Record, Ipv6Record, NameResolutionBlock};
+use pcap_file::pcapng::blocks::opt_common::CommonOption;
+use pcap_file::pcapng::{PcapNgWriteError, PcapNgWriter};
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
@@ -16,17 +25,6 @@ use stormglass_linux::net::{self, Packet};
 use super::Run;
 use crate::system::host::event::Message;
 use crate::system::settings::layout::ip_of;
-
-const SECTION: u32 = 0x0a0d_0d0a;
-const INTERFACE: u32 = 1;
-const NAMES: u32 = 4;
-const PACKET: u32 = 6;
-const ETHERNET: u32 = 1;
-const COMMENT: u16 = 1;
-const IPV4_NAMES: u16 = 1;
-const IPV6_NAMES: u16 = 2;
-/// The option of an interface that has the power of ten of its unit of time.
-const RESOLUTION: u16 = 9;
 
 struct Captured {
     at: Time,
@@ -79,32 +77,35 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
     while run.step() {
         run.simulation.take_records().iter().for_each(|record| locked().note_loss(record));
     }
-    let mut block = |kind: u32, parts: &[&[u8]]| {
-        let body = parts.concat();
-        let len = (body.len() as u32 + 12).to_le_bytes();
-        out.write_all(&[&kind.to_le_bytes()[..], &len, &body, &len].concat())
-            .map_err(|error| error.to_string())
-    };
-    let words = |words: &[u32]| words.iter().flat_map(|word| word.to_le_bytes()).collect::<Vec<u8>>();
-    block(SECTION, &[&words(&[0x1a2b_3c4d, 1, u32::MAX, u32::MAX])])?;
-    block(INTERFACE, &[&words(&[ETHERNET, 0]), &field(RESOLUTION, &[9]), &[0; 4]])?;
-    let name = |(ip, name): &(Ipv4Addr, String)| {
-        let record = |kind, address: &[u8]| field(kind, &[address, name.as_bytes(), &[0]].concat());
-        [record(IPV4_NAMES, &ip.octets()), record(IPV6_NAMES, &net::ipv6_of(*ip).octets())].concat()
-    };
-    block(NAMES, &[&names.iter().flat_map(name).collect::<Vec<u8>>(), &[0; 4]])?;
+    write_blocks(names, &locked().packets, out).map_err(|error| error.source().unwrap_or(&error).to_string())
+}
+
+/// Returns the number of frames.
+fn write_blocks(
+    names: NameResolutionBlock<'_>,
+    packets: &[Captured],
+    out: &mut dyn Write,
+) -> Result<usize, PcapNgWriteError> {
+    let mut writer = PcapNgWriter::new(out)?;
+    let options = vec![InterfaceDescriptionOption::IfTsResol(InterfaceTsResolution::NANO)];
+    writer.write_pcapng_block(InterfaceDescriptionBlock {
+        linktype: DataLink::ETHERNET,
+        snaplen: 0,
+        options,
+    })?;
+    writer.write_pcapng_block(names)?;
     let (mut count, mut sent) = (0, BTreeMap::new());
-    for Captured { at, ends: [from, to], packet, loss } in &locked().packets {
-        let comment = loss
-            .iter()
-            .flat_map(|it| [field(COMMENT, it.as_bytes()), vec![0; 4]].concat())
-            .collect::<Vec<u8>>();
+    for Captured { at, ends: [from, to], packet, loss } in packets {
         for frame in packet.frames(ip_of(*from), ip_of(*to), &mut sent) {
-            let (nanos, len) = (at.as_nanos(), frame.len() as u32);
-            block(
-                PACKET,
-                &[&words(&[0, (nanos >> 32) as u32, nanos as u32, len, len]), &padded(&frame), &comment],
-            )?;
+            let comment =
+                loss.iter().map(|why| EnhancedPacketOption::Common(CommonOption::Comment(why.into())));
+            writer.write_pcapng_block(EnhancedPacketBlock {
+                interface_id: 0,
+                timestamp: Duration::from_nanos(at.as_nanos()),
+                original_len: frame.len() as u32,
+                data: frame.into(),
+                options: comment.collect(),
+            })?;
             count += 1;
         }
     }
@@ -112,19 +113,14 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
 }
 
 /// The names that reports use.
-fn names(run: &Run) -> Vec<(Ipv4Addr, String)> {
+fn names(run: &Run) -> NameResolutionBlock<'static> {
     let cluster = &run.plan.cluster;
-    (0..cluster.len())
-        .map(|index| cluster.address_at(index))
-        .map(|host| (ip_of(host), host.to_string()))
-        .collect()
-}
-
-/// An option, or a record of names.
-fn field(kind: u16, value: &[u8]) -> Vec<u8> {
-    [&kind.to_le_bytes()[..], &(value.len() as u16).to_le_bytes(), &padded(value)].concat()
-}
-
-fn padded(bytes: &[u8]) -> Vec<u8> {
-    [bytes, &[0; 3][..bytes.len().next_multiple_of(4) - bytes.len()]].concat()
+    let records = (0..cluster.len()).map(|index| cluster.address_at(index)).flat_map(|host| {
+        let (ip, names) = (ip_of(host), vec![host.to_string().into()]);
+        [
+            name_resolution::Record::Ipv4(Ipv4Record { ip_addr: ip, names: names.clone() }),
+            name_resolution::Record::Ipv6(Ipv6Record { ip_addr: net::ipv6_of(ip), names }),
+        ]
+    });
+    NameResolutionBlock { records: records.collect(), options: Vec::new() }
 }

@@ -8,6 +8,7 @@
 //! | `names/NAME` | the digest that a name or a path had last, and what its source looked like then |
 
 mod archive;
+mod compression;
 mod engines;
 pub(crate) mod fetching;
 mod layer;
