@@ -124,6 +124,22 @@ fn a_spent_effort_ends_the_search_and_is_reported() {
     }
 }
 
+/// The run needs two milliseconds. One pass rounds them up, and another one cuts the rest off again.
+#[test]
+fn the_search_ends_when_it_has_nothing_left_to_gain() {
+    let (own, runs) = (drawn(1_000).seed, std::sync::Mutex::new(Vec::new()));
+    let smallest = minimized(1, 100, own.0, |plan| {
+        if plan.seed == Seed(7) {
+            let mut runs = runs.lock().unwrap();
+            assert!(!runs.contains(plan), "a candidate has run twice under another seed");
+            runs.push(plan.clone());
+        }
+        plan.timeline.end >= Time::ZERO + Duration::from_millis(2)
+    });
+    let Smallest { runs, ended, .. } = smallest.unwrap();
+    assert!(runs < 2_000 && ended == EndReason::Minimal, "{runs} runs, {ended:?}");
+}
+
 /// If the search is stopped, it returns the best plan so far.
 #[test]
 fn a_stopped_search_returns_the_best_plan_so_far() {

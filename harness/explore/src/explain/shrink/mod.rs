@@ -33,6 +33,9 @@
 //! they can often be removed. Every candidate has the same budget of simulated events for these attempts, so a shorter plan is tried under
 //! more seeds. The seed under which it fails becomes part of the plan that is kept.
 //!
+//! **The search ends when it has nothing left to gain.** No candidate is tried under the same other seeds twice. Passes can undo each other, as when one rounds
+//! the end of the run up and another cuts it off again, so the search also ends when a round leaves the same plan as an earlier one.
+//!
 //! **Each kind of failure is minimized once.** One bug in a core part fails many scenarios in the same way. `run` shows the first of them and names the others. Tests minimize after the last
 //! one (`stormglass/src/testing/failures.rs`), so the output does not depend on which test failed first.
 //!
@@ -47,6 +50,7 @@ pub mod search;
 pub mod size;
 pub(crate) mod costly;
 mod ddmin;
+mod other_seeds;
 mod pass;
 mod runners;
 
@@ -153,20 +157,23 @@ fn try_own_seed(search: &mut Search<'_>) {
     }
 }
 
-/// Repeats passes until none of them makes the plan clearly smaller.
+/// Repeats passes until none of them makes the plan clearly smaller, or they go round in a circle.
 fn repeat(search: &mut Search<'_>, passes: &[(OtherSeeds, Pass)], later: u64) {
-    let mut idle = 0;
-    for &(other_seeds, pass) in passes.iter().cycle().take(ROUNDS * passes.len()) {
-        let before = Size::of_open(&search.best);
-        let other_seeds = match other_seeds {
-            OtherSeeds::Always => OTHER_SEEDS,
-            OtherSeeds::Later => later,
-            OtherSeeds::Never => 0,
-        };
-        search.run(pass, other_seeds);
-        idle = if is_smaller(Size::of_open(&search.best), before) { 0 } else { idle + 1 };
-        if idle >= passes.len() || search.is_over() {
-            return;
+    let (mut idle, mut earlier) = (0, Vec::new());
+    while earlier.len() < ROUNDS && !earlier.contains(&search.best) {
+        earlier.push(search.best.clone());
+        for &(other_seeds, pass) in passes {
+            let before = Size::of_open(&search.best);
+            let other_seeds = match other_seeds {
+                OtherSeeds::Always => OTHER_SEEDS,
+                OtherSeeds::Later => later,
+                OtherSeeds::Never => 0,
+            };
+            search.run(pass, other_seeds);
+            idle = if is_smaller(Size::of_open(&search.best), before) { 0 } else { idle + 1 };
+            if idle >= passes.len() || search.is_over() {
+                return;
+            }
         }
     }
 }

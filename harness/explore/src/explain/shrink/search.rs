@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use stormglass_core::internal::CheckFacts;
-use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_plan::change::Change;
 use stormglass_plan::plan::OpenPlan;
 
 use super::effort::{Effort, USUAL_WORK};
 use super::finding::{Attempt, Finding};
+use super::other_seeds::Rejected;
 use super::runners::Runners;
 use super::size::Size;
 use crate::explain::checkpoints::Best;
@@ -32,8 +32,8 @@ const LONG_RUNS: u64 = 32;
 /// A pass that is only tried gets this many runs for each tenth of the plan that it removes.
 const PATIENCE: u64 = 96;
 
-/// The largest number of other seeds for one candidate.
-const MOST_SEEDS: u64 = 1_024;
+/// A run under another seed counts as at least this many events. Short candidates that pass under the first 160 seeds hardly ever fail later.
+const LEAST_COST: u64 = 400;
 
 /// Runs with fewer events than this take about as long as starting a thread.
 const SHORT_RUN: u64 = 5_000;
@@ -90,6 +90,7 @@ pub(crate) struct Search<'s> {
     slowness: u64,
     /// Candidates that do not fail under their own seed run under other seeds, up to this many events.
     pub(crate) other_seeds: u64,
+    rejected: Rejected,
     /// Set while a pass may give up.
     patience: Option<Patience>,
     /// The cost of running the best plan.
@@ -150,6 +151,7 @@ impl<'s> Search<'s> {
             budget,
             slowness: 1,
             other_seeds: 0,
+            rejected: Rejected::default(),
             patience: None,
             cost: work,
             cut_short: None,
@@ -227,21 +229,36 @@ impl<'s> Search<'s> {
             plan
         };
         let candidates = candidates.map(whole).enumerate().filter(|(_, plan)| is_valid(plan));
-        let mut candidates = candidates.flat_map(|(index, plan)| {
+        let (mut rejected, mut proposed) = (std::mem::take(&mut self.rejected), Vec::new());
+        let least_cost = LEAST_COST / self.slowness;
+        let found = self.first_failing(&mut candidates.flat_map(|(index, plan)| {
             let span = |plan: &OpenPlan| plan.timeline.end.as_nanos() / 1000 + 1;
             // A shorter run costs less.
-            let cost = (cost.saturating_mul(span(&plan)) / span(&best)).max(1);
-            seeded(plan, (other_seeds / cost).min(MOST_SEEDS)).map(move |plan| (index, plan))
-        });
-        let jobs = if cost < SHORT_RUN { 1 } else { self.options.jobs.max(1) };
-        let hint = Best { plan: best.clone(), violated_at: self.finding.at, cost };
+            let cost = (cost.saturating_mul(span(&plan)) / span(&best)).max(least_cost);
+            let candidate = rejected.untried(plan, other_seeds / cost);
+            if !candidate.others.is_empty() {
+                proposed.push((index, candidate.clone()));
+            }
+            candidate.plans().map(move |plan| (index, plan))
+        }));
+        // How many were proposed after the failing one depends on the number of jobs.
+        proposed.retain(|&(index, _)| found.map_or(!self.is_over(), |found| index < found));
+        proposed.into_iter().for_each(|(_, candidate)| rejected.add(candidate));
+        self.rejected = rejected;
+        found
+    }
+
+    /// Runs the plans until one fails, and returns the index of its candidate.
+    fn first_failing(&mut self, plans: &mut dyn Iterator<Item = (usize, OpenPlan)>) -> Option<usize> {
+        let jobs = if self.cost < SHORT_RUN { 1 } else { self.options.jobs.max(1) };
+        let hint = Best { plan: self.best.clone(), violated_at: self.finding.at, cost: self.cost };
         loop {
             // Check before creating candidates: creating one from a long plan can take longer than running a short one.
             if self.stopped() || self.has_given_up() {
                 return None;
             }
             let batch: Vec<(usize, Arc<OpenPlan>)> =
-                candidates.by_ref().take(jobs).map(|(index, plan)| (index, Arc::new(plan))).collect();
+                plans.take(jobs).map(|(index, plan)| (index, Arc::new(plan))).collect();
             if batch.is_empty() {
                 return None;
             }
@@ -289,17 +306,6 @@ impl<'s> Search<'s> {
         let spent = (self.work.saturating_mul(100) / self.budget.max(1)).min(100);
         (self.options.watch)(Progress { runs: self.runs, spent, best: Size::of_open(&self.best) });
     }
-}
-
-/// The plan, followed by the same plan under other seeds.
-fn seeded(plan: OpenPlan, others: u64) -> impl Iterator<Item = OpenPlan> {
-    let own = plan.seed;
-    let seeds = std::iter::once(own).chain((0..others).map(Seed).filter(move |&seed| seed != own));
-    seeds.map(move |seed| {
-        let mut plan = plan.clone();
-        plan.seed = seed;
-        plan
-    })
 }
 
 /// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one.
