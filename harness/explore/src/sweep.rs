@@ -22,7 +22,7 @@ use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_pani
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
 use crate::run::{boots, repeat};
-use crate::threads::spawn_in;
+use crate::threads::{channel, spawn_in};
 use dealer::Dealer;
 
 pub use crate::names::{ABORT, WORKER};
@@ -63,14 +63,21 @@ impl Sweep {
                 let (sender, dealer, stop) = (sender.clone(), &dealer, &stop);
                 let worker = thread::Builder::new().name(WORKER.to_owned());
                 let work = move || {
-                    let (_boots, mut last) = (boots::Scope::sharing(), None);
+                    let (_boots, mut last, mut has_failed) = (boots::Scope::sharing(), None, false);
                     while !stop.load(Ordering::Relaxed)
                         && let Some(seed) = dealer.next(last)
                     {
                         last = Some(seed);
-                        if sender.send((seed, audited_briefly(&SeedOf(case, Seed(seed))))).is_err() {
+                        let result = audited_briefly(&SeedOf(case, Seed(seed)));
+                        // Many sweeps end at their first failure, and would have to wait for the next seed. So it begins only when the
+                        // receipt of this failure is dropped.
+                        let fails = result.as_ref().is_ok_and(|report| report.verdict.violation().is_some());
+                        let (receipt, handled) = (fails && !has_failed).then(channel::<()>).unzip();
+                        has_failed |= fails;
+                        if sender.send((seed, result, receipt)).is_err() {
                             break;
                         }
+                        handled.into_iter().flatten().for_each(drop);
                     }
                 };
                 spawn_in(scope, worker, Box::new(work));
@@ -79,7 +86,7 @@ impl Sweep {
             let mut early = SortedMap::new();
             let mut wanted = self.seeds.start;
             let mut outcome = Ok(());
-            'sweep: for (seed, result) in &results {
+            'sweep: for (seed, result, _receipt) in &results {
                 early.insert(seed, result);
                 while let Some(result) = early.remove(&wanted) {
                     wanted += 1;
@@ -91,13 +98,13 @@ impl Sweep {
                         }
                     };
                     if flow.is_break() {
+                        stop.store(true, Ordering::Relaxed);
                         break 'sweep;
                     }
                 }
             }
-            stop.store(true, Ordering::Relaxed);
-            // Unblocks workers that are waiting to send.
-            drop(results);
+            // Unblocks the workers that are waiting.
+            results.into_iter().for_each(drop);
             outcome
         })
     }
