@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 RESULT = re.compile(r"test (.+?) +\.\.\. ")
+SETTING = re.compile(r'^([A-Z_]+) = "(.*)"$', re.MULTILINE)
 END = re.compile(r"(^|\.\.\. )(ok|FAILED)$")
 
 
@@ -46,7 +47,8 @@ def cpu_seconds(pid: int) -> float:
 
 
 def measure(program: Program) -> Program:
-    environment = {"PROPTEST_RNG_SEED": "1", **os.environ, "CARGO_MANIFEST_DIR": str(program.folder)}
+    configured = dict(SETTING.findall(Path(".cargo/config.toml").read_text()))
+    environment = {**configured, **os.environ, "CARGO_MANIFEST_DIR": str(program.folder)}
     lines, test, counted = [], None, 0.0
     with subprocess.Popen(
         program.command,

@@ -6,6 +6,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{mem, panic, thread};
 
+use stormglass_console::internal::announce;
 use stormglass_explore::failure_groups::FailureGroup;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_plan::problem::Problem;
@@ -16,7 +17,6 @@ use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::Caller;
 use crate::library::Loaded;
 use crate::minimizing::announcement;
-use crate::output::notice;
 use crate::progress::{self, SweepProgress};
 use crate::stop::{self, Stoppable};
 use crate::sweep_report::SweepResult;
@@ -112,7 +112,7 @@ impl Runner<'_> {
                     tally.failure_groups.groups().iter().take(ANNOUNCED).skip(announced)
                 {
                     let replay = caller.line(&format!("replay {} --seed {}", loaded.called, first.seed));
-                    notice(&announcement(&loaded.scenario.name, first, &replay));
+                    announce(&announcement(&loaded.scenario.name, first, &replay));
                     announced += 1;
                 }
             };

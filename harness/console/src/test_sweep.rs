@@ -9,6 +9,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_story::result::{Outcome, Tally};
 
+use crate::internal::announce;
 use crate::minimizing::announcement;
 use crate::output::{self, notice};
 use crate::plain_test::{as_invalid, is_invalid};
@@ -55,7 +56,7 @@ impl TestSweep<'_> {
             let report = report.expect("an outcome that is not ok has its report").clone();
             if report.verdict.violation().is_some() {
                 let text = announcement(&scenario.name, &report, &(self.replay)(scenario, &report));
-                notice(&if is_invalid(&report.verdict) { as_invalid(&text) } else { text });
+                announce(&if is_invalid(&report.verdict) { as_invalid(&text) } else { text });
             }
             let case = self.registry.get(&scenario.system).and_then(|subject| subject.case(scenario).ok());
             let report = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));

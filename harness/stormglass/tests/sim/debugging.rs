@@ -45,7 +45,7 @@ fn follow(line: &str, folder: &Path) -> (bool, String) {
         .arg("-c")
         .arg(format!("{variables} \"$0\" --exact {TEST} 2>&1"))
         .arg(std::env::current_exe().unwrap());
-    let output = shell.current_dir(folder).output().unwrap();
+    let output = shell.env_remove("STORMGLASS_CAPTURE").current_dir(folder).output().unwrap();
     (output.status.success(), String::from_utf8(output.stdout).unwrap())
 }
 
