@@ -34,15 +34,6 @@ const FAMILIES: &[(&str, &[&str])] = &[
     ("recovery", &["backup", "checkpoint", "object-store", "raft-on-volume"]),
 ];
 
-/// These exist to go beyond what their design promises, so some of their checks have nothing to judge.
-const BEYOND_PROMISES: &[&str] = &[
-    "deployment/no-witness",
-    "deployment/one-region",
-    "formulas/one-region",
-    "formulas/redundancy",
-    "raft/beyond-budget",
-];
-
 fn main() -> ExitCode {
     // Cargo's variables describe another package if that package's tests start the installed command.
     let in_checkout = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == env!("CARGO_PKG_NAME"));
@@ -54,7 +45,7 @@ fn main() -> ExitCode {
             "deployment/region-loss",
             &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
         )
-        .with_tour(FAMILIES, BEYOND_PROMISES)
+        .with_tour(FAMILIES, &[])
         .main()
 }
 

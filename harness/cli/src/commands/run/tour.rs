@@ -1,10 +1,10 @@
-//! The tour: a short test of everything, with a row for each family of systems.
+//! The tour: a short test of every system, with a row for each family of systems.
 
 use std::io::Write;
 use std::ops::Range;
 
 use stormglass_core::numbered::sort_by_key;
-use stormglass_core::sorted::SortedSet;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::app::App;
@@ -13,6 +13,9 @@ use crate::output::{count, print};
 use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 use crate::sweeps::{PreparedSweep, Until, run_announcing};
+
+/// How many planted bugs of each system a tour of families shows.
+const BUGS: usize = 2;
 
 /// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one, and those that the app leaves
 /// out. Returns their number.
@@ -31,7 +34,26 @@ pub(super) fn shorten(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
     };
     let repeated = sweeps.extract_if(.., is_repeated).count();
     let is_beyond = |name: &str| app.beyond_tour.contains(&name) && app.library.is_original(name);
-    repeated + sweeps.extract_if(.., |sweep| is_beyond(&sweep.loaded.scenario.name)).count()
+    let beyond = sweeps.extract_if(.., |sweep| is_beyond(&sweep.loaded.scenario.name)).count();
+    repeated + beyond + keep_samples(app, sweeps)
+}
+
+/// Of the shipped scenarios of each system in a family, keeps the storm and the first planted bugs. The example and the drill stay, too.
+/// Returns the number of the others.
+fn keep_samples(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
+    let mut bugs: SortedMap<String, usize> = SortedMap::new();
+    let is_left_out = |sweep: &mut PreparedSweep| {
+        let scenario @ Scenario { name, system, .. } = &sweep.loaded.scenario;
+        let is_shown =
+            app.example() == Some(name) || app.drill.as_ref().is_some_and(|it| it.scenario == *name);
+        if is_shown || name.ends_with("/storm") || family_of(app, scenario).is_none() {
+            return false;
+        }
+        let bugs = bugs.entry(system.clone()).or_default();
+        *bugs += usize::from(scenario.must_find_bug());
+        !scenario.must_find_bug() || *bugs > BUGS
+    };
+    sweeps.extract_if(.., is_left_out).count()
 }
 
 /// A tenth of the seeds of a scenario that must pass. An expected violation is searched for until it is found.
@@ -95,12 +117,16 @@ pub(super) fn run(
 
 /// The place and the name of its row: the family of a shipped scenario, and otherwise its system.
 fn row_of(app: &App, sweep: &PreparedSweep) -> (usize, String) {
-    let Scenario { name, system, .. } = &sweep.loaded.scenario;
-    let family = app.families.iter().position(|(_, systems)| systems.contains(&&system[..]));
-    match family.filter(|_| app.library.is_original(name)) {
+    match family_of(app, &sweep.loaded.scenario) {
         Some(index) => (index, app.families[index].0.to_owned()),
-        None => (usize::MAX, system.clone()),
+        None => (usize::MAX, sweep.loaded.scenario.system.clone()),
     }
+}
+
+/// The index of the family of a shipped scenario.
+fn family_of(app: &App, Scenario { name, system, .. }: &Scenario) -> Option<usize> {
+    let family = app.families.iter().position(|(_, systems)| systems.contains(&&system[..]));
+    family.filter(|_| app.library.is_original(name))
 }
 
 /// What to try after a tour of the shipped scenarios.
