@@ -17,6 +17,7 @@ use pcap_file::pcapng::blocks::name_resolution::{self, Ipv4Record, Ipv6Record, N
 use pcap_file::pcapng::blocks::opt_common::CommonOption;
 use pcap_file::pcapng::{PcapNgWriteError, PcapNgWriter};
 use stormglass_core::id::Address;
+use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
@@ -51,11 +52,10 @@ impl Capture {
         }
     }
 
-    fn note_loss(&mut self, record: &Record) {
+    fn note_loss(&mut self, record: &Event) {
         let ends = record.address.zip(record.peer).filter(|_| record.kind == Kind::Drop);
         if let Some(index) = ends.and_then(|(from, to)| self.find(record, [from, to])) {
-            let prefix = if record.text.starts_with("lost") { "" } else { "lost: " };
-            self.packets[index].loss = Some(format!("{prefix}{}", record.text));
+            self.packets[index].loss = Some(record.describe_drop());
         }
     }
 
@@ -75,7 +75,7 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
     }));
     let names = names(&run);
     while run.step() {
-        run.simulation.take_records().iter().for_each(|record| locked().note_loss(record));
+        run.simulation.take_events().iter().for_each(|record| locked().note_loss(record));
     }
     write_blocks(names, &locked().packets, out).map_err(|error| error.source().unwrap_or(&error).to_string())
 }
