@@ -8,7 +8,7 @@ use tempfile::{TempDir, tempdir};
 use crate::installed::{read, run};
 use crate::support::stormglass;
 
-const TWO: &str = include_str!("identity/two-assertions.toml");
+const TWO: &str = include_str!("../../../snapshots/inputs/two-assertions.toml");
 
 fn folder_with(scenario: &str) -> TempDir {
     let folder = tempdir().unwrap();
