@@ -1,4 +1,4 @@
-"""Tests that the commands, options, exit codes, JSON fields and recipes of each release still work.
+"""Tests that the commands, options, exit codes, JSON fields, recipes and hunts of each release still work.
 
     commands.py PROGRAM            tests this build of `stormglass`
     commands.py PROGRAM RELEASE    records commands.json, where PROGRAM is the build of that release
@@ -6,31 +6,25 @@
 The command lines are in commands.txt. They run in order, in a copy of the release's folder.
 """
 
+import hashlib
 import json
-import os
 import re
-import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 
-from release import FROZEN, ROOT, checkout, conclude, releases
-
-ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("CARGO_")}
+import hunts
+from release import FROZEN, ROOT, checkout, conclude, releases, run
 
 # The keys of these objects are names of faults, checks and conditions, which depend on what the seeds draw.
-TABLES = {".effects", ".checks", ".checks.*", ".reached.conditions", ".reached.points"}
+TABLES = {".effects", ".more-effects", ".checks", ".checks.*", ".reached.conditions", ".reached.points"}
 # For the same reason, the entries of these may appear in the output of another command line.
-DRAWN = (".effects.", ".judged-nothing[]", ".never-reached[]")
-
-
-def run(program: Path, line: str, folder: Path = ROOT) -> subprocess.CompletedProcess[str]:
-    command = [str(program), *shlex.split(line)]
-    return subprocess.run(command, cwd=folder, env=ENVIRONMENT, input="", capture_output=True, text=True, check=False)
+DRAWN = (".effects.", ".more-effects.", ".judged-nothing[]", ".never-reached[]")
 
 
 def options(program: Path, command: str = "") -> Iterator[str]:
@@ -47,6 +41,7 @@ def options(program: Path, command: str = "") -> Iterator[str]:
             yield from options(program, f"{command} {name}".strip())
 
 
+@cache
 def accepts(program: Path, line: str) -> bool:
     """The parser reads from left to right, so it reaches `--help` only if it knows the words before it."""
     done = run(program, f"{line.replace(' ?', '=?')} --help")
@@ -98,7 +93,18 @@ def record(program: Path, release: Path) -> None:
         print(json.dumps(frozen, indent=1), file=file)
 
 
+def edited_plans(release: Path) -> Iterator[str]:
+    """The plans of real servers stay in snapshots/servers, where the manual names them. A release has their checksums."""
+    for sums in release.glob("servers.sha256"):
+        for digest, name in map(str.split, sums.read_text("utf-8").splitlines()):
+            plan = ROOT / "snapshots" / name
+            if not plan.is_file() or hashlib.sha256(plan.read_text("utf-8").encode()).hexdigest() != digest:
+                yield f"snapshots/{name} was edited or removed"
+
+
 def check(program: Path, release: Path) -> Iterator[str]:
+    yield from edited_plans(release)
+    yield from hunts.check(program, release)
     frozen = json.loads((release / "commands.json").read_text("utf-8"))
     yield from (f"`stormglass {line}` is refused" for line in frozen["options"] if not accepts(program, line))
     yield from (f"`just {name}` is missing" for name in sorted(set(frozen["recipes"]) - set(recipes(ROOT))))
@@ -113,7 +119,7 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case [build]:
             problems = [f"{one.name}: {text}" for one in releases() for text in check(Path(build).resolve(), one)]
-            conclude(problems, f"the command lines and JSON fields of {len(releases())} releases work")
+            conclude(problems, f"the command lines, JSON fields and hunts of {len(releases())} releases work")
         case [build, name]:
             record(Path(build).resolve(), FROZEN / name)
         case _:

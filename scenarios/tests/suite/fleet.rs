@@ -11,9 +11,12 @@ use crate::process::command;
 /// A folder that a release wrote, and what that release printed about it. Its sweeps have violations, a found bug, undecided
 /// runs and a missing range.
 const OLDEST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/120c6c1/fleet");
-/// The folders of all releases. The later one adds programs, modes, changes, and what checks judged.
-const RELEASED: [&str; 2] =
-    [OLDEST, concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/d007551/fleet")];
+/// The folders of all releases. The later ones add programs, modes, changes, what checks judged, assertions and known failures.
+const RELEASED: [&str; 3] = [
+    OLDEST,
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/d007551/fleet"),
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/654261e6/fleet"),
+];
 
 /// Workers read scenarios from the manifest, which is JSON.
 #[test]

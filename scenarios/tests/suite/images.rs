@@ -2,6 +2,7 @@
 
 mod building;
 mod outside;
+mod released;
 
 use std::fs;
 use std::process::Command;

@@ -36,6 +36,22 @@ pub(crate) fn assert_in_order(story: &[String], expected: &[&[&str]]) {
     }
 }
 
+/// `servers/inside.rs` also replays a plan of etcd and one of Redis.
+#[test]
+#[ignore = "downloads the servers: just servers-test"]
+fn quick_plans_still_show_their_failures() {
+    for name in [
+        "consul/bug-stale-reads",
+        "etcd/reported-14370",
+        "haproxy/bug-retried-request",
+        "nats/reported-5876",
+        "nginx/bug-retried-request",
+        "postgres/bug-fsync-off",
+    ] {
+        story(name);
+    }
+}
+
 #[test]
 #[ignore = "downloads the servers: just server-plans"]
 fn every_plan_still_shows_its_failure() {
