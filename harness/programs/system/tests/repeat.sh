@@ -3,7 +3,7 @@
 # jobs, and between two folders with their own copies of the programs. Two run at once, so each is the load of the other. Root runs
 # them as an ordinary user.
 #
-#   repeat.sh REPEATS FOLDER_OF_STORMGLASS FOLDER_OF_TOOLS
+#   repeat.sh REPEATS FOLDER_OF_STORMGLASS FOLDER_OF_TOOLS [SCENARIO...]
 set -euo pipefail
 
 repeats=$1 built=$2 tools=$3
@@ -14,7 +14,7 @@ for folder in "${folders[@]}"; do
   mkdir -p "$folder"/{built,work}
   cp "$built"/stormglass{,-store} "$folder/built"
   cp -a "$tools/servers/usr" "$folder/new"
-  cp -a "$tools/etcd-3.4.16" "$folder/old"
+  cp -a "$tools/etcd-3.4.16/." "$folder/old"
 done
 as_user=()
 if ((EUID == 0)); then
@@ -36,6 +36,8 @@ digest() {
 }
 
 for case in storm:new python:new node:new redis-sentinel:new etcd-crashes:old etcd:new; do
+  if (($# > 3)) && [[ " ${*:4} " != *" ${case%:*} "* ]]; then continue; fi
+  has_run=1
   digests=$(for ((repeat = 0; repeat < repeats; repeat += 2)); do
     digest "$repeat" "programs/${case%:*}" "${case#*:}" &
     digest $((repeat + 1)) "programs/${case%:*}" "${case#*:}" &
@@ -44,3 +46,4 @@ for case in storm:new python:new node:new redis-sentinel:new etcd-crashes:old et
   echo "programs/${case%:*}: $digests"
   [[ $digests =~ ^$((repeats + repeats % 2))\ [0-9a-f]+$ ]]
 done
+: "${has_run:?none of these scenarios is repeated: ${*:4}}"
