@@ -435,7 +435,7 @@ conformance-docs profile="release":
 
 # Fails if a Rust interface of either workspace has broken since the last release, or another commit: `just semver main -p stormglass-core`.
 [group('release')]
-semver baseline="d007551" *crates:
+semver baseline="654261e6" *crates:
     .ci/tools cargo-semver-checks
     python3 -B .ci/releases/interfaces.py {{baseline}} {{crates}}
 
