@@ -1,6 +1,6 @@
 # The recipes of Stormglass. `just` alone lists them.
 
-# `.ci/tools` installs programs here.
+# `.ci/tools` links programs here.
 export PATH := justfile_directory() / "target/tools/bin" + (if os_family() == "windows" { ";" } else { ":" }) + env("PATH")
 
 services := "-p stormglass-services -p stormglass-engines --features stormglass-services/etcd,stormglass-services/s3,stormglass-engines/services"
@@ -8,6 +8,9 @@ services := "-p stormglass-services -p stormglass-engines --features stormglass-
 # The real servers that have scenarios, and where tests keep their packages.
 servers := "etcd zookeeper consul redis-sentinel postgres nats haproxy nginx keepalived dns stack"
 packages := env("STORMGLASS_PACKAGES", justfile_directory() / "target/tools/packages")
+
+# The Python scripts of the gate.
+scripts := ".ci/releases .ci/steps .ci/mutants.py .ci/dist .ci/light.py .ci/test_times.py"
 
 # Lists the recipes.
 default:
@@ -73,10 +76,10 @@ test-times *arguments:
 [group('test')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/steps.sh .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
-    ruff format --no-cache --check .ci/releases .ci/mutants.py .ci/dist .ci/light.py
-    ruff check --config .ci/ruff.toml --no-cache .ci/releases .ci/mutants.py .ci/dist .ci/light.py harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
-    mypy --strict --cache-dir target/mypy .ci/releases .ci/mutants.py .ci/dist .ci/light.py
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    ruff format --no-cache --check {{scripts}}
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
+    mypy --strict --cache-dir target/mypy {{scripts}}
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
@@ -85,7 +88,7 @@ lint:
     cargo clippy -p stormglass-sim -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
-# Runs everything that the gate leaves out, with these seeds of each storm, or only the named steps: `just nightly 5000..10000 installed`.
+# Runs everything that the gate leaves out, with these seeds of each storm, or only the named steps: `just nightly 5000..6000 installed`. `just nightly --list` shows their last results.
 [group('test')]
 nightly seeds="1000" *steps:
     .ci/nightly {{seeds}} {{steps}}
@@ -95,63 +98,90 @@ nightly seeds="1000" *steps:
 long-test:
     cargo test -q --workspace --test suite -- --ignored generated_drills:: continued:: hunt:: bounds::
 
+# Tests the scripts of the gate and of the nightly run.
+[group('test')]
+ci-test:
+    .ci/tools cargo-semver-checks
+    python3 -B -m unittest discover .ci/steps
+    python3 -B -m unittest discover .ci/releases
+
 # Runs the tests that need promtool.
 [group('test')]
 alerts-test:
     .ci/tools promtool
     cargo test --workspace --test suite -- --ignored alerts::
 
-# Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers under target, and starts no service.
+# Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers into the cache, and starts no service.
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools servers npm gdb tshark registry
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_
+    .ci/tools packages servers npm gdb tshark registry
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_
 
 # Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version.
 [group('test')]
-races-test:
+races-test tests="races::":
     .ci/tools go
-    cargo test -q --workspace --test suite -- --ignored races::
+    cargo test -q --workspace --test suite -- --ignored {{tests}}
 
 # Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.
 [group('test')]
 server-plans $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages
     cargo test -q --workspace --test suite -- --ignored kept_failures::
 
 # Copies each real server this often during one run, and the probes of the model at as many seeds. The copies must end like the originals.
 [group('test')]
-copies-test count="100" $STORMGLASS_PACKAGES=packages:
+copies-test count="100" $STORMGLASS_PACKAGES=packages: (server-copies count STORMGLASS_PACKAGES) (probe-copies count)
+
+[private]
+server-copies count="100" $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages
     STORMGLASS_COPIES={{count}} cargo test -q --workspace --test suite -- --ignored copies_of_every_server
+
+[private]
+probe-copies count="100":
     PROBE_SEEDS={{count}} cargo test -q --workspace --test suite probes_can_be_copied
 
 # Runs all scenarios of the real servers, or the named ones: `just servers-all etcd`.
 [group('test')]
 servers-all scenarios=servers $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages
     cargo run -q -- unpack {{scenarios}}
     cargo run -q -- run {{scenarios}}
 
 # Runs further servers without faults, twice each, and tests of CPython under `exec`.
 [group('test')]
-known-programs $STORMGLASS_PACKAGES=packages:
-    cargo run -q -- unpack harness/programs/system/tests/known/*.toml debian:libpython3.11-testsuite
+known-programs $STORMGLASS_PACKAGES=packages: (known-servers STORMGLASS_PACKAGES) (cpython-test STORMGLASS_PACKAGES)
+
+[private]
+known-servers $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages
+    cargo run -q -- unpack harness/programs/system/tests/known/*.toml
     cargo run -q -- run harness/programs/system/tests/known/*.toml --no-shrink --seeds 32..33
+
+[private]
+cpython-test $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages
+    cargo run -q -- unpack debian:libpython3.11-testsuite
     cargo run -q -- exec --package debian:libpython3.11-testsuite -- python3.11 -m test test_os test_posix test_signal test_subprocess test_mmap test_asyncio
 
 # Runs the shipped scenarios of programs this often, under load and from different folders. Each must have one digest.
 [group('test')]
-programs-repeat repeats="50":
+programs-repeat repeats="50" *scenarios:
     .ci/tools servers npm
     cargo build -p stormglass-scenarios -p stormglass-store
-    harness/programs/system/tests/repeat.sh {{repeats}} target/debug target/tools
+    harness/programs/system/tests/repeat.sh {{repeats}} target/debug target/tools {{scenarios}}
 
 # Tests generated HTML pages in a browser: synthetic ones of up to 100,000 events, a drill of three hours, and a failure. CHROMIUM sets its path.
 [group('test')]
 page-test *arguments:
-    .ci/tools chromium npm promtool
+    .ci/tools packages chromium npm promtool
     STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- unpack etcd/known-lost-write redis-sentinel/bug-default-limits
     STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- replay snapshots/servers/etcd/known-lost-write.toml --shrink --format html --output target/pages/etcd.html || test $? = 1
     STORMGLASS_PACKAGES={{quote(packages)}} cargo run -q -- replay snapshots/servers/redis-sentinel/bug-default-limits.toml --format html --output target/pages/redis.html || test $? = 1
-    cargo run -q -p stormglass-report --example pages -- target/pages
+    # With --workspace, the example uses the libraries that the command has built.
+    cargo build -q --workspace --example pages
+    "${CARGO_TARGET_DIR:-target}/debug/examples/pages" target/pages
     cargo run -q -- replay deployment/burn-rate --seed 1 --format html --output target/pages/drill.html
     cargo run -q -- replay raft/bug-read-local-leader --seed 96 --shrink --format html --output target/pages/minimized.html || test $? = 1
     cd harness/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" PAGES="$PWD/../../../target/pages" npx playwright test {{arguments}}
@@ -177,9 +207,9 @@ schema-check:
 
 # Checks the figures and verdicts of random drills. Two processes share the seeds.
 [group('test')]
-drills count="2000":
+drills count="2000" first="0":
     cargo test -q --workspace --test suite --no-run
-    printf '%s\n' 0..$(({{count}} / 2)) $(({{count}} / 2))..{{count}} | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite -- --ignored generated_drills_keep
+    printf '%s\n' {{first}}..$(({{first}} + {{count}} / 2)) $(({{first}} + {{count}} / 2))..$(({{first}} + {{count}})) | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite -- --ignored generated_drills_keep
 
 # Checks every judge against a brute-force oracle on this many small random histories per model, and the specialized algorithms against the general search on a twentieth as many larger ones.
 [group('test')]
@@ -439,11 +469,17 @@ semver baseline="654261e6" *crates:
     .ci/tools cargo-semver-checks
     python3 -B .ci/releases/interfaces.py {{baseline}} {{crates}}
 
-# Tests the command lines, JSON fields and users' crates of all releases.
+# Tests the command lines, JSON fields, hunts and users' crates of all releases.
 [group('release')]
-releases-test:
+releases-test: released-commands released-crates
+
+[private]
+released-commands:
     cargo build
     python3 -B .ci/releases/commands.py target/debug/stormglass
+
+[private]
+released-crates:
     python3 -B .ci/releases/crates.py
 
 # Links a program that replaces a function of the C library itself: with each kind of link-time optimisation, and with GNU ld.
