@@ -1,6 +1,7 @@
 """Runs the steps of the gate or of the nightly run. A step that fails does not stop the others."""
 
 import os
+import signal
 import subprocess
 import sys
 import threading
@@ -64,12 +65,13 @@ class Runner:
     def run(self, shown: Iterator[Step], *others: Iterator[Step]) -> None:
         """Works on all queues at once. The output of the first is printed, and that of the others is only logged."""
         self.logs.mkdir(parents=True, exist_ok=True)
+        # Ctrl-C also reaches the running steps.
+        usual = signal.signal(signal.SIGINT, lambda *_: self.interrupted.set())
         with ThreadPoolExecutor(1 + len(others)) as pool:
-            try:
-                list(pool.map(lambda queue: self.work(queue, queue is shown), [shown, *others]))
-            except KeyboardInterrupt:
-                self.interrupted.set()
-                sys.exit(130)
+            list(pool.map(lambda queue: self.work(queue, queue is shown), [shown, *others]))
+        if self.interrupted.is_set():
+            sys.exit(130)
+        signal.signal(signal.SIGINT, usual)
 
     def work(self, queue: Iterator[Step], is_shown: bool) -> None:
         for step in queue:
