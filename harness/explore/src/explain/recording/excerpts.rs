@@ -148,6 +148,8 @@ fn bytes_in_page(recording: &Recording) -> u64 {
 mod tests {
     use stormglass_core::random::CausalId;
 
+    use stormglass_core::trace::Record;
+
     use super::*;
 
     #[test]
@@ -155,7 +157,15 @@ mod tests {
         let id = CausalId::from_u64(0);
         let record = |number: u32| {
             let kind = if number == 500 { Kind::Send } else { Kind::Event };
-            Event { at: Time::ZERO, address: None, peer: None, kind, id, cause: id, text: number.to_string() }
+            Event::plain(Record {
+                at: Time::ZERO,
+                address: None,
+                peer: None,
+                kind,
+                id,
+                cause: id,
+                text: number.to_string(),
+            })
         };
         let mut records = (0..=1_000).map(record).collect();
         abridge(&mut records);
