@@ -46,7 +46,7 @@ impl Identity {
     }
 
     pub(crate) fn new(violation: &Violation, details: ViolationDetails) -> Identity {
-        let rule = details.rule.map_or_else(|| Rule::Message(skeleton(&violation.summary)), Rule::Stated);
+        let rule = details.rule.map_or_else(|| Rule::Message(form(&violation.summary)), Rule::Stated);
         // An `Engine` returns the place of a panic as its first evidence.
         let of_engine =
             || violation.evidence.first().filter(|it| violation.check == PANIC && it.starts_with("at "));
@@ -84,6 +84,16 @@ impl fmt::Display for Identity {
         let Signature { check, shape } = self.stored();
         write!(f, "{check}: {shape}")
     }
+}
+
+/// As [`skeleton`], and also without the numbers inside of a word such as `Some(13)`.
+fn form(message: &str) -> String {
+    let is_separator = |letter: char| !letter.is_alphanumeric();
+    let part = |part: &str| {
+        let word = part.trim_end_matches(is_separator);
+        skeleton(word) + &part[word.len()..]
+    };
+    skeleton(message).split_inclusive(is_separator).map(part).collect()
 }
 
 /// The nodes that a violation is about.
@@ -133,6 +143,11 @@ fn skeleton(sentence: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn values_that_debug_prints_do_not_split_a_failure() {
+        assert_eq!(form("G1a: Some(13) after Ok(n2) → AC5 at 1.5s"), "G1a: Some(#) after Ok(#) → AC5 at #");
+    }
 
     /// Two runs that fail in the same way have the same shape, whatever their numbers.
     #[test]

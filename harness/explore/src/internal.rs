@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+pub use stormglass_subject::internal::log_lines;
+
 pub use crate::identity::Identity;
 use crate::run::panics::catch_panic;
 

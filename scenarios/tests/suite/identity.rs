@@ -56,6 +56,10 @@ fn exits_differ_by_status_and_place_and_forbidden_lines_by_pattern() {
     assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; exit 101"), [3, 3]);
     assert_eq!(kinds("echo panicked at main.rs:10:5:; echo key $coin; exit 101"), [6]);
     assert_eq!(kinds("echo E$coin"), [3, 3]);
+    let word = "$(echo $coin | tr 01 xy)";
+    assert_eq!(kinds(&format!("echo E0 {word}")), [3, 3]);
+    assert_eq!(kinds(&format!("echo fatal: {word}; exit 1")), [3, 3]);
+    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; sleep 3; exit 101"), [6]);
 }
 
 #[test]
@@ -72,4 +76,29 @@ fn a_hunt_has_a_cause_for_each_assertion() {
     let count =
         |word| causes.iter().filter(|it| it["first"]["symptom"].as_str().unwrap().contains(word)).count();
     assert_eq!((causes.len(), count("s3"), count("ext4")), (2, 1, 1), "{record}");
+}
+
+#[test]
+fn a_known_line_does_not_excuse_another_one_of_the_same_moment() {
+    let known =
+        "never = ['^oops']\n[[known]]\ncheck = 'no-forbidden-lines'\npattern = 'old'\nlink = 'the tracker'";
+    for (lines, code) in
+        [("oops new\noops old", 1), ("oops old\noops new", 1), ("oops\nin the old function", 0)]
+    {
+        let commands = format!("stormglass-assert reachable here; echo '{lines}'");
+        run(&folder_with(&(running(&commands) + known)), "replay two.toml --seed 0", code);
+    }
+}
+
+#[test]
+fn a_crash_that_only_an_earlier_line_excuses_gets_a_warning() {
+    for (end, is_warned) in [("kill -SEGV $$", true), ("exit 1", false)] {
+        let commands = format!("stormglass-assert reachable here; echo bye; sleep 9; {end}");
+        let report = run(
+            &folder_with(&(running(&commands) + "may-exit.lines = ['bye']")),
+            "run two.toml --seeds 1",
+            0,
+        );
+        assert_eq!(report.contains("only an earlier line"), is_warned, "{report}");
+    }
 }

@@ -11,7 +11,7 @@ use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
@@ -77,7 +77,7 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
     let log = LazyCell::new(|| log_of(trial));
     // The time of the last violation of each check on the same nodes.
     let mut last = SortedMap::new();
-    let explanation = |verdict: &Verdict| {
+    let explanation = |(index, verdict): (usize, &Verdict)| {
         let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
         let nodes = accused(violation, &ViolationDetails::of(violation, figures));
         let previous = last.insert((violation.check.clone(), nodes.clone()), violation.at).flatten();
@@ -86,15 +86,27 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
                 && previous.is_none_or(|used| used < at)
                 && (nodes.is_empty() || host.and_then(Address::node).is_some_and(|it| nodes.contains(&it)))
         };
+        // Lines of one moment can violate a check twice. The second of them, and all after it, belong to the next violation.
+        let is_next = |it: &&Violation| (&it.check, it.at) == (&violation.check, violation.at);
+        let next = verdicts[index + 1..].iter().filter_map(Verdict::violation).filter(is_next);
+        let mut next = next.map(|it| (it, ViolationDetails::of(it, figures)));
+        let next_line =
+            next.find(|(it, details)| accused(it, details) == nodes).and_then(|(_, it)| it.log_line);
+        let is_before_next =
+            |(at, _, line): &&Line| Some(*at) != violation.at || Some(line) != next_line.as_ref();
         let message =
             || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
         trial.setup.known.iter().position(|known| {
             known.check == violation.check
                 && (message().any(&known.matches)
-                    || log.iter().filter(counts).any(|(.., line)| (known.matches)(line)))
+                    || log
+                        .iter()
+                        .filter(counts)
+                        .take_while(is_before_next)
+                        .any(|(.., line)| (known.matches)(line)))
         })
     };
-    verdicts.iter().map(explanation).collect()
+    verdicts.iter().enumerate().map(explanation).collect()
 }
 
 fn log_of(trial: &Trial) -> Vec<Line> {

@@ -98,14 +98,49 @@ pub fn cause(lines: &[String]) -> Option<&String> {
     })
 }
 
-/// The place in the source, if a log ends with an exception of Python, a panic of Rust or a failed `assert` of C.
+/// What the last words of a program say about its end.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Crash<'l> {
+    /// The file and the line of its source.
+    pub place: Option<(&'l str, u32)>,
+    pub message: Option<&'l str>,
+}
+
+/// Reads an uncaught exception of Python, a panic of Rust, a failed `assert` of C, or another fatal line. `status` is that of the exit.
 #[must_use]
-pub fn place_of_crash(lines: &[String]) -> Option<String> {
-    // The message, a quoted line and a hint can follow the place.
-    let mut last = lines.iter().rev().take(5);
-    let (file, line) =
-        last.find_map(|it| python_frame(it).or_else(|| rust_panic(it)).or_else(|| c_assertion(it)))?;
-    Some(format!("at {file}:{line}"))
+pub fn crash<'l>(lines: &[&'l str], status: Option<u8>) -> Crash<'l> {
+    let python = || {
+        let start =
+            lines.iter().rposition(|it| it.starts_with("Traceback (")).filter(|_| status == Some(1))? + 1;
+        let end = start + lines[start..].iter().position(|line| !line.starts_with(' '))?;
+        let frames = || lines[start..end].iter().rev().filter_map(|line| python_frame(line));
+        let own = frames().find(|(file, _)| !file.contains("/lib/python") && !file.starts_with("<frozen"));
+        Some(Crash { place: own.or_else(|| frames().next()), message: Some(lines[end]) })
+    };
+    let rust = || {
+        let index = lines.iter().position(|line| rust_panic(line).is_some())?;
+        Some(Crash { place: rust_panic(lines[index]), message: lines.get(index + 1).copied() })
+    };
+    let c = || Some(Crash { place: Some(lines.iter().find_map(|line| c_assertion(line))?), message: None });
+    let with = |word| lines.iter().copied().filter(move |line| line.to_ascii_lowercase().contains(word));
+    // A stack follows a panic, and some servers call the errors of single connections fatal.
+    let other = || Crash { place: None, message: with("panic").next().or_else(|| with("fatal").next_back()) };
+    python().or_else(rust).or_else(c).unwrap_or_else(other)
+}
+
+/// The first words of a line that are likely to be the same in other runs: those without digits, and outside of single quotes.
+#[must_use]
+pub fn stable_words(line: &str) -> String {
+    const MOST: usize = 16;
+    let mut parts = line.split(" '");
+    let unquoted =
+        parts.next().into_iter().chain(parts.map(|it| it.split_once('\'').map_or(it, |(_, rest)| rest)));
+    let words = unquoted.flat_map(|part| part.split(|letter: char| !letter.is_alphanumeric()));
+    words
+        .filter(|word| !word.is_empty() && !word.contains(char::is_numeric))
+        .take(MOST)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// `File "app.py", line 2, in run`
@@ -142,19 +177,32 @@ mod tests {
     fn a_traceback_is_known_by_its_exception() {
         let lines = log("ERROR: no answer in 3s\n  File \"a.py\", line 2, in run\nFailed: no machines");
         assert_eq!(cause(&lines).unwrap(), "Failed: no machines");
+        assert_eq!(stable_words("12:30 Failed: no machines 'a b' here"), "Failed no machines here");
     }
 
     #[test]
-    fn a_crash_at_the_end_of_a_log_has_a_place() {
-        let python = "  File \"a.py\", line 9, in <module>\n    run()\n  File \"b.py\", line 2, in run\n    assert x\nAssertionError";
-        for (text, place) in [
-            (python, Some("at b.py:2")),
-            ("thread 'main' (7) panicked at src/main.rs:2:5:\nno\nnote: run with", Some("at src/main.rs:2")),
-            ("app: app.cc:12: void A::f(): Assertion `n > 0' failed.", Some("at app.cc:12")),
-            (&format!("{python}\nretrying\nserving\nshutting down"), None),
-            ("12:30:01 fatal: no space", None),
+    fn the_last_words_name_the_place_and_the_message() {
+        let python = "Traceback (most recent call last):\n  File \"a.py\", line 9, in <module>\n    run()\n  File \"b.py\", line 2, in run\n  \
+    File \"/usr/lib/python3.11/json/decoder.py\", line 355, in raw_decode\nValueError: one\ntwo\nthree";
+        for (text, status, place, message) in [
+            (python, 1, Some(("b.py", 2)), Some("ValueError: one")),
+            (python, 134, None, None),
+            (
+                "thread 'main' (7) panicked at src/main.rs:2:5:\nno\nnote",
+                101,
+                Some(("src/main.rs", 2)),
+                Some("no"),
+            ),
+            ("app: app.cc:12: void A::f(): Assertion `n > 0' failed.", 134, Some(("app.cc", 12)), None),
+            ("panic: no log\npanic({0x1})", 2, None, Some("panic: no log")),
+            ("FATAL: starting up\nFATAL: no space\nbye", 1, None, Some("FATAL: no space")),
+            ("error: retrying", 1, None, None),
         ] {
-            assert_eq!(place_of_crash(&log(text)).as_deref(), place, "{text}");
+            assert_eq!(
+                crash(&Vec::from_iter(text.lines()), Some(status)),
+                Crash { place, message },
+                "{text}"
+            );
         }
     }
 }

@@ -14,7 +14,7 @@ use stormglass_console::minimizing::check_to_minimize;
 use stormglass_console::single_run::SingleRun;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::Identity;
+use stormglass_explore::internal::{Identity, log_lines};
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options};
 use stormglass_explore::{Case, Report, audited};
@@ -31,8 +31,6 @@ use crate::{plan_file, progress};
 
 /// Further failures with the same symptom join the last of this many causes.
 const CAUSES_PER_SYMPTOM: usize = 3;
-/// A symptom has this many words of a log line.
-const WORDS: usize = 16;
 
 /// A seed that has failed, or is undecided.
 #[derive(Clone, Serialize, Deserialize)]
@@ -73,10 +71,10 @@ impl Find {
             Verdict::Violated(it) if !it.operations.is_empty() => (it.check.clone(), None),
             Verdict::Violated(it) => {
                 let identity = Identity::of(it, &report.figures);
-                let line = ViolationDetails::of(it, &report.figures)
-                    .log_line
-                    .map(|line| format!(" ({})", words_of(&line)));
-                (format!("{identity}{}", line.unwrap_or_default()), Some(identity))
+                let (text, line) = (identity.to_string(), ViolationDetails::of(it, &report.figures).log_line);
+                let words = line.map(|line| format!(" ({})", log_lines::stable_words(&line)));
+                let words = words.filter(|words| !text.ends_with(words)).unwrap_or_default();
+                (text + &words, Some(identity))
             }
         };
         let check =
@@ -88,13 +86,6 @@ impl Find {
     fn has_symptom_of(&self, other: &Find) -> bool {
         (&self.identity, &self.symptom) == (&other.identity, &other.symptom)
     }
-}
-
-/// The words of a log line, without those that have digits.
-fn words_of(line: &str) -> String {
-    let words = line.split(|letter: char| !letter.is_alphanumeric());
-    let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
-    words.take(WORDS).collect::<Vec<_>>().join(" ")
 }
 
 fn sorts(report: &Report) -> BTreeSet<String> {
@@ -110,6 +101,18 @@ fn sorts(report: &Report) -> BTreeSet<String> {
         (_, Family::Load) => "a fault of clients",
     };
     report.all_effects().keys().map(|kind| sort(kind).to_owned()).collect()
+}
+
+impl Cause {
+    /// The code has changed, and its first run now fails like this. An edit can move or replace the failure, and older releases stored no identity.
+    fn renew(&mut self, now: Find) {
+        self.seeds = 1;
+        if now.is_violation && !now.has_symptom_of(&self.first) {
+            self.first =
+                Find { seed: self.first.seed, faults: std::mem::take(&mut self.first.faults), ..now };
+            (self.is_finished, self.page) = (false, String::new());
+        }
+    }
 }
 
 /// `linearizable; with a crash, a slow disk; 3 seeds, first 17`.
@@ -162,14 +165,9 @@ impl Explainer<'_> {
                     }
                     continue;
                 };
-                // An edit can move an assertion, and older releases stored no identity. Further failures have the log line of a whole run.
-                if again.check == cause.first.check {
-                    let now = of_seed
-                        .filter(|it| (&it.check, &it.identity) == (&again.check, &again.identity))
-                        .unwrap_or(again);
-                    (cause.first.symptom, cause.first.identity) = (now.symptom, now.identity);
-                }
-                cause.seeds = 1;
+                // Further failures have the log line of a whole run, which can differ from that of the minimized one.
+                let now = of_seed.filter(|it| (&it.check, &it.identity) == (&again.check, &again.identity));
+                cause.renew(now.unwrap_or(again));
             }
             if !cause.is_finished {
                 self.minimize(case, &mut cause)?;
@@ -250,15 +248,5 @@ impl Explainer<'_> {
 
     fn file(&self, find: &Find) -> std::path::PathBuf {
         self.folder.join(format!("seed-{}.toml", find.seed))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_symptom_has_the_words_of_a_line_that_do_not_vary() {
-        assert_eq!(words_of("12:30 Failed: no machines"), "Failed no machines");
     }
 }

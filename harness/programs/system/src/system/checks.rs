@@ -5,6 +5,7 @@ mod changes;
 mod checker;
 mod commands;
 mod excuses;
+mod last_words;
 pub(crate) mod monitors;
 mod progress;
 mod readiness;

@@ -23,10 +23,12 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::internal::ViolationDetails;
+use stormglass_subject::internal::log_lines;
 
 use super::assertions;
 use super::changes::ChangesHappen;
 use super::excuses::Excuses;
+use super::last_words::LastWords;
 use super::progress::FaultsMeetClients;
 use super::readiness::BecomesReady;
 use super::roles::RolesAreBounded;
@@ -52,7 +54,7 @@ pub(crate) const CONTINUING: &[&str] =
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(crate) fn of<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Monitor<S>>> {
     let mut monitors: Vec<Box<dyn Monitor<S>>> = vec![
-        Box::new(KeepsRunning(Excuses::new())),
+        Box::new(KeepsRunning(Excuses::new(), LastWords::default())),
         Box::new(BecomesReady::new(settings)),
         Box::new(Limits { warnings: Warnings::new(settings), messages: None }),
     ];
@@ -76,7 +78,7 @@ pub(crate) fn of<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Mon
         monitors.push(Box::new(assertions::AssertionsHold::default()));
     }
     if is_listed || settings.promises.workload == WorkloadKind::Commands {
-        monitors.push(Box::new(CommandsSucceed(Excuses::new())));
+        monitors.push(Box::new(CommandsSucceed(Excuses::new(), LastWords::default())));
     }
     if is_listed || !settings.roles.is_empty() {
         monitors.push(Box::new(RolesAreBounded::new(settings)));
@@ -95,7 +97,7 @@ fn violation(
 }
 
 #[derive(Clone)]
-struct KeepsRunning(Excuses);
+struct KeepsRunning(Excuses, LastWords);
 
 impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
     fn name(&self) -> &'static str {
@@ -108,13 +110,13 @@ impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
         let offence = if let Event::Exited { facts, .. } = event { Some(*facts) } else { None };
-        match (self.0.judge((at, node, event), offence, world), event) {
-            (true, Event::Exited { what, evidence, .. }) => violation(
+        match (self.0.judge((at, node, event), offence, world), event, self.1.observe(at, node, event)) {
+            (true, Event::Exited { what, evidence, .. }, Some(details)) => violation(
                 KEEPS_RUNNING,
                 at,
                 format!("on {node}, {what}, and no fault explains it"),
                 evidence.quoted(),
-                &evidence.details(what, node),
+                &details,
             ),
             _ => Verdict::Ok,
         }
@@ -126,7 +128,7 @@ impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
 }
 
 #[derive(Clone)]
-struct CommandsSucceed(Excuses);
+struct CommandsSucceed(Excuses, LastWords);
 
 impl<S: CheckedSystem> Monitor<S> for CommandsSucceed {
     fn name(&self) -> &'static str {
@@ -139,14 +141,10 @@ impl<S: CheckedSystem> Monitor<S> for CommandsSucceed {
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
         let offence = if let Event::CommandFailed { facts, .. } = event { Some(*facts) } else { None };
-        match (self.0.judge((at, node, event), offence, world), event) {
-            (true, Event::CommandFailed { what, evidence, .. }) => violation(
-                COMMANDS_SUCCEED,
-                at,
-                format!("on {node}, {what}"),
-                evidence.quoted(),
-                &evidence.details(what, node),
-            ),
+        match (self.0.judge((at, node, event), offence, world), event, self.1.observe(at, node, event)) {
+            (true, Event::CommandFailed { what, evidence, .. }, Some(details)) => {
+                violation(COMMANDS_SUCCEED, at, format!("on {node}, {what}"), evidence.quoted(), &details)
+            }
             _ => Verdict::Ok,
         }
     }
@@ -172,7 +170,7 @@ impl<S: CheckedSystem> Monitor<S> for NoForbiddenLines {
         let offence = if let Event::Forbidden { facts, .. } = event { Some(*facts) } else { None };
         match (self.0.judge((at, node, event), offence, world), event) {
             (true, Event::Forbidden { line, pattern, .. }) => {
-                let rule = format!("a line matches `{pattern}`");
+                let rule = format!("a line matches `{pattern}` ({})", log_lines::stable_words(line));
                 let details = ViolationDetails {
                     log_line: Some(line.clone()),
                     ..ViolationDetails::of_rule(rule, &[node])

@@ -9,7 +9,6 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::WARNED;
-use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Progress};
@@ -156,8 +155,7 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                         evidence: evidence.quoted(),
                         ..Violation::new(self.check(), why)
                     };
-                    // The program has not crashed at the end of its log.
-                    ViolationDetails { place: None, ..evidence.details(&rule, id) }.attach(violation).into()
+                    evidence.details(&rule, id).attach(violation).into()
                 }
                 (false, false) => {
                     Verdict::unknown(self.check(), format!("{why}\n{}", node.evidence().text()))

@@ -63,6 +63,7 @@ impl ProgramNode {
                 group.name
             )));
         }
+        incarnation.warn_of_excused_crash(exit, group, cx);
         self.service.exits = (all + 1, unexplained + u32::from(meaning == Meaning::Unexplained));
         self.last_exit = Some((what.clone(), evidence.clone()));
         cx.emit(Event::Exited { what, facts, evidence });

@@ -98,6 +98,18 @@ impl Incarnation {
         }
     }
 
+    /// A log line excuses any later exit, also a crash that has nothing to do with it.
+    pub(super) fn warn_of_excused_crash(&self, exit: Option<Exit>, group: &Group, cx: &mut Cx<'_>) {
+        if let Some(exit) =
+            exit.filter(|&it| self.has_announced_exit && it.is_fault() && !group.launch().allows(it))
+        {
+            cx.emit(Event::Warning(format!(
+                "`{}` {exit}, and only an earlier line that matches `may-exit.lines` excuses that",
+                group.name
+            )));
+        }
+    }
+
     /// The facts for a test command or a forbidden line, which only a fault of the disk can excuse.
     pub(super) fn disk_facts(&self, exit: Option<Exit>) -> ExitFacts {
         ExitFacts {

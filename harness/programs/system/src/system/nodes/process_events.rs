@@ -29,6 +29,7 @@ impl ProgramNode {
                 (ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line), _) => self.read(line, cx),
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
                 (ProcessEvent::Crashed(what, exit), _) => {
+                    self.service.incarnation.warn_of_excused_crash(Some(exit), self.group(), cx);
                     let facts = self.service.incarnation.exit_facts(Some(exit), self.group(), cx.elapsed());
                     cx.emit(Event::Exited { what, facts, evidence: self.host.evidence_of_crash() });
                 }

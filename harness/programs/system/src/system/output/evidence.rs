@@ -61,10 +61,15 @@ impl Evidence {
     /// The details of a violation of this rule, with what the log says about its cause.
     pub(crate) fn details(&self, rule: &str, node: NodeId) -> ViolationDetails {
         ViolationDetails {
-            place: log_lines::place_of_crash(&self.lines),
             log_line: log_lines::cause(&self.lines).cloned(),
             ..ViolationDetails::of_rule(rule, &[node])
         }
+    }
+
+    /// The innermost function of a crashed thread, apart from generated code and the nameless parts of the C library.
+    pub(crate) fn crashed_function(&self) -> Option<&str> {
+        let mut functions = self.stack.as_ref()?.lines().skip(1).map(str::trim);
+        functions.find(|name| !name.starts_with("libc.so") && !name.starts_with("0x"))
     }
 
     pub(crate) fn quoted(&self) -> Vec<String> {
