@@ -19,7 +19,7 @@ fn folder_with(scenario: &str) -> TempDir {
 /// The same scenario with other commands, in which `$coin` is 0 in three seeds and 1 in three others.
 fn running(commands: &str) -> String {
     let (start, _) = TWO.split_once("stormglass-assert always").unwrap();
-    format!("{start}{commands}\nexec sleep infinity\"\"\"]\n")
+    format!("{start}echo up; {commands}\nexec sleep infinity\"\"\"]\n")
 }
 
 /// The number of seeds of each kind of failure.
@@ -37,7 +37,8 @@ fn two_assertions_are_two_failures() {
     assert_eq!(kinds(TWO), [3, 3]);
     assert_eq!(kinds(&TWO.replace("'the ", &format!("'{}", "a long start ".repeat(30)))), [3, 3]);
     let folder = folder_with(TWO);
-    for line in ["run two.toml", "fleet run two.toml --out fleet"] {
+    run(&folder, "fleet run two.toml --out fleet", 0);
+    for line in ["run two.toml", "fleet report fleet"] {
         let report = run(&folder, line, 1);
         assert!(report.contains("the s3 copy") && report.contains("the ext4 copy"), "{report}");
         assert_eq!(report.matches(" shrunk ").count(), 2, "{report}");
@@ -51,7 +52,7 @@ fn one_assertion_is_one_failure_whatever_its_details() {
 
 #[test]
 fn exits_differ_by_status_and_place_and_forbidden_lines_by_pattern() {
-    let kinds = |commands: &str| kinds(&format!("{}never = ['E0', 'E1']", running(commands)));
+    let kinds = |commands: &str| kinds(&format!("{}ready = 'up'\nnever = ['E0', 'E1']", running(commands)));
     assert_eq!(kinds("exit 1$coin"), [3, 3]);
     assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; exit 101"), [3, 3]);
     assert_eq!(kinds("echo panicked at main.rs:10:5:; echo key $coin; exit 101"), [6]);
@@ -80,10 +81,9 @@ fn a_hunt_has_a_cause_for_each_assertion() {
 
 #[test]
 fn a_known_line_does_not_excuse_another_one_of_the_same_moment() {
-    let known =
-        "never = ['^oops']\n[[known]]\ncheck = 'no-forbidden-lines'\npattern = 'old'\nlink = 'the tracker'";
+    let known = "never = ['^oops']\n[[known]]\ncheck = 'no-forbidden-lines'\npattern = 'ancient'\nlink = 'the tracker'";
     for (lines, code) in
-        [("oops new\noops old", 1), ("oops old\noops new", 1), ("oops\nin the old function", 0)]
+        [("oops new\noops ancient", 1), ("oops ancient\noops new", 1), ("oops\nin the ancient function", 0)]
     {
         let commands = format!("stormglass-assert reachable here; echo '{lines}'");
         run(&folder_with(&(running(&commands) + known)), "replay two.toml --seed 0", code);

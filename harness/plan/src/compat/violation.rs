@@ -11,8 +11,13 @@ use crate::internal::ViolationDetails;
 
 const RESERVED: &str = "stormglass details: ";
 
-/// The check, the summary and the time of a violation, and its details.
-type Carried = (String, String, Option<Time>, ViolationDetails);
+/// The violation as its check has returned it, and its details.
+type Carried = (Violation, ViolationDetails);
+
+/// The value of a figure is the time of its violation, so that a search reads few of them.
+fn value_of(at: Option<Time>) -> f64 {
+    at.map_or(0.0, |at| at.as_nanos() as f64)
+}
 
 impl ViolationDetails {
     /// The violation as a check returns it.
@@ -43,10 +48,10 @@ impl ViolationDetails {
 
     /// The figure that carries the details of this violation in a report.
     pub fn into_figure(self, violation: &Violation) -> Figure {
-        let carried: Carried = (violation.check.clone(), violation.summary.clone(), violation.at, self);
+        let carried: Carried = (violation.clone(), self);
         Figure {
             about: serde_json::to_string(&carried).expect("it has no maps"),
-            ..Figure::keyed(Key::Violation, 1.0)
+            ..Figure::keyed(Key::Violation, value_of(violation.at))
         }
     }
 
@@ -54,15 +59,15 @@ impl ViolationDetails {
     #[must_use]
     pub fn of(violation: &Violation, figures: &[Figure]) -> ViolationDetails {
         let name = Key::Violation.name();
-        let all =
-            figures.iter().filter(|it| it.name == name).filter_map(|it| serde_json::from_str(&it.about).ok());
-        // A panic gets its time only when its run is repeated.
-        let is_its = |(check, summary, at, _): &Carried| {
-            *check == violation.check
-                && *summary == violation.summary
-                && (at.is_none() || *at == violation.at)
+        // A panic can get its time later, and judging can add evidence.
+        let near =
+            figures.iter().filter(|it| it.name == name && [0.0, value_of(violation.at)].contains(&it.value));
+        let is_its = |(it, _): &Carried| {
+            (&it.check, &it.summary) == (&violation.check, &violation.summary)
+                && violation.evidence.starts_with(&it.evidence)
         };
-        all.into_iter().find(is_its).map(|(.., details)| details).unwrap_or_default()
+        let found = near.filter_map(|it| serde_json::from_str(&it.about).ok()).find(is_its);
+        found.map(|(_, details)| details).unwrap_or_default()
     }
 }
 
@@ -74,9 +79,8 @@ mod tests {
 
     #[test]
     fn each_violation_keeps_its_details_and_its_evidence() {
-        let cases = [1, 2].map(|number| {
-            let (at, evidence) =
-                (Some(Time::from_nanos(number.into())), vec![format!("{RESERVED}a line of a log")]);
+        let cases = [(1, 5, "a"), (2, 6, "a"), (3, 6, "b")].map(|(number, at, line)| {
+            let (at, evidence) = (Some(Time::from_nanos(at)), vec![format!("{RESERVED}{line}")]);
             let details = ViolationDetails::of_rule(format!("rule \"{number}\""), &[NodeId(number)]);
             (Violation { at, evidence, ..Violation::new("check", "the same text") }, details)
         });
