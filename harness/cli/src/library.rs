@@ -245,7 +245,13 @@ impl Library {
     /// [`Library::names`] reports it.
     #[must_use]
     pub fn left_out(&self) -> Vec<LeftOut> {
-        self.folders().filter_map(|folder| Listing::of(folder).ok()).flat_map(Listing::left_out).collect()
+        self.left_out_among(&|_| true)
+    }
+
+    /// The same among the files whose paths within their folder are selected. Only these are read.
+    pub(crate) fn left_out_among(&self, is_selected: &dyn Fn(&str) -> bool) -> Vec<LeftOut> {
+        let listings = self.folders().filter_map(|folder| Listing::of(folder).ok());
+        listings.flat_map(|listing| listing.left_out(is_selected)).collect()
     }
 
     /// Loads the scenario with this name, or from this file.

@@ -67,13 +67,12 @@ impl App {
         if !words.is_empty() && words.iter().all(|word| Path::new(word).is_file()) {
             return Vec::new();
         }
-        let matches = |file: &LeftOut, word: &String| {
-            let inside = self.library.folders().find_map(|folder| inside(folder, word));
-            !chosen(&[file.name().to_owned()], inside.as_ref().unwrap_or(word)).is_empty()
+        let relative = |word: &String| {
+            self.library.folders().find_map(|folder| inside(folder, word)).unwrap_or_else(|| word.clone())
         };
-        let mut files = self.library.left_out();
-        files.retain(|file| words.is_empty() || words.iter().any(|word| matches(file, word)));
-        files
+        let words = Vec::from_iter(words.iter().map(relative));
+        let matches = |name: &str, word: &String| !chosen(&[name.to_owned()], word).is_empty();
+        self.library.left_out_among(&|name| words.is_empty() || words.iter().any(|word| matches(name, word)))
     }
 
     /// Prints a warning for each of [these files](App::left_out).

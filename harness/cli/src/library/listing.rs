@@ -60,7 +60,7 @@ impl Listing {
             let name = format!("{prefix}{}", file.display());
             if file.as_encoded_bytes().starts_with(b".") {
                 continue;
-            } else if path.is_dir() {
+            } else if !entry.file_type().is_ok_and(|kind| kind.is_file()) && path.is_dir() {
                 // Cargo marks its folder of builds with this file.
                 if !path.join("CACHEDIR.TAG").exists() && !path.ends_with(FAILURES) {
                     self.add(&path, &format!("{name}/"))?;
@@ -77,9 +77,10 @@ impl Listing {
         Ok(())
     }
 
-    pub(super) fn left_out(self) -> impl Iterator<Item = LeftOut> {
+    pub(super) fn left_out(self, is_selected: &dyn Fn(&str) -> bool) -> impl Iterator<Item = LeftOut> {
         self.others
             .into_iter()
+            .filter(|(_, name)| is_selected(name))
             .filter_map(|(path, name)| Some(LeftOut { reason: reason(&path, &name)?, path, name }))
     }
 }
