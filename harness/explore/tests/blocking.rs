@@ -232,6 +232,7 @@ fn the_watchdog_finds_the_node_and_time_of_a_deadlock() {
     watchdog::start(std::time::Duration::from_millis(200), move |late| drop(sender.send(late.to_string())));
     thread::spawn(|| verdict("deadlock"));
     let expected = format!("blocking code of n2 has not returned at {}", Time::ZERO + Duration::from_secs(1));
-    let mut reports = std::iter::from_fn(|| reports.recv_timeout(watchdog::LATE_AFTER).ok());
-    assert!(reports.any(|report| report.starts_with("scripted/deadlock") && report.contains(&expected)));
+    // On a busy machine, the first reports can come before the deadlock.
+    let mut reports = reports.iter().filter(|report| report.starts_with("scripted/deadlock")).take(12);
+    assert!(reports.any(|report| report.contains(&expected)));
 }

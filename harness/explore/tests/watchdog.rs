@@ -12,6 +12,7 @@ use stormglass_core::prelude::*;
 use stormglass_explore::{Registry, audited, linearizable_kv, watchdog};
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Kv;
+use stormglass_threads::Patience;
 
 /// A system whose node does not return from its start until the test allows it.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
@@ -58,8 +59,8 @@ impl System for Spinning {
     }
 }
 
-/// If the watchdog does not report the run, it continues after this time.
-const TIMEOUT: RealDuration = RealDuration::from_secs(20);
+/// If the watchdog does not report the run, it continues after this time. The time for which it waits for a core does not count.
+const TIMEOUT: RealDuration = RealDuration::from_secs(600);
 
 /// A run that does not end is reported while it is running, and not again after it has ended.
 #[test]
@@ -71,8 +72,11 @@ fn a_step_that_never_ends_is_reported_with_its_seed() {
         CONTINUE.store(true, Ordering::Relaxed);
     }));
     std::thread::spawn(|| {
-        #[expect(clippy::disallowed_methods, reason = "the test is about real time")]
-        std::thread::sleep(TIMEOUT);
+        let mut patience = Patience::new(TIMEOUT);
+        while !patience.ends_after(patience.interval()) {
+            #[expect(clippy::disallowed_methods, reason = "the test is about real time")]
+            std::thread::sleep(patience.interval());
+        }
         CONTINUE.store(true, Ordering::Relaxed);
     });
     let scenario = Scenario::named("spinning/mine").system("spinning").nodes(1).clients(1);

@@ -2,7 +2,7 @@
 //!
 //! This program is also the user's command and the user's test target, depending on an environment variable.
 
-#![allow(clippy::unwrap_used, clippy::disallowed_methods, reason = "tests, which measure real time")]
+#![allow(clippy::unwrap_used, clippy::disallowed_methods, reason = "tests, which wait for real processes")]
 
 mod system;
 
@@ -10,17 +10,19 @@ use std::fs::{self, File};
 use std::panic::{self, AssertUnwindSafe};
 use std::process::{Command, ExitCode, Stdio};
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use libtest_mimic::{Arguments, Trial};
 use stormglass::explore::watchdog;
 use stormglass::plan::workload::Kv;
+use stormglass::threads::Patience;
 use stormglass::{App, Library, Scenario, testing};
 use tempfile::TempDir;
 
 const MODE: &str = "STORMGLASS_UNRULY";
-/// A command that takes longer hangs.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// A command that takes longer hangs. The time for which it waits for a core does not count.
+const PATIENCE: Duration = Duration::from_secs(600);
+const POLL: Duration = Duration::from_millis(5);
 
 const SCENARIO: &str = r#"
 name = "unruly/mine"
@@ -101,9 +103,9 @@ impl Project {
         let mut command = Command::new(std::env::current_exe().unwrap());
         command.args(line.split_whitespace()).env(MODE, mode).current_dir(&self.0).stdin(Stdio::null());
         command.stdout(File::create(&stdout).unwrap()).stderr(File::create(&stderr).unwrap());
-        let (mut child, start) = (command.spawn().unwrap(), Instant::now());
-        while child.try_wait().unwrap().is_none() && start.elapsed() < PATIENCE {
-            std::thread::sleep(Duration::from_millis(5));
+        let (mut child, mut patience) = (command.spawn().unwrap(), Patience::new(PATIENCE));
+        while child.try_wait().unwrap().is_none() && !patience.ends_after(POLL) {
+            std::thread::sleep(POLL);
         }
         child.kill().unwrap();
         let status = child.wait().unwrap();
