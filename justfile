@@ -93,10 +93,10 @@ lint:
 nightly seeds="1000" *steps:
     .ci/nightly {{seeds}} {{steps}}
 
-# Runs the tests of drills, copies and hunts that take many runs.
+# Runs the ignored tests whose names begin with `long_`. They take many runs, such as all seeds of the shipped scenarios.
 [group('test')]
 long-test:
-    cargo test -q --workspace --test suite -- --ignored generated_drills:: continued:: hunt:: bounds::
+    cargo test -q --workspace --tests -- --ignored ::long_
 
 # Tests the scripts of the gate and of the nightly run.
 [group('test')]

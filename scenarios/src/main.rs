@@ -39,14 +39,14 @@ fn main() -> ExitCode {
     let in_checkout = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == env!("CARGO_PKG_NAME"));
     let own = if in_checkout { library() } else { in_working_directory() };
     let shipped = [SHIPPED, stormglass_servers::FILES].concat().leak();
-    App::new(registry(), own.with_shipped(shipped))
+    let app = App::new(registry(), own.with_shipped(shipped))
         .with_example("raft/bug-read-local-leader")
         .with_drill(
             "deployment/region-loss",
             &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
         )
-        .with_tour(FAMILIES, &[])
-        .main()
+        .with_tour(FAMILIES, &[]);
+    stormglass::cli::internal::touring_samples(app).main()
 }
 
 /// The folder `scenarios`. If it has the manifest of this package, it holds the shipped scenarios and not those of a user.

@@ -1,4 +1,6 @@
 //! Runs every shipped scenario as a test with the scenario's name.
+//!
+//! An expected violation is searched for in all seeds. A scenario that must pass runs its first seeds here, and all of them in `suite/shipped.rs`.
 
 use std::process::ExitCode;
 
@@ -8,6 +10,20 @@ use stormglass_scenarios::{library, registry};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+/// One run of these drills takes seconds, so only `suite/shipped.rs` runs them. Shorter drills and tests have the same features.
+const LONG: &[&str] = &[
+    "changes/bad-delete",
+    "deployment/burn-rate",
+    "deployment/burn-rate-zone",
+    "recovery/active-active",
+    "recovery/pilot-light",
+];
+
 fn main() -> ExitCode {
-    stormglass::testing::main(registry, library)
+    match std::env::var_os("STORMGLASS_SEEDS") {
+        Some(_) => stormglass::testing::main(registry, library),
+        None => stormglass::internal::test_first_seeds(registry, library, |scenario| {
+            if LONG.contains(&&scenario.name[..]) { 0 } else { scenario.seeds.div_ceil(10) }
+        }),
+    }
 }

@@ -21,6 +21,8 @@ pub struct App {
     pub(crate) families: &'static [(&'static str, &'static [&'static str])],
     /// Shipped scenarios that only `run --all` runs.
     pub(crate) beyond_tour: &'static [&'static str],
+    /// Whether the tour runs only a few scenarios of each system in a family.
+    pub(crate) tours_samples: bool,
 }
 
 /// A scenario whose first run the tour shows.
@@ -42,6 +44,7 @@ impl App {
             drill: None,
             families: &[],
             beyond_tour: &[],
+            tours_samples: false,
         }
     }
 
@@ -75,6 +78,10 @@ impl App {
         beyond: &'static [&'static str],
     ) -> App {
         App { families, beyond_tour: beyond, ..self }
+    }
+
+    pub(crate) fn touring_samples(self) -> App {
+        App { tours_samples: true, ..self }
     }
 
     /// The same command with the option `--folder`.

@@ -44,6 +44,8 @@ mod suggestions;
 mod command_line;
 #[doc(hidden)]
 pub mod plain_test;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 use stormglass_console::{files, html_page, output, plan_file, progress, stop};

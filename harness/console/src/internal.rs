@@ -1,7 +1,10 @@
 //! What only the crates of Stormglass share. It may change in any release.
 
+use stormglass_plan::scenario::Scenario;
+
 use crate::invocation::test_binary;
 use crate::output::notice;
+use crate::test_sweep::{Found, TestSweep};
 
 /// Reports a failure as soon as it is found, even while a test runner captures the output.
 ///
@@ -12,4 +15,9 @@ pub fn announce(text: &str) {
         true => eprintln!("{text}"),
         false => notice(text),
     }
+}
+
+/// As [`TestSweep::judge`]. A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
+pub fn judge_first(sweep: TestSweep<'_>, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
+    sweep.judge_first(scenario, enough)
 }

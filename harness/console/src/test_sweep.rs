@@ -49,9 +49,14 @@ impl TestSweep<'_> {
     /// # Errors
     /// If the scenario or an environment variable is invalid, or the planted bug is not found.
     pub fn judge(&self, scenario: &Scenario) -> Result<Option<Found>, String> {
+        self.judge_first(scenario, u64::MAX)
+    }
+
+    /// A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
+    pub(crate) fn judge_first(&self, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
         effort()?;
         let range = seeds_to_run(scenario)?;
-        let tally = self.swept(scenario, range.clone())?;
+        let tally = self.swept(scenario, range.clone(), enough)?;
         let found = |scenario: &Scenario, report: Option<&Report>, seeds: u64| {
             let report = report.expect("an outcome that is not ok has its report").clone();
             if report.verdict.violation().is_some() {
@@ -97,7 +102,7 @@ impl TestSweep<'_> {
             }
             Outcome::Found => {
                 let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
-                let tally = self.swept(&correct, range.start..range.start + tally.runs)?;
+                let tally = self.swept(&correct, range.start..range.start + tally.runs, u64::MAX)?;
                 match tally.outcome(&correct) {
                     Outcome::Violated => found(&correct, tally.first_violation(), tally.runs),
                     _ => Ok(None),
@@ -107,22 +112,29 @@ impl TestSweep<'_> {
     }
 
     /// Runs the seeds until the result is certain.
-    fn swept(&self, scenario: &Scenario, seeds: Range<u64>) -> Result<Tally, String> {
+    fn swept(&self, scenario: &Scenario, seeds: Range<u64>, enough: u64) -> Result<Tally, String> {
         let subject = self.registry.get(&scenario.system);
         let subject = subject.ok_or_else(|| format!("no system `{}` is registered", scenario.system))?;
         let wrong = |problem: Problem| format!("scenario `{}`: {problem}", scenario.name);
         let case = (self.extend)(subject.case(scenario).map_err(wrong)?, scenario);
         let (mut tally, mut progress) = (Tally::default(), SweepProgress::new(seeds.end - seeds.start));
-        // Tests run in parallel, so each uses one core.
-        let swept = Sweep { seeds, jobs: 1 }.run(&*case, |report| {
-            tally.add(report, &scenario.expect);
-            progress.show(&scenario.name, &tally);
-            match tally.settled() || (scenario.expect.is_ok() && tally.violated > 0) {
-                true => ControlFlow::Break(()),
-                false => ControlFlow::Continue(()),
+        let is_over = |tally: &Tally| tally.settled() || (scenario.expect.is_ok() && tally.violated > 0);
+        let enough = if scenario.expect.is_ok() { enough } else { u64::MAX };
+        let end = seeds.end.min(seeds.start.saturating_add(enough));
+        // A sweep runs ahead of its reports, so each further seed has its own.
+        for seeds in std::iter::once(seeds.start..end).chain((end..seeds.end).map(|seed| seed..seed + 1)) {
+            // Tests run in parallel, so each uses one core.
+            let swept = Sweep { seeds, jobs: 1 }.run(&*case, |report| {
+                tally.add(report, &scenario.expect);
+                progress.show(&scenario.name, &tally);
+                if is_over(&tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            });
+            swept.map_err(wrong)?;
+            if is_over(&tally) || tally.checked().omissions().is_empty() && tally.missing(scenario).is_none()
+            {
+                break;
             }
-        });
-        swept.map_err(wrong)?;
+        }
         warn_about(scenario, &case.remarks());
         Ok(tally)
     }

@@ -143,8 +143,8 @@ impl std::io::Read for Endless<'_> {
     fn read(&mut self, bytes: &mut [u8]) -> std::io::Result<usize> {
         let taken = self.taken.get();
         self.taken.set(taken + bytes.len());
-        let text = self.text.iter().cycle().skip(taken % self.text.len());
-        bytes.iter_mut().zip(text).for_each(|(byte, next)| *byte = *next);
+        let text = self.text.repeat(bytes.len() / self.text.len() + 2);
+        bytes.copy_from_slice(&text[taken % self.text.len()..][..bytes.len()]);
         Ok(bytes.len())
     }
 }

@@ -65,6 +65,8 @@ pub use stormglass_threads::outside;
 pub mod testing;
 mod upgrade;
 mod compat;
+#[doc(hidden)]
+pub mod internal;
 
 pub use compat::{check, explore, plan};
 pub use stormglass_cli::{App, Library};

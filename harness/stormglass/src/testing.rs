@@ -22,14 +22,16 @@ use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
 use stormglass_alerts::needs_promtool;
+use stormglass_cli::internal::judge_first;
 use stormglass_cli::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
-use stormglass_cli::plain_test::{execute_in_test, judge, unchecked_alerts, warn_about_unused_plans};
+use stormglass_cli::plain_test::{execute_in_test, unchecked_alerts, warn_about_unused_plans};
 use stormglass_cli::{App, Library};
 use stormglass_console::exit::INVALID_INPUT;
 use stormglass_console::output::notice;
 use stormglass_console::plan_file;
 use stormglass_console::test_sweep::{TestSweep, effort};
 use stormglass_explore::Registry;
+use stormglass_plan::scenario::Scenario;
 
 mod failures;
 mod found;
@@ -50,6 +52,13 @@ pub use stormglass_sim::testing::check;
 /// ```
 #[must_use]
 pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> ExitCode {
+    run(registry, library, |_| u64::MAX)
+}
+
+/// How many of its seeds are enough for a scenario that must pass.
+type Seeds = fn(&Scenario) -> u64;
+
+pub(crate) fn run(registry: fn() -> Registry, library: fn() -> Library, seeds: Seeds) -> ExitCode {
     stormglass_cli::start_watchdog();
     let arguments = Arguments::from_args();
     if !arguments.list {
@@ -61,7 +70,8 @@ pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> ExitCode {
     let failures = Arc::new(Failures::default());
     let trials = match library().names() {
         Ok(names) => {
-            let scenarios = names.into_iter().flat_map(|name| trials(name, registry, library, &failures));
+            let scenarios =
+                names.into_iter().flat_map(|name| trials(name, registry, library, seeds, &failures));
             let left_out = library()
                 .left_out()
                 .into_iter()
@@ -115,16 +125,23 @@ fn trials(
     name: String,
     registry: fn() -> Registry,
     library: fn() -> Library,
+    seeds: Seeds,
     failures: &Arc<Failures>,
 ) -> Vec<Trial> {
     // The test of an invalid scenario reports the error.
     let scenario = library().load(&name, &registry()).ok().map(|loaded| loaded.scenario);
+    if scenario.as_ref().map(seeds) == Some(0) {
+        return vec![trial(name, registry, library, |_| u64::MAX, failures.clone()).with_ignored_flag(true)];
+    }
     match scenario.and_then(|scenario| Some((unchecked_alerts(&scenario, &registry())?, scenario))) {
         Some((why, scenario)) if needs_promtool(&scenario) => vec![ignored(name, why)],
         Some((why, _)) => {
-            vec![ignored(format!("{name}::alerts"), why), trial(name, registry, library, failures.clone())]
+            vec![
+                ignored(format!("{name}::alerts"), why),
+                trial(name, registry, library, seeds, failures.clone()),
+            ]
         }
-        None => vec![trial(name, registry, library, failures.clone())],
+        None => vec![trial(name, registry, library, seeds, failures.clone())],
     }
 }
 
@@ -137,6 +154,7 @@ fn trial(
     name: String,
     registry: fn() -> Registry,
     library: fn() -> Library,
+    seeds: Seeds,
     failures: Arc<Failures>,
 ) -> Trial {
     Trial::test(name.clone(), move || {
@@ -150,7 +168,7 @@ fn trial(
             replay: &found::replay,
             on_pass: |_, _| {},
         };
-        match judge(sweep, &loaded.scenario, loaded.alerts()?.as_ref())? {
+        match judge_first(sweep, &loaded.scenario, loaded.alerts()?.as_ref(), seeds(&loaded.scenario))? {
             None => Ok(()),
             Some(found) => Err(Failed::from(failures.add(&name, found))),
         }

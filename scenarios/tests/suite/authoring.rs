@@ -15,6 +15,16 @@ fn in_folder(folder: &Path, arguments: &[&str]) -> Result<(String, ExitStatus), 
 /// The scenario that `new` writes runs unchanged for every system, and all runs have the expected result.
 #[test]
 fn a_new_scenario_of_every_system_runs_as_it_is() {
+    run_new_scenarios("4..5");
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_a_new_scenario_of_every_system_runs_as_it_is() {
+    run_new_scenarios("4");
+}
+
+fn run_new_scenarios(seeds: &str) {
     let folder = tempfile::tempdir().unwrap();
     let runs_here =
         |system: &&str| *system != "programs" || cfg!(all(target_os = "linux", target_arch = "x86_64"));
@@ -28,7 +38,7 @@ fn a_new_scenario_of_every_system_runs_as_it_is() {
             )),
             "{page}"
         );
-        let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", "5"]).unwrap();
+        let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", seeds]).unwrap();
         assert_eq!(status, ExitStatus::Ok, "{page}");
     }
     assert!(folder.path().join("scenario.schema.json").is_file());

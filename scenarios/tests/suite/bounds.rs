@@ -41,7 +41,7 @@ fn an_active_region_that_goes_down_loses_what_the_others_lack() {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn neither_lost_disks_nor_a_harmless_fault_nor_idle_clients_excuse_a_missed_rto() {
+fn long_neither_lost_disks_nor_a_harmless_fault_nor_idle_clients_excuse_a_missed_rto() {
     for drill in ["burned-region", "harmless-fault", "idle-clients"] {
         let result = json(drill, Violated);
         assert_eq!(result["failures"][0]["check"], "served-within-rto", "{result}");
@@ -59,7 +59,7 @@ fn downtime_does_not_shrink_when_many_clients_wait() {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
+fn long_a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
     let [small, large] =
         ["1MB", "60GB"].map(|size| json(&format!("restore-rto --set params.data[1].size={size}"), Ok));
     for result in [&small, &large] {
@@ -193,7 +193,7 @@ fn reads_reveal_the_losses_that_a_system_does_not_report() {
 /// Clients write once a second.
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn destroyed_writes_are_one_loss_whatever_has_destroyed_them() {
+fn long_destroyed_writes_are_one_loss_whatever_has_destroyed_them() {
     for (drill, writes, seconds) in [("lying-disks", 400.0, 415.0), ("two-wiped-regions", 700.0, 830.0)] {
         let result = json(drill, Violated);
         for (figure, least) in [("lost writes", writes), ("RPO", seconds)] {
@@ -210,7 +210,7 @@ fn a_bound_on_lost_writes_does_not_lift_that_on_the_rpo() {
 /// The data is restored after 2min 48s, and the first client is served 20 s later.
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn a_class_of_data_is_away_until_the_standby_serves() {
+fn long_a_class_of_data_is_away_until_the_standby_serves() {
     assert!((185.0..190.0).contains(&most(&json("first-class-rto", Violated), "RTO of priority 1")));
 }
 

@@ -52,7 +52,7 @@ fn all_of(run: &FinishedRun) -> String {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn a_continued_copy_equals_a_run_from_the_start() {
+fn long_a_continued_copy_equals_a_run_from_the_start() {
     let (registry, systems, mut continued) = (registry(), systems(), 0);
     for name in STORMS {
         let case = library().load(name, &registry).unwrap().case(&registry).unwrap();

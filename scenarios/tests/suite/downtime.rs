@@ -61,14 +61,28 @@ fn each_cause_costs_its_rate_times_its_drill() {
     assert!((number(&result["objective"]["share-of-years"]) - 0.677).abs() < 0.02, "{result}");
 }
 
-/// A leader lasts 100 s, and an election 3.5 s. The runs lose about 350 leaders, so their downtime has a standard deviation of 5.5 %.
+/// A leader lasts 100 s, and an election 3.5 s. Ten runs lose about 350 leaders, so their downtime has a standard deviation of 5.5 %.
 #[test]
 fn a_drill_predicts_the_downtime_of_long_runs_with_random_outages() {
+    predict_downtime(1..3);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_a_drill_predicts_the_downtime_of_long_runs_with_random_outages() {
+    predict_downtime(0..10);
+}
+
+fn predict_downtime(seeds: std::ops::Range<u32>) {
     let predicted = 1.0
         - number(&json("model downtime leader=1/103.5s --seeds 30 --set phases.chaos=20s")["availability"]);
     let measured = 1.0
-        - number(&json("run random --availability --seeds 10")["measures"]["client availability"]["mean"]);
-    assert!((measured / predicted - 1.0).abs() < 3.0 * 0.055, "{measured}, not {predicted}");
+        - number(
+            &json(&format!("run random --availability --seeds {seeds:?}"))["measures"]["client availability"]
+                ["mean"],
+        );
+    let deviation = 0.055 * (10.0 / seeds.len() as f64).sqrt();
+    assert!((measured / predicted - 1.0).abs() < 3.0 * deviation, "{measured}, not {predicted}");
 }
 
 #[test]

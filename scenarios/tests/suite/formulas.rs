@@ -6,9 +6,19 @@ use stormglass::report::figures::{Figures, Statistics};
 use stormglass_scenarios::{library, registry};
 
 #[test]
-fn every_prediction_lies_in_the_measured_interval() {
+fn predictions_lie_in_the_measured_intervals() {
+    measure(&["latency", "recovery-time", "one-region", "two-regions"]);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_predictions_lie_in_the_measured_intervals() {
+    measure(&["redundancy", "three-regions"]);
+}
+
+fn measure(formulas: &[&str]) {
     let (library, registry) = (library(), registry());
-    for formula in ["latency", "recovery-time", "redundancy", "one-region", "two-regions", "three-regions"] {
+    for formula in formulas {
         let loaded = library.load(&format!("formulas/{formula}"), &registry).unwrap();
         let case = loaded.case(&registry).unwrap();
         let mut figures = Figures::default();

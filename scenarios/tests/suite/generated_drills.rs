@@ -29,7 +29,7 @@ type Outcome = Result<(), String>;
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn generated_drills_keep_their_properties() {
+fn long_generated_drills_keep_their_properties() {
     let seeds = std::env::var("STORMGLASS_DRILLS").unwrap_or("0..7".to_owned());
     let (first, end) = seeds.split_once("..").expect("STORMGLASS_DRILLS is a range such as 0..2000");
     all_keep_their_properties(first.parse().unwrap()..end.parse().unwrap());
@@ -37,13 +37,13 @@ fn generated_drills_keep_their_properties() {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn stale_addresses_and_the_writes_of_a_returning_region_mislead_no_check() {
+fn long_stale_addresses_and_the_writes_of_a_returning_region_mislead_no_check() {
     all_keep_their_properties([36, 57, 178, 414, 1296].into_iter());
 }
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn a_tolerated_delay_does_not_excuse_the_late_return_of_a_wiped_region() {
+fn long_a_tolerated_delay_does_not_excuse_the_late_return_of_a_wiped_region() {
     all_keep_their_properties([379, 1344].into_iter());
 }
 

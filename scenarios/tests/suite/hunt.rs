@@ -23,11 +23,11 @@ fn record(folder: &TempDir) -> serde_json::Value {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn a_continued_hunt_counts_like_one_sweep_and_minimizes_one_failure_of_a_cause() {
+fn long_a_continued_hunt_counts_like_one_sweep_and_minimizes_one_failure_of_a_cause() {
     let (folder, name) = (tempdir().unwrap(), "raft/bug-even-quorum --set expect='ok'");
     let is_done = |(text, _): &(String, _)| !text.contains("not minimized") && text.contains("seeds, first");
     let (text, status) =
-        (0..10).map(|turn| hunt_for(200 << turn, &folder, name).unwrap()).find(is_done).unwrap();
+        (0..15).map(|turn| hunt_for(200 << turn, &folder, name).unwrap()).find(is_done).unwrap();
     let record = record(&folder);
     let sweep = format!("run {name} --seeds {} --no-shrink --format json", record["next-seed"]);
     let (sweep, _) = stormglass(&Vec::from_iter(sweep.split(' '))).unwrap();
@@ -87,7 +87,7 @@ fn a_hunt_stops_at_a_file_that_changes_and_uses_up_no_seed() {
     let script = fs::File::options().write(true).open(folder.path().join("start.sh")).unwrap();
     let text = std::thread::scope(|scope| {
         let hunt =
-            scope.spawn(|| crate::installed::run(&folder, "hunt edited.toml --for 60s -j1 --output .", 3));
+            scope.spawn(|| crate::installed::run(&folder, "hunt edited.toml --for 1h -j1 --output .", 3));
         for seconds in (0..).take_while(|_| !hunt.is_finished()) {
             script.set_modified(std::time::UNIX_EPOCH + std::time::Duration::from_secs(seconds)).unwrap();
         }

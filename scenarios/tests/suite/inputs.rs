@@ -186,8 +186,20 @@ fn input_beyond_the_limits_is_refused_without_an_abort() {
 #[cfg(target_os = "linux")]
 #[test]
 fn an_endless_history_is_refused_whenever_the_threads_start() {
+    refuse_endless_history(&[400_000]);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_an_endless_history_is_refused_whenever_the_threads_start() {
+    refuse_endless_history(&[400_000, 400_000, 400_000, 360_000, 440_000]);
+}
+
+#[cfg(target_os = "linux")]
+fn refuse_endless_history(limits: &[u32]) {
     let writes = "yes '{:type :invoke :f :write :value 1} {:type :ok}'";
-    for kibibytes in [400_000, 400_000, 400_000, 400_000, 360_000, 440_000] {
+    for kibibytes in limits {
         let limited = format!("ulimit -v {kibibytes}; {writes}");
         let words = format!("the history is too large for the {} MiB", kibibytes >> 10);
         assert_result(&format!("{limited} | stormglass check - -m kv"), 2, &words);

@@ -218,8 +218,19 @@ fn logs_of_a_sweep_do_not_depend_on_the_number_of_jobs() {
     let folder = tempfile::tempdir().unwrap();
     let scenarios = crate::shrinking::broken(folder.path());
     let run = |jobs: &str| {
-        let all =
-            ["--folder", &scenarios, "run", "raft/mine", "--no-shrink", "--log", "info", "--jobs", jobs];
+        let all = [
+            "--folder",
+            &scenarios,
+            "run",
+            "raft/mine",
+            "--seeds",
+            "8",
+            "--no-shrink",
+            "--log",
+            "info",
+            "--jobs",
+            jobs,
+        ];
         stormglass(&all).unwrap().0
     };
     let page = run("1");

@@ -69,6 +69,7 @@ mod relations;
 mod released_files;
 mod schema;
 mod settings;
+mod shipped;
 mod shrinking;
 mod side_failures;
 mod skipped;

@@ -106,8 +106,18 @@ regions = [
 /// A client is served again after the detection time and the rest of its TTL, which is half of it on average.
 #[test]
 fn clients_follow_a_failover_in_the_same_mean_time_whenever_the_region_is_lost() {
+    lose_the_region_at(&[25]);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_clients_follow_a_failover_in_the_same_mean_time_whenever_the_region_is_lost() {
+    lose_the_region_at(&[10, 29]);
+}
+
+fn lose_the_region_at(seconds: &[u64]) {
     let deployment = systems().into_iter().find(|system| system.name() == "deployment").unwrap();
-    for second in [10, 25, 29] {
+    for &second in seconds {
         let (scenario, at) = (region_loss(second), Time::ZERO + Duration::from_secs(second));
         let mut waits = Vec::new();
         for seed in 0..20 {

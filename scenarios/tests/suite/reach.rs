@@ -31,8 +31,18 @@ fn all_conditions_must_be_reached_in_one_of_the_scenarios_if_a_sweep_asks_for_th
 
 /// A point that is listed but never visited would test nothing, and so would one that is visited but not listed.
 #[test]
-fn every_storm_reaches_conditions_and_fires_all_its_points() {
-    for (system, storm) in storms().into_iter().filter(|(system, _)| system.name() != "programs") {
+fn a_storm_reaches_conditions_and_fires_all_its_points() {
+    reach_in_storms(|system| system == "raft");
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_every_storm_reaches_conditions_and_fires_all_its_points() {
+    reach_in_storms(|system| !["raft", "programs"].contains(&system));
+}
+
+fn reach_in_storms(is_selected: fn(&str) -> bool) {
+    for (system, storm) in storms().into_iter().filter(|(system, _)| is_selected(system.name())) {
         let has_points = !system.configure(&storm.params, None).unwrap().buggify_points().is_empty();
         let seeds = if has_points { "50" } else { "8" };
         let reached_in = |seeds| {

@@ -69,6 +69,11 @@ fn storms() -> Vec<Scenario> {
     storms
 }
 
+/// Relations that take many runs are tested on these storms, and on the others in the long tests.
+fn is_sample(storm: &Scenario) -> bool {
+    ["raft", "quorum", "two-phase-commit"].contains(&&storm.system[..])
+}
+
 fn run(registry: &Registry, scenario: &Scenario, seed: u64) -> Report {
     let case = registry.get(&scenario.system).unwrap().case(scenario).unwrap();
     case.run(Seed(seed), Tracing::Off).unwrap()
@@ -134,7 +139,17 @@ fn assert_still_missed(drill: &Scenario, check: &str, node: NodeId) {
 
 #[test]
 fn a_tolerated_fault_hides_no_missed_bound() {
-    for storm in storms() {
+    miss_bounds(is_sample);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_a_tolerated_fault_hides_no_missed_bound() {
+    miss_bounds(|storm| !is_sample(storm));
+}
+
+fn miss_bounds(is_selected: fn(&Scenario) -> bool) {
+    for storm in storms().into_iter().filter(is_selected) {
         let (from, lasts) = (storm.phases.warm_up + storm.phases.chaos / 4, storm.phases.chaos / 2);
         let outage = TimedFault::at(from).lasts(lasts).inject(Fault::crash(Target::All));
         let mut drill = Scenario { nemesis: None, outages: None, faults: vec![outage], ..storm };
@@ -148,12 +163,25 @@ fn a_tolerated_fault_hides_no_missed_bound() {
 
 #[test]
 fn a_tolerated_fault_hides_no_missed_promise() {
+    miss_promises(|name| name.ends_with("/region-loss"));
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_a_tolerated_fault_hides_no_missed_promise() {
+    miss_promises(|name| !name.ends_with("/region-loss"));
+}
+
+fn miss_promises(is_selected: fn(&str) -> bool) {
     for (name, region, check, node) in [
         ("deployment/region-loss", "east", "served-within-rto", 27),
         ("deployment/synchronous", "east", "served-within-rto", 27),
         ("deployment/active-active", "east", "served-within-rto", 27),
         ("cross-region/region-loss", "us-east-1", "within-rto", 9),
     ] {
+        if !is_selected(name) {
+            continue;
+        }
         let outage = toml::from_str::<Fault>(&format!("region-outage = {{ region = '{region}' }}")).unwrap();
         let outage = TimedFault::at(Duration::from_secs(5)).lasts(Duration::from_secs(16)).inject(outage);
         let drill = Scenario { faults: vec![outage], alerts: None, ..scenario(name) };
@@ -166,8 +194,18 @@ fn a_tolerated_fault_hides_no_missed_promise() {
 /// For each system: its storm, and the first two scenarios with a planted bug, each at a seed that fails if one of the first few does.
 #[test]
 fn turning_off_a_check_changes_no_other() {
+    turn_off_each_check(is_sample);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_turning_off_a_check_changes_no_other() {
+    turn_off_each_check(|storm| !is_sample(storm));
+}
+
+fn turn_off_each_check(is_selected: fn(&Scenario) -> bool) {
     let (registry, names) = (registry(), library().names().unwrap());
-    for storm in storms() {
+    for storm in storms().into_iter().filter(is_selected) {
         let prefix = storm.name.replace("/storm", "/bug-");
         let planted =
             names.iter().filter(|name| name.starts_with(&prefix)).take(2).map(|name| scenario(name));

@@ -93,11 +93,19 @@ fn each_client_has_one_recovery_time_which_is_as_long_as_the_outage() {
 /// Detection takes 40 s, and a cached record of 300 s is half expired on average.
 #[test]
 fn the_mean_recovery_time_does_not_depend_on_the_minute_of_the_fault() {
-    for at in ["240s", "270s"] {
-        let rto = &json(&format!("caches-in-step --set fault[0].at={at}"), ExitStatus::Ok)["figures"]["RTO"];
-        let mean = rto["sum"].as_str().unwrap().parse::<f64>().unwrap() / rto["samples"].as_f64().unwrap();
-        assert!((mean - 190.0).abs() < 40.0, "{at}: {rto}");
-    }
+    recover_from_fault("270s");
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_the_mean_recovery_time_does_not_depend_on_the_minute_of_the_fault() {
+    recover_from_fault("240s");
+}
+
+fn recover_from_fault(at: &str) {
+    let rto = &json(&format!("caches-in-step --set fault[0].at={at}"), ExitStatus::Ok)["figures"]["RTO"];
+    let mean = rto["sum"].as_str().unwrap().parse::<f64>().unwrap() / rto["samples"].as_f64().unwrap();
+    assert!((mean - 190.0).abs() < 40.0, "{at}: {rto}");
 }
 
 #[test]
@@ -163,7 +171,12 @@ fn every_storm_of_the_deployment_catches_a_slow_detection() {
     for storm in
         ["storm", "storm-asynchronous", "storm-synchronous", "storm-two-regions", "storm-active-active"]
     {
-        let result = json(&format!("deployment/{storm} --set params.detection=20s"), ExitStatus::Violated);
+        // With this expectation, the sweep ends at the first such violation.
+        let expect = "expect={violated-by=['served-within-rto']}";
+        let result = json(
+            &format!("deployment/{storm} --set params.detection=20s --set {expect} -j1"),
+            ExitStatus::Ok,
+        );
         assert!(
             result["kinds"].as_array().unwrap().iter().any(|kind| kind["check"] == "served-within-rto"),
             "{result}"

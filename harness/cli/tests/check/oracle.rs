@@ -71,8 +71,19 @@ fn text(operations: &[Operation], as_records: bool) -> String {
 
 #[test]
 fn records_and_joined_logs_agree_with_a_search_over_all_orders() {
+    agree(0..300);
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_records_and_joined_logs_agree_with_a_search_over_all_orders() {
+    agree(300..1_500);
+}
+
+fn agree(seeds: std::ops::Range<u64>) {
+    let (count, file) = (seeds.end - seeds.start, format!("oracle-{}.jsonl", seeds.start));
     let (mut valid, mut violated, mut unknown) = (0, 0, 0);
-    for seed in 0..1_500 {
+    for seed in seeds {
         let mut draws = Draws::new(CausalId::root(Seed(seed), Purpose::Workload), Purpose::Workload);
         let (operations, initial) = (draw(&mut draws), draws.below(2) as usize);
         // A log whose times never go back is in the right order, even for equal times.
@@ -80,7 +91,7 @@ fn records_and_joined_logs_agree_with_a_search_over_all_orders() {
         let history = text(&operations, seed % 2 == 0 || !goes_back);
         for (model, real_time) in [("kv", true), ("sequential", false)] {
             let (status, page) =
-                check("oracle.jsonl", &history, &["-m", model, "--initial", VALUES[initial]]).unwrap();
+                check(&file, &history, &["-m", model, "--initial", VALUES[initial]]).unwrap();
             match (status, has_order(&operations, initial, real_time)) {
                 (ExitStatus::Ok, true) => valid += 1,
                 (ExitStatus::Violated, false) => violated += 1,
@@ -90,7 +101,7 @@ fn records_and_joined_logs_agree_with_a_search_over_all_orders() {
         }
     }
     assert!(
-        valid > 500 && violated > 500 && unknown < 30,
+        valid > count / 3 && violated > count / 3 && unknown < count / 50,
         "{valid} valid, {violated} violated, {unknown} unknown"
     );
 }

@@ -222,67 +222,118 @@ fn assert_outages(script: &Script, plan: &Plan, slack: f64) {
     assert_measure(plan, Measure::Rto, script.longest_outage(), of_a_client + slack);
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(12))]
+#[test]
+fn the_measures_of_scripted_services_are_true() {
+    check_scripts(0..3);
+}
 
-    #[test]
-    fn a_service_that_refuses_requests(script in scripts()) {
-        let plan = script.plan(&Toy { refuses: script.spans(), ..Toy::default() }, 8);
-        assert_outages(&script, &plan, 0.0);
-        assert_measure(&plan, Measure::Errors, share_in(&plan, &script.spans()), script.outages.len() as f64 / LENGTH as f64);
-    }
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_the_measures_of_scripted_services_are_true() {
+    check_scripts(3..12);
+}
 
-    /// Requests queue behind each one that times out. Those whose own deadline is within the outage have failed, sent or not.
-    #[test]
-    fn a_service_that_ignores_requests(script in scripts()) {
-        let (retry, deadline) = (script.interval / 4, script.interval * 2);
-        let toy = Toy { ignores: script.spans(), retry: Some(retry), deadline: Some(deadline), ..Toy::default() };
-        let plan = script.plan(&toy, 8);
-        assert_outages(&script, &plan, retry.as_secs_f64());
-        let failing = |margin: Duration| {
-            let spans: Vec<_> = script.spans().into_iter().map(|(from, until)| (from, until - margin)).collect();
-            share_in(&plan, &spans)
-        };
-        let truth = failing(deadline);
-        assert_measure(&plan, Measure::Errors, truth, truth - failing(deadline * 2) + 0.002 * script.outages.len() as f64);
-    }
-
-    /// Nothing fails, so only the time from when requests were due shows the outages in the latency.
-    #[test]
-    fn a_service_that_is_paused(script in scripts()) {
-        let mut plan = script.plan(&Toy::default(), 8);
-        for (id, (from, until)) in (0..).zip(script.spans()) {
-            let inject = Fault::Pause(Pause { target: Target::All });
-            plan.faults.push(PlannedFault { id, at: Time::ZERO + from, until: Time::ZERO + until, operations: 0, inject });
+/// Tests each service with the random scripts that have these indices.
+fn check_scripts(indices: std::ops::Range<u32>) {
+    let next = std::cell::Cell::new(0);
+    proptest!(ProptestConfig::with_cases(indices.end), |(script in scripts(), start_up in 20..300_u64)| {
+        let index = next.replace(next.get() + 1);
+        if index >= indices.start {
+            a_service_that_refuses_requests(&script);
+            a_service_that_ignores_requests(&script);
+            a_service_that_is_paused(&script);
+            a_service_that_forgets_writes(&script, index % 2 == 0);
+            a_slow_start_is_no_outage(&script, start_up);
         }
-        assert_outages(&script, &plan, 0.0);
-        let wait = |at: f64| {
-            let outage = script.spans().into_iter().find(|(from, until)| (from.as_secs_f64()..until.as_secs_f64()).contains(&at));
-            outage.map_or(0.0, |(_, until)| until.as_secs_f64() - at)
-        };
-        let mut waits: Vec<f64> = due(&plan, None).into_iter().map(wait).collect();
-        waits.sort_by(f64::total_cmp);
-        assert_measure(&plan, Measure::P99, waits[(waits.len() * 99).div_ceil(100) - 1], one_interval(&plan, None));
-    }
+    });
+}
 
-    #[test]
-    fn a_service_that_forgets_writes(script in scripts(), reports in any::<bool>()) {
-        let (from, until) = script.spans()[0];
-        // Off the grid of regular requests, so that no write is on an edge.
-        let span = (from + script.interval / 2, until + script.interval / 2);
-        let plan = script.plan(&Toy { forgets: Some(span), reports, ..Toy::default() }, if reports { 8 } else { u64::MAX });
-        let is_lost = |at: &f64| (span.0.as_secs_f64()..span.1.as_secs_f64()).contains(at);
-        let lost: Vec<f64> = due(&plan, None).into_iter().filter(is_lost).collect();
-        assert_measure(&plan, Measure::LostWrites, lost.len() as f64, if script.regular { 0.0 } else { 1.0 });
-        assert_measure(&plan, Measure::Rpo, lost[lost.len() - 1] - lost[0], one_interval(&plan, None));
-    }
+fn a_service_that_refuses_requests(script: &Script) {
+    let plan = script.plan(&Toy { refuses: script.spans(), ..Toy::default() }, 8);
+    assert_outages(script, &plan, 0.0);
+    assert_measure(
+        &plan,
+        Measure::Errors,
+        share_in(&plan, &script.spans()),
+        script.outages.len() as f64 / LENGTH as f64,
+    );
+}
 
-    #[test]
-    fn a_slow_start_is_no_outage(script in scripts(), start_up in 20..300_u64) {
-        let toy = Toy { ignores: vec![(Duration::ZERO, script.interval * start_up)], retry: Some(script.interval / 4), ..Toy::default() };
-        let bounds = Bounds { availability: Some(Ratio::ONE), success: Some(Ratio::ONE), p99: Some(script.interval), ..Bounds::default() };
-        prop_assert_eq!(run(&Plan { availability: Some(bounds), ..script.plan(&toy, 8) }).verdict, Verdict::Ok);
+/// Requests queue behind each one that times out. Those whose own deadline is within the outage have failed, sent or not.
+fn a_service_that_ignores_requests(script: &Script) {
+    let (retry, deadline) = (script.interval / 4, script.interval * 2);
+    let toy = Toy { ignores: script.spans(), retry: Some(retry), deadline: Some(deadline), ..Toy::default() };
+    let plan = script.plan(&toy, 8);
+    assert_outages(script, &plan, retry.as_secs_f64());
+    let failing = |margin: Duration| {
+        let spans: Vec<_> = script.spans().into_iter().map(|(from, until)| (from, until - margin)).collect();
+        share_in(&plan, &spans)
+    };
+    let truth = failing(deadline);
+    assert_measure(
+        &plan,
+        Measure::Errors,
+        truth,
+        truth - failing(deadline * 2) + 0.002 * script.outages.len() as f64,
+    );
+}
+
+/// Nothing fails, so only the time from when requests were due shows the outages in the latency.
+fn a_service_that_is_paused(script: &Script) {
+    let mut plan = script.plan(&Toy::default(), 8);
+    for (id, (from, until)) in (0..).zip(script.spans()) {
+        let inject = Fault::Pause(Pause { target: Target::All });
+        plan.faults.push(PlannedFault {
+            id,
+            at: Time::ZERO + from,
+            until: Time::ZERO + until,
+            operations: 0,
+            inject,
+        });
     }
+    assert_outages(script, &plan, 0.0);
+    let wait = |at: f64| {
+        let outage = script
+            .spans()
+            .into_iter()
+            .find(|(from, until)| (from.as_secs_f64()..until.as_secs_f64()).contains(&at));
+        outage.map_or(0.0, |(_, until)| until.as_secs_f64() - at)
+    };
+    let mut waits: Vec<f64> = due(&plan, None).into_iter().map(wait).collect();
+    waits.sort_by(f64::total_cmp);
+    assert_measure(
+        &plan,
+        Measure::P99,
+        waits[(waits.len() * 99).div_ceil(100) - 1],
+        one_interval(&plan, None),
+    );
+}
+
+fn a_service_that_forgets_writes(script: &Script, reports: bool) {
+    let (from, until) = script.spans()[0];
+    // Off the grid of regular requests, so that no write is on an edge.
+    let span = (from + script.interval / 2, until + script.interval / 2);
+    let plan = script
+        .plan(&Toy { forgets: Some(span), reports, ..Toy::default() }, if reports { 8 } else { u64::MAX });
+    let is_lost = |at: &f64| (span.0.as_secs_f64()..span.1.as_secs_f64()).contains(at);
+    let lost: Vec<f64> = due(&plan, None).into_iter().filter(is_lost).collect();
+    assert_measure(&plan, Measure::LostWrites, lost.len() as f64, if script.regular { 0.0 } else { 1.0 });
+    assert_measure(&plan, Measure::Rpo, lost[lost.len() - 1] - lost[0], one_interval(&plan, None));
+}
+
+fn a_slow_start_is_no_outage(script: &Script, start_up: u64) {
+    let toy = Toy {
+        ignores: vec![(Duration::ZERO, script.interval * start_up)],
+        retry: Some(script.interval / 4),
+        ..Toy::default()
+    };
+    let bounds = Bounds {
+        availability: Some(Ratio::ONE),
+        success: Some(Ratio::ONE),
+        p99: Some(script.interval),
+        ..Bounds::default()
+    };
+    assert_eq!(run(&Plan { availability: Some(bounds), ..script.plan(&toy, 8) }).verdict, Verdict::Ok);
 }
 
 /// One client can send a tenth of the requests.

@@ -50,7 +50,8 @@ fn main() -> ExitCode {
         return App::new(shop::registry(), Library::in_folder(folder)).main();
     }
     let tests: &[Test] = &[
-        ("a_sweep_that_is_killed_fifty_times_has_the_results_of_one_run", killed_fifty_times),
+        ("a_sweep_that_is_killed_ten_times_has_the_results_of_one_run", || killed(10)),
+        ("killed::long_fifty_times", || killed(50)),
         #[cfg(unix)]
         ("a_seed_that_ends_its_process_is_found", deadly_seeds),
         ("a_sweep_accepts_no_other_build_scenario_or_seeds", other_sweeps),
@@ -66,6 +67,7 @@ fn main() -> ExitCode {
             test();
             Ok(())
         })
+        .with_ignored_flag(name.contains("::long_"))
     });
     libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
 }
@@ -109,21 +111,29 @@ impl Place {
     }
 }
 
-/// The supervisor is killed, or first its worker and then the supervisor, at fifty moments. Another supervisor continues each time.
+/// The supervisor is killed, or first its worker and then the supervisor, at so many moments. Another supervisor continues each time.
 #[allow(clippy::disallowed_methods, reason = "the processes that are killed run in real time")]
-fn killed_fifty_times() {
+fn killed(times: u32) {
     let place = Place::new(SCENARIO);
     // How long a range takes, including the start of both processes, depends on the machine and its load.
     let start = Instant::now();
     assert_eq!(place.call("fleet run shop/mine --seeds 10 --out first").1, Some(0));
     let range = start.elapsed();
-    let sweep = "fleet run shop/mine --seeds 1000..4000 --task-seeds 10 --out sweep";
+    let (count, seeds) = (60 * times, format!("1000..{}", 1000 + 60 * times));
+    let sweep = &format!("fleet run shop/mine --seeds {seeds} --task-seeds 10 --out sweep");
     let finished = || fs::read_dir(place.path().join("sweep/results/shop/mine")).map_or(0, Iterator::count);
-    for kill in 0..50 {
-        // The load may have fallen since then. So a wait also ends before the sweep could run out of ranges.
+    let has_result = || {
+        let files = fs::read_dir(place.path().join("sweep/results/shop/mine")).into_iter().flatten();
+        files.flatten().any(|file| file.path().extension().is_some_and(|it| it == "json"))
+    };
+    for kill in 0..times {
+        // The load may have fallen since then. So a wait also ends before the sweep could run out of ranges. It may also have risen,
+        // so the later waits last until there is a result.
         let wait = |step: u32| {
             let end = Instant::now() + range * ((kill * 7919 + step * 104_729) % 200) / 100;
-            while Instant::now() < end && finished() < 4 * (kill as usize + 1) {
+            while Instant::now() < end && finished() < 4 * (kill as usize + 1)
+                || kill > times / 2 && !has_result()
+            {
                 std::thread::sleep(std::time::Duration::from_millis(1));
             }
         };
@@ -144,11 +154,11 @@ fn killed_fifty_times() {
     let (status, _) = place.call("fleet status sweep");
     assert!(status.contains(" seeds left: about "), "some ranges are finished, but not all:\n{status}");
     let (status, code) = place.call(sweep);
-    assert!(code == Some(0) && status.contains("shop/mine  3000        0 "), "{status}");
+    assert!(code == Some(0) && status.contains(&format!("shop/mine  {count:<12}0 ")), "{status}");
     // The test on Slurm compares minimized failures.
     for options in ["--no-shrink --format json", "--no-shrink"] {
         let merged = place.call(&format!("fleet report sweep {options}"));
-        assert_eq!(merged, place.call(&format!("run shop/mine --seeds 1000..4000 {options}")));
+        assert_eq!(merged, place.call(&format!("run shop/mine --seeds {seeds} {options}")));
         assert!(merged.0.contains("linearizable") && merged.1 == Some(1), "{merged:?}");
     }
 }

@@ -3,6 +3,7 @@
 mod agreement;
 mod common;
 mod counters;
+mod limits;
 mod linearizable;
 mod repeated;
 mod sequential;

@@ -7,7 +7,8 @@ use stormglass::prelude::*;
 
 /// With one client, the final read of the only key is the last operation of a run.
 fn run(hangs_at: Option<usize>, count: impl Fn(usize) + Send + Sync + 'static) {
-    let mut sim = stormglass::Sim::<u64, KvOp, KvRet>::with_workload(Kv { keys: 1.into(), ..Kv::default() });
+    let mut sim =
+        stormglass::Sim::<u64, KvOp, KvRet>::with_workload(Kv { keys: 1.into(), rate: 2, ..Kv::default() });
     sim.node(async |_| std::future::pending().await);
     let mut begun = 0;
     sim.workload_clients(1, async move |_, _| {

@@ -14,7 +14,7 @@ use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 use crate::sweeps::{PreparedSweep, Until, run_announcing};
 
-/// How many planted bugs of each system a tour of families shows.
+/// How many planted bugs of each system a tour of samples shows.
 const BUGS: usize = 2;
 
 /// Removes the shipped scenarios of planted bugs that show no other check of their system than an earlier one, and those that the app leaves
@@ -35,7 +35,7 @@ pub(super) fn shorten(app: &App, sweeps: &mut Vec<PreparedSweep>) -> usize {
     let repeated = sweeps.extract_if(.., is_repeated).count();
     let is_beyond = |name: &str| app.beyond_tour.contains(&name) && app.library.is_original(name);
     let beyond = sweeps.extract_if(.., |sweep| is_beyond(&sweep.loaded.scenario.name)).count();
-    repeated + beyond + keep_samples(app, sweeps)
+    repeated + beyond + if app.tours_samples { keep_samples(app, sweeps) } else { 0 }
 }
 
 /// Of the shipped scenarios of each system in a family, keeps the storm and the first planted bugs. The example and the drill stay, too.

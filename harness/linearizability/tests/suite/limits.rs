@@ -1,13 +1,10 @@
 //! Histories that are too hard: the verdict is unknown, the limits hold, and the reason tells how far the search
 //! came.
 
-#[path = "suite/common.rs"]
-mod common;
-
 use std::cell::Cell;
 use std::fmt::Display;
 
-use common::draws;
+use crate::common::draws;
 use stormglass_core::history::{History, Outcome};
 use stormglass_core::id::{ClientId, ProcessId};
 use stormglass_core::op::kv::{KvOp, KvRet};

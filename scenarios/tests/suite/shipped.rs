@@ -1,0 +1,32 @@
+//! All seeds of the shipped scenarios that must pass. The test program `scenarios` runs their first seeds, and all other scenarios.
+
+use stormglass::cli::exit::ExitStatus;
+use stormglass_scenarios::{library, registry};
+
+use crate::support::stormglass;
+
+/// These exist to go beyond what their design promises, so some of their checks have nothing to judge.
+const BEYOND_PROMISES: &[&str] = &[
+    "deployment/no-witness",
+    "deployment/one-region",
+    "formulas/one-region",
+    "formulas/redundancy",
+    "raft/beyond-budget",
+];
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_every_seed_passes_and_every_scenario_is_fully_checked() {
+    let (library, registry) = (library(), registry());
+    let mut names = library.names().unwrap();
+    names.retain(|name| library.load(name, &registry).unwrap().scenario.expect.is_ok());
+    let (beyond, within) = names.iter().map(String::as_str).partition(|name| BEYOND_PROMISES.contains(name));
+    let run = |names: Vec<&str>| {
+        let (text, status) = stormglass(&[vec!["run"], names].concat()).unwrap();
+        assert_eq!(status, ExitStatus::Ok, "{text}");
+        text
+    };
+    run(beyond);
+    let text = run(within);
+    assert!(!text.contains("NOT fully checked"), "{text}");
+}
