@@ -7,6 +7,7 @@ import argparse
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +15,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 RESULT = re.compile(r"test (.+?) +\.\.\. ")
-SETTING = re.compile(r'^([A-Z_]+) = "(.*)"$', re.MULTILINE)
+SETTING = re.compile(r'^(\w+) = "(.*)"$', re.MULTILINE)
 END = re.compile(r"(^|\.\.\. )(ok|FAILED)$")
 
 
@@ -46,14 +47,19 @@ def cpu_seconds(pid: int) -> float:
     return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
+def environment(folder: Path) -> dict[str, str]:
+    """The variables that Cargo gives to the tests of the package in this folder, as far as they read them."""
+    name = dict(reversed(SETTING.findall((folder / "Cargo.toml").read_text()))).get("name", "")
+    package = {"CARGO": shutil.which("cargo") or "cargo", "CARGO_MANIFEST_DIR": str(folder), "CARGO_PKG_NAME": name}
+    return {**dict(SETTING.findall(Path(".cargo/config.toml").read_text())), **os.environ, **package}
+
+
 def measure(program: Program) -> Program:
-    configured = dict(SETTING.findall(Path(".cargo/config.toml").read_text()))
-    environment = {**configured, **os.environ, "CARGO_MANIFEST_DIR": str(program.folder)}
     lines, test, counted = [], None, 0.0
     with subprocess.Popen(
         program.command,
         cwd=program.folder,
-        env=environment,
+        env=environment(program.folder),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
