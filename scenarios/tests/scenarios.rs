@@ -1,6 +1,9 @@
 //! Runs every shipped scenario as a test with the scenario's name.
 //!
-//! An expected violation is searched for in all seeds. A scenario that must pass runs its first seeds here, and all of them in `suite/shipped.rs`.
+//! An expected violation is searched for in all seeds, unless that takes long. A scenario that must pass runs its first seeds here, and all of them in `suite/shipped.rs`.
+
+#[path = "suite/shipped/searches.rs"]
+mod searches;
 
 use std::process::ExitCode;
 
@@ -23,7 +26,8 @@ fn main() -> ExitCode {
     match std::env::var_os("STORMGLASS_SEEDS") {
         Some(_) => stormglass::testing::main(registry, library),
         None => stormglass::internal::test_first_seeds(registry, library, |scenario| {
-            if LONG.contains(&&scenario.name[..]) { 0 } else { scenario.seeds.div_ceil(10) }
+            let mut long = LONG.iter().chain(searches::LONG_SEARCHES.iter().map(|(name, _)| name));
+            if long.any(|name| *name == scenario.name) { 0 } else { scenario.seeds.div_ceil(10) }
         }),
     }
 }

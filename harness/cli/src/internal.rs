@@ -1,12 +1,10 @@
 //! What only the crates of Stormglass share. It may change in any release.
 
-use stormglass_alerts::{AlertCheck, needs_promtool};
+use stormglass_alerts::AlertCheck;
 use stormglass_console::test_sweep::{Found, TestSweep};
-use stormglass_explore::Case;
 use stormglass_plan::scenario::Scenario;
 
 use crate::App;
-use crate::plain_test::unchecked_alerts;
 
 /// As [`judge`](crate::plain_test::judge). A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
 pub fn judge_first(
@@ -15,14 +13,7 @@ pub fn judge_first(
     alerts: Option<&AlertCheck>,
     enough: u64,
 ) -> Result<Option<Found>, String> {
-    if needs_promtool(scenario) && unchecked_alerts(scenario, sweep.registry).is_some() {
-        return Ok(None);
-    }
-    let extend = |case: Box<dyn Case>, scenario: &Scenario| match alerts {
-        Some(alerts) => alerts.clone().sampling(case, scenario),
-        None => case,
-    };
-    stormglass_console::internal::judge_first(TestSweep { extend: &extend, ..sweep }, scenario, enough)
+    crate::plain_test::judge_first(sweep, scenario, alerts, enough)
 }
 
 /// The same command, whose tour runs only the storm and a few planted bugs of each system in a family.

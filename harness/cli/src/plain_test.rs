@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::io;
 
-use stormglass_alerts::AlertCheck;
+use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_console::plain_test::{self, warn_about_orphans};
 pub use stormglass_console::plain_test::{as_invalid, is_invalid, scenario_name};
 use stormglass_console::test_sweep::{Found, TestSweep, seeds_to_run};
@@ -78,7 +78,23 @@ pub fn judge(
     scenario: &Scenario,
     alerts: Option<&AlertCheck>,
 ) -> Result<Option<Found>, String> {
-    crate::internal::judge_first(sweep, scenario, alerts, u64::MAX)
+    judge_first(sweep, scenario, alerts, u64::MAX)
+}
+
+pub(crate) fn judge_first(
+    sweep: TestSweep<'_>,
+    scenario: &Scenario,
+    alerts: Option<&AlertCheck>,
+    enough: u64,
+) -> Result<Option<Found>, String> {
+    if needs_promtool(scenario) && unchecked_alerts(scenario, sweep.registry).is_some() {
+        return Ok(None);
+    }
+    let extend = |case: Box<dyn Case>, scenario: &Scenario| match alerts {
+        Some(alerts) => alerts.clone().sampling(case, scenario),
+        None => case,
+    };
+    stormglass_console::internal::judge_first(TestSweep { extend: &extend, ..sweep }, scenario, enough)
 }
 
 /// Why the alerts of a valid scenario are not checked, if they are not.

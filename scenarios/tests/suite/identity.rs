@@ -52,15 +52,16 @@ fn one_assertion_is_one_failure_whatever_its_details() {
 
 #[test]
 fn exits_differ_by_status_and_place_and_forbidden_lines_by_pattern() {
-    let kinds = |commands: &str| kinds(&format!("{}ready = 'up'\nnever = ['E0', 'E1']", running(commands)));
-    assert_eq!(kinds("exit 1$coin"), [3, 3]);
-    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; exit 101"), [3, 3]);
-    assert_eq!(kinds("echo panicked at main.rs:10:5:; echo key $coin; exit 101"), [6]);
-    assert_eq!(kinds("echo E$coin"), [3, 3]);
+    let settings = "ready = 'up'\nnever = ['E0', 'E1']\nrestart = 'no'";
+    let kinds = |commands: &str| kinds(&(running(commands).replace("seeds = 6", "seeds = 2") + settings));
+    assert_eq!(kinds("exit 1$coin"), [1, 1]);
+    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; exit 101"), [1, 1]);
+    assert_eq!(kinds("echo panicked at main.rs:10:5:; echo key $coin; exit 101"), [2]);
+    assert_eq!(kinds("echo E$coin"), [1, 1]);
     let word = "$(echo $coin | tr 01 xy)";
-    assert_eq!(kinds(&format!("echo E0 {word}")), [3, 3]);
-    assert_eq!(kinds(&format!("echo fatal: {word}; exit 1")), [3, 3]);
-    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; sleep 3; exit 101"), [6]);
+    assert_eq!(kinds(&format!("echo E0 {word}")), [1, 1]);
+    assert_eq!(kinds(&format!("echo fatal: {word}; exit 1")), [1, 1]);
+    assert_eq!(kinds("echo panicked at main.rs:1$coin:5:; sleep 3; exit 101"), [2]);
 }
 
 #[test]

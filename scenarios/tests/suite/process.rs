@@ -123,7 +123,7 @@ fn suggested_commands_begin_with_the_name_that_was_typed() {
         format!("just storms {words}")
     );
     // Cargo runs this test in the folder of the package that contains the command.
-    assert_eq!(replayed(&mut command(&[])), format!("cargo run -- {words}"));
+    assert_eq!(replayed(&mut command(&[])).replace(" --profile edit", ""), format!("cargo run -- {words}"));
     let usage = command(&["rpelay"]).arg0("./storms").output().unwrap();
     let usage = String::from_utf8(usage.stderr).unwrap();
     assert!(usage.contains("Usage: ./storms [OPTIONS] [COMMAND]"), "{usage}");

@@ -1,9 +1,13 @@
-//! All seeds of the shipped scenarios that must pass. The test program `scenarios` runs their first seeds, and all other scenarios.
+//! The seeds of the shipped scenarios that the test program `scenarios` leaves out.
 
+mod searches;
+
+use stormglass::Scenario;
 use stormglass::cli::exit::ExitStatus;
 use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;
+use searches::LONG_SEARCHES;
 
 /// These exist to go beyond what their design promises, so some of their checks have nothing to judge.
 const BEYOND_PROMISES: &[&str] = &[
@@ -29,4 +33,23 @@ fn long_every_seed_passes_and_every_scenario_is_fully_checked() {
     run(beyond);
     let text = run(within);
     assert!(!text.contains("NOT fully checked"), "{text}");
+}
+
+fn load(name: &str) -> Scenario {
+    library().load(name, &registry()).unwrap().scenario
+}
+
+#[test]
+fn rare_bugs_are_found_near_their_seeds() {
+    for (name, first_seed) in LONG_SEARCHES {
+        stormglass::testing::check(&registry(), &Scenario { first_seed, ..load(name) });
+    }
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_rare_bugs_are_found_from_the_first_seed() {
+    for (name, _) in LONG_SEARCHES {
+        stormglass::testing::check(&registry(), &load(name));
+    }
 }

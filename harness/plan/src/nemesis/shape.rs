@@ -58,11 +58,9 @@ pub(crate) struct Storm {
 }
 
 impl Storm {
-    /// The storm of a seed.
-    pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts) -> Storm {
-        let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
-        let (phases, members) = (scenario.phases, scenario.members());
-        let spread = Storm {
+    /// The storm that keeps the phases and the members as they are written.
+    pub(super) const fn spread(phases: Phases, members: Members) -> Storm {
+        Storm {
             shape: Shape::Spread,
             phases,
             members,
@@ -71,7 +69,14 @@ impl Storm {
             thinning: 1,
             prelude: Duration::ZERO,
             has_reading_spells: false,
-        };
+        }
+    }
+
+    /// The storm of a seed.
+    pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts) -> Storm {
+        let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
+        let (phases, members) = (scenario.phases, scenario.members());
+        let spread = Storm::spread(phases, members);
         let Some(nemesis) = &scenario.nemesis else { return spread };
         let shapes = scenario.drawn_shapes(facts);
         let timers = nemesis.timers.as_deref().unwrap_or_default();

@@ -115,7 +115,7 @@ impl<'t> FaultSchedule<'t> {
 pub(super) mod tests {
     use super::*;
     use crate::nemesis::{Features, Participants, Storm, late_messages};
-    use crate::scenario::{Phases, Scenario};
+    use crate::scenario::{Members, Phases};
     use stormglass_core::facts::Facts;
 
     fn participants() -> Participants {
@@ -136,7 +136,7 @@ pub(super) mod tests {
         timeline: &Timeline,
         participants: Participants,
     ) -> Vec<OpenPlannedFault> {
-        let storm = &Storm::draw(&Scenario::named("test").open().unwrap(), seed, Facts::default());
+        let storm = &Storm::spread(Phases::default(), Members::default());
         FaultSource {
             kinds: &nemesis.kinds_for(&participants),
             nemesis,

@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 
+mod bank;
 mod drawn_plans;
 mod page;
+mod requests;
 mod storms;
