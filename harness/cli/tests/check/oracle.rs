@@ -91,7 +91,7 @@ fn agree(seeds: std::ops::Range<u64>) {
         let history = text(&operations, seed % 2 == 0 || !goes_back);
         for (model, real_time) in [("kv", true), ("sequential", false)] {
             let (status, page) =
-                check(&file, &history, &["-m", model, "--initial", VALUES[initial]]).unwrap();
+                check(&file, &history, &["-m", model, "--initial", VALUES[initial]]).expect("it is valid");
             match (status, has_order(&operations, initial, real_time)) {
                 (ExitStatus::Ok, true) => valid += 1,
                 (ExitStatus::Violated, false) => violated += 1,
