@@ -242,7 +242,7 @@ fn check_scripts(indices: std::ops::Range<u32>) {
             a_service_that_refuses_requests(&script);
             a_service_that_ignores_requests(&script);
             a_service_that_is_paused(&script);
-            a_service_that_forgets_writes(&script, index % 2 == 0);
+            a_service_that_forgets_writes(&script, index.is_multiple_of(2));
             a_slow_start_is_no_outage(&script, start_up);
         }
     });
