@@ -31,7 +31,7 @@ pub use crate::compat::plan::{Plan, PlannedFault};
 ///
 /// Plans of all earlier formats open, and run as they did. Format 1 has a simpler model of disk faults, and its periodic timers start in
 /// step. In format 2, the hosts of unmodified programs have less variety, and only `/data` and `/var` are on their disks.
-pub const FORMAT: u32 = 3;
+pub const FORMAT: u32 = 4;
 
 /// Exactly what happens in one run. [`Plan`] is the closed form of this type.
 #[derive(Clone, Debug, PartialEq)]

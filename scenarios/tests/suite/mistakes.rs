@@ -82,7 +82,7 @@ fn the_error_for_an_unreadable_file_explains_why() {
     let plan = std::fs::read_to_string(&file).unwrap();
     let operations = plan.find("operations = [").unwrap();
     let truncated = &plan[..operations + 400];
-    let newer = plan.replacen("format = 3", "format = 99", 1);
+    let newer = plan.replacen("format = 4", "format = 99", 1);
     let unknown_system = plan.replacen("system = \"raft\"", "system = \"roft\"", 1);
     for (name, text) in
         [("truncated_plan", truncated), ("newer_plan", &newer), ("plan_of_no_system", &unknown_system)]

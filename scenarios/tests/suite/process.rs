@@ -66,7 +66,7 @@ fn a_terminated_sweep_prints_its_results() {
     ])
     .unwrap();
     let plan = std::fs::read_to_string(&kept).unwrap();
-    std::fs::write(&kept, plan.replacen("format = 3\n", "format = 3\nexpect = \"ok\"\n", 1)).unwrap();
+    std::fs::write(&kept, plan.replacen("format = 4\n", "format = 4\nexpect = \"ok\"\n", 1)).unwrap();
 
     // Waits twice as long each time, until a run completes even on a slow machine.
     let mut waits = (0..).map(|power| Duration::from_millis(10 << power));

@@ -211,7 +211,7 @@ fn the_error_for_an_invalid_kept_plan_explains_why() {
     let operations = text.find("operations = [").unwrap();
     let fixed = text.replacen("bug = \"read-local-leader\"\n", "", 1);
     let cases = [
-        ("older", text.replacen("format = 3", "format = 0", 1)),
+        ("older", text.replacen("format = 4", "format = 0", 1)),
         ("truncated", text[..operations + 60].to_owned()),
         ("no_system", text.replacen("system = \"raft\"", "system = \"other\"", 1)),
         ("no_bug", text.replacen("\"read-local-leader\"", "\"read-local-leaders\"", 1)),

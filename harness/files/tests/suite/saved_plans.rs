@@ -62,7 +62,7 @@ fn a_saved_plan_has_a_line_for_each_fault_and_operation() {
     # A Stormglass plan: exactly what happens in one run. The command `replay FILE` runs it.
     # You can edit it: remove faults and operations, or change their times. Keep the ids, because they key the random choices:
     # the rest of the run then has the same delays and losses as before.
-    format = 3
+    format = 4
     scenario = "raft/storm"
     system = "raft"
     seed = 117
@@ -132,21 +132,21 @@ fn a_truncated_plan_is_rejected_wherever_it_is_cut() {
 
 #[test]
 fn a_plan_with_another_format_is_rejected() {
-    assert_snapshot!(error("format = 3", "format = 4"), @"
-    error: the plan has format 4, which this version cannot read
+    assert_snapshot!(error("format = 4", "format = 5"), @"
+    error: the plan has format 5, which this version cannot read
      --> failing.toml:4:10
       |
-    4 | format = 4
-      |          ^ expected a format from 1 to 3
+    4 | format = 5
+      |          ^ expected a format from 1 to 4
       |
       = help: a newer version of Stormglass saved the plan: use that version to replay it
     ");
-    assert_snapshot!(error("format = 3", "format = 0\nunheard-of = 3"), @"
+    assert_snapshot!(error("format = 4", "format = 0\nunheard-of = 3"), @"
     error: the plan has format 0, which this version cannot read
      --> failing.toml:4:10
       |
     4 | format = 0
-      |          ^ expected a format from 1 to 3
+      |          ^ expected a format from 1 to 4
       |
       = help: an older version of Stormglass saved the plan: use that version, or draw the plan again from its seed
     ");
@@ -172,7 +172,7 @@ fn a_scenario_is_not_a_plan() {
      --> failing.toml:1:1
       |
     1 | name = "raft/storm"
-      | ^ expected a plan, which begins with `format = 3`
+      | ^ expected a plan, which begins with `format = 4`
     "#);
 }
 
