@@ -73,7 +73,7 @@ pub enum BoundScope {
 }
 
 impl BoundScope {
-    const fn includes(self, scope: &Scope) -> bool {
+    pub(super) const fn includes(self, scope: &Scope) -> bool {
         matches!(
             (self, scope),
             (BoundScope::Whole, Scope::Whole)

@@ -69,6 +69,8 @@ pub mod yearly;
 pub mod probability;
 pub mod span;
 mod special;
+#[doc(hidden)]
+pub mod internal;
 mod compat;
 
 pub use bounds::{BoundScope, Bounds, within_bounds};

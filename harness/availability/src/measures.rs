@@ -41,6 +41,7 @@ const LATENCY: &str = "of successful requests, from when they were due";
 pub struct Measures {
     measured: Measured,
     interruptions: Vec<Interruption>,
+    pub(super) cut_off_waits: Vec<Interruption>,
     client_downtime: ClientDowntime,
     losses: Vec<Loss>,
     percentiles: Option<Percentiles>,
@@ -85,7 +86,7 @@ impl Measures {
         measured: Measured,
         samples: &[Sample],
         unsent: u64,
-        (interruptions, client_downtime): (Vec<Interruption>, ClientDowntime),
+        ([interruptions, cut_off_waits], client_downtime): ([Vec<Interruption>; 2], ClientDowntime),
         losses: Vec<Loss>,
         end: Time,
     ) -> Measures {
@@ -99,6 +100,7 @@ impl Measures {
         Measures {
             measured,
             interruptions,
+            cut_off_waits,
             client_downtime,
             losses,
             percentiles,

@@ -4,6 +4,7 @@
 //! failure. If others were served long before the client asked, the time before it asked counts at most as long as it then waited.
 //! The time ends with the next success. If the client paused for much longer than it then waited, it ends with its last failure, or with the outage of its region. That outage also ends with its last failure if the clients paused for most of it.
 //! While a fault stops the client or cuts its region off, it does not wait. Afterwards its wait continues where it was, less the length of the cut.
+//! The whole wait behind a `wan-cut` is the figure `RTO of clients behind a cut`, which `rto` bounds too.
 //! A bound is `unknown` if the waits before and after such a cut exceed it together, or if requests end before the service returns and it may have been missed. The report of one run shows the largest sample.
 //!
 //! Any success ends a client's time, also that of a read. To bound the time without writes, use `unavailable-at-most` with `of = "each-kind"`.
@@ -80,7 +81,8 @@ impl Interruption {
     }
 }
 
-/// The outages of each client, and its shorter waits for a new leader, in order of time.
+/// The outages of each client, and its shorter waits for a new leader, in order of time. The second list has the whole waits
+/// of which a cut has taken a part.
 pub(super) fn interruptions(
     samples: &[Sample],
     demands: &SortedMap<ClientId, Demand>,
@@ -88,12 +90,12 @@ pub(super) fn interruptions(
     measured: &Measured,
     cut_off: &[(ClientId, Range<Time>)],
     limits: &Limits,
-) -> Vec<Interruption> {
+) -> [Vec<Interruption>; 2] {
     let mut sent: SortedMap<ClientId, Vec<&Sample>> = SortedMap::new();
     for sample in samples.iter().filter(|sample| sample.sent.is_some()) {
         sent.entry(sample.client).or_default().push(sample);
     }
-    let mut all = Vec::new();
+    let (mut all, mut cut) = (Vec::new(), Vec::new());
     for (&client, demand) in demands {
         let sent = sent.get(&client).map_or(&[][..], Vec::as_slice);
         let away: Vec<&Range<Time>> =
@@ -158,11 +160,13 @@ pub(super) fn interruptions(
                 is_rest: false,
                 cuts: Vec::new(),
             };
-            all.extend(reachable_parts(&whole, &away, limits));
+            let parts = reachable_parts(&whole, &away, limits);
+            cut.extend((parts.first() != Some(&whole)).then_some(whole));
+            all.extend(parts);
         }
     }
     sort_by_key(&mut all, |interruption| (interruption.span.start, interruption.client));
-    all
+    [all, cut]
 }
 
 /// The earliest beginning of an outage that a wait from `asked` to `end` shows.

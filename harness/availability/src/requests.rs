@@ -148,7 +148,7 @@ impl Requests {
             failover.cause.is_some() || failover.lost >= start || !failover.lost_writes.is_empty()
         });
         let interruptions = interruptions(&samples, &demands, &regions, &measured, &self.cut_off, &limits);
-        update_failovers(&mut measured.failovers, &interruptions, &samples);
+        update_failovers(&mut measured.failovers, &interruptions[0], &samples);
         let losses = losses(&mut measured, &samples, &self.reported_losses);
         let downtime = ClientDowntime::of(&samples, &demands, &measured, &limits);
         Ok(Measures::new(measured, &samples, unsent, (interruptions, downtime), losses, self.end))

@@ -1,5 +1,6 @@
 //! Reports the results of sweeps, as text or in a format for other programs.
 
+mod claims;
 mod drill;
 mod failures;
 #[cfg(feature = "report")]
@@ -26,6 +27,7 @@ use crate::library::Loaded;
 use crate::output::{count, not_printed, print};
 use crate::side_failure::SideFailure;
 
+use claims::Shown;
 use failures::FailurePages;
 
 #[cfg(feature = "fleet")]
@@ -44,6 +46,9 @@ pub(crate) struct ReportOptions {
     /// Also write HTML pages into this folder: an overview, and a space-time diagram for each kind of failure
     #[arg(long, value_name = "FOLDER")]
     pub(crate) html: Option<PathBuf>,
+    /// Print every claim, and the tables of checks, conditions and figures
+    #[arg(long)]
+    pub(crate) details: bool,
     /// Show failures as they were found, without minimizing them
     #[arg(long)]
     no_shrink: bool,
@@ -55,6 +60,9 @@ pub(crate) struct ReportOptions {
 impl ReportOptions {
     /// Rejects a report that cannot be written, before the seeds run.
     pub(crate) fn check(&self) -> Result<(), UsageError> {
+        if self.details && self.format != ReportFormat::Text {
+            return Err(UsageError::new("`--details` only works with --format text"));
+        }
         if !cfg!(feature = "report") && self.html.is_some() {
             return Err(UsageError::needs_feature("output as HTML", "report"));
         }
@@ -194,6 +202,25 @@ impl SweepReport<'_> {
         alerts.into_iter().chain(files).chain(plans).collect()
     }
 
+    /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.
+    fn idleness(&self, results: &[SweepResult]) -> Vec<String> {
+        let mut idle: SortedMap<&str, usize> = SortedMap::new();
+        for result in
+            results.iter().filter(|it| !it.tally.settled() && self.rows != Rows::Systems { is_shipped: true })
+        {
+            result
+                .tally
+                .claims(&result.scenario)
+                .idleness()
+                .for_each(|words| *idle.entry(words).or_default() += 1);
+        }
+        let phrase = |(words, scenarios): (&str, usize)| match results.len() {
+            1 => words.to_owned(),
+            _ => format!("{words} in {}", count(scenarios, "scenario")),
+        };
+        idle.into_iter().map(phrase).collect()
+    }
+
     fn print_text(
         &self,
         side_failures: &[SideFailure],
@@ -203,7 +230,12 @@ impl SweepReport<'_> {
     ) -> Result<(), UsageError> {
         match self.rows {
             Rows::Systems { .. } => summary::print_unexpected(results, out)?,
-            Rows::Scenarios { faults } => summary::print_scenarios(results, pages.app, faults, out)?,
+            Rows::Scenarios { faults } => claims::print_scenarios(
+                results,
+                pages.app,
+                Shown { faults, details: self.options.details },
+                out,
+            )?,
         }
         if let [result] = results {
             summary::print_replay(result, self.app, out)?;
@@ -218,8 +250,13 @@ impl SweepReport<'_> {
 
     /// How much ran, whether everything was as expected, and whether the sweep was stopped.
     fn totals(&self, results: &[SweepResult], side_failures: &[SideFailure]) -> String {
-        let totals =
-            summary::totals(results, side_failures, &self.omissions(results), self.stopped.is_some());
+        let totals = summary::totals(
+            results,
+            side_failures,
+            &self.omissions(results),
+            &self.idleness(results),
+            self.stopped.is_some(),
+        );
         let Some(scenarios) = self.stopped else { return totals };
         let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
         let left = scenarios - results.len();

@@ -145,7 +145,7 @@ impl Runner<'_> {
     ) -> Result<Tally, Problem> {
         let shared = Arc::new(Mutex::new(Tally::default()));
         let (sender, reports) = mpsc::sync_channel(self.jobs);
-        let (expect, count) = (scenario.expect.clone(), seeds.end - seeds.start);
+        let (claimed, count) = (scenario.clone(), seeds.end - seeds.start);
         let seeds = if self.until == Until::Judged { seeds.start..scenario.seed_range().end } else { seeds };
         let (sweep, tally) = (Sweep { seeds, jobs: self.jobs }, Arc::clone(&shared));
         let (until, stop, is_observed) = (self.until, self.stoppable.flag(), self.observe.is_some());
@@ -155,9 +155,9 @@ impl Runner<'_> {
                     return ControlFlow::Break(());
                 }
                 let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
-                tally.add(report, &expect);
+                tally.add(report, &claimed.expect);
                 let is_judged =
-                    until == Until::Judged && tally.runs >= count && tally.checked().all_excused().is_empty();
+                    until == Until::Judged && tally.runs >= count && !tally.claims(&claimed).lacks_evidence();
                 match (until != Until::LastSeed && tally.settled())
                     || is_judged
                     || stop.load(Ordering::Relaxed)

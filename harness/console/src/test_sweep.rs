@@ -7,6 +7,7 @@ use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Registry, Report, Sweep, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_story::internal::Claim;
 use stormglass_story::result::{Outcome, Tally};
 
 use crate::internal::announce;
@@ -70,13 +71,11 @@ impl TestSweep<'_> {
         match tally.outcome(scenario) {
             Outcome::Ok => {
                 (self.on_pass)(scenario, &tally);
-                let checked = tally.checked();
-                let excused = checked
-                    .all_excused()
-                    .into_iter()
-                    .map(|check| format!("{check} was NOT CHECKED: it excused all of its cases"));
-                let known = checked.known_shown().into_iter().map(|name| format!("{name} has OCCURRED"));
-                warn_about(scenario, &excused.chain(known).chain(checked.warnings()).collect::<Vec<_>>());
+                let mut warnings = tally.checked().warnings();
+                let claims = tally.claims(scenario);
+                let omissions = claims.omissions().map(Claim::sentence).filter(|it| !warnings.contains(it));
+                warnings.splice(..0, Vec::from_iter(omissions));
+                warn_about(scenario, &warnings);
                 Ok(None)
             }
             Outcome::Unknown if tally.first_unknown.is_none() => {
@@ -130,8 +129,7 @@ impl TestSweep<'_> {
                 if is_over(&tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
             });
             swept.map_err(wrong)?;
-            if is_over(&tally) || tally.checked().omissions().is_empty() && tally.missing(scenario).is_none()
-            {
+            if is_over(&tally) || !tally.claims(scenario).lacks_evidence() {
                 break;
             }
         }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 pub use stormglass_subject::internal::log_lines;
 
 pub use crate::identity::Identity;
+pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
 use crate::run::panics::catch_panic;
 
 /// The real files that the runs of a system read. A seed means the same only while they stay the same.

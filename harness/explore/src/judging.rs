@@ -19,6 +19,8 @@
 //! **The counts of checks are figures.** `Report`, `Tally` and `Summary` are closed types. As named figures, the counts are added up over seeds and machines like any other number.
 
 mod bounded;
+mod endless;
+pub(crate) mod evidence;
 mod expected_loss;
 pub(crate) mod figures;
 pub(crate) mod known;
@@ -37,6 +39,7 @@ use stormglass_plan::engine::{Digest, Tracing};
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::history::Outline;
+use stormglass_subject::internal::{EVERY_KIND, Streams, cut_off_figure};
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
 use stormglass_subject::missing_writes::MissingWrites;
 use stormglass_subject::{FinishedRun, recovers};
@@ -47,6 +50,8 @@ use crate::report::ALERTS;
 use crate::run;
 use bounded::Excess;
 
+const VACUITY: &str = "vacuity";
+
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
     pub(crate) run: FinishedRun,
@@ -56,6 +61,10 @@ pub(crate) struct JudgedRun {
     /// Only if they were requested, or the scenario has bounds.
     pub(crate) measures: Option<Result<Measures, Undecided>>,
     pub(crate) expected_loss: Option<String>,
+    /// Only if the operations are requests to a service.
+    pub(crate) streams: Option<Streams>,
+    /// Whether later writes may have hidden a loss beyond a bound.
+    may_hide_losses: bool,
 }
 
 impl JudgedRun {
@@ -81,7 +90,15 @@ impl Trial {
             verdicts.retain(|verdict| self.is_enabled(verdict.check()));
             ViolationDetails::detach(&mut verdicts, &mut run.figures);
             let (expected_loss, _) = self.remove_expected_losses(&run, &mut verdicts);
-            return JudgedRun { outline: run.history.outline(), run, verdicts, measures, expected_loss };
+            return JudgedRun {
+                outline: run.history.outline(),
+                run,
+                verdicts,
+                measures,
+                expected_loss,
+                streams: None,
+                may_hide_losses: false,
+            };
         }
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
         let outline = run.history.outline();
@@ -92,22 +109,17 @@ impl Trial {
             judgement.coverage.add_to(RECOVERS.name, &mut run.figures);
             verdicts.push(judgement.verdict);
         }
+        let streams = self.judge_streams(&run, &outline, &mut verdicts);
         verdicts.extend(self.setup.subject.judge(&*run.history, &|name| self.is_enabled(name)));
+        let mut may_hide_losses = false;
         let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
-            let is_meant = || self.system.holds_after_loss(plan, &run, AVAILABILITY.name);
-            let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
-            let missing = MissingWrites {
-                subject: &*self.setup.subject,
-                plan,
-                run: &run,
-                outline: &outline,
-                destroyed,
-            };
+            let missing = self.missing_writes(&run, &outline);
             let lost = missing.revealed();
             if self.setup.is_drill
                 && let Some((keys, doubt)) = missing.hidden(&lost)
             {
                 keys.add_to(AVAILABILITY.name, &mut run.figures);
+                may_hide_losses = !doubt.is_ok();
                 verdicts.push(doubt);
             }
             run.measures(plan, &outline, lost)
@@ -118,6 +130,8 @@ impl Trial {
                 Coverage::new("requests", requests, measures.left_out())
                     .add_to(AVAILABILITY.name, &mut run.figures);
                 verdicts.push(bounds.judge_run(measures));
+                let cut_off = bounds.rto.and_then(|_| cut_off_figure(plan, &run, measures));
+                run.figures.extend(cut_off.filter(|new| run.figures.iter().all(|it| it.name != new.name)));
                 verdicts.extend(figures::add_measured(bounds, measures, &mut run.figures));
             }
             (Some(_), Some(Err(undecided))) => verdicts.push(Verdict::Unknown(undecided.clone())),
@@ -136,7 +150,39 @@ impl Trial {
             &mut verdicts,
             if is_strict { Excess::Fails } else { Excess::IsCounted },
         );
-        JudgedRun { run, outline, verdicts, measures, expected_loss }
+        endless::judge(self, &mut run, &outline, &mut verdicts);
+        JudgedRun { run, outline, verdicts, measures, expected_loss, streams, may_hide_losses }
+    }
+
+    /// Adds the verdicts on single kinds of operations and clients, unless their check has failed already.
+    fn judge_streams(
+        &self,
+        run: &FinishedRun,
+        outline: &Outline,
+        verdicts: &mut Vec<Verdict>,
+    ) -> Option<Streams> {
+        let is_wanted = self.is_enabled(RECOVERS.name) || self.is_enabled(EVERY_KIND);
+        let has_requests = || self.setup.subject.judges().contains(&VACUITY);
+        let streams =
+            (is_wanted && has_requests()).then(|| Streams::of(&*self.system, &self.closed, run, outline))?;
+        for verdict in streams.verdicts(outline) {
+            // A loss of data can excuse only a violation.
+            let is_moot = run.beyond_budget.is_some() && verdict.violation().is_none();
+            if !is_moot
+                && !verdict.is_ok()
+                && self.is_enabled(verdict.check())
+                && verdicts.iter().all(|it| ![verdict.check(), RECOVERS.name].contains(&it.check()))
+            {
+                verdicts.push(verdict);
+            }
+        }
+        Some(streams)
+    }
+
+    fn missing_writes<'r>(&'r self, run: &'r FinishedRun, outline: &'r Outline) -> MissingWrites<'r> {
+        let is_meant = || self.system.holds_after_loss(&self.closed, run, AVAILABILITY.name);
+        let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
+        MissingWrites { subject: &*self.setup.subject, plan: &self.closed, run, outline, destroyed }
     }
 
     /// Removes the violations that a loss of data beyond the budget explains. Returns a description of the first one, and all of them.
@@ -177,7 +223,7 @@ impl Trial {
     /// Some checks exist only with a setting. If `checks` names no other, they are listed with no case, so that the sweep does not pass.
     fn count_absent_checks(&self, run: &mut FinishedRun) {
         let named = self.setup.checks.iter().flatten();
-        let named = named.filter(|name| ![WITHIN_BOUNDS.name, "vacuity"].contains(&name.as_str()));
+        let named = named.filter(|name| ![WITHIN_BOUNDS.name, VACUITY].contains(&name.as_str()));
         let is_present = |name: &String| {
             name == ALERTS
                 || run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if check == name))

@@ -8,6 +8,7 @@ mod saved;
 mod scenario;
 mod support;
 mod trial;
+mod written;
 
 use std::sync::{Arc, OnceLock};
 

@@ -81,7 +81,8 @@ pub struct Settings {
     pub change: Vec<Change>,
     /// With the workloads `list-append` and `rw-register`: the level that transactions keep. Default: `strict-serializable`.
     pub isolation: Option<String>,
-    /// With the workloads `set` and `counter`: reads may be stale until the last phase, in which clients then only read.
+    /// With the workloads `set` and `counter`: reads may be stale until the last phase, in which clients then read. Three more adds show
+    /// that writes are accepted again, and need not spread.
     pub eventual: bool,
     /// With the workload `lock`: a client keeps a lock at least this long after it has asked for it, unless it releases it.
     pub lease: Option<Duration>,

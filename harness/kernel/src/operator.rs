@@ -4,6 +4,7 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::metric::Metric;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::sorted::SortedMap;
@@ -131,6 +132,13 @@ impl Operator {
                     Figure::time(&format!("change[{index}]"), end.since(change.at))
                         .about(format!("to {change}")),
                 );
+                let name = format!("change[{index}]");
+                let mut claim = Topic::Fault.claim(&name, &mut figures);
+                claim.judged(1, "runs");
+                let turns = self.restarts.iter().map(|it| it.at).filter(|at| change.at < *at && at < end);
+                for at in turns.chain([change.at]).chain((*end > change.at).then_some(*end)) {
+                    claim.add(Finding::Moment, at.as_nanos(), "");
+                }
             }
             if let State::RolledBack(at, why) = state {
                 rollbacks.push(format!("change[{index}] at {at}, because {why}"));

@@ -4,6 +4,7 @@ use askama::Template;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
+use stormglass_story::internal::{Claims, Status};
 
 use crate::reach::{self, Reached};
 use crate::result::{Outcome, Tally};
@@ -32,7 +33,7 @@ pub struct Sweep {
     verdicts: [u64; 3],
     /// The number of conditions and points that were never reached, and of all. A drill has none.
     reach: (usize, usize),
-    warnings: Vec<String>,
+    claims: Claims,
     failures: Vec<Failure>,
     tables: Vec<Table>,
 }
@@ -120,9 +121,17 @@ impl Sweep {
             class,
             verdicts: [tally.ok, tally.violated, tally.unknown],
             reach,
-            warnings: if tally.settled() { Vec::new() } else { tally.warnings(scenario) },
+            claims: if tally.settled() { Claims::default() } else { tally.claims(scenario) },
             failures: Vec::new(),
             tables,
+        }
+    }
+
+    const fn class_of(status: Status) -> &'static str {
+        match status {
+            Status::Held => "good",
+            Status::NotJudged | Status::Undecided => "lost",
+            Status::Violated => "bad",
         }
     }
 
@@ -135,7 +144,7 @@ impl Sweep {
 /// Whether a sweep that was as expected has checked all that its scenario asks for. Only then may a page show it in green.
 pub(crate) fn is_complete(scenario: &Scenario, tally: &Tally) -> bool {
     // A search ends when it finds its bug, perhaps before the other checks have had a case.
-    (tally.settled() || tally.checked().omissions().is_empty() && tally.without_outages(scenario).is_none())
+    (tally.settled() || !tally.claims(scenario).lacks_evidence())
         && (scenario.alerts.is_none() || tally.alerts_checked > 0)
 }
 

@@ -59,11 +59,11 @@ impl ScenarioResult<'_> {
         self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
     }
 
-    /// The name of each check or fault that a result of `ok` says nothing about, and a sentence that says why.
+    /// The name of each claim that a result of `ok` says nothing about, and a sentence that says why.
     fn omissions(&self) -> Vec<(String, String)> {
-        let checked = self.tally.checked();
-        let omissions = checked.omissions().into_iter().filter(|_| self.outcome == Outcome::Ok);
-        omissions.map(|(name, why)| (name.to_owned(), format!("{name} {why}"))).collect()
+        let claims = self.tally.claims(self.scenario);
+        let omissions = claims.omissions().filter(|_| self.outcome == Outcome::Ok);
+        omissions.map(|claim| (claim.name.clone(), claim.sentence())).collect()
     }
 
     /// The problem in one sentence, for results without a failure page.

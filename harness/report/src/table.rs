@@ -48,11 +48,10 @@ pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
                 tally.runs
             );
         }
-        for (words, names) in [
-            ("NOT CHECKED", checked.all_excused()),
-            ("NOT INJECTED", checked.not_injected()),
-            ("OCCURRED", checked.known_shown()),
-        ] {
+        let claims = tally.claims(scenario);
+        for words in ["NOT CHECKED", "NOT INJECTED", "OCCURRED"] {
+            let names =
+                Vec::from_iter(claims.omissions().filter(|it| it.word() == words).map(|it| &it.name[..]));
             if !names.is_empty() {
                 result += &format!("; {words}: {}", names.join(", "));
             }

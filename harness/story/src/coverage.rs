@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
-use stormglass_explore::report::{AFTER_LOSS, KNOWN, LATE_OPERATIONS, WARNED};
+use stormglass_explore::report::{AFTER_LOSS, KNOWN, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
-use stormglass_plan::scenario::Scenario;
 
 use crate::figures::Figures;
 use crate::table::filled_columns;
@@ -20,16 +19,16 @@ pub const HEADINGS: [&str; 5] = ["check", "cases", "judged", "excused", ""];
 #[serde(transparent)]
 pub struct Checked {
     /// By check, then by the kind of its cases.
-    checks: BTreeMap<String, BTreeMap<String, Counts>>,
+    pub(crate) checks: BTreeMap<String, BTreeMap<String, Counts>>,
     /// For each written fault, the members that it hit, and as excused those that the budget spared.
     #[serde(skip)]
-    faults: BTreeMap<String, Counts>,
+    pub(crate) faults: BTreeMap<String, Counts>,
     /// How often a node took a new role after the first fault; `None` if the roles of the system are fixed.
     #[serde(skip)]
-    role_changes: Option<Counts>,
+    pub(crate) role_changes: Option<Counts>,
     /// The warnings of the system, by their texts.
     #[serde(skip)]
-    warned: BTreeMap<String, Counts>,
+    pub(crate) warned: BTreeMap<String, Counts>,
     /// For each known failure, the runs without it, and as excused those with it.
     #[serde(skip)]
     known: BTreeMap<String, Counts>,
@@ -39,9 +38,9 @@ pub struct Checked {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-struct Counts {
-    judged: u64,
-    excused: u64,
+pub(crate) struct Counts {
+    pub(crate) judged: u64,
+    pub(crate) excused: u64,
 }
 
 /// Whether a figure is a measurement, and not a count of the cases of a check or of what a run has reached.
@@ -116,56 +115,6 @@ impl Checked {
             .collect()
     }
 
-    /// What the scenario asks for by name, and did not get: a check that judged nothing, or a fault that never happened.
-    #[must_use]
-    pub fn missing(&self, scenario: &Scenario) -> Option<String> {
-        if let Some((fault, _)) =
-            self.faults.iter().find(|(_, targets)| targets.judged == 0 && targets.excused > 0)
-        {
-            return Some(format!("{fault} never happened, because the `budget` spared all its nodes"));
-        }
-        if let Some(fault) = self.not_injected().first().filter(|_| scenario.nemesis.is_none()) {
-            return Some(format!("{fault} never happened, because it never had a target"));
-        }
-        // A scenario lists checks to turn the others off, so one idle check among others is no mistake. A monitor that saw no event may still
-        // judge the end of the run.
-        let named = scenario.checks.as_ref()?;
-        let idle = self
-            .idle_where(&|check, (of, _)| of != Coverage::EVENTS && named.iter().any(|name| name == check));
-        let has_others = self.checks.keys().any(|check| {
-            !["vacuity", "limits", WITHIN_BOUNDS].contains(&&check[..]) && !idle.contains(&&check[..])
-        });
-        (!idle.is_empty() && !has_others).then(|| format!("{} judged nothing", idle.join(", ")))
-    }
-
-    /// A sentence for each written fault that missed all of its targets, or some because of the budget, and the warnings of the system.
-    #[must_use]
-    pub fn warnings(&self) -> Vec<String> {
-        let warning = |(fault, targets): (&String, &Counts)| match *targets {
-            Counts { judged: 0, excused: 0 } => Some(format!("{fault} never had a target")),
-            Counts { excused: 0, .. } => None,
-            Counts { judged, excused } => Some(format!(
-                "the `budget` spared {excused} of the {} nodes that {fault} selected",
-                judged + excused
-            )),
-        };
-        let late =
-            self.checks.values().filter_map(|rows| rows.get(LATE_OPERATIONS)).filter(|late| late.excused > 0);
-        let failures = late.map(|Counts { judged, excused }| {
-            let all = judged + excused;
-            format!(
-                "{excused} of {all} {LATE_OPERATIONS} failed; with `params.recovers-within`, such a run fails"
-            )
-        });
-        let warned = self.warned.iter().filter(|(_, runs)| runs.judged == 0 && runs.excused > 0);
-        self.faults
-            .iter()
-            .filter_map(warning)
-            .chain(failures)
-            .chain(warned.map(|(text, _)| text.clone()))
-            .collect()
-    }
-
     /// Each known failure of the scenario, with the number of runs that have shown it and of all runs.
     #[doc(hidden)]
     pub fn known(&self) -> impl Iterator<Item = (&str, u64, u64)> {
@@ -185,37 +134,10 @@ impl Checked {
         self.checks.get(WITHIN_BOUNDS).into_iter().flat_map(BTreeMap::values).map(|runs| runs.excused).sum()
     }
 
-    /// Whether nodes could have changed their roles under the faults, and none did.
-    pub(crate) fn kept_all_roles(&self) -> bool {
-        self.role_changes.is_some_and(|changes| changes.judged == 0)
-    }
-
     /// The written faults that never hit anything.
     #[must_use]
     pub fn not_injected(&self) -> Vec<&str> {
         self.faults.iter().filter(|(_, targets)| targets.judged == 0).map(|(fault, _)| &fault[..]).collect()
-    }
-
-    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, the faults that never happened,
-    /// and the known failures that did.
-    #[must_use]
-    pub fn omissions(&self) -> Vec<(&str, &'static str)> {
-        let checks = self
-            .all_excused()
-            .into_iter()
-            .map(|check| (check, "was NOT CHECKED: it excused all of its cases"));
-        checks
-            .chain(
-                self.not_injected()
-                    .into_iter()
-                    .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
-            )
-            .chain(
-                self.known_shown()
-                    .into_iter()
-                    .map(|name| (name, "has OCCURRED: its check judged nothing after it")),
-            )
-            .collect()
     }
 
     /// A table with a row for each check and kind of cases.
@@ -250,7 +172,7 @@ impl Checked {
         counts.judged == 0 && counts.excused > 0 && !(of == AFTER_LOSS && self.partly_lost.contains(check))
     }
 
-    fn idle_where(&self, holds: &dyn Fn(&str, (&String, &Counts)) -> bool) -> Vec<&str> {
+    pub(crate) fn idle_where(&self, holds: &dyn Fn(&str, (&String, &Counts)) -> bool) -> Vec<&str> {
         let idle = self.checks.iter().filter(|(check, kinds)| {
             kinds.values().all(|counts| counts.judged == 0) && kinds.iter().any(|kind| holds(check, kind))
         });

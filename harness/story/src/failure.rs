@@ -6,6 +6,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Minimized;
 use stormglass_explore::blame::{Decided, ForkMode, Moment};
+use stormglass_explore::internal::Identity;
 use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
 use stormglass_plan::scenario::Scenario;
@@ -91,7 +92,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             for check in partly {
                 indent(&mut page, &format!("{check} excused all of its cases of one kind"));
             }
-            if let Some(reason) = Tally::of_faults(shown).missing_faults(scenario) {
+            if let Some(reason) = Tally::of_faults(shown).missing(scenario) {
                 indent(&mut page, &format!("NOT FULLY CHECKED: {reason}"));
             }
             checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
@@ -220,13 +221,24 @@ fn others(page: &mut String, report: &Report, shown: &Report) {
     }
 }
 
-/// The first few other checks that did not pass. `shown` may be the minimized run of `report`.
+/// The first few other verdicts that are not ok. `shown` may be the minimized run of `report`.
 pub(crate) fn other_verdicts(report: &Report, shown: &Report) -> Vec<String> {
-    let others = report.verdicts.iter().filter(|verdict| verdict.check() != shown.verdict.check());
-    let text = |verdict: &Verdict| match shown.verdicts.iter().find(|own| own.check() == verdict.check()) {
-        Some(own) => own.to_string(),
-        None => format!("{verdict} (before minimizing)"),
+    // A check of programs can fail in several ways, each of which has its line.
+    let kind = |verdict: &Verdict, run: &Report| {
+        let is_repeated = report.verdicts.iter().filter(|it| it.check() == verdict.check()).count() > 1;
+        (
+            verdict.check().to_owned(),
+            verdict.violation().filter(|_| is_repeated).map(|it| Identity::of(it, &run.figures)),
+        )
     };
+    let others =
+        report.verdicts.iter().filter(|verdict| kind(verdict, report) != kind(&shown.verdict, shown));
+    let text =
+        |verdict: &Verdict| match shown.verdicts.iter().find(|own| kind(own, shown) == kind(verdict, report))
+        {
+            Some(own) => own.to_string(),
+            None => format!("{verdict} (before minimizing)"),
+        };
     others.take(5).map(text).collect()
 }
 

@@ -48,7 +48,7 @@ pub struct Statistics {
     /// The largest upper bound.
     pub at_most: Option<f64>,
     /// The number of measurements beyond their bounds.
-    beyond: u64,
+    pub(crate) beyond: u64,
     sum: Sum,
     squares: Sum,
     /// `None` unless every measurement had a prediction.

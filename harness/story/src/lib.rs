@@ -28,6 +28,7 @@ pub mod failure;
 pub mod blame;
 pub mod page;
 pub mod result;
+mod claims;
 pub mod coverage;
 pub mod reach;
 pub mod figures;
@@ -40,7 +41,10 @@ pub mod distributions;
 pub mod table;
 #[doc(hidden)]
 pub mod command_line;
+#[doc(hidden)]
+pub mod internal;
 mod kind_name;
+mod compat;
 
 #[doc(hidden)]
 pub use kind_name::kind_name;

@@ -4,20 +4,21 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Serialize;
-use stormglass_core::figure::Unit;
+use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::FailureGroups;
-use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, Report};
+use stormglass_explore::report::Report;
 use stormglass_plan::effect::{Effect, Effects, from_closed};
-use stormglass_plan::kind::{Family, Kind, OpenKind};
-use stormglass_plan::outages::Outages;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::availability::AvailabilitySummary;
+use crate::claims::Claims;
 use crate::coverage::{Checked, is_measurement};
-use crate::figures::{Figures, with_unit};
-use crate::reach::{Reached, merge_conditions};
+use crate::figures::Figures;
+use crate::reach::merge_conditions;
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default)]
@@ -71,7 +72,7 @@ pub enum Outcome {
     /// The planted bug was found, as expected.
     Found,
     /// There was no violation, but in at least one run a check could not decide, the sweep was interrupted, or it
-    /// [missed](Checked::missing) what the scenario asks for.
+    /// [lacks evidence](Tally::missing) for a claim of its scenario.
     Unknown,
     /// The planted bug was not found, or only by a check that is not expected to find it.
     NotFound,
@@ -95,6 +96,7 @@ impl Tally {
         }
         merge_conditions(&mut report.figures);
         self.figures.add(&report.figures);
+        self.add_failed_checks(&report);
         report.common_figures.retain(|figure| is_measurement(&figure.name));
         self.common_figures.add(&report.common_figures);
         self.alerts_checked += u64::from(report.alerts_checked);
@@ -120,6 +122,19 @@ impl Tally {
                 self.failure_groups.add(&report);
             }
         }
+    }
+
+    /// Counts every check that has not passed, and not only the most severe one.
+    fn add_failed_checks(&mut self, report: &Report) {
+        let failed = report.verdicts.iter().filter(|it| !it.is_ok() && !report.verdict.is_ok());
+        let mut figures = Vec::new();
+        for (check, is_violated) in
+            SortedSet::from_iter(failed.map(|it| (it.check(), it.violation().is_some())))
+        {
+            let finding = if is_violated { Finding::Violated } else { Finding::Undecided };
+            Topic::Check.claim(check, &mut figures).add(finding, report.seed.0, "");
+        }
+        self.figures.add(&figures);
     }
 
     /// The violation with the smallest seed.
@@ -155,116 +170,37 @@ impl Tally {
         spared.map(|(&kind, &(faults, _))| (kind, faults))
     }
 
-    /// A sentence for each fault or `buggify` point that tested less than it seems to.
-    #[must_use]
-    pub fn warnings(&self, scenario: &Scenario) -> Vec<String> {
-        let mut warnings = self.checked().warnings();
-        warnings.extend(self.checked().known().map(|(name, shown, runs)| match shown {
-            0 => format!("{name} matched none of {runs} runs; remove it when its bug is gone"),
-            _ => format!("{name} occurred in {shown} of {runs} runs; with `--set known=[]` they fail"),
-        }));
-        warnings.extend(self.figures.0.get(OUTAGE_OF_ONE_KIND).map(|outage| {
-            format!(
-                "one kind of operation failed for {}, longer than `rto`, while others succeeded; `unavailable-at-most` with `of = \"each-kind\"` bounds that",
-                with_unit(outage.max, Unit::Seconds)
-            )
-        }));
-        let spared: Vec<&str> = self.always_spared().map(|(kind, _)| kind.name()).collect();
-        if !spared.is_empty() {
-            warnings.push(format!("the `budget` spared every node from {}", spared.join(", ")));
-        }
-        let effects = self.all_effects();
-        // Every storm draws it, although many programs have one thread.
-        let is_unasked = |kind: OpenKind| {
-            kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none())
-        };
-        for (kind, &(faults, _)) in
-            effects.iter().filter(|&(&kind, (_, effect))| effect.is_none() && !is_unasked(kind))
-        {
-            let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
-            let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
-            warnings.push(format!("{kind} was injected {times} and never had an effect{needs}"));
-        }
-        for (kind, (_, effect)) in
-            effects.iter().filter(|_| scenario.nemesis.is_none() && self.operations > 0)
-        {
-            if kind.family() == Family::Region && effect.overlapped == 0 {
-                warnings.push(format!("no request met the {kind}, so the figures say nothing about it"));
-            }
-        }
-        if scenario.nemesis.is_some() && self.checked().kept_all_roles() {
-            warnings.push(
-                "no node took a new role after a fault, so no failover was tested; faults must outlast the timeouts of the system".to_owned(),
-            );
-        }
-        warnings.extend(Reached::of(scenario, self).warnings());
-        warnings.extend(self.without_outages(scenario));
-        warnings
-    }
-
-    /// The warning for a scenario with random outages, if no run had one.
-    #[doc(hidden)]
-    pub fn without_outages(&self, scenario: &Scenario) -> Option<String> {
-        let Outages { mtbf, .. } = scenario.outages?;
-        let [mtbf, chaos] =
-            [mtbf, scenario.phases.chaos].map(|span| with_unit(span.as_secs_f64(), Unit::Seconds));
-        (self.figures.0.get(Outages::DRAWN)?.max == 0.0).then(|| {
-            format!(
-                "[outages] drew no outage in any run, so the figures say nothing about outages: `mtbf` is {mtbf}, and the chaos phase \
-                 lasts {chaos}; for rare outages, write one as a [[fault]] and give its rate to `model downtime`"
-            )
-        })
-    }
-
     /// What each check has judged and excused.
     #[must_use]
     pub fn checked(&self) -> Checked {
         Checked::in_sweep(&self.figures)
     }
 
-    /// As [`Checked::missing`], and also a nemesis that the budget kept from all nodes, or a drill whose faults did nothing.
+    /// What the scenario claims, and what the runs have shown about each claim.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn claims(&self, scenario: &Scenario) -> Claims {
+        Claims::of(scenario, self)
+    }
+
+    /// The first claim without the evidence that a pass needs, such as an objective that nothing judged, or a fault that never happened.
     #[must_use]
     pub fn missing(&self, scenario: &Scenario) -> Option<String> {
-        self.checked().missing(scenario).or_else(|| self.missing_faults(scenario))
+        self.claims(scenario).missing()
     }
 
     /// The faults and figures of one run.
     #[doc(hidden)]
     #[must_use]
     pub fn of_faults(report: &Report) -> Tally {
-        let mut tally =
-            Tally { faults: report.faults as u64, effects: report.effects.clone(), ..Tally::default() };
+        let mut tally = Tally {
+            runs: 1,
+            faults: report.faults as u64,
+            effects: report.effects.clone(),
+            ..Tally::default()
+        };
         tally.figures.add(&report.figures);
         tally
-    }
-
-    pub(crate) fn missing_faults(&self, scenario: &Scenario) -> Option<String> {
-        let is_spared = |kind: &Kind| self.always_spared().any(|(spared, _)| spared == *kind);
-        let is_idle = scenario
-            .nemesis
-            .as_ref()
-            .and_then(|it| it.faults.as_ref())
-            .is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared));
-        let reason = || "no fault happened, because the `budget` spared every node".to_owned();
-        let is_drill = scenario.nemesis.is_none() && !scenario.faults.is_empty();
-        (is_idle && self.faults == 0)
-            .then(reason)
-            .or_else(|| self.never_happened("drill").filter(|_| is_drill))
-    }
-
-    /// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
-    /// network has happened even if no message tried to cross it.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn never_happened(&self, of: &str) -> Option<String> {
-        let effects = self.all_effects();
-        let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
-        let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
-        let (kind, _) = effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
-            matches!(kind, OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery)
-                || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
-        })?;
-        Some(format!("the {kind} of this {of} never had an effect"))
     }
 
     /// Whether the runs had faults, and none of them both had an effect and met a request.
@@ -279,15 +215,7 @@ impl Tally {
     /// The outcome of the sweep, compared with what the scenario expects.
     #[must_use]
     pub fn outcome(&self, scenario: &Scenario) -> Outcome {
-        match (&scenario.expect, &self.found) {
-            (Expect::Ok, _) if self.violated > 0 => Outcome::Violated,
-            (Expect::Ok, _) if self.unknown > 0 || self.skipped > 0 => Outcome::Unknown,
-            (Expect::Ok, _) if self.missing(scenario).is_some() => Outcome::Unknown,
-            (Expect::Ok, _) => Outcome::Ok,
-            (Expect::Violated | Expect::ViolatedBy(_), Some(_)) => Outcome::Found,
-            (Expect::Violated | Expect::ViolatedBy(_), None) if self.skipped > 0 => Outcome::Unknown,
-            (Expect::Violated | Expect::ViolatedBy(_), None) => Outcome::NotFound,
-        }
+        self.claims(scenario).outcome(&scenario.expect, self)
     }
 }
 

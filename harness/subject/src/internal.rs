@@ -1,9 +1,13 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
+pub mod incidents;
 pub mod log_lines;
 
 use stormglass_core::internal::event::{Details, Event};
 
+pub use crate::measuring::{CUT_OFF, cut_off_figure};
+pub use crate::missing_writes::count_reads;
+pub use crate::recovers::streams::{EVERY_KIND, Streams};
 use crate::{AnySystem, Detail, FinishedRun};
 
 /// Empties the trace of a run that a released interface has returned, and restores the details of its records.

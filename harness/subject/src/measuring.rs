@@ -3,9 +3,11 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
+use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, RequestResult, Requests};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::excuse::{Disturbance, Harm};
+use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::{Address, ClientId};
 use stormglass_core::sorted::SortedMap;
@@ -16,6 +18,7 @@ use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Fault;
 use stormglass_plan::plan::{Plan, PlannedOperation};
 
+use crate::internal::incidents::steps;
 use crate::simulation::FinishedRun;
 
 /// A history with the kinds of operations, and without results.
@@ -127,7 +130,7 @@ impl FinishedRun {
         }
         // A plan without a chaos phase has all its requests in the warm-up.
         if timeline.warm_up < timeline.chaos {
-            requests.warm_up_until(timeline.warm_up);
+            requests.warm_up_until(steps(self).map(|step| step.span.start).fold(timeline.warm_up, Time::min));
         }
         requests.paused(timeline.chaos..timeline.settle);
         let cluster = plan.placed_cluster();
@@ -161,6 +164,26 @@ impl FinishedRun {
             ..ClusterEvents::default()
         }
     }
+}
+
+/// The cases that a recovery time leaves out.
+pub const CUT_OFF: &str = "waits of clients that a fault stopped or cut off";
+
+/// The longest wait of a client behind a `wan-cut`. Such a client still asks, and its own region could serve it.
+#[must_use]
+pub fn cut_off_figure(plan: &Plan, run: &FinishedRun, measures: &Measures) -> Option<Figure> {
+    let cluster = std::cell::LazyCell::new(|| plan.placed_cluster());
+    let waits = cut_off_waits(measures).iter().filter(|wait| {
+        run.injected_faults.iter().any(|injected| {
+            let (fault, span) = (&plan.faults[injected.fault].inject, span_of(injected, Time::MAX));
+            matches!(fault, Fault::WanCut(_))
+                && span.start < wait.span.end
+                && span.end > wait.span.start
+                && cut_off(fault, &plan.disturbance(injected), injected, &cluster).contains(&wait.client)
+        })
+    });
+    let longest = measures.recovery_figure(waits.max_by_key(|wait| wait.length())?);
+    Some(Figure { name: format!("{}clients behind a cut", Measures::RTO_OF), ..longest })
 }
 
 /// The time in which a fault was active.

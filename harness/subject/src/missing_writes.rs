@@ -1,20 +1,24 @@
 //! Writes that the service lacked while the node that had acknowledged them was away. They count as lost, even if they return with that node.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use crate::judge::AVAILABILITY;
 use crate::{AnySystem, FinishedRun, due_operations};
 use stormglass_core::coverage::Coverage;
-use stormglass_core::excuse::Disturbance;
+use stormglass_core::figure::Figure;
 use stormglass_core::history::OperationId;
+use stormglass_core::internal::evidence::Topic;
 use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;
+use crate::internal::incidents::{Incident, Origin, incidents};
 
 /// Writes that were on their way have arrived after this time, or after half of a shorter absence.
 const ON_THEIR_WAY: Duration = Duration::from_secs(1);
@@ -37,6 +41,9 @@ pub struct MissingWrites<'r> {
 struct Access {
     key: u64,
     is_write: bool,
+    /// Whether its result shows what the key held before.
+    is_read: bool,
+    sent: Time,
     at: Time,
 }
 
@@ -46,14 +53,14 @@ impl MissingWrites<'_> {
     pub fn revealed(&self) -> BTreeSet<OperationId> {
         let MissingWrites { subject, plan, run, outline, .. } = *self;
         let mut lost = subject.lost_writes(&*run.history, plan.timeline.settle);
-        for absence in self.absences().filter(|_| subject.finds_losses()) {
-            let (from, until) = (absence.fault.at, absence.fault.until.unwrap_or(run.stats.ended));
+        for absence in self.absences().filter(|it| subject.finds_losses() && !it.nodes.is_empty()) {
+            let (from, until) = (absence.span.start, absence.span.end);
             let end = if self.is_destroyed(&absence) { Time::MAX } else { until };
             let reads = from + ON_THEIR_WAY.min(until.since(from) / 2)..end;
             lost.extend(subject.writes_missing_in(&*run.history, reads).into_iter().filter(|&id| {
                 let write = outline.operation(id);
                 write.completed.is_some_and(|completed| completed.at <= from)
-                    && write.server.is_none_or(|server| absence.fault.nodes.contains(&server))
+                    && write.server.is_none_or(|server| absence.nodes.contains(&server))
             }));
         }
         lost
@@ -77,15 +84,15 @@ impl MissingWrites<'_> {
             Vec::from_iter(lost.iter().filter_map(|&id| Some(self.outline.operation(id).completed?.at)));
         let (accesses, mut since) = (self.accesses()?, Time::ZERO);
         let (mut keys, mut verdict) = (Coverage::new("keys read after a fault", 0, 0), Verdict::Ok);
-        for absence in self.absences() {
+        for absence in self.absences().chain(self.unexplained(&lost)) {
             // A report that reads confirm settles the losses that it names, but not a later one about which it is silent.
             let settled =
-                if is_trusted { std::mem::replace(&mut since, absence.fault.at) } else { Time::ZERO };
-            let is_open = |at: Time| settled < at && at <= absence.fault.at;
+                if is_trusted { std::mem::replace(&mut since, absence.span.start) } else { Time::ZERO };
+            let is_open = |at: Time| settled < at && at <= absence.span.start;
             if is_trusted && (!self.is_destroyed(&absence) || lost.iter().any(|&at| is_open(at))) {
                 continue;
             }
-            let from = absence.fault.at;
+            let from = absence.span.start;
             let mut is_read: NumberMap<bool> = NumberMap::new();
             for access in accesses.iter().filter(|it| it.at > from) {
                 is_read.get_or_insert(access.key, !access.is_write);
@@ -112,7 +119,7 @@ impl MissingWrites<'_> {
                     "reads reveal {} lost writes before the {} at {from}, and show nothing about {} others, so more than {bound} may be lost; \
                      read more often, or use more keys",
                     seen.len(),
-                    absence.fault.kind,
+                    absence.kind,
                     all.len() - seen.len()
                 );
                 verdict = Verdict::unknown(AVAILABILITY.name, why);
@@ -121,31 +128,91 @@ impl MissingWrites<'_> {
         (!is_trusted || !verdict.is_ok()).then_some((keys, verdict))
     }
 
-    fn absences(&self) -> impl Iterator<Item = Disturbance> {
-        let all = self.run.injected_faults.iter().map(|injected| self.plan.disturbance(injected));
-        all.filter(|it| matches!(it.impact, Impact::Down | Impact::Unreachable) && !it.fault.nodes.is_empty())
+    fn absences(&self) -> impl Iterator<Item = Incident> {
+        incidents(self.plan, self.run).into_iter().filter(|it| {
+            matches!(it.origin, Origin::Step(_))
+                || matches!(it.impact, Impact::Down | Impact::Unreachable) && !it.nodes.is_empty()
+        })
+    }
+
+    /// A loss that no absence follows, as when a program restarts by itself. `lost` are the times of the lost writes.
+    fn unexplained(&self, lost: &[Time]) -> Option<Incident> {
+        let at = lost
+            .iter()
+            .copied()
+            .max()
+            .filter(|&at| self.absences().all(|it| it.span.end + ON_THEIR_WAY < at))?;
+        Some(Incident {
+            origin: Origin::Drawn,
+            kind: "loss",
+            span: at..at,
+            impact: Impact::Other,
+            nodes: Vec::new(),
+        })
     }
 
     /// Whether the nodes may have returned without their data.
-    fn is_destroyed(&self, absence: &Disturbance) -> bool {
-        absence.impact == Impact::Down && self.destroyed.is_some_and(|at| at <= absence.fault.at)
+    fn is_destroyed(&self, absence: &Incident) -> bool {
+        absence.impact == Impact::Down && self.destroyed.is_some_and(|at| at <= absence.span.start)
     }
 
     /// `None` unless the workload has keys. If the results have a type of the system, then every compare-and-set counts as a write.
     fn accesses(&self) -> Option<Vec<Access>> {
-        let access = |op: &KvOp, at| Access { key: op.key(), is_write: !matches!(op, KvOp::Read { .. }), at };
+        let access = |op: &KvOp, sent, at| Access {
+            sent,
+            key: op.key(),
+            is_write: !matches!(op, KvOp::Read { .. }),
+            is_read: !matches!(op, KvOp::Write { .. }),
+            at,
+        };
         if let Some(history) = self.subject.key_values(&*self.run.history) {
             let succeeded = history.operations().iter();
             let succeeded =
                 succeeded.filter(|it| it.outcome.ok().is_some_and(|&it| it != KvRet::Swapped(false)));
-            return succeeded.map(|it| Some(access(&it.op, it.completed?.at))).collect();
+            return succeeded.map(|it| Some(access(&it.op, it.invoked.at, it.completed?.at))).collect();
         }
         let mut sent = due_operations(self.plan, self.outline, self.run.stats.ended);
         stormglass_core::numbered::sort_by_key(&mut sent, |&(_, id)| id);
         let succeeded = sent.into_iter().filter_map(|(planned, id)| {
             let operation = self.outline.operation(id?);
-            Some((planned, operation.outcome.ok().and(operation.completed)?.at))
+            Some((planned, operation.invoked.at, operation.outcome.ok().and(operation.completed)?.at))
         });
-        succeeded.map(|(planned, at)| Some(access(planned.op.downcast()?, at))).collect()
+        succeeded.map(|(planned, sent, at)| Some(access(planned.op.downcast()?, sent, at))).collect()
+    }
+}
+
+/// Adds the evidence that losses would have been noticed: the keys that were read after an absence, before they were written again.
+pub fn count_reads(writes: &MissingWrites<'_>, figures: &mut Vec<Figure>) {
+    let Some(mut accesses) = writes.accesses() else { return };
+    stormglass_core::numbered::sort_by_number(&mut accesses, |it| it.at.as_nanos());
+    let mut keys: NumberMap<Vec<Access>> = NumberMap::new();
+    for access in accesses {
+        let own = keys.get_or_insert(access.key, Vec::new());
+        // Until its first write, a key has nothing to lose.
+        if access.is_write || !own.is_empty() {
+            own.push(access);
+        }
+    }
+    let mut counts: SortedMap<String, [usize; 2]> = SortedMap::new();
+    for absence in writes.absences() {
+        let Range { start, end } = absence.span;
+        // If other nodes have served in the meantime, the return of an empty one can lose their writes too.
+        let has_served = || keys.values().flatten().any(|it| start < it.sent && it.at < end);
+        let returns = absence.impact == Impact::Down && absence.origin != Origin::Drawn && has_served();
+        for (moment, words) in [(start, "")].into_iter().chain(returns.then_some((end, "the end of "))) {
+            let counts = counts.entry(format!("{words}{}", absence.origin)).or_default();
+            for own in keys.values() {
+                let (before, after) = own.split_at(own.partition_point(|it| it.at <= moment));
+                let next = after.iter().find(|it| it.is_write || it.sent > moment);
+                counts[usize::from(next.is_some_and(|it| it.is_read && it.sent > moment))] +=
+                    usize::from(!before.is_empty());
+            }
+        }
+    }
+    for (origin, [unread, read]) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
+        Topic::Data
+            .claim(&format!("writes before {origin}"), figures)
+            .judged(read, "keys read again")
+            .lacking(unread, "keys overwritten or never read");
     }
 }

@@ -6,6 +6,7 @@
 //! | the system | `recovers` is violated if |
 //! |---|---|
 //! | every system | it fails all requests up to the end of the run, and the last of them was due after it had time to recover |
+//! | every system | the same holds for one client, or for one kind of operation |
 //! | with `recovers_within` | an operation fails that long after the end of the idle phase, or a client is blocked from then to the end of the run |
 //! | with `recovers_within` | after the first success, no request succeeds for longer than that while no fault is active |
 //!
@@ -37,6 +38,7 @@ use silence::Silences;
 
 mod held_locks;
 mod silence;
+pub(crate) mod streams;
 
 /// At most this many failed operations are listed.
 const SHOWN: usize = 3;

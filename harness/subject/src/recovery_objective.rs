@@ -27,10 +27,12 @@
 
 use std::ops::Range;
 
+use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{Interruption, Measures};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
 use stormglass_core::figure::Figure;
+use stormglass_core::internal::evidence::Topic;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
@@ -40,7 +42,7 @@ use stormglass_plan::plan::Plan;
 use crate::fault_model::{FaultModel, Window};
 use crate::judge::WITHIN_BOUNDS;
 use crate::judgement::Judgement;
-use crate::measuring::span_of;
+use crate::measuring::{CUT_OFF, cut_off_figure, span_of};
 use crate::simulation::FinishedRun;
 
 /// The figure for the longest time on a client's clock.
@@ -107,6 +109,8 @@ impl<'a> RecoveryObjective<'a> {
             None => Verdict::Ok,
         };
         figures.append(&mut self.figures(measures, &waits));
+        figures.extend(cut_off_figure(plan, run, measures));
+        Topic::Objective.claim(Measures::RTO, &mut figures).exempt(cut_off_waits(measures).len(), CUT_OFF);
         let missed = measures.interruptions().iter().find(|it| verdict.is_ok() && it.length() > self.rto);
         let excuse = missed.map(|it| Verdict::unknown(WITHIN_BOUNDS.name, excuse(check, plan, run, it)));
         Recoveries { judgement: Judgement::new(verdict, coverage), figures, excuse }

@@ -67,6 +67,7 @@ mod reach;
 mod reference;
 mod relations;
 mod released_files;
+mod sabotage;
 mod schema;
 mod settings;
 mod shipped;

@@ -133,35 +133,32 @@ fn report(
     let (name, tally) = (&scenario.name, record.tally());
     let mut remarks =
         Vec::from_iter(tally.figures.code_table().map(|table| format!("code of {name}\n{table}\n")));
-    let (never, checked) = (Reached::of(scenario, &tally).never(), tally.checked());
+    let claims = tally.claims(scenario);
+    remarks
+        .extend((tally.runs > 0).then(|| format!("claims of {name}\n{}\n", claims.short_table(usize::MAX))));
+    let never = Reached::of(scenario, &tally).never();
     remarks.extend((!never.is_empty()).then(|| format!("never reached: {}", never.join("; "))));
-    remarks.extend(
-        (!checked.idle().is_empty()).then(|| format!("judged nothing: {}", checked.idle().join(", "))),
-    );
-    remarks.extend(checked.omissions().iter().map(|(what, how)| format!("warning: {name}: {what} {how}")));
     remarks.extend(
         AlertCheck::why_unchecked(scenario, engine, &(scenario.seed_range().start..record.next_seed))
             .map(|why| format!("warning: {name}: the alerts were NOT CHECKED: {why}")),
     );
-    remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
     let missing = if tally.runs == 0 {
         Some("no run has ended in this time".to_owned())
     } else if !scenario.expect.is_ok() && record.causes.is_empty() {
         Some("no run has shown the violation that the scenario expects".to_owned())
     } else {
-        tally.missing(scenario)
+        claims.missing()
     };
     remarks.extend(missing.iter().map(|missing| format!("UNKNOWN: {missing}")));
     remarks.extend(record.causes.iter().enumerate().map(|(index, cause)| format!("{}. {cause}", index + 1)));
     remarks.iter().try_for_each(|remark| print(out, remark))?;
     let found = match (record.causes.len(), &missing) {
-        (0, None) if !checked.omissions().is_empty() => {
-            "nothing failed, but it was NOT fully checked".to_owned()
-        }
+        (0, None) if claims.lacks_evidence() => "nothing failed, but it was NOT fully checked".to_owned(),
         (0, None) => "nothing failed".to_owned(),
         (0, Some(_)) => "nothing failed, but the result is UNKNOWN".to_owned(),
         (causes, _) => count(causes, "cause"),
     };
+    let found = claims.idleness().fold(found, |line, words| format!("{line}; {words}"));
     let time = Duration::from_millis(record.millis).rough();
     print(out, &format!("\n{name}: {} in {time}; {found}", count(tally.runs as usize, "run")))?;
     Ok(match record.causes.iter().map(|cause| cause.first.is_violation).max() {

@@ -147,7 +147,7 @@ impl Run {
 
     /// Whether this is the short test of everything.
     fn is_tour(&self) -> bool {
-        self.scenarios.is_empty() && !self.all && !self.faults && !self.availability
+        self.scenarios.is_empty() && !self.all && !self.faults && !self.availability && !self.report.details
     }
 
     /// Rejects options that would have no effect, and a folder for pages that is not writable.

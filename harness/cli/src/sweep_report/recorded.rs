@@ -10,8 +10,9 @@ use stormglass_report::summary::FailureKind;
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
 use stormglass_report::{Summary, Tally};
 
+use super::SweepReport;
+use super::claims::{Shown, print_scenarios};
 use super::result::{FirstFailure, SweepResult};
-use super::{SweepReport, summary};
 use crate::exit::UsageError;
 use crate::output::{count, not_printed, notice, print};
 use crate::side_failure::SideFailure;
@@ -79,12 +80,12 @@ impl SweepReport<'_> {
             notice(&origin);
             return out.write_all(write(&scenarios).as_bytes()).map_err(|error| not_printed(&error));
         }
-        summary::print_scenarios(results, self.app, false, out)?;
+        print_scenarios(results, self.app, Shown { faults: false, details: self.options.details }, out)?;
         for failure in scenarios.iter().flat_map(|scenario| &scenario.failures) {
             print(out, &format!("\n{}", failure.page))?;
         }
         print(out, &format!("\n{origin}"))?;
-        print(out, &format!("\n{}", summary::totals(results, side_failures, &self.omissions(results), false)))
+        print(out, &format!("\n{}", self.totals(results, side_failures)))
     }
 
     fn recorded_failure<'r>(

@@ -59,9 +59,9 @@ impl SweepResult {
         self.outcome() == Outcome::Unknown && self.tally.unknown == 0 && self.tally.skipped > 0
     }
 
-    /// Whether it passed, but a check excused all of its cases, or a written fault never hit anything.
+    /// Whether it passed, although a claim that should have evidence has none.
     pub(super) fn is_partly_checked(&self) -> bool {
-        self.outcome() == Outcome::Ok && !self.tally.checked().omissions().is_empty()
+        self.outcome() == Outcome::Ok && self.tally.claims(&self.scenario).lacks_evidence()
     }
 
     /// The first failure of each kind; none if the result is as expected. Runs that could not be decided count only if no check was

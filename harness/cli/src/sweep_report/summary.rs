@@ -5,11 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use stormglass_core::sorted::SortedMap;
-use stormglass_plan::boot;
-use stormglass_plan::scenario::OpenScenario;
 use stormglass_plan::scenario::Scenario;
-use stormglass_report::reach::Reached;
-use stormglass_report::table::{fault_table, long_time};
+use stormglass_report::table::long_time;
 use stormglass_report::{Outcome, results_table};
 
 use super::failures::FailurePages;
@@ -33,74 +30,6 @@ pub(super) fn print_unexpected(results: &[SweepResult], out: &mut dyn Write) -> 
     }
 }
 
-/// Prints a row for each scenario, and details. The row of a single scenario comes after them. `faults` adds the effects of all faults.
-pub(super) fn print_scenarios(
-    results: &[SweepResult],
-    app: &App,
-    faults: bool,
-    out: &mut dyn Write,
-) -> Result<(), UsageError> {
-    let mut parts: Vec<String> =
-        results.iter().flat_map(|result| details(result, app, faults, results.len() == 1)).collect();
-    match results {
-        [_] => parts.push(format!("\n{}", scenario_table(results))),
-        _ => parts.insert(0, scenario_table(results)),
-    }
-    print(out, parts.join("\n").trim_start_matches('\n'))
-}
-
-/// The tables and remarks about a scenario, the figures last. Only a scenario that is alone has tables of its checks and conditions.
-fn details(
-    SweepResult { scenario, tally, .. }: &SweepResult,
-    app: &App,
-    faults: bool,
-    is_alone: bool,
-) -> Vec<String> {
-    let (name, checked, reached) = (&scenario.name, tally.checked(), Reached::of(scenario, tally));
-    let (mut tables, mut remarks) = (Vec::new(), Vec::new());
-    remarks.extend(
-        tally.first_loss.as_ref().map(|(seed, loss)| format!("expected loss: {name} seed {seed}: {loss}")),
-    );
-    // A sweep that ended when it found its bug has not injected all of its faults.
-    if !tally.settled() {
-        if is_alone && !checked.is_empty() {
-            tables.push(("checks", checked.table()));
-        } else if !checked.idle().is_empty() {
-            remarks.push(format!("judged nothing in {name}: {}", checked.idle().join(", ")));
-        }
-        // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
-        let is_drill = scenario.nemesis.is_none() && !app.facts_of(scenario).has_operating_system;
-        if is_alone && !reached.is_empty() {
-            tables.push(("reach", if is_drill { reached.table_of_drill() } else { reached.table() }));
-        } else if !is_drill && !reached.never().is_empty() {
-            remarks.push(format!("never reached in {name}: {}", reached.never().join("; ")));
-        }
-        tables.extend(tally.figures.code_table().filter(|_| is_alone).map(|table| ("code", table)));
-        let shares = |it: OpenScenario| {
-            it.nemesis.is_some_and(|it| it.shares_boots != Some(false)) && !it.phases.warm_up.is_zero()
-        };
-        if is_alone
-            && tally.runs > 1
-            && boot::are_shared(app.facts_of(scenario))
-            && scenario.open().is_ok_and(shares)
-        {
-            remarks.push(format!(
-                "note: each {} seeds of {name} share one first start; `--set nemesis.shares-boots=false` tests one for each seed",
-                boot::GROUP
-            ));
-        }
-        remarks.extend(tally.warnings(scenario).iter().map(|warning| format!("warning: {name}: {warning}")));
-    }
-    if faults && !tally.all_effects().is_empty() {
-        tables.push(("faults", fault_table(tally)));
-    }
-    tables.extend(tally.availability.as_ref().map(|availability| ("availability", availability.page())));
-    if !tally.figures.measurements().is_empty() && !scenario.must_find_bug() {
-        tables.push(("figures", tally.figures.table()));
-    }
-    tables.into_iter().map(|(title, table)| format!("\n{title} of {name}\n{table}")).chain(remarks).collect()
-}
-
 /// An expected violation has no page. This prints the command that shows it.
 pub(super) fn print_replay(result: &SweepResult, app: &App, out: &mut dyn Write) -> Result<(), UsageError> {
     let Some(found) = &result.tally.found else { return Ok(()) };
@@ -108,7 +37,7 @@ pub(super) fn print_replay(result: &SweepResult, app: &App, out: &mut dyn Write)
     print(out, &format!("\n replay   {replay}"))
 }
 
-fn scenario_table<'r>(results: impl IntoIterator<Item = &'r SweepResult>) -> String {
+pub(super) fn scenario_table<'r>(results: impl IntoIterator<Item = &'r SweepResult>) -> String {
     results_table(results.into_iter().map(|result| (&result.scenario, &result.tally)))
 }
 
@@ -184,6 +113,7 @@ pub(super) fn totals(
     results: &[SweepResult],
     side_failures: &[SideFailure],
     omissions: &[String],
+    idleness: &[String],
     is_stopped: bool,
 ) -> String {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
@@ -204,6 +134,7 @@ pub(super) fn totals(
             format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
         }
         0 if is_stopped || !omissions.is_empty() => String::new(),
+        0 if !idleness.is_empty() => "; nothing failed".to_owned(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };
@@ -216,6 +147,6 @@ pub(super) fn totals(
             totals += &format!("; {} NOT as expected", count(failed, noun));
         }
     }
-    totals.extend(omissions.iter().map(|omission| format!("; {omission}")));
+    totals.extend(omissions.iter().chain(idleness).map(|omission| format!("; {omission}")));
     totals
 }

@@ -4,6 +4,7 @@
 //! of fixed forms. Only this file knows those forms: all other code writes and reads a [`Key`].
 
 use crate::coverage::Counted;
+use crate::internal::evidence::Evidence;
 use crate::reach::Subject;
 use crate::time::Duration;
 
@@ -46,6 +47,9 @@ pub enum Key<'n> {
     Wait(Duration),
     /// The figure carries what is known about a violation of the run, beyond its text. Sweeps do not add it up.
     Violation,
+    /// What the run has shown about a claim of its scenario.
+    #[doc(hidden)]
+    Evidence(Evidence<'n>),
 }
 
 const COUNTED: [(Counted, &str); 2] = [(Counted::Judged, " judged"), (Counted::Excused, " excused")];
@@ -64,6 +68,9 @@ impl<'n> Key<'n> {
     /// The key of the figure with this name.
     #[must_use]
     pub fn of(name: &'n str) -> Key<'n> {
+        if let Some(evidence) = Evidence::of(name) {
+            return Key::Evidence(evidence);
+        }
         let cases = |(counted, suffix): (Counted, &str)| {
             let (check, of) = name.strip_suffix(suffix)?.rsplit_once(": ")?;
             Some(Key::Cases { check, of, counted })
@@ -102,6 +109,7 @@ impl<'n> Key<'n> {
             Key::Code { of, total } => format!("{CODE}{total} {of}"),
             Key::Wait(limit) => format!("{WAIT}{limit}"),
             Key::Violation => VIOLATION.to_owned(),
+            Key::Evidence(evidence) => evidence.name(),
         }
     }
 }

@@ -22,7 +22,7 @@ use super::audit::Repeatable;
 use super::checkpoints::Checkpoints;
 use super::contrast;
 use super::timeline::{self, LastSteps, TracedRun};
-use crate::judging::{JudgedRun, figures, known, written_faults};
+use crate::judging::{JudgedRun, evidence, figures, known, written_faults};
 use crate::prepare::Trial;
 use crate::report::{Report, WITHIN_BOUNDS};
 use crate::run;
@@ -42,8 +42,12 @@ impl Repeatable for Trial {
     fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
         let plan = &*self.plan;
         let (run, mut events) = run::run(self, tracing, Probe::default());
-        let JudgedRun { mut run, outline, mut verdicts, measures, expected_loss } = self.judge(run);
-        known::remove(self, &mut verdicts, &mut run.figures);
+        let mut judged = self.judge(run);
+        let failures = judged.verdicts.len();
+        known::remove(self, &mut judged.verdicts, &mut judged.run.figures);
+        let is_accepted = judged.verdicts.len() < failures;
+        evidence::record(self, &mut judged, is_accepted);
+        let JudgedRun { mut run, outline, verdicts, measures, expected_loss, .. } = judged;
         let effects = effects(plan, &run, &outline);
         let (liveness, safety): (Vec<&Verdict>, _) = verdicts.iter().partition(|it| is_about_liveness(it));
         let mut verdict = safety.into_iter().chain(liveness).cloned().fold(Verdict::Ok, Verdict::and);

@@ -18,7 +18,7 @@ use stormglass_plan::probe::Probe;
 use stormglass_subject::Detail;
 use stormglass_subject::internal::detail;
 
-use crate::identity::accused;
+use crate::identity::{Identity, accused};
 use crate::prepare::Trial;
 use crate::report::KNOWN;
 use crate::run;
@@ -32,7 +32,7 @@ type Line = (Time, Option<Address>, String);
 const AFTER_A_KNOWN_ONE: &str =
     "A known failure has violated this check before. A saved plan lists none, so it shows that one first.";
 
-/// Removes the known violations, and counts them in `figures`. Of the others, a check of programs keeps only its first.
+/// Removes the known violations, and counts them in `figures`. Of the others, a run of programs keeps the first of each kind.
 pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut Vec<Figure>) {
     let known = explanations(trial, verdicts, figures);
     for (index, entry) in trial.setup.known.iter().enumerate() {
@@ -50,7 +50,7 @@ pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut V
             violation
                 .evidence
                 .extend(excused.contains(&violation.check).then(|| AFTER_A_KNOWN_ONE.to_owned()));
-            violated.insert(violation.check.clone()) || !trial.system.facts().has_operating_system
+            violated.insert(Identity::of(violation, figures)) || !trial.system.facts().has_operating_system
         }
         (None, _) => true,
     });

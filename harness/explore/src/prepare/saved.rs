@@ -35,6 +35,7 @@ impl Saved {
             subject: subject.clone(),
             engine: subject.engines().choose(plan.engine.as_deref())?,
             checks: plan.checks.clone(),
+            written: Arc::default(),
             is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
             known: Arc::default(),
             measures: false,

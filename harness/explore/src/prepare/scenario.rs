@@ -11,6 +11,7 @@ use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};
+use super::written::Written;
 use super::{PlanSource, Prepared, Setup, known, modes, no_effect, support};
 use crate::report::ALERTS;
 
@@ -29,7 +30,7 @@ impl Prepared {
         let (mut scenario, mut checks) = (closed.open()?, subject.checks());
         warnings.extend(no_effect::reserved_checks(&checks));
         warnings.extend(no_effect::missing_leader(&roles, faults()));
-        warnings.extend(no_effect::too_weak(&scenario, system.facts()));
+
         if scenario.alerts.is_some() {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }
@@ -83,6 +84,7 @@ impl Prepared {
             subject: subject.clone(),
             engine: subject.engines().choose(scenario.engine.as_deref())?,
             checks: scenario.checks.clone(),
+            written: Arc::new(Written::of(&scenario, system.facts())),
             is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
             known: known::read(&scenario, &checks, &mut warnings)?,
             measures: false,

@@ -13,6 +13,7 @@ use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
 
 use super::known::Known;
 use super::modes::DrawnModes;
+use super::written::Written;
 
 /// One plan, the system with its settings, and how to run and judge them.
 #[derive(Clone)]
@@ -47,6 +48,7 @@ pub(crate) struct Setup {
     /// The names of the enabled checks; all checks if `None`.
     pub(crate) checks: Option<Vec<String>>,
     pub(crate) known: Arc<[Known]>,
+    pub(crate) written: Arc<Written>,
     /// Whether all faults are written, and none is drawn.
     pub(crate) is_drill: bool,
     /// Whether to measure availability even if the scenario asserts nothing about it.

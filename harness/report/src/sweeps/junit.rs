@@ -1,4 +1,5 @@
-//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test. What was not checked is a skipped test.
+//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test, whose output is its list of claims.
+//! What was not checked is a skipped test.
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
@@ -34,6 +35,10 @@ fn case(result: &ScenarioResult<'_>) -> TestCase {
     let tally = result.tally;
     for (name, count) in [("seeds", tally.runs), ("operations", tally.operations), ("faults", tally.faults)] {
         case.add_property((name, count.to_string().as_str()));
+    }
+    let claims = tally.claims(result.scenario);
+    if claims.iter().next().is_some() && !tally.settled() {
+        case.set_system_out(claims.table());
     }
     case
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
+use stormglass_story::internal::Claims;
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
@@ -25,6 +26,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             system: &result.scenario.system,
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
+            claims: result.tally.claims(result.scenario),
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
             not_checked: checks
                 .all_excused()
@@ -62,6 +64,8 @@ struct Line<'r> {
     system: &'r str,
     bug: Option<&'r str>,
     outcome: Outcome,
+    /// What the scenario claims, and what the runs have shown about each claim.
+    claims: Claims,
     /// In how many runs alerts were checked, if the scenario asserts something about them.
     #[serde(rename = "alerts-checked", skip_serializing_if = "Option::is_none")]
     alerts_checked: Option<u64>,

@@ -1,5 +1,6 @@
 //! Fills `page/page.html`.
 
+use stormglass_core::internal::evidence::Topic;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Report;
 use stormglass_explore::blame::Blame;
@@ -45,10 +46,13 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
     let missing = Tally::of_faults(shown)
-        .missing_faults(failure.scenario)
+        .missing(failure.scenario)
         .map(|reason| format!("No check failed, but {reason}."));
     let summary = missing.as_deref().filter(|_| word == "OK").unwrap_or(summary);
-    let is_partial = lacks_alerts || missing.is_some() || !checked.omissions().is_empty();
+    let is_partial = lacks_alerts
+        || missing.is_some()
+        || Tally::of_faults(shown).claims(failure.scenario).omissions().any(|it| it.topic != Topic::Failover)
+        || !checked.omissions().is_empty();
     let badge = match shown.verdict.is_ok() && is_partial {
         true if word == "KNOWN" => html!(r#"<span class="badge partial">KNOWN</span>"#),
         true => html!(r#"<span class="badge partial">OK, NOT FULLY CHECKED</span>"#),

@@ -17,9 +17,9 @@ use super::held_locks::{Request, owed};
 use crate::history::Outline;
 
 /// Fewer failed requests can be bad luck.
-const FEW: usize = 3;
+pub(super) const FEW: usize = 3;
 /// More are bad luck too, unless the chance of so many failures in a row is below this.
-const CHANCE: f64 = 1e-6;
+pub(super) const CHANCE: f64 = 1e-6;
 /// A system that promises nothing gets this long to recover, or the settle phase if that is shorter.
 const PATIENCE: Duration = Duration::from_secs(5);
 
@@ -27,7 +27,7 @@ pub(super) struct Silences<'r> {
     timeline: Timeline,
     outline: &'r Outline,
     /// In order of their due times.
-    requests: Vec<Request<'r>>,
+    pub(super) requests: Vec<Request<'r>>,
     /// The requests that are not among those, because a correct system need not serve them.
     not_owed: Vec<Request<'r>>,
     /// When operations succeeded, in order.
@@ -68,13 +68,18 @@ impl<'r> Silences<'r> {
 
     /// A violation if the system had time to recover, and then failed every request until the end.
     pub(super) fn until_the_end(&self) -> Verdict {
+        self.dead_after(self.calm_since() + if self.has_faults { self.patience() } else { Duration::ZERO })
+    }
+
+    /// The time to recover of a system that promises none.
+    pub(super) fn patience(&self) -> Duration {
         let Timeline { heal, settle, end, .. } = self.timeline;
-        let patience = match (self.has_faults, heal < settle && settle < end) {
-            (false, _) => Duration::ZERO,
-            (true, true) => PATIENCE.min(settle.since(heal)),
-            (true, false) => PATIENCE,
-        };
-        self.dead_after(self.calm_since() + patience)
+        if heal < settle && settle < end { PATIENCE.min(settle.since(heal)) } else { PATIENCE }
+    }
+
+    /// Whether no fault was active in this time, or in the time to recover before it.
+    pub(super) fn is_settled(&self, span: &Range<Time>) -> bool {
+        self.is_calm(&(Time::ZERO + span.start.since(Time::ZERO).saturating_sub(self.patience())..span.end))
     }
 
     fn dead_after(&self, recovered: Time) -> Verdict {
@@ -155,7 +160,7 @@ impl<'r> Silences<'r> {
         Verdict::Ok
     }
 
-    fn calm_since(&self) -> Time {
+    pub(super) fn calm_since(&self) -> Time {
         self.calm.last().map_or(Time::ZERO, |calm| calm.start)
     }
 
@@ -178,7 +183,7 @@ impl<'r> Silences<'r> {
     }
 
     /// The longest time that a successful operation took from `since` on, while no fault was active.
-    fn longest_answer(&self, since: Time) -> Option<Duration> {
+    pub(super) fn longest_answer(&self, since: Time) -> Option<Duration> {
         let all = self.outline.operations().iter().filter_map(|it| Some(it.invoked.at..served_at(it)?));
         let calm = all.filter(|span| span.start >= since && self.is_calm(span));
         calm.map(|span| span.end.since(span.start)).max()

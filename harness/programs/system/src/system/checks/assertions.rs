@@ -1,8 +1,11 @@
 //! The check of the assertions that programs report.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::internal::evidence::Topic;
 use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::internal::ViolationDetails;
@@ -10,16 +13,19 @@ use stormglass_plan::internal::ViolationDetails;
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
 
-pub(super) const CHECK: &str = "assertions";
+pub(super) const CHECK: &str = stormglass_explore::internal::ASSERTIONS;
 
-/// The check `assertions`, with the number of those that were evaluated.
+/// The check `assertions`, with each one that was evaluated, and whether it has always held.
 #[derive(Clone, Default)]
-pub(crate) struct AssertionsHold(u64);
+pub(crate) struct AssertionsHold(SortedMap<String, bool>);
 
 impl AssertionsHold {
     fn judge(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
-        self.0 += u64::from(matches!(event, Event::Held(_) | Event::Refuted { .. }));
+        if let Event::Held(held) = event {
+            self.0.entry(held.assertion.clone()).or_insert(true);
+        }
         let Event::Refuted { what, assertion, evidence } = event else { return Verdict::Ok };
+        self.0.insert(assertion.clone(), false);
         let summary = format!("on {host}, {what}");
         let violation =
             Violation { at: Some(at), evidence: evidence.clone(), ..Violation::new(CHECK, summary) };
@@ -59,7 +65,18 @@ impl<S: CheckedSystem> Monitor<S> for AssertionsHold {
         }
     }
 
+    fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        for (assertion, &has_held) in self.0.iter() {
+            Topic::Assertion
+                .claim(assertion, &mut figures)
+                .judged(has_held.into(), "runs")
+                .exempt((!has_held).into(), "runs in which it was false");
+        }
+        figures
+    }
+
     fn coverage(&self) -> Option<Coverage> {
-        Some(Coverage::new("assertions", self.0, 0))
+        Some(Coverage::new("assertions", self.0.len() as u64, 0))
     }
 }

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
+use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -12,6 +14,7 @@ use stormglass_core::verdict::Verdict;
 use super::readiness::TIME_TO_START;
 use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Progress};
+use crate::system::settings::changes::Step;
 use crate::system::settings::system::SystemSettings;
 
 const CHECK: &str = "changes-happen";
@@ -23,13 +26,26 @@ pub(crate) struct ChangesHappen {
     missed: BTreeMap<usize, Time>,
     /// When each unfinished change began on a node.
     unfinished: BTreeMap<(usize, NodeId), Time>,
-    done: u64,
+    /// How many nodes have finished each change.
+    done: Vec<usize>,
+    /// Whether each change is a command, which may act at any time from its beginning. A restart acts when it ends.
+    is_command: Vec<bool>,
+    /// When the changes have acted.
+    moments: Vec<(usize, Time)>,
 }
 
 impl ChangesHappen {
     pub(crate) fn new(settings: &SystemSettings) -> ChangesHappen {
         let missed = settings.changes.iter().map(|change| change.at).enumerate().collect();
-        ChangesHappen { missed, unfinished: BTreeMap::new(), done: 0 }
+        let is_command =
+            Vec::from_iter(settings.changes.iter().map(|change| matches!(change.step, Step::Run(_))));
+        ChangesHappen {
+            missed,
+            unfinished: BTreeMap::new(),
+            done: vec![0; is_command.len()],
+            is_command,
+            moments: Vec::new(),
+        }
     }
 }
 
@@ -47,11 +63,13 @@ impl<S: CheckedSystem> Monitor<S> for ChangesHappen {
         match progress {
             Progress::Began(_) => {
                 self.missed.remove(&index);
+                self.moments.extend(self.is_command[index].then_some((index, at)));
                 self.unfinished.insert((index, node), at);
             }
             Progress::Done => {
                 self.unfinished.remove(&(index, node));
-                self.done += 1;
+                self.done[index] += 1;
+                self.moments.push((index, at));
             }
             Progress::Failed { what, evidence } => {
                 let began = self.unfinished.get(&(index, node)).copied().unwrap_or(at);
@@ -84,8 +102,25 @@ impl<S: CheckedSystem> Monitor<S> for ChangesHappen {
         missed.chain(stuck).next().map_or(Verdict::Ok, |why| Verdict::unknown(CHECK, why))
     }
 
+    fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        for (index, &done) in self.done.iter().enumerate() {
+            let name = format!("change[{index}]");
+            let mut claim = Topic::Fault.claim(&name, &mut figures);
+            claim.judged_or(done, "steps", "runs in which a fault or the end of the run prevented it");
+            for (_, at) in self.moments.iter().filter(|it| it.0 == index) {
+                claim.add(Finding::Moment, at.as_nanos(), "");
+            }
+        }
+        figures
+    }
+
     fn coverage(&self) -> Option<Coverage> {
-        Some(Coverage::new("changes", self.done, (self.missed.len() + self.unfinished.len()) as u64))
+        Some(Coverage::new(
+            "changes",
+            self.done.iter().sum::<usize>() as u64,
+            (self.missed.len() + self.unfinished.len()) as u64,
+        ))
     }
 }
 

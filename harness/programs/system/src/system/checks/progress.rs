@@ -12,6 +12,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::workload::Operations;
+use stormglass_subject::internal::EVERY_KIND;
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::system::CheckedSystem;
@@ -63,7 +64,6 @@ impl<S: CheckedSystem> Monitor<S> for FaultsMeetClients {
     }
 }
 
-pub(super) const EVERY_KIND: &str = "every-kind-recovers";
 pub(super) const ABOUT_EVERY_KIND: &str =
     "after the faults, operations of each kind succeed again, and locks are not only refused";
 /// Fewer failures of one kind can be chance.

@@ -1,6 +1,7 @@
 //! The judges of each workload. Each gives the history the types of an existing checker.
 
 mod banks;
+pub(super) mod eventual;
 mod histories;
 mod logs;
 mod queues;
@@ -21,12 +22,11 @@ use stormglass_isolation::isolated;
 use stormglass_judges::counter::counter_bounds;
 use stormglass_judges::final_sums::final_sums;
 use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens, mutex};
+use stormglass_subject::internal::EVERY_KIND;
 use stormglass_subject::system_under_test::is_linearizable;
 use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_losses};
 
-use super::progress::{
-    ABOUT_EVERY_KIND, ABOUT_FINAL_READS, EVERY_KIND, FINAL_READS, every_kind_recovers, final_reads,
-};
+use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_kind_recovers, final_reads};
 use super::system::CheckedSystem;
 use super::{checker, commands, set_up};
 use crate::system::settings::promises::Promises;
@@ -88,7 +88,12 @@ fn of_workload<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
             move |history| isolated(&lists(history), level).and(shows_writes(history)),
         ),
         WorkloadKind::Set => {
-            let system = system.lost_writes_found_by(sets::lost_adds);
+            let system = match promises.is_eventual {
+                true => system.lost_writes_found_by(|history, settle| {
+                    sets::lost_adds(&eventual::without_late_adds(history, settle), settle)
+                }),
+                false => system.lost_writes_found_by(sets::lost_adds),
+            };
             let system = system.judged_by(sets::ONCE, sets::ABOUT_ONCE, sets::adds_happen_once);
             match promises.is_eventual {
                 true => system.partly_judged_by(CONVERGES, ABOUT_CONVERGES, sets::converges),
@@ -223,7 +228,8 @@ fn counter(history: &AnyHistory) -> History<CounterOp, CounterRet> {
 }
 
 fn sum_converges(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
-    Judgement::of_history(renamed(final_sums(&counter(run.history), 0), CONVERGES), run.history)
+    let early = eventual::without_zeros(&counter(run.history));
+    Judgement::of_history(renamed(final_sums(&early, 0), CONVERGES), run.history)
 }
 
 /// The acknowledged transactions with an append that the last read of its list lacks.

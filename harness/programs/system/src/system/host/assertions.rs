@@ -19,7 +19,7 @@ use stormglass_core::time::Duration;
 
 use super::cluster_state::{ClusterState, Seen};
 use super::context::Cx;
-use super::event::Event;
+use super::event::{Event, Held};
 use super::member::Member;
 use super::triggers;
 use crate::system::output::text::{excerpt, printable};
@@ -214,10 +214,8 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
         let what = format!("{what} is {}", if kind == "always" { "false" } else { "reached" });
         cx.emit(Event::Refuted { what, assertion: key, evidence: evidence.collect() });
     } else if is_new && holds {
-        cx.emit(Event::Held(format!(
-            "{name} holds{}",
-            details.map(|it| format!(": {it}")).unwrap_or_default()
-        )));
+        let line = format!("{name} holds{}", details.map(|it| format!(": {it}")).unwrap_or_default());
+        cx.emit(Event::Held(Held { line, assertion: key }));
     }
     Some(())
 }

@@ -18,6 +18,16 @@ pub(crate) const ROUTINE: &str = "(";
 /// The released `Notice::Refused` has only a name, which begins with this for a file.
 const REFUSED_FILE: &str = "the file /";
 
+/// An assertion that has held.
+#[derive(Clone, Serialize)]
+#[serde(transparent)]
+pub(crate) struct Held {
+    pub(crate) line: String,
+    /// Its kind and its whole message.
+    #[serde(skip)]
+    pub(crate) assertion: String,
+}
+
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) enum Message {
     Packet(Packet),
@@ -110,7 +120,7 @@ pub(crate) enum Event {
         evidence: Evidence,
     },
     /// An assertion has held for the first time.
-    Held(String),
+    Held(Held),
     /// An assertion is violated.
     Refuted {
         what: String,
@@ -169,7 +179,7 @@ impl Timer {
 impl Event {
     pub(crate) fn details(&self) -> Details {
         match self {
-            Event::Output(line) | Event::Held(line) => Details::Output(line.as_str().into()),
+            Event::Output(line) | Event::Held(Held { line, .. }) => Details::Output(line.as_str().into()),
             // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
             Event::Refused(name) if name.starts_with(REFUSED_FILE) => Details::Routine,
             Event::Preempted(_) => Details::Preemption,
@@ -193,7 +203,7 @@ impl fmt::Debug for Message {
 impl fmt::Debug for Event {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Event::Output(line) | Event::Held(line) => write!(f, "{OUTPUT}{line}"),
+            Event::Output(line) | Event::Held(Held { line, .. }) => write!(f, "{OUTPUT}{line}"),
             Event::Ready => f.write_str("is ready"),
             Event::Began => f.write_str("begins"),
             Event::DiskFailed => f.write_str("got an error of its disk"),

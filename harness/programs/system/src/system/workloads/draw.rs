@@ -25,6 +25,8 @@ pub(crate) const EVENTUAL: &str = "eventual";
 /// A final transaction reads this many lists, or more if there would be too many of them.
 const FINAL_KEYS: usize = 4;
 const FINAL_TRANSACTIONS_MAX: usize = 32;
+/// With `eventual`, the last phase has only this many adds.
+const LATE_ADDS: usize = 3;
 /// The largest amount that is added to a counter.
 const AMOUNT_MAX: u64 = 5;
 
@@ -140,7 +142,15 @@ fn adds_and_reads(
     if is_eventual {
         schedule.replace_late(read);
     }
-    schedule.last((0..schedule.clients()).map(|client| (ClientId(client), read.clone())));
+    let (clients, unused) = ((0..schedule.clients()).map(ClientId), schedule.operations().len() as u64 + 1);
+    let late_add = |element| match read {
+        Operation::ReadSet => Operation::Add { element },
+        _ => Operation::Increase { amount: 0 },
+    };
+    let late_adds =
+        clients.clone().cycle().zip((unused..).map(late_add)).take(if is_eventual { LATE_ADDS } else { 0 });
+    schedule
+        .last(late_adds.chain(clients.map(|client| (client, read.clone()))).collect::<Vec<_>>().into_iter());
 }
 
 /// Each list in use is a key with the number of its appends. The values of a key are 1, 2, 3, ….

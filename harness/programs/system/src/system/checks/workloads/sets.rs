@@ -9,6 +9,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_judges::sets::{SetGuarantee, set, set_full};
 use stormglass_subject::{Judgement, WholeRun};
 
+use super::eventual::without_late_adds;
 use super::histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};
 use crate::system::checks::system::CheckedSystem;
 use crate::system::workloads::operation::{Answer, Operation, Returned};
@@ -49,7 +50,8 @@ pub(super) fn adds_are_kept(history: &AnyHistory) -> Verdict {
 }
 
 pub(super) fn converges(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
-    let late = plausible_reads(run.history, run.plan.timeline.settle);
+    let settle = run.plan.timeline.settle;
+    let late = plausible_reads(&without_late_adds(run.history, settle), settle);
     Judgement::of_history(renamed(set_full(&late, SetGuarantee::Linearizable).verdict, CONVERGES), &late)
 }
 

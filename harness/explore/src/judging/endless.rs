@@ -1,0 +1,60 @@
+//! A written fault without `lasts` ends with the phase of faults. If only that brings the service back, the length of the run decides the
+//! recovery time, and a bound on it is undecided.
+
+use std::collections::BTreeSet;
+
+use stormglass_availability::internal::{cut_off_waits, outages, served_by};
+use stormglass_availability::{GapEnd, Measures};
+use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::verdict::Verdict;
+use stormglass_subject::FinishedRun;
+use stormglass_subject::history::Outline;
+use stormglass_subject::internal::cut_off_figure;
+use stormglass_subject::internal::incidents::{Origin, incidents};
+use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
+
+use crate::prepare::Trial;
+
+pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, verdicts: &mut Vec<Verdict>) {
+    let (plan, bounds) = (&*trial.closed, trial.plan.availability.as_ref());
+    let is_promised = || run.figures.iter().any(|it| it.name == Measures::RTO && it.at_most.is_some());
+    let endless = &trial.setup.written.endless_faults;
+    if endless.is_empty() || !verdicts.is_empty() || bounds.is_none() && !is_promised() {
+        return;
+    }
+    let (chaos, heal) = (plan.timeline.chaos, plan.timeline.heal);
+    let fault = incidents(plan, run).into_iter().rfind(|it| {
+        it.span.end >= heal && matches!(it.origin, Origin::Written(index) if endless.contains(&index))
+    });
+    let Some(fault) = fault else { return };
+    let Ok(measures) = run.measures(plan, outline, BTreeSet::new()) else { return };
+    let has_rto = bounds.is_some_and(|it| it.rto.is_some());
+    let counts_cuts =
+        has_rto && trial.is_enabled(WITHIN_BOUNDS.name) && cut_off_figure(plan, run, &measures).is_some();
+    let mut waits =
+        measures.interruptions().iter().chain(cut_off_waits(&measures).iter().filter(|_| counts_cuts));
+    let is_waiting = waits.any(|it| it.span.start < chaos && served_by(it) >= heal);
+    let is_away = bounds.filter(|it| it.unavailable_at_most.is_some()).is_some_and(|bounds| {
+        outages(bounds, &measures).any(|it| {
+            let is_last = || {
+                plan.operations
+                    .iter()
+                    .all(|planned| planned.at <= it.until + it.length() || planned.at >= chaos)
+            };
+            it.from < chaos && (it.until >= heal || it.ended != GapEnd::Served && is_last())
+        })
+    });
+    let (check, claim) = match (is_waiting, is_away) {
+        (true, _) if has_rto => (AVAILABILITY.name, "rto"),
+        (_, true) => (AVAILABILITY.name, "unavailable-at-most"),
+        (true, _) if is_promised() && trial.is_enabled(WITHIN_BOUNDS.name) => {
+            (WITHIN_BOUNDS.name, Measures::RTO)
+        }
+        _ => return,
+    };
+    Topic::Objective.claim(claim, &mut run.figures).add(Finding::Undecided, plan.seed.0, "");
+    verdicts.push(Verdict::unknown(check, format!(
+        "the service did not return while {} lasted, which only the end of its phase at {heal} stopped; lengthen `phases.chaos`, or give the fault a `lasts`",
+        fault.origin
+    )));
+}

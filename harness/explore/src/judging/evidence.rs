@@ -1,0 +1,118 @@
+//! Records what a judged run has shown about each claim of its scenario.
+
+mod objectives;
+
+use stormglass_availability::LeadershipChange;
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::{Figure, Key};
+use stormglass_core::internal::evidence::{Evidence, Finding, Topic};
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::kind::OpenKind;
+use stormglass_subject::internal::incidents::{Incident, incidents};
+use stormglass_subject::internal::{EVERY_KIND, count_reads};
+use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
+use stormglass_subject::{FinishedRun, WARNED};
+
+use super::{JudgedRun, VACUITY};
+use crate::prepare::Trial;
+pub use objectives::each_bound;
+
+/// The claim that clients send requests. Every run has evidence about it, except in the results of earlier releases.
+pub const REQUESTS: &str = "requests";
+/// The claim that a role moves to another node.
+pub const FAILOVER: &str = "failover";
+/// The check whose rules are claims of their own.
+pub const ASSERTIONS: &str = "assertions";
+
+/// Adds the evidence to the figures of the run. Its verdicts are those that count. A failure that `is_accepted` explains what the run lacks.
+pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
+    let JudgedRun { run, outline, verdicts, streams, .. } = &*judged;
+    let (incidents, mut figures) = (incidents(&trial.closed, run), Vec::new());
+    Topic::Run.claim(REQUESTS, &mut figures).judged(outline.len(), "requests");
+    objectives::record(trial, judged, &incidents, &mut figures);
+    if let Some(streams) = streams {
+        let is_steady = trial.setup.written.has_steady_workload;
+        let failed = verdicts.iter().filter(|it| [RECOVERS.name, EVERY_KIND].contains(&it.check()));
+        let failure = failed.map(|it| it.violation().is_some()).max().map(|is_violated| {
+            (if is_violated { Finding::Violated } else { Finding::Undecided }, trial.plan.seed.0)
+        });
+        streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut figures);
+    }
+    if relies_on_reads(trial, judged) {
+        count_reads(&trial.missing_writes(run, outline), &mut figures);
+    }
+    count_failovers(trial, run, &incidents, &mut figures);
+    count_missed_crashes(trial, run, &mut figures);
+    for violation in verdicts.iter().filter_map(Verdict::violation).filter(|it| it.check == ASSERTIONS) {
+        if let Some(rule) = ViolationDetails::of(violation, &run.figures).rule {
+            Topic::Assertion.claim(&rule, &mut figures).add(Finding::Violated, trial.plan.seed.0, "");
+        }
+    }
+    for weakness in &trial.setup.written.weaknesses {
+        Coverage::new(WARNED, 0, 1).add_to(weakness, &mut figures);
+    }
+    let is_off = |it: Evidence<'_>| it.topic == Topic::Assertion && !trial.is_enabled(ASSERTIONS);
+    judged
+        .run
+        .figures
+        .retain(|it| Evidence::of(&it.name).is_none_or(|it| it.finding != Finding::Moment && !is_off(it)));
+    judged.run.figures.append(&mut figures);
+    for figure in judged.run.figures.iter_mut().filter(|_| is_accepted || judged.expected_loss.is_some()) {
+        if let Some(lack) = Evidence::of(&figure.name).filter(|it| it.finding == Finding::Lacking) {
+            figure.name = Key::Evidence(Evidence { finding: Finding::Exempt, ..lack }).name();
+        }
+    }
+}
+
+/// Whether the scenario claims that writes are kept, and only reads can show that. The monitors of a system in Rust see its disks.
+fn relies_on_reads(trial: &Trial, JudgedRun { run, outline, .. }: &JudgedRun) -> bool {
+    if outline.reported_losses().is_some() {
+        return false;
+    }
+    let judges = trial.setup.subject.judges();
+    let general = [
+        RECOVERS.name,
+        AVAILABILITY.name,
+        WITHIN_BOUNDS.name,
+        Coverage::NEMESIS,
+        stormglass_plan::change::CHECK,
+        "serves",
+    ];
+    let is_monitor = |check: &str| !judges.contains(&check) && !general.contains(&check);
+    let sees_disks = || {
+        !trial.system.facts().has_operating_system
+            && run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if is_monitor(check)))
+    };
+    trial.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some())
+        || judges.iter().any(|judge| *judge != VACUITY && trial.is_enabled(judge)) && !sees_disks()
+}
+
+/// Counts how often another node became the leader after the first incident.
+fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], figures: &mut Vec<Figure>) {
+    let leaders = Vec::from_iter(run.leadership.iter().filter_map(|it| match it.what {
+        LeadershipChange::BecameLeader(node) => Some((it.at, node)),
+        LeadershipChange::SuspectedLoss(_) => None,
+    }));
+    if !leaders.is_empty() && trial.plan.cluster.nodes().len() > 1 {
+        let is_disturbed = |at| incidents.first().is_some_and(|it| it.span.start <= at);
+        let moves = leaders.windows(2).filter(|pair| pair[0].1 != pair[1].1 && is_disturbed(pair[1].0));
+        Topic::Failover.claim(FAILOVER, figures).judged(moves.count(), "changes of the leader");
+    }
+}
+
+/// A crash that waits for a point has a target, also if that point never comes.
+fn count_missed_crashes(trial: &Trial, run: &FinishedRun, figures: &mut Vec<Figure>) {
+    for injected in run.injected_faults.iter().filter(|it| !it.on.is_empty() && trial.setup.is_drill) {
+        let fault = &trial.plan.faults[injected.fault];
+        if let (Some(index), OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery) =
+            (fault.timed(), fault.inject.kind())
+        {
+            Topic::Fault.claim(&format!("fault[{index}]"), figures).judged_or(
+                injected.effect.downs as usize,
+                "crashes",
+                "crashes that never came",
+            );
+        }
+    }
+}

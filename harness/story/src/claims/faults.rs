@@ -1,0 +1,123 @@
+//! The claims that faults happen, have an effect, and cause a failover.
+
+use stormglass_core::figure::Unit;
+use stormglass_core::internal::evidence::Topic;
+use stormglass_explore::internal::FAILOVER;
+use stormglass_plan::effect::Effect;
+use stormglass_plan::kind::{Family, Kind, OpenKind};
+use stormglass_plan::outages::Outages;
+use stormglass_plan::scenario::Scenario;
+
+use super::Claims;
+use super::claim::Weight;
+use crate::coverage::{Checked, Counts};
+use crate::figures::with_unit;
+use crate::result::Tally;
+
+/// Adds a claim for each written fault.
+pub(super) fn add_written(claims: &mut Claims, checked: &Checked, is_drill: bool) {
+    for (fault, &Counts { judged, excused }) in &checked.faults {
+        // A crash has better evidence than its targets.
+        let is_counted = claims.find(Topic::Fault, fault).is_some();
+        let claim = claims.entry(Topic::Fault, fault).judge(if is_counted { 0 } else { judged }, "targets");
+        match (judged, excused) {
+            (0, 0) if is_drill => claim
+                .doubt(Weight::Required, format!("{fault} never happened, because it never had a target")),
+            (0, 0) => {
+                claim.doubt(Weight::Expected, format!("{fault} was NOT INJECTED: it never had a target"));
+            }
+            (0, _) => claim.doubt(
+                Weight::Required,
+                format!("{fault} never happened, because the `budget` spared all its nodes"),
+            ),
+            (_, 0) => {
+                claim.without_cases(Weight::Required, format!("the crash of {fault} never had an effect"));
+            }
+            _ => claims.warn(format!(
+                "the `budget` spared {excused} of the {} nodes that {fault} selected",
+                judged + excused
+            )),
+        }
+    }
+}
+
+/// Adds what the faults of each kind have done.
+pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
+    let spared: Vec<&str> = tally.always_spared().map(|(kind, _)| kind.name()).collect();
+    if let Some(nemesis) = &scenario.nemesis {
+        let claim = claims.push(Topic::Fault, "nemesis").judge(tally.faults, "faults");
+        let is_spared = |kind: &Kind| spared.contains(&kind.name());
+        match nemesis.faults.as_ref().is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared)) {
+            true => claim
+                .without_cases(Weight::Required, "no fault happened, because the `budget` spared every node"),
+            false => claim.without_cases(Weight::Optional, "no fault happened"),
+        }
+    } else if let Some(why) = never_happened(tally, "drill").filter(|_| !scenario.faults.is_empty()) {
+        claims.push(Topic::Fault, "drill").doubt(Weight::Required, why);
+    }
+    if !spared.is_empty() {
+        claims.warn(format!("the `budget` spared every node from {}", spared.join(", ")));
+    }
+    for (kind, (faults, effect)) in tally.all_effects() {
+        // Every storm draws it, although many programs have one thread.
+        let is_unasked =
+            kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none());
+        let mut doubt = |sentence| claims.push(Topic::Fault, kind.name()).doubt(Weight::Notable, sentence);
+        if effect.is_none() && !is_unasked {
+            let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
+            let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
+            doubt(format!("{kind} was injected {times} and never had an effect{needs}"));
+        }
+        if scenario.nemesis.is_none()
+            && tally.operations > 0
+            && kind.family() == Family::Region
+            && effect.overlapped == 0
+        {
+            doubt(format!("no request met the {kind}, so the figures say nothing about it"));
+        }
+    }
+    if let Some(why) = without_outages(tally, scenario) {
+        claims.push(Topic::Fault, "outages").doubt(Weight::Expected, why);
+    }
+}
+
+/// Without a leader, any new role counts as a failover. A storm should cause one if the roles can change.
+pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &Checked) {
+    let claim = match (claims.find(Topic::Failover, FAILOVER), checked.role_changes) {
+        (Some(_), _) => claims.entry(Topic::Failover, FAILOVER),
+        (None, Some(changes)) => {
+            claims.push(Topic::Failover, FAILOVER).judge(changes.judged, "changes of roles")
+        }
+        (None, None) => return,
+    };
+    match scenario.nemesis.is_some() && checked.role_changes.is_some() {
+        true => claim.without_cases(Weight::Expected, "no role moved to another node, so no failover was tested; faults must outlast the timeouts of the system"),
+        false => claim.without_cases(Weight::Optional, "no role moved to another node"),
+    }
+}
+
+/// The warning for a scenario with random outages, if no run had one.
+pub(crate) fn without_outages(tally: &Tally, scenario: &Scenario) -> Option<String> {
+    let Outages { mtbf, .. } = scenario.outages?;
+    let [mtbf, chaos] =
+        [mtbf, scenario.phases.chaos].map(|span| with_unit(span.as_secs_f64(), Unit::Seconds));
+    (tally.figures.0.get(Outages::DRAWN)?.max == 0.0).then(|| {
+            format!(
+                "[outages] drew no outage in any run, so the figures say nothing about outages: `mtbf` is {mtbf}, and the chaos phase \
+                 lasts {chaos}; for rare outages, write one as a [[fault]] and give its rate to `model downtime`"
+            )
+        })
+}
+
+/// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
+/// network has happened even if no message tried to cross it.
+pub(crate) fn never_happened(tally: &Tally, of: &str) -> Option<String> {
+    let effects = tally.all_effects();
+    let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
+    let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
+    let (kind, _) = effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
+        matches!(kind, OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery)
+            || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
+    })?;
+    Some(format!("the {kind} of this {of} never had an effect"))
+}

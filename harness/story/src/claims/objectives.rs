@@ -1,0 +1,139 @@
+//! The objectives that a scenario writes, and the bounds that its system states.
+
+use stormglass_availability::Measures;
+use stormglass_core::figure::Unit;
+use stormglass_core::internal::evidence::Topic;
+use stormglass_core::time::Duration;
+use stormglass_explore::internal::each_bound;
+use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, WITHIN_BOUNDS};
+use stormglass_plan::scenario::Scenario;
+
+use super::claim::{Weight, counted};
+use super::{Claim, Claims, Status};
+use crate::coverage::is_measurement;
+use crate::figures::{Statistics, bounds, with_unit};
+use crate::result::Tally;
+
+const RECOVERS_WITHIN: &str = "recovers-within";
+
+/// Lists the written objectives, before any evidence.
+pub(super) fn list(claims: &mut Claims, scenario: &Scenario) {
+    for bound in scenario.availability.iter().flat_map(each_bound) {
+        claims.push(Topic::Objective, bound.key).bound = Some(bound.limit);
+    }
+    if let Some(within) = setting(scenario, RECOVERS_WITHIN) {
+        let claim = claims.push(Topic::Objective, RECOVERS_WITHIN);
+        (claim.bound, claim.weight) = (Some(format!("≤ {within}")), Weight::Required);
+        if !is_on(scenario, "recovers") {
+            claim.doubt(
+                Weight::Expected,
+                "nothing judges `recovers-within`, because `checks` turns `recovers` off",
+            );
+        }
+    }
+}
+
+/// Adds the worst values to the written objectives, and a claim for each other figure with a bound.
+pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
+    let mut written = Vec::from_iter(scenario.availability.iter().flat_map(each_bound));
+    written.retain(|bound| claims.find(Topic::Objective, bound.key).is_some());
+    for (name, figure) in
+        tally.figures.0.iter().filter(|(name, it)| is_measurement(name) && it.is_within_bounds().is_some())
+    {
+        let bound = written.iter().find(|it| name.split(" of the worst ").next() == Some(it.figure));
+        let value = if figure.at_most.is_some() { figure.max } else { figure.min };
+        let value = if bound.is_some_and(|it| it.figure == Measures::ERRORS) { 1.0 - value } else { value };
+        let claim = claims.entry(Topic::Objective, bound.map_or(name, |it| it.key));
+        claim.worst = Some(with_unit(value, figure.unit));
+        if bound.is_none() {
+            add_stated(claims, name, figure, scenario);
+        }
+    }
+    let unread = claims.unjudged(Weight::Required).find(|it| it.topic == Topic::Data).map(Claim::sentence);
+    for bound in &written {
+        // The written bound has the same exemptions as that of the system.
+        claims
+            .0
+            .retain(|it| (it.topic, &it.name[..]) != (Topic::Objective, bound.figure) || it.bound.is_some());
+        let claim = claims.entry(Topic::Objective, bound.key);
+        if claim.exempt.is_empty() {
+            claim.weight = Weight::Required;
+        }
+        if let Some(why) =
+            unread.as_ref().filter(|_| [Measures::RPO, Measures::LOST_WRITES].contains(&bound.figure))
+        {
+            claim.worst = None;
+            claim.doubt(Weight::Required, why);
+        }
+    }
+    for (key, name) in [("rto", Measures::RTO), ("rpo", Measures::RPO)] {
+        if written.iter().all(|it| it.key != key) {
+            add_setting(claims, scenario, key, tally.figures.0.get(name));
+        }
+    }
+    if let Some(outage) = tally.figures.0.get(OUTAGE_OF_ONE_KIND) {
+        claims.push(Topic::Objective, "rto of each kind").doubt(Weight::Expected, format!(
+            "one kind of operation failed for {}, longer than `rto`, while others succeeded; `unavailable-at-most` with `of = \"each-kind\"` bounds that",
+            with_unit(outage.max, Unit::Seconds)
+        ));
+    }
+}
+
+/// A bound that the system states. The runs have decided whether an excess fails.
+fn add_stated(claims: &mut Claims, name: &str, figure: &Statistics, scenario: &Scenario) {
+    let failed = claims.iter().filter(|it| it.topic == Topic::Check && is_strict(scenario));
+    let failed = failed
+        .filter(|it| it.name == WITHIN_BOUNDS || it.status() == Status::Violated)
+        .max_by_key(|it| it.status());
+    let failure = failed.and_then(|it| it.failure);
+    let claim = claims.entry(Topic::Objective, name);
+    claim.judge(figure.samples, "samples").bound = Some(bounds(figure.at_least, figure.at_most, figure.unit));
+    if figure.beyond > 0 {
+        claim.doubt(
+            Weight::Optional,
+            format!("{} of {} exceeded it", figure.beyond, counted(figure.samples, "samples")),
+        );
+        claim.failure = failure.or(claim.failure);
+    }
+}
+
+/// An objective among the settings of the system. With some other settings, the system does not bound its figure.
+fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Option<&Statistics>) {
+    let Some(objective) = setting(scenario, key) else { return };
+    let is_kept = |it: &Statistics| it.max <= objective.as_secs_f64();
+    if figure.is_some_and(|it| it.at_most.is_some() && (is_kept(it) || it.beyond > 0)) {
+        return;
+    }
+    let claim = claims.push(Topic::Objective, &format!("params.{key}"));
+    claim.bound = Some(format!("≤ {objective}"));
+    let Some(figure) = figure else { return claim.doubt(Weight::Optional, "no run has measured it") };
+    claim.judge(figure.samples, "samples").worst = Some(with_unit(figure.max, figure.unit));
+    if !is_kept(figure) {
+        claim.doubt(
+            if is_strict(scenario) { Weight::Required } else { Weight::Notable },
+            format!("`params.{key}` is exceeded, but bounds nothing with these settings; write the objective as `availability.{key}`"),
+        );
+    }
+}
+
+/// The duration with this key among the settings of the system, or of one of its parts.
+fn setting(scenario: &Scenario, key: &str) -> Option<Duration> {
+    let of_part = || scenario.params.values().find_map(|part| part.get(key));
+    scenario.params.get(key).or_else(of_part)?.as_str()?.parse().ok()
+}
+
+/// Whether a figure beyond its bound keeps the scenario from passing.
+fn is_strict(scenario: &Scenario) -> bool {
+    scenario.nemesis.is_none() && scenario.outages.is_none() && !is_excepted(scenario, WITHIN_BOUNDS)
+}
+
+fn is_on(scenario: &Scenario, check: &str) -> bool {
+    let is_listed = |names: &Vec<String>| {
+        names.iter().any(|it| it == check) || names.iter().all(|it| it.starts_with('-'))
+    };
+    scenario.checks.as_ref().is_none_or(is_listed) && !is_excepted(scenario, check)
+}
+
+fn is_excepted(scenario: &Scenario, check: &str) -> bool {
+    scenario.checks.iter().flatten().any(|name| name.strip_prefix('-') == Some(check))
+}

@@ -1,0 +1,3 @@
+//! What only the crates of Stormglass share. Nothing here is promised to other programs.
+
+pub use crate::claims::{Claim, Claims, Status};

@@ -1,0 +1,218 @@
+//! Whether each kind of operation, and each client, is served again after the faults. The successes of the others must not hide one that is dead.
+
+use stormglass_core::figure::Figure;
+use stormglass_core::history::{OperationId, Outcome};
+use stormglass_core::id::ClientId;
+use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::plan::Plan;
+
+use super::silence::{CHANCE, FEW, Silences};
+use crate::history::Outline;
+use crate::internal::incidents::steps;
+use crate::judge::RECOVERS;
+use crate::{ConfiguredSystem, FinishedRun, served_at};
+
+/// The check that judges the kinds of operations of programs. For other systems, `recovers` does.
+pub const EVERY_KIND: &str = "every-kind-recovers";
+
+/// The requests of a run by kind and by client.
+pub struct Streams {
+    kinds: SortedMap<&'static str, Stream>,
+    clients: SortedMap<ClientId, Stream>,
+    /// The check of the kinds.
+    check: &'static str,
+    /// Whether enough nodes are left for the system to recover.
+    is_owed: bool,
+    /// The number of requests that were sent after the promised time, if there is one.
+    promised: Option<usize>,
+    end: Time,
+}
+
+#[derive(Default)]
+struct Stream {
+    /// The requests after the last fault or step: those that were due, succeeded and failed.
+    due: usize,
+    served: usize,
+    failed: usize,
+    /// The successes of the whole run, and the failures between them that no fault explains.
+    successes: usize,
+    usual_failures: usize,
+    /// The failures after the last fault that no success follows.
+    last_failures: Vec<OperationId>,
+    /// How many of these were sent after the time to recover. A request that has waited until the end counts too.
+    late: usize,
+}
+
+impl Streams {
+    #[must_use]
+    pub fn of(system: &dyn ConfiguredSystem, plan: &Plan, run: &FinishedRun, outline: &Outline) -> Streams {
+        let (silences, end) = (Silences::of(plan, run, outline), run.end(plan));
+        let last_step = steps(run).map(|step| step.span.end).max();
+        let calm = silences.calm_since().max(last_step.unwrap_or(Time::ZERO));
+        let patience = if calm > Time::ZERO { silences.patience() } else { Duration::ZERO };
+        let (nodes, promised) = (plan.cluster.nodes().len(), run.recovery.as_ref().map(|it| it.by));
+        let recovered =
+            promised.unwrap_or(Time::ZERO).max(calm + system.recovers_within(nodes, 0).unwrap_or(patience));
+        let longest_wait = silences.longest_answer(plan.timeline.warm_up).unwrap_or(patience) * 2;
+        let (mut kinds, mut clients) = (SortedMap::<_, Stream>::new(), SortedMap::<_, Stream>::new());
+        for &(planned, sent) in &silences.requests {
+            for stream in
+                [kinds.entry(planned.op.kind()).or_default(), clients.entry(planned.client).or_default()]
+            {
+                stream.due += usize::from(planned.at >= calm);
+                let Some((id, operation)) = sent.map(|id| (id, outline.operation(id))) else { continue };
+                let sent = operation.invoked.at;
+                match (served_at(operation), operation.completed) {
+                    (Some(at), _) => stream.succeed(at >= calm),
+                    (None, Some(_)) if sent >= calm => stream.fail(id, sent >= recovered),
+                    (None, Some(failed)) => {
+                        stream.usual_failures +=
+                            usize::from(stream.successes > 0 && silences.is_settled(&(sent..failed.at)));
+                    }
+                    (None, None) => {
+                        stream.late += usize::from(sent >= recovered && end.since(sent) > longest_wait);
+                    }
+                }
+            }
+        }
+        Streams {
+            kinds,
+            clients,
+            check: if system.facts().has_operating_system { EVERY_KIND } else { RECOVERS.name },
+            is_owed: run.recovery.as_ref().is_none_or(|it| system.promises_recovery(nodes, it.stopped.len())),
+            promised: promised.map(|by| {
+                outline.operations().iter().filter(|it| it.invoked.at >= by && it.completed.is_some()).count()
+            }),
+            end,
+        }
+    }
+
+    /// The verdicts on the kinds and on the clients.
+    pub fn verdicts(&self, outline: &Outline) -> [Verdict; 2] {
+        let is_suspect = |stream: &Stream| self.is_owed && stream.is_dead();
+        // `vacuity` reports a kind that has never worked, and so a system that has never served any client.
+        let kinds =
+            self.kinds.iter().filter(|(_, it)| is_suspect(it) && it.successes > 0).map(|(kind, it)| {
+                self.verdict(
+                    it,
+                    self.check,
+                    [&format!("the kind {kind}"), &format!("no {kind} succeeds")],
+                    outline,
+                )
+            });
+        let has_worked = self.clients.values().any(|it| it.successes > 0);
+        let clients =
+            self.clients.iter().filter(|(_, it)| is_suspect(it) && has_worked).map(|(client, it)| {
+                self.verdict(
+                    it,
+                    RECOVERS.name,
+                    [&client.to_string(), "a client is never served again"],
+                    outline,
+                )
+            });
+        [kinds.fold(Verdict::Ok, Verdict::and), clients.fold(Verdict::Ok, Verdict::and)]
+    }
+
+    fn verdict(&self, stream: &Stream, check: &str, [name, rule]: [&str; 2], outline: &Outline) -> Verdict {
+        let count = stream.last_failures.len().max(stream.late);
+        let summary =
+            format!("no fault was active, but none of the last {count} operations of {name} succeeded");
+        let Some(operations) = stream.last_failures.last_chunk::<FEW>() else {
+            return Verdict::unknown(
+                check,
+                format!("{summary}; a longer `phases.finish` shows whether that lasts"),
+            );
+        };
+        let mut violation = Violation {
+            at: Some(self.end),
+            operations: operations.to_vec(),
+            ..Violation::new(check, summary)
+        };
+        violation.operations.sort_unstable();
+        if let Outcome::Fail(why) | Outcome::Info(why) = &outline.operation(operations[FEW - 1]).outcome {
+            violation.evidence.push(format!("the last error: {why}"));
+        }
+        ViolationDetails::of_rule(rule, &[]).attach(violation).into()
+    }
+
+    /// Adds the evidence. A workload that is not `steady` may use some kinds only at its start. `failure` is set, with the seed, if a check of recovery has failed.
+    pub fn add_evidence(
+        &self,
+        is_enabled: &dyn Fn(&str) -> bool,
+        is_steady: bool,
+        failure: Option<(Finding, u64)>,
+        figures: &mut Vec<Figure>,
+    ) {
+        const NOT_OWED: &str = "runs with too few nodes left";
+        for (kind, stream) in self.kinds.iter().filter(|_| is_enabled(self.check)) {
+            let name = format!("{kind} after the faults");
+            let mut claim = Topic::Recovery.claim(&name, figures);
+            match (stream.served, stream.due) {
+                _ if !self.is_owed => claim.exempt(1, NOT_OWED),
+                (served, 1..)
+                    if let Some((finding, seed)) = failure
+                        && (served == 0 || stream.is_dead()) =>
+                {
+                    claim.add(finding, seed, "")
+                }
+                _ if stream.is_dead() => claim.lacking(1, "runs in which it failed until the end"),
+                (0, 0) if is_steady => claim.lacking(1, "runs in which none was due"),
+                (0, 0) => claim.exempt(1, "runs in which none was due"),
+                (0, _) => claim.lacking(1, "runs in which none succeeded"),
+                (served, _) => claim.judged(served, "successes").exempt(stream.failed, "failures"),
+            };
+        }
+        if !is_enabled(RECOVERS.name) {
+            return;
+        }
+        let asking = self.clients.values().filter(|it| it.due > 0);
+        let mut claim = Topic::Recovery.claim("each client after the faults", figures);
+        match asking.map(|it| it.served > 0 && !it.is_dead()).min() {
+            None => {}
+            Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),
+            Some(false) if let Some((finding, seed)) = failure => _ = claim.add(finding, seed, ""),
+            Some(are_served) => {
+                _ = claim.judged_or(are_served.into(), "runs", "runs in which one was not served");
+            }
+        }
+        let mut claim = Topic::Objective.claim("recovers-within", figures);
+        match self.promised {
+            None => {}
+            Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),
+            Some(_) if let Some((finding, seed)) = failure => _ = claim.add(finding, seed, ""),
+            Some(0) => _ = claim.exempt(1, "runs without an answer after that time"),
+            Some(requests) => _ = claim.judged(requests, "requests"),
+        }
+    }
+}
+
+impl Stream {
+    fn succeed(&mut self, is_after_faults: bool) {
+        self.usual_failures += if self.successes > 0 { self.late } else { 0 };
+        self.successes += 1;
+        self.served += usize::from(is_after_faults);
+        self.last_failures.clear();
+        self.late = 0;
+    }
+
+    fn fail(&mut self, id: OperationId, is_late: bool) {
+        self.last_failures.push(id);
+        self.failed += 1;
+        self.late += usize::from(is_late);
+    }
+
+    /// Whether it ends with more failures than bad luck explains.
+    fn is_dead(&self) -> bool {
+        let count = self.last_failures.len().max(self.late);
+        // The probability that the last operations are all failures, if the failures were spread at random.
+        let chance: f64 = (1..=count)
+            .map(|it| (self.usual_failures + it) as f64 / (self.successes + self.usual_failures + it) as f64)
+            .product();
+        let is_never_back = self.served == 0 && self.usual_failures == 0 && count > 1;
+        self.late > 0 && !self.last_failures.is_empty() && (is_never_back || count >= FEW && chance < CHANCE)
+    }
+}
