@@ -65,6 +65,8 @@ pub(crate) struct JudgedRun {
     pub(crate) streams: Option<Streams>,
     /// Whether later writes may have hidden a loss beyond a bound.
     may_hide_losses: bool,
+    /// Whether the system has monitors that can see a loss on its disks.
+    has_monitors: bool,
 }
 
 impl JudgedRun {
@@ -98,8 +100,10 @@ impl Trial {
                 expected_loss,
                 streams: None,
                 may_hide_losses: false,
+                has_monitors: false,
             };
         }
+        let has_monitors = !self.system.facts().has_operating_system && evidence::has_monitors(&run);
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
         let outline = run.history.outline();
         saved::add_warnings(self, &mut run, &outline);
@@ -151,7 +155,7 @@ impl Trial {
             if is_strict { Excess::Fails } else { Excess::IsCounted },
         );
         endless::judge(self, &mut run, &outline, &mut verdicts);
-        JudgedRun { run, outline, verdicts, measures, expected_loss, streams, may_hide_losses }
+        JudgedRun { run, outline, verdicts, measures, expected_loss, streams, may_hide_losses, has_monitors }
     }
 
     /// Adds the verdicts on single kinds of operations and clients, unless their check has failed already.

@@ -8,7 +8,7 @@ use crate::{AnySystem, FinishedRun, due_operations};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::evidence::Topic;
+use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::sorted::SortedMap;
@@ -182,7 +182,7 @@ impl MissingWrites<'_> {
 }
 
 /// Adds the evidence that losses would have been noticed: the keys that were read after an absence, before they were written again.
-pub fn count_reads(writes: &MissingWrites<'_>, figures: &mut Vec<Figure>) {
+pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut Vec<Figure>) {
     let Some(mut accesses) = writes.accesses() else { return };
     stormglass_core::numbered::sort_by_number(&mut accesses, |it| it.at.as_nanos());
     let mut keys: NumberMap<Vec<Access>> = NumberMap::new();
@@ -210,9 +210,10 @@ pub fn count_reads(writes: &MissingWrites<'_>, figures: &mut Vec<Figure>) {
         }
     }
     for (origin, [unread, read]) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
-        Topic::Data
-            .claim(&format!("writes before {origin}"), figures)
-            .judged(read, "keys read again")
-            .lacking(unread, "keys overwritten or never read");
+        Topic::Data.claim(&format!("writes before {origin}"), figures).judged(read, "keys read again").add(
+            if_unread,
+            unread as u64,
+            "keys overwritten or never read",
+        );
     }
 }

@@ -121,7 +121,9 @@ impl Bench {
         let mut scenario = Table::new();
         bases.iter().chain(&chosen).for_each(|it| merge(&mut scenario, &it.set));
         // The options change the one fault as a table.
-        scenario.entry("fault").and_modify(|fault| *fault = Value::Array(vec![fault.clone()]));
+        if let Some(fault) = scenario.get_mut("fault") {
+            *fault = Value::Array(vec![fault.clone()]);
+        }
         let is_claimed = |sabotage: &&str| {
             let says = |all: &[&Variant], list: fn(&Variant) -> &Vec<String>| {
                 all.iter().flat_map(|it| list(it)).any(|it| it == sabotage)

@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use stormglass_availability::internal::{cut_off_waits, outages, served_by};
 use stormglass_availability::{GapEnd, Measures};
 use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::FinishedRun;
 use stormglass_subject::history::Outline;
 use stormglass_subject::internal::cut_off_figure;
@@ -14,6 +16,9 @@ use stormglass_subject::internal::incidents::{Origin, incidents};
 use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
 
 use crate::prepare::Trial;
+
+/// An outage that begins this soon after a fault belongs to it.
+const AT_ONCE: Duration = Duration::from_secs(1);
 
 pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, verdicts: &mut Vec<Verdict>) {
     let (plan, bounds) = (&*trial.closed, trial.plan.availability.as_ref());
@@ -27,13 +32,17 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
         it.span.end >= heal && matches!(it.origin, Origin::Written(index) if endless.contains(&index))
     });
     let Some(fault) = fault else { return };
-    let Ok(measures) = run.measures(plan, outline, BTreeSet::new()) else { return };
+    // In a storm, a later outage may be that of a drawn fault.
+    let latest = if trial.setup.is_drill { chaos } else { chaos.min(fault.span.start + AT_ONCE) };
+    // No setting of the measurement may hide such an outage.
+    let plain = Plan { availability: None, ..plan.clone() };
+    let Ok(measures) = run.measures(&plain, outline, BTreeSet::new()) else { return };
     let has_rto = bounds.is_some_and(|it| it.rto.is_some());
     let counts_cuts =
         has_rto && trial.is_enabled(WITHIN_BOUNDS.name) && cut_off_figure(plan, run, &measures).is_some();
     let mut waits =
         measures.interruptions().iter().chain(cut_off_waits(&measures).iter().filter(|_| counts_cuts));
-    let is_waiting = waits.any(|it| it.span.start < chaos && served_by(it) >= heal);
+    let is_waiting = waits.any(|it| it.span.start < latest && served_by(it) >= heal);
     let is_away = bounds.filter(|it| it.unavailable_at_most.is_some()).is_some_and(|bounds| {
         outages(bounds, &measures).any(|it| {
             let is_last = || {
@@ -41,7 +50,7 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
                     .iter()
                     .all(|planned| planned.at <= it.until + it.length() || planned.at >= chaos)
             };
-            it.from < chaos && (it.until >= heal || it.ended != GapEnd::Served && is_last())
+            it.from < latest && (it.until >= heal || it.ended != GapEnd::Served && is_last())
         })
     });
     let (check, claim) = match (is_waiting, is_away) {

@@ -11,7 +11,7 @@ use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::kind::OpenKind;
 use stormglass_subject::internal::incidents::{Incident, incidents};
 use stormglass_subject::internal::{EVERY_KIND, count_reads};
-use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
+use stormglass_subject::judge::RECOVERS;
 use stormglass_subject::{FinishedRun, WARNED};
 
 use super::{JudgedRun, VACUITY};
@@ -39,8 +39,8 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
         });
         streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut figures);
     }
-    if relies_on_reads(trial, judged) {
-        count_reads(&trial.missing_writes(run, outline), &mut figures);
+    if let Some(unread) = meaning_of_unread_keys(trial, judged) {
+        count_reads(&trial.missing_writes(run, outline), unread, &mut figures);
     }
     count_failovers(trial, run, &incidents, &mut figures);
     count_missed_crashes(trial, run, &mut figures);
@@ -65,27 +65,24 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     }
 }
 
-/// Whether the scenario claims that writes are kept, and only reads can show that. The monitors of a system in Rust see its disks.
-fn relies_on_reads(trial: &Trial, JudgedRun { run, outline, .. }: &JudgedRun) -> bool {
-    if outline.reported_losses().is_some() {
-        return false;
+/// Whether monitors have counted cases in a run that no other check has seen yet.
+pub(super) fn has_monitors(run: &FinishedRun) -> bool {
+    let of_kernel = [Coverage::NEMESIS, stormglass_plan::change::CHECK];
+    run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if !of_kernel.contains(&check)))
+}
+
+/// `None` unless the scenario claims that writes are kept, and reads are evidence for that.
+fn meaning_of_unread_keys(trial: &Trial, judged: &JudgedRun) -> Option<Finding> {
+    let is_bounded =
+        trial.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
+    let has_judge =
+        || trial.setup.subject.judges().iter().any(|judge| *judge != VACUITY && trial.is_enabled(judge));
+    match () {
+        () if judged.outline.reported_losses().is_some() => None,
+        () if is_bounded => Some(Finding::Lacking),
+        () if judged.has_monitors => (trial.setup.is_drill && has_judge()).then_some(Finding::Exempt),
+        () => has_judge().then_some(Finding::Lacking),
     }
-    let judges = trial.setup.subject.judges();
-    let general = [
-        RECOVERS.name,
-        AVAILABILITY.name,
-        WITHIN_BOUNDS.name,
-        Coverage::NEMESIS,
-        stormglass_plan::change::CHECK,
-        "serves",
-    ];
-    let is_monitor = |check: &str| !judges.contains(&check) && !general.contains(&check);
-    let sees_disks = || {
-        !trial.system.facts().has_operating_system
-            && run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if is_monitor(check)))
-    };
-    trial.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some())
-        || judges.iter().any(|judge| *judge != VACUITY && trial.is_enabled(judge)) && !sees_disks()
 }
 
 /// Counts how often another node became the leader after the first incident.

@@ -9,7 +9,7 @@ use stormglass_plan::workload::{Kv, Workload};
 /// A saved plan has the default.
 #[derive(Default)]
 pub(crate) struct Written {
-    /// The indexes of the faults of a drill that have no `lasts`.
+    /// The indexes of the written faults that have no `lasts`.
     pub(crate) endless_faults: Vec<u64>,
     /// Whether the workload is known to use all its kinds of operations until the end.
     pub(crate) has_steady_workload: bool,
@@ -19,8 +19,7 @@ pub(crate) struct Written {
 
 impl Written {
     pub(crate) fn of(scenario: &OpenScenario, facts: Facts) -> Written {
-        let is_drill = scenario.nemesis.is_none() && scenario.outages.is_none();
-        let endless = (0..).zip(&scenario.faults).filter(|(_, fault)| is_drill && fault.lasts.is_none());
+        let endless = (0..).zip(&scenario.faults).filter(|(_, fault)| fault.lasts.is_none());
         let weaknesses = [one_sided_mix(scenario, facts), short_outage(scenario)].into_iter().flatten();
         Written {
             endless_faults: endless.map(|(index, _)| index).collect(),

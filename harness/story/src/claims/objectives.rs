@@ -19,11 +19,17 @@ const RECOVERS_WITHIN: &str = "recovers-within";
 /// Lists the written objectives, before any evidence.
 pub(super) fn list(claims: &mut Claims, scenario: &Scenario) {
     for bound in scenario.availability.iter().flat_map(each_bound) {
-        claims.push(Topic::Objective, bound.key).bound = Some(bound.limit);
+        let limit = bound
+            .limit
+            .parse()
+            .ok()
+            .filter(|_| bound.figure != Measures::LOST_WRITES)
+            .map_or(bound.limit, time);
+        claims.push(Topic::Objective, bound.key).bound = Some(format!("{} {limit}", bound.sign));
     }
     if let Some(within) = setting(scenario, RECOVERS_WITHIN) {
         let claim = claims.push(Topic::Objective, RECOVERS_WITHIN);
-        (claim.bound, claim.weight) = (Some(format!("≤ {within}")), Weight::Required);
+        (claim.bound, claim.weight) = (Some(format!("≤ {}", time(within))), Weight::Required);
         if !is_on(scenario, "recovers") {
             claim.doubt(
                 Weight::Expected,
@@ -105,7 +111,7 @@ fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Opti
         return;
     }
     let claim = claims.push(Topic::Objective, &format!("params.{key}"));
-    claim.bound = Some(format!("≤ {objective}"));
+    claim.bound = Some(format!("≤ {}", time(objective)));
     let Some(figure) = figure else { return claim.doubt(Weight::Optional, "no run has measured it") };
     claim.judge(figure.samples, "samples").worst = Some(with_unit(figure.max, figure.unit));
     if !is_kept(figure) {
@@ -114,6 +120,10 @@ fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Opti
             format!("`params.{key}` is exceeded, but bounds nothing with these settings; write the objective as `availability.{key}`"),
         );
     }
+}
+
+fn time(span: Duration) -> String {
+    with_unit(span.as_secs_f64(), Unit::Seconds)
 }
 
 /// The duration with this key among the settings of the system, or of one of its parts.

@@ -119,9 +119,11 @@ impl<'c> Row<'c> {
 fn text(rows: &[Row<'_>]) -> String {
     let width = rows.iter().map(|row| row.title.chars().count()).filter(|&it| it <= TITLE).max().unwrap_or(0);
     let cells = rows.iter().map(|Row { claim, title, evidence }| {
+        // A sentence that stands alone may begin with what the row says already.
+        let evidence = evidence.strip_prefix(&format!("{title} was {}: ", claim.word())).unwrap_or(evidence);
         let (word, rest) = match &title[..] {
-            WARNING if claim.topic == Topic::Run => (WARNING, evidence.clone()),
-            _ if claim.is_unjudged() && evidence.starts_with(title) => (claim.word(), evidence.clone()),
+            WARNING if claim.topic == Topic::Run => (WARNING, evidence.to_owned()),
+            _ if claim.is_unjudged() && evidence.starts_with(title) => (claim.word(), evidence.to_owned()),
             _ => (claim.word(), format!("{title:width$}  {evidence}")),
         };
         vec![word.to_owned(), rest.replace(char::is_control, " ")]

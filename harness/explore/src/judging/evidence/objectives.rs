@@ -1,7 +1,7 @@
 //! The evidence about each bound of `[availability]`.
 
 use stormglass_availability::internal::cut_off_waits;
-use stormglass_availability::{Bounds, Measures};
+use stormglass_availability::{Bounds, MeasurementSettings, Measures};
 use stormglass_core::figure::Figure;
 use stormglass_core::internal::evidence::{Finding, Topic, Witness};
 use stormglass_core::time::Time;
@@ -18,7 +18,9 @@ use crate::prepare::Trial;
 pub struct Bound {
     /// Its key.
     pub key: &'static str,
-    /// Its value: `≤ 3min`.
+    /// `≤` or `≥`.
+    pub sign: &'static str,
+    /// Its value.
     pub limit: String,
     /// The figure that it bounds.
     pub figure: &'static str,
@@ -45,7 +47,8 @@ pub fn each_bound(bounds: &Bounds) -> Vec<Bound> {
         ($field:ident, $key:literal, $sign:literal, $figure:expr) => {
             $field.map(|value| Bound {
                 key: $key,
-                limit: format!("{} {value}", $sign),
+                sign: $sign,
+                limit: value.to_string(),
                 figure: $figure,
                 alone: Bounds { $field, of, measured, ..Bounds::default() },
             })
@@ -106,7 +109,10 @@ fn count<'c, 'w>(
     incidents: &[Incident],
 ) -> &'c mut Witness<'w> {
     let (measured, due) = (measures.measured(), &trial.plan.operations);
-    if let Some(rto) = bound.rto {
+    let shortest = Some(bound.measured.shortest).filter(|it| *it != MeasurementSettings::default().shortest);
+    if bound.rto.is_some() && bound.rto < shortest {
+        claim.lacking(1, "runs in which `measured.shortest` hides longer outages")
+    } else if let Some(rto) = bound.rto {
         // A fault that interrupts no client has tested the bound too, if a request came in time.
         let has_met = |it: &&Incident| {
             let next = due.get(due.partition_point(|planned| planned.at < it.span.start));
