@@ -155,8 +155,7 @@ fn draw(
         faults[fault].operations = count;
     }
     let network = environment::network(scenario, seed);
-    let has_storm =
-        scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty());
+    let has_storm = environment::has_storm(scenario);
     let points = if has_storm { buggify::draw(&system.buggify_points, seed) } else { Vec::new() };
     let mut plan = OpenPlan {
         format: FORMAT,

@@ -115,12 +115,17 @@ fn sparse_ids(nodes: u32, seed: Seed) -> impl Iterator<Item = NodeId> {
     })
 }
 
+/// Whether the scenario draws faults. A calm nemesis draws none, and leaves the network and the disks good.
+pub(crate) fn has_storm(scenario: &OpenScenario) -> bool {
+    scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty())
+}
+
 /// The network without faults.
 pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
-    match (&scenario.network, &scenario.nemesis) {
+    match (&scenario.network, has_storm(scenario)) {
         (Some(network), _) => network.clone(),
-        (None, None) => Network::default(),
-        (None, Some(_)) => Network {
+        (None, false) => Network::default(),
+        (None, true) => Network {
             link: Link {
                 latency: latency(&mut draws(seed, "latency")),
                 loss: small_rate(&mut draws(seed, "loss"), 20_000),
@@ -134,9 +139,9 @@ pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
 
 /// The disks without faults.
 pub(crate) fn disk(scenario: &OpenScenario, seed: Seed) -> Disks {
-    let default = match scenario.nemesis {
-        None => Disks::default(),
-        Some(_) => Disks {
+    let default = match has_storm(scenario) {
+        false => Disks::default(),
+        true => Disks {
             sync: sync(&mut draws(seed, "sync")),
             atomic_write: *weighted(&mut draws(seed, "atomic-write"), &[(1, 1), (1, SECTOR), (1, PAGE)]),
         },

@@ -105,9 +105,13 @@ impl Links<'_> {
         }
     }
 
-    /// The nodes at the near end of links. A fault without a far end has no target.
+    /// The nodes at the near end of links, or the clients if there are only those. A fault without a far end has no target.
     fn senders(&self, from: &FixedBitSet, to: &FixedBitSet) -> Vec<usize> {
-        if to.is_clear() { Vec::new() } else { self.nodes_in(from) }
+        match self.nodes_in(from) {
+            _ if to.is_clear() => Vec::new(),
+            nodes if nodes.is_empty() => from.ones().collect(),
+            nodes => nodes,
+        }
     }
 
     fn cut_region(&mut self, cut: &WanCut, draws: &mut Draws) -> Vec<usize> {
