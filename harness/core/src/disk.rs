@@ -77,7 +77,7 @@ use names::{Metadata, NameChange};
 mod bit_rot;
 mod content;
 mod dense;
-mod disk_fault;
+pub(crate) mod disk_fault;
 mod crash;
 mod describe;
 mod drives;

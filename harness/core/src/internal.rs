@@ -4,5 +4,15 @@ pub mod event;
 pub mod evidence;
 mod check_facts;
 
+pub use crate::disk::disk_fault::replace_disk_faults;
 pub use crate::disk::losses::losses_by_path;
 pub use check_facts::CheckFacts;
+
+/// Counts the open connections of a node with another host.
+pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);
+
+/// The behaviours of the plan that a disk belongs to.
+#[must_use]
+pub const fn behaviours_of(disk: &crate::disk::Disk) -> crate::behaviours::Behaviours {
+    disk.behaviours
+}

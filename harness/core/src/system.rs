@@ -72,6 +72,10 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const CHECK_FACTS: crate::internal::CheckFacts = crate::internal::CheckFacts::NONE;
 
+    /// The connections that a reset would break.
+    #[doc(hidden)]
+    const CONNECTIONS: Option<crate::internal::ConnectionsOf<Self::Node>> = None;
+
     /// The details of its messages, timers and events in a trace.
     #[doc(hidden)]
     const DETAILS: Option<crate::internal::event::DetailsOf<Self>> = None;

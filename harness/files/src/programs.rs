@@ -177,7 +177,7 @@ pub struct Program {
     pub depends_on: BTreeMap<String, Dependency>,
     /// What happens after an exit. Default: `no` for an image; otherwise the program is started again, and only `may-exit` allows the exit.
     pub restart: Option<Restart>,
-    /// How many times in a row `restart` starts it again. Default: without end.
+    /// How many times `restart` starts it again, counted since a fault or a change has last started it. Default: without end.
     pub max_restarts: Option<u32>,
     /// Commands that run in order on the group's first node, once, when all nodes are ready. Clients wait for them.
     #[serde(default)]
@@ -299,7 +299,7 @@ pub struct List {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct MayExit {
-    /// Patterns of log lines. One of them explains the next exit.
+    /// Patterns of log lines. One of them explains the next exit, but no signal such as `SIGSEGV`. It explains a programming error only if it is part of its report.
     pub lines: Vec<String>,
     /// Exit statuses.
     pub statuses: Vec<u8>,

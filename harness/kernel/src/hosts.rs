@@ -290,9 +290,12 @@ impl<S: System> Hosts<S> {
         }
         self.common.0.activity[host as usize].gate = Gate::Down;
         self.timers[host as usize].clear();
+        let finishes_syncs = self.finishes_syncs(host);
         let machine = &mut self.common.0.machines[host as usize];
         self.inputs[host as usize].clear();
-        machine.disk_faults.forget_syncs();
+        if !finishes_syncs {
+            machine.disk_faults.forget_syncs();
+        }
         machine.stopped_by = fault;
     }
 

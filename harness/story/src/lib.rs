@@ -45,6 +45,7 @@ pub mod command_line;
 pub mod internal;
 mod kind_name;
 mod compat;
+mod similar_warnings;
 
 #[doc(hidden)]
 pub use kind_name::kind_name;

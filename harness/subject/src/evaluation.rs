@@ -185,8 +185,9 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
         }
     }
     figures.append(&mut later);
+    let always = [WARNED, crate::internal::SERVICE_MEMBERS, crate::internal::SERVICE_JOBS];
     figures.retain(
-        |figure| !matches!(figure.key(), Key::Cases { check, of, .. } if of != WARNED && !wanted(check)),
+        |figure| !matches!(figure.key(), Key::Cases { check, of, .. } if !always.contains(&of) && !wanted(check)),
     );
     run.figures = figures;
     run.verdicts.append(&mut verdicts);

@@ -10,6 +10,11 @@ pub use crate::missing_writes::count_reads;
 pub use crate::recovers::streams::{EVERY_KIND, Streams};
 use crate::{AnySystem, Detail, FinishedRun};
 
+/// What `service NAME` counts for the nodes of a server, whatever `checks` says. Those that are not ready at the end are counted as excused.
+pub const SERVICE_MEMBERS: &str = "members running at the end";
+/// The same for the nodes of a job.
+pub const SERVICE_JOBS: &str = "jobs finished";
+
 /// Empties the trace of a run that a released interface has returned, and restores the details of its records.
 pub fn take_events(run: &mut FinishedRun) -> Vec<Event> {
     run.trace.iter_mut().flat_map(|trace| trace.records.drain(..)).map(Event::restored).collect()

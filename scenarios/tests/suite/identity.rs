@@ -92,14 +92,14 @@ fn a_known_line_does_not_excuse_another_one_of_the_same_moment() {
 }
 
 #[test]
-fn a_crash_that_only_an_earlier_line_excuses_gets_a_warning() {
-    for (end, is_warned) in [("kill -SEGV $$", true), ("exit 1", false)] {
+fn an_earlier_line_excuses_an_exit_but_no_crash() {
+    for (end, code) in [("kill -SEGV $$", 1), ("exit 1", 0)] {
         let commands = format!("stormglass-assert reachable here; echo bye; sleep 9; {end}");
         let report = run(
             &folder_with(&(running(&commands) + "may-exit.lines = ['bye']")),
-            "run two.toml --seeds 1",
-            0,
+            "run two.toml --seeds 1 --no-shrink",
+            code,
         );
-        assert_eq!(report.contains("only an earlier line"), is_warned, "{report}");
+        assert_eq!(report.contains("`may-exit` allows it; its last line: bye"), code == 0, "{report}");
     }
 }

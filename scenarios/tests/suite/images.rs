@@ -1,6 +1,7 @@
 //! Images and Compose files, through the command.
 
 mod building;
+mod giving_up;
 mod outside;
 mod released;
 

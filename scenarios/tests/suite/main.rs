@@ -22,6 +22,7 @@ mod drawn;
 mod drawn_changes;
 mod elections;
 mod exec;
+mod exits;
 mod false_alarms;
 mod fleet;
 mod former_names;

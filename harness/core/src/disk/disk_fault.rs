@@ -36,6 +36,11 @@ pub enum DiskFaultKind {
     Misdirected(Ratio),
 }
 
+/// Gives a disk other active faults, and returns those that it had.
+pub const fn replace_disk_faults(disk: &mut Disk, faults: Vec<DiskFault>) -> Vec<DiskFault> {
+    std::mem::replace(&mut disk.disk_faults, faults)
+}
+
 impl Disk {
     /// Starts a fault.
     pub fn add_fault(&mut self, disk_fault: DiskFault) {

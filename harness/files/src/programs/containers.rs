@@ -74,6 +74,8 @@ pub enum Dependency {
     Ready,
     /// Their program has exited with status 0.
     Finished,
+    /// Their health check has passed. As in Compose, the start fails if they have none, or if one of them stops or is unhealthy before that.
+    Healthy,
 }
 
 /// After which exits a program is started again, as in Docker. After a crash that a fault has caused, it always is.
@@ -81,7 +83,7 @@ pub enum Dependency {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Restart {
-    /// After none. A program that has never listened on a port may finish with status 0.
+    /// After none. A job may finish with status 0: a program that has no health check, and has never listened on a port.
     No,
     /// After those with another status than 0. While the nodes start and after faults, such an exit is no violation, unless the program has crashed.
     OnFailure,

@@ -1,6 +1,7 @@
 //! The state of hosts that have an [operating system](System::OPERATING_SYSTEM), which keeps running while their process is killed
 //! or paused.
 
+use stormglass_core::internal::behaviours_of;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 
@@ -33,6 +34,13 @@ impl<S: System> Hosts<S> {
     /// Whether the host is down, and its node still gets inputs.
     pub(crate) fn is_killed(&self, host: u32) -> bool {
         self.operating_systems.get(host as usize).is_some_and(|system| system.killed.is_some())
+    }
+
+    /// Whether only the process of the host is dead, and its operating system finishes the syncs that have begun.
+    pub(crate) fn finishes_syncs(&self, host: u32) -> bool {
+        S::OPERATING_SYSTEM
+            && self.is_killed(host)
+            && !behaviours_of(self.disk(host as usize)).kill_aborts_syncs
     }
 
     pub(crate) fn take_disturbed_calls(&mut self, host: u32) -> u64 {

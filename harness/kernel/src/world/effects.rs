@@ -2,6 +2,7 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
+use stormglass_core::internal::behaviours_of;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_plan::fault::Release;
@@ -53,7 +54,15 @@ impl<S: System> World<S> {
             Effect::Write { mark } => Some(*mark),
             _ => None,
         });
-        effects.truncate(end);
+        if S::OPERATING_SYSTEM
+            && crash.is_some()
+            && !behaviours_of(self.hosts.disk(host as usize)).faults_hit_logs
+        {
+            // The step of a program ends with its first packet or change of the disk, so it has printed its lines before the crash.
+            effects.extract_if(end.., |effect| !matches!(effect, Effect::Emit(_))).for_each(drop);
+        } else {
+            effects.truncate(end);
+        }
         self.effects = effects;
         self.notice_effects(host);
         let mut effects = std::mem::take(&mut self.effects);

@@ -8,6 +8,7 @@
 
 use stormglass_core::commons::Commons;
 use stormglass_core::id::Address;
+use stormglass_core::internal::ConnectionsOf;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 use stormglass_plan::kind::OpenKind;
@@ -39,10 +40,24 @@ impl<S: System> World<S> {
     pub(super) fn notify_killed(&mut self, host: u32, cause: CausalId, waiting: Vec<(CausalId, Input<S>)>) {
         self.notify(host, cause, HostEvent::Killed);
         for (id, input) in waiting {
-            if matches!(input, Input::Message { .. } | Input::Host(_)) {
+            let is_sync = matches!(input, Input::Synced(..)) && self.hosts.finishes_syncs(host);
+            if matches!(input, Input::Message { .. } | Input::Host(_)) || is_sync {
                 self.accept(host, self.schedule.salted(id), input);
             }
         }
+    }
+
+    /// Each connection that a reset breaks is an effect of it, also an idle one.
+    pub(super) fn count_broken_connections(&mut self, reset: &Reset) {
+        let Some(ConnectionsOf(count)) = S::CONNECTIONS else { return };
+        let seen_by = |host: usize, peer: usize| {
+            let node = self.hosts.nodes().get(host).and_then(Option::as_ref);
+            node.filter(|_| reset.affects(host, peer))
+                .map_or(0, |node| count(node, self.address(peer as u32)))
+        };
+        let pairs = (0..self.plan.cluster.len()).flat_map(|one| (0..one).map(move |other| (one, other)));
+        let broken: usize = pairs.map(|(one, other)| seen_by(one, other).max(seen_by(other, one))).sum();
+        self.faults.effect(reset.fault).dropped += broken as u64;
     }
 
     /// Tells each host which of its connections a fault has broken.

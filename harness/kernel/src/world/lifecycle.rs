@@ -62,7 +62,12 @@ impl<S: System> World<S> {
         };
         self.faults.effect(index).downs += 1;
         let had_failed_sync = self.hosts.disk_mut(host).has_failed_pages();
-        let bytes = self.control().lose_unsynced(index, host, unsynced, id);
+        let bytes = if self.hosts.finishes_syncs(host) {
+            self.hosts.disk_mut(host).keep_undo(false);
+            0
+        } else {
+            self.control().lose_unsynced(index, host, unsynced, id)
+        };
         let (now, node) = (self.now(), self.plan.cluster.nodes()[host as usize]);
         self.observations.push(Observation::Crashed(node));
         self.ledger.node_crashed(host, node, now);
@@ -188,6 +193,7 @@ impl<S: System> World<S> {
         let dropped = self.schedule.remove_messages(is_lost);
         self.count_dropped(reset.fault, dropped);
         if S::OPERATING_SYSTEM {
+            self.count_broken_connections(&reset);
             self.notify_reset(&reset, id);
         }
         self.observations.push(Observation::Reset(reset));

@@ -252,7 +252,11 @@ impl<S: System> World<S> {
             return;
         }
         if self.hosts.are_watched() && self.hosts.crashes_after_sync(host) {
-            return self.crash_now(host, id);
+            self.crash_now(host, id);
+            if self.hosts.finishes_syncs(host) {
+                self.accept(host, id, Input::Synced(sync, result));
+            }
+            return;
         }
         self.notice(if result.is_ok() { NodeEvent::Sync } else { NodeEvent::FailedSync }, host as usize);
         self.accept(host, id, Input::Synced(sync, result));

@@ -178,6 +178,7 @@ fn dependencies(
         keys::check(&settings, &keys::DEPENDENCY, "depends_on.", notes)?;
         let what = match settings.text_of("condition")? {
             None | Some("service_started") => "started",
+            Some("service_healthy") if settings.get("required").map_or(Ok(true), Node::flag)? => "healthy",
             Some("service_healthy") => "ready",
             Some("service_completed_successfully") => "finished",
             Some(_) => return Err(settings.error("the condition must be `service_started`, `service_healthy` or `service_completed_successfully`")),

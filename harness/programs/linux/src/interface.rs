@@ -323,6 +323,8 @@ pub enum Notice {
     /// A thread is preempted at the place with this number, and held back for this long. The text names the thread and its functions.
     #[doc(hidden)]
     Preempted(u32, Duration, String),
+    /// This log has been written although its disk is full.
+    SparedLog(String),
 }
 
 /// Standard output or standard error.

@@ -53,4 +53,5 @@ pub use stormglass_tracer::arch::{
 #[doc(hidden)]
 pub mod internal {
     pub use crate::calls::reference_page;
+    pub use crate::machine::disturbing::{awaits_syncs, connections_with};
 }

@@ -1,7 +1,7 @@
 //! One boot of a host, as the simulation drives it.
 
 mod copies;
-mod disturbing;
+pub(crate) mod disturbing;
 mod inspection;
 
 use std::io;

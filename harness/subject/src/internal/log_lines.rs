@@ -1,21 +1,5 @@
-//! All the words by which lines of a program's log are classified and ranked.
+//! All the words by which lines of a program's log are ranked and told apart. None of them decides a verdict.
 
-/// What runtimes print for a mistake in the program itself, which no error of a disk explains.
-const PROGRAMMING_ERRORS: [&str; 12] = [
-    "runtime error: ",
-    "index out of bounds",
-    "called `Option::unwrap()` on a `None` value",
-    "with overflow",
-    "NullPointerException",
-    "IndexOutOfBoundsException",
-    "'NoneType' object",
-    "UnboundLocalError",
-    "NameError: ",
-    "Cannot read properties of ",
-    "double free",
-    "Segmentation fault",
-];
-const PANICS: [&str; 4] = ["panic: ", "panicked at ", "ASSERTION FAILED", "AssertionError"];
 const ERRORS: [&str; 7] = ["error", "fatal", "panic", "emerg", "alert", "exception", "denied"];
 const LOSSES: [&str; 16] = [
     "discard",
@@ -53,17 +37,6 @@ const TURNS: [&str; 6] = ["failover", "promot", "demot", "elected", "switch", "s
 /// The words of a line that names the cause of an exit, the strongest first.
 const CAUSES: [&str; 5] = ["panic", "fatal", "assert", "exception", "error"];
 const CERTIFICATE_DATES: [&str; 4] = ["not yet valid", "NotYetValid", "NOT_YET_VALID", "has expired"];
-
-#[must_use]
-pub fn is_programming_error(line: &str) -> bool {
-    has_any(line, &PROGRAMMING_ERRORS)
-}
-
-/// Whether a line shows a panic, a failed assertion or a programming error.
-#[must_use]
-pub fn is_panic(line: &str) -> bool {
-    is_programming_error(line) || has_any(line, &PANICS)
-}
 
 /// Whether a line is worth quoting although it is not among the last ones.
 #[must_use]

@@ -204,7 +204,13 @@ pub(super) fn write_bytes(
     let appends = call.open(id).flags & libc::O_APPEND != 0 || flags & libc::RWF_APPEND != 0;
     let start = if appends { call.os.fs.len(inode) } else { offset.unwrap_or(current) };
     let allowed = limits::fitting(call, start, bytes.len() as u64)? as usize;
-    let bytes = &bytes[..call.os.fs.write_some(inode, start, &bytes[..allowed])?];
+    let is_observed = call.open(id).is_log || call.open(id).has_assertions;
+    let written =
+        super::logs::change(call, is_observed, |fs| fs.write_some(inode, start, &bytes[..allowed]))?;
+    let bytes = &bytes[..written];
+    if is_observed {
+        super::logs::note_spared(call, inode);
+    }
     call.os.report.digest_bytes(bytes);
     call.show_data(bytes);
     if call.open(id).is_log {

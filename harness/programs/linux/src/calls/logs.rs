@@ -3,9 +3,13 @@
 //! A file is a log if a pattern matches it or one of its folders, by its real path or by the absolute one with which it was opened. `*`
 //! stands for any text. A pattern that begins with `!` excludes files. Rotated copies, such as `a.log.1` and `a.log.gz`, match only a
 //! pattern that has no `*` at its end.
+//!
+//! The checks depend on these lines. So a log or a file for assertions can be created and written whatever faults its disk has.
+
+use stormglass_core::internal::replace_disk_faults;
 
 use super::call::Call;
-use crate::fs::Ino;
+use crate::fs::{FileSystem, Ino, Place};
 use crate::interface::Notice;
 
 /// Whether a file that is opened for writing is a log.
@@ -20,6 +24,48 @@ pub(super) fn is_opened(call: &mut Call<'_>, inode: Ino) -> bool {
         call.os.report.tell_once(call.os.config.host.logs[index].clone(), Notice::LogOpened);
     }
     !found.is_empty()
+}
+
+/// Changes a file. If it `is_observed`, no fault of the disk hits the change.
+pub(super) fn change<T>(
+    call: &mut Call<'_>,
+    is_observed: bool,
+    change: impl FnOnce(&mut FileSystem) -> T,
+) -> T {
+    let fs = &mut call.os.fs;
+    if !is_observed || call.os.config.host.behaviours.faults_hit_logs {
+        return change(fs);
+    }
+    let faults = replace_disk_faults(&mut fs.disk, Vec::new());
+    let result = change(fs);
+    replace_disk_faults(&mut fs.disk, faults);
+    result
+}
+
+/// An observed file has been written. A full disk counts that as an access that it has met, so the report must say that it has succeeded.
+pub(super) fn note_spared(call: &mut Call<'_>, inode: Ino) {
+    let fs = &mut call.os.fs;
+    if !call.os.config.host.behaviours.faults_hit_logs
+        && fs.inode(inode).place == Place::Disk
+        && !fs.disk.has_space()
+    {
+        call.os
+            .report
+            .tell_once(format!("a log in {}", fs.path_text(fs.inode(inode).parent)), Notice::SparedLog);
+    }
+}
+
+/// Whether a new name in a folder is that of a log, of a folder of logs, or of a file for assertions.
+pub(super) fn is_observed_name(call: &Call<'_>, (folder, name): (Ino, &[u8])) -> bool {
+    let folder = call.os.fs.path_text(folder);
+    is_observed(call, &format!("{}/{}", folder.trim_end_matches('/'), String::from_utf8_lossy(name)))
+}
+
+/// The same for the real path of the file that this call opens.
+pub(super) fn is_observed(call: &Call<'_>, real: &str) -> bool {
+    let (host, paths) = (&call.os.config.host, [real, &String::from_utf8_lossy(&call.last_path)]);
+    !matching(&host.logs, &paths).is_empty()
+        || host.assertion_files.iter().any(|pattern| paths.iter().any(|path| matches(pattern, path)))
 }
 
 /// Whether it is a file for assertions.

@@ -91,7 +91,9 @@ fn make(call: &mut Call<'_>, (folder, path): At, mode: u32) -> Result<(), Errno>
         _ => Kind::File(Content::Bytes(Vec::new())),
     };
     let (found, permissions) = (call.find(folder, path, Follow::Never)?, mode & !call.own_process().umask);
-    call.os.fs.create(found.free(mode & libc::S_IFMT == libc::S_IFDIR)?, kind, permissions).map(drop)
+    let name = found.free(mode & libc::S_IFMT == libc::S_IFDIR)?;
+    let is_observed = super::logs::is_observed_name(call, name);
+    super::logs::change(call, is_observed, |fs| fs.create(name, kind, permissions)).map(drop)
 }
 
 fn make_special(call: &mut Call<'_>, at: At, mode: u32) -> Result<(), Errno> {

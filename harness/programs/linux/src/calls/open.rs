@@ -112,8 +112,9 @@ fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> O
         None if flags & O_CREAT == 0 => return Err(Errno::ENOENT.into()),
         None => {
             let permissions = mode & !call.own_process().umask;
-            let inode =
-                call.os.fs.create(found.free(false)?, Kind::File(Content::Bytes(Vec::new())), permissions)?;
+            let (name, empty) = (found.free(false)?, Kind::File(Content::Bytes(Vec::new())));
+            let is_observed = super::logs::is_observed_name(call, name);
+            let inode = super::logs::change(call, is_observed, |fs| fs.create(name, empty, permissions))?;
             open_inode(call, Object::File { offset: 0 }, inode, flags)
         }
     };
@@ -202,8 +203,10 @@ fn open_regular(call: &mut Call<'_>, ino: Ino, flags: i32, writes: bool) -> Resu
             call.os.report.refuse(format!("an effect of writing {path}"));
         }
     }
-    if writes { fs.copy_up(ino) } else { fs.open(ino) }?;
-    let (had_data, file) = (fs.len(ino) > 0, open_inode(call, Object::File { offset: 0 }, ino, flags));
+    let is_observed = writes && super::logs::is_observed(call, &call.os.fs.path_text(ino));
+    super::logs::change(call, is_observed, |fs| if writes { fs.copy_up(ino) } else { fs.open(ino) })?;
+    let (had_data, file) =
+        (call.os.fs.len(ino) > 0, open_inode(call, Object::File { offset: 0 }, ino, flags));
     if flags & O_TRUNC != 0 {
         call.os.fs.set_len(ino, 0).inspect_err(|_| crate::descriptors::release(call.os, file))?;
         call.os.files.get_mut(file).has_truncated = had_data;

@@ -225,6 +225,10 @@ impl FileSystem {
         }
     }
 
+    pub(crate) fn has_awaited_syncs(&self) -> bool {
+        self.syncs.running.values().any(|sync| sync.is_awaited)
+    }
+
     pub(crate) fn have_ended(&self, syncs: &[SyncId]) -> bool {
         syncs.iter().all(|sync| !self.syncs.running.contains_key(sync))
     }

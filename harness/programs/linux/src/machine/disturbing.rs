@@ -1,5 +1,7 @@
 //! The faults that act on the calls and threads of a machine, and what they have done.
 
+use std::net::Ipv4Addr;
+
 use stormglass_core::random::Ratio;
 use stormglass_core::system::Preemption;
 
@@ -24,4 +26,16 @@ impl Machine {
         self.advance(host);
         preemption::set(&mut self.os, fault);
     }
+}
+
+/// Whether a sync that a program has begun is still in progress. A killed process does not end before it.
+#[must_use]
+pub fn awaits_syncs(machine: &Machine) -> bool {
+    machine.os.fs.has_awaited_syncs()
+}
+
+/// The number of open connections with a host.
+#[must_use]
+pub fn connections_with(machine: &Machine, peer: Ipv4Addr) -> usize {
+    machine.os.network.connections_with(&[peer]).len()
 }

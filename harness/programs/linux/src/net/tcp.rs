@@ -105,15 +105,19 @@ impl Network {
 
     /// Breaks all connections with these hosts, as a reset from outside does.
     pub fn reset(&mut self, peers: &[Ipv4Addr]) {
+        for socket in self.connections_with(peers) {
+            self.receive_reset(socket);
+        }
+    }
+
+    pub(crate) fn connections_with(&self, peers: &[Ipv4Addr]) -> Vec<Socket> {
         let is_meant = |ip| {
             self.wire
                 .host_with(ip)
                 .or_else(|| self.wire.neighbours.host_of(ip))
                 .is_some_and(|it| peers.contains(&it))
         };
-        for socket in self.connections_where(&|connection, _| is_meant(connection.remote.ip())) {
-            self.receive_reset(socket);
-        }
+        self.connections_where(&|connection, _| is_meant(connection.remote.ip()))
     }
 
     pub(crate) fn set_option(&mut self, socket: Socket, key: options::Key, value: i64) {

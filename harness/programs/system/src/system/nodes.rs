@@ -25,6 +25,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
 use stormglass_core::time::{Duration, Time};
+use stormglass_linux::internal::{awaits_syncs, connections_with};
 use stormglass_linux::{Command, Job, Machine};
 
 use crate::system::host::cluster_state::{ClusterState, wake_all};
@@ -71,7 +72,8 @@ impl ProgramNode {
     pub(crate) fn new(member: Member) -> ProgramNode {
         let (group, _) = member.layout.position(member.address.node().expect("this is a node"));
         let incarnation = Incarnation::new(Time::ZERO, &member.settings.groups[group]);
-        let service = Service { stage: Stage::Killed, needs_marker: false, incarnation, exits: (0, 0) };
+        let service =
+            Service { stage: Stage::Killed, needs_marker: false, incarnation, exits: (0, 0), restarts: 0 };
         ProgramNode {
             port: Port::new(&member),
             member,
@@ -136,6 +138,19 @@ impl ProgramNode {
         self.service.incarnation.is_ready && matches!(self.service.stage, Stage::Running(_))
     }
 
+    pub(crate) const fn is_running(&self) -> bool {
+        matches!(self.service.stage, Stage::Running(_))
+    }
+
+    /// Whether it listened when it became ready, and no longer does.
+    pub(crate) fn has_closed_ports(&self) -> bool {
+        !self.service.incarnation.ports.is_empty() && self.host.listening_ports().is_empty()
+    }
+
+    pub(crate) fn connections_with(&self, peer: Address) -> usize {
+        self.host.machine().map_or(0, |machine| connections_with(machine, ip_of(peer)))
+    }
+
     pub(crate) fn is_like_container(&self) -> bool {
         self.group().is_like_container()
     }
@@ -167,9 +182,14 @@ impl ProgramNode {
             {
                 format!("its next start, after {what}")
             }
-            (Stage::Killed | Stage::Stopping(_) | Stage::Rebooting | Stage::Before(Action::Boot), _) => {
-                "the next start of its program".to_owned()
-            }
+            (
+                Stage::Killed
+                | Stage::Dying
+                | Stage::Stopping(_)
+                | Stage::Rebooting
+                | Stage::Before(Action::Boot),
+                _,
+            ) => "the next start of its program".to_owned(),
             _ => "the set-up of its disk".to_owned(),
         };
         Some(Awaited { what, since: incarnation.began })
@@ -197,6 +217,13 @@ impl ProgramNode {
     }
 
     fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
+        if action == Action::Boot
+            && !cx.behaviours().kill_aborts_syncs
+            && self.host.machine().is_some_and(awaits_syncs)
+        {
+            self.service.stage = Stage::Dying;
+            return self.step(cx, |_| ());
+        }
         if matches!(action, Action::Boot | Action::Launch) && self.begin_reboot(cx) {
             return;
         }
@@ -243,7 +270,11 @@ impl ProgramNode {
             }
             cx.emit(Event::Ready);
             self.answer_clients(cx);
-            ClusterState::note(&self.member, cx, |reached| reached.was_ready = true);
+            let serves = self.service.incarnation.was_healthy || !self.service.incarnation.ports.is_empty();
+            ClusterState::note(&self.member, cx, |reached| {
+                reached.has_served |= serves && !reached.was_ready;
+                reached.was_ready = true;
+            });
             if !self.launch().once_ready.is_empty() {
                 wake_all(&self.member, cx.commons());
             }
@@ -254,7 +285,7 @@ impl ProgramNode {
 impl<S: HostSystem> Node<S> for ProgramNode {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
         self.join(cx);
-        self.service.exits = (0, 0);
+        (self.service.exits, self.service.restarts) = ((0, 0), 0);
         self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
@@ -264,6 +295,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         match message {
             _ if self.is_over(cx) => {}
             Message::Packet(packet) => {
+                self.service.incarnation.has_received = true;
                 if self.service.incarnation.is_ready && std::mem::take(&mut self.is_first_start) {
                     self.host.forget_obstacles();
                 }
@@ -296,6 +328,9 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         match result {
             _ if self.service.stage != Stage::SyncingMarker(sync) => {
                 self.step(cx, |input| input.machine.synced(sync, result));
+                if self.service.stage == Stage::Dying {
+                    self.proceed(Action::Boot, cx);
+                }
             }
             Ok(()) => {
                 self.service.needs_marker = false;
@@ -317,10 +352,13 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             (self.service.stage, self.service.incarnation) =
                 (Stage::Killed, Incarnation::new(cx.elapsed(), self.group()));
         }
+        let aborts_syncs = cx.behaviours().kill_aborts_syncs;
         self.step(cx, |input| match event {
             HostEvent::Killed => {
                 input.machine.kill(None, input.host);
-                input.machine.abort_syncs();
+                if aborts_syncs {
+                    input.machine.abort_syncs();
+                }
             }
             HostEvent::ShortIo { short, interrupted } => input.machine.set_short_io(short, interrupted),
             HostEvent::Preempt(fault) => input.machine.set_preemption(fault, input.host),

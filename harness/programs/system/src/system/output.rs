@@ -2,3 +2,4 @@
 
 pub(crate) mod evidence;
 pub(crate) mod text;
+pub(crate) mod uncaught;

@@ -143,3 +143,46 @@ fn groups_cannot_wait_for_each_other() {
     .unwrap();
     assert!(error.contains("these groups wait for each other: a, b"), "{error}");
 }
+
+#[test]
+fn a_job_that_fails_in_its_work_is_a_violation() {
+    let waiting = shell("web", "exec sleep 99", "depends-on.job = 'finished'");
+    for (script, others) in [("sleep 2; exit 1", ""), ("exit 1", &waiting)] {
+        let report = run(&format!("{FIXED}{}{others}", shell("job", script, "restart = 'no'")));
+        assert_eq!(violated(&report), ["keeps-running"], "{}", report.verdict);
+    }
+}
+
+#[test]
+fn a_server_that_ends_at_once_after_a_crash_has_not_finished() {
+    let crash = "fault = [{ at = '2s', lasts = '100ms', inject.crash.target = 'n1' }]";
+    let server = shell("db", "[ -e used ] && exit; touch used /tmp/well; sync; exec sleep 99", HEALTH);
+    assert_eq!(violated(&run(&format!("{crash}\n{server}restart = 'no'"))), ["keeps-running"]);
+}
+
+#[test]
+fn services_are_counted_whatever_the_checks_are() {
+    let groups = [
+        shell("db", "echo up; [ {index} = 0 ] && sleep 99", "ready = 'up'").replace("nodes = 1", "nodes = 2"),
+        shell("job", "true", "restart = 'no'"),
+    ];
+    let report = run(&format!("{FIXED}checks = ['becomes-ready']\n{}", groups.concat()));
+    let counts = report.figures.iter().filter(|it| it.name.starts_with("service "));
+    assert_eq!(
+        Vec::from_iter(counts.map(|it| format!("{} {}", it.name, it.value))),
+        [
+            "service db: members running at the end judged 1",
+            "service db: members running at the end excused 1",
+            "service job: jobs finished judged 1"
+        ]
+    );
+}
+
+#[test]
+fn the_warm_up_of_a_storm_lasts_until_ready_matches() {
+    for (start, expected) in [("0.1", "1.000s"), ("7.5", "12.000s")] {
+        let group = shell("db", &format!("sleep {start}; echo up; exec sleep 999"), "ready = 'up'");
+        let case = prepare(&format!("phases.chaos = '2s'\nnemesis = {{}}\n{group}")).unwrap();
+        assert_eq!(case.start(Seed(0)).unwrap().0.timeline.warm_up.to_string(), expected);
+    }
+}

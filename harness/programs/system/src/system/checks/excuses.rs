@@ -1,6 +1,6 @@
-//! Completes the facts of an exit or a forbidden line with what only a monitor knows: the faults of the disk.
+//! Completes the facts of an exit or a forbidden line with what only a monitor knows: the faults, and what other nodes have done.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::end_of_reaction;
@@ -10,53 +10,67 @@ use stormglass_core::time::{Duration, Time};
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
-use crate::system::host::exits::{ExitFacts, LastDiskError, Meaning};
+use crate::system::host::exits::{Excuse, ExitFacts, LastDiskError, Meaning};
 
 /// A program may react to an error of its disk for this long.
 const REACTION: Duration = Duration::from_secs(5);
 
-/// The errors of disks so far, and the events that one check has judged and excused.
+/// What has happened so far, and the events that one check has judged and excused.
 #[derive(Clone)]
 pub(crate) struct Excuses {
-    last_errors: BTreeMap<NodeId, Time>,
+    is_set_up: bool,
+    has_changes: bool,
+    exited: BTreeSet<NodeId>,
     pub(crate) coverage: Coverage,
 }
 
 impl Excuses {
     pub(crate) const fn new() -> Excuses {
-        Excuses { last_errors: BTreeMap::new(), coverage: Coverage::new(Coverage::EVENTS, 0, 0) }
+        Excuses {
+            is_set_up: false,
+            has_changes: false,
+            exited: BTreeSet::new(),
+            coverage: Coverage::new(Coverage::EVENTS, 0, 0),
+        }
     }
 
     /// Takes each event of a node. `offence` has its facts, if the check forbids it. Returns whether it is a violation.
     pub(crate) fn judge(
         &mut self,
-        (at, node, event): (Time, NodeId, &Event),
+        seen: (Time, NodeId, &Event),
         offence: Option<ExitFacts>,
         world: &dyn View<impl CheckedSystem>,
     ) -> bool {
-        if matches!(event, Event::DiskFailed) {
-            self.last_errors.insert(node, at);
-        }
-        let is_excused = offence.is_some_and(|facts| {
-            let age = |_| {
-                if at <= self.end_of_reaction(node, world) {
-                    LastDiskError::Recent
-                } else {
-                    LastDiskError::Old
-                }
-            };
-            let facts = ExitFacts {
-                is_disk_damaged: world.is_damaged(node),
-                disk_error: facts.disk_error.map(age),
-                ..facts
-            };
-            matches!(facts.meaning(), Meaning::Excused(_))
-        });
+        let is_excused = self.excuse(seen, offence, world).is_some();
         self.coverage.count(!is_excused) && offence.is_some()
     }
 
-    fn end_of_reaction(&self, node: NodeId, world: &dyn View<impl CheckedSystem>) -> Time {
-        let end = |&error| end_of_reaction(&world.disturbances(), node, error, REACTION);
-        self.last_errors.get(&node).map_or(Time::ZERO, end)
+    /// The same, but returns what excuses the offence.
+    pub(crate) fn excuse(
+        &mut self,
+        (at, node, event): (Time, NodeId, &Event),
+        offence: Option<ExitFacts>,
+        world: &dyn View<impl CheckedSystem>,
+    ) -> Option<Excuse> {
+        match event {
+            Event::SetUp => self.is_set_up = true,
+            Event::Change(..) => self.has_changes = true,
+            Event::Exited { .. } if self.is_set_up => _ = self.exited.insert(node),
+            _ => {}
+        }
+        let (facts, faults) = (offence?, world.disturbances());
+        let is_old =
+            facts.disk_error_at.is_some_and(|error| at > end_of_reaction(&faults, node, error, REACTION));
+        let facts = ExitFacts {
+            is_disk_damaged: world.is_damaged(node),
+            disk_error: if is_old { Some(LastDiskError::Old) } else { facts.disk_error },
+            is_undisturbed: self.is_set_up
+                && !self.has_changes
+                && faults.is_empty()
+                && !world.loses_messages()
+                && self.exited.iter().all(|&other| other == node),
+            ..facts
+        };
+        if let Meaning::Excused(excuse) = facts.meaning() { Some(excuse) } else { None }
     }
 }

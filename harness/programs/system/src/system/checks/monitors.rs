@@ -5,7 +5,7 @@
 //! | `linearizable`, `recovers` | The same as for any store. Other workloads have other checks in place of the first. |
 //! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and locks are not only refused. If one kind never succeeds, the run is undecided, and the report has its most frequent error. |
 //! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, one of the reads with which the clients end succeeds. Otherwise lost writes would go unnoticed, and the run is undecided. |
-//! | `keeps-running` | A program exits only within 5 seconds of a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or a programming error in the log, such as a null pointer or an index out of bounds. |
+//! | `keeps-running` | A program exits only in reaction to a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The same holds if a child process aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or an uncaught programming error, such as a null pointer or an index out of bounds. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
 //! | `becomes-ready` | The pattern `ready` matches, and a node that was ready is so again after faults, exits and restarts. Otherwise the run is undecided, and the report has the end of its log. Without a pattern, a node that never listens causes a warning. |
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
@@ -14,7 +14,9 @@
 //! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
 //! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
-//! | `limits` | Programs can start: one that exits before it was ever ready ends the run at once. Also, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
+//! | `limits` | Programs can start: a server that exits before it was ever ready ends the run at once. Also, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
+
+use std::sync::Arc;
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
@@ -32,6 +34,7 @@ use super::last_words::LastWords;
 use super::progress::FaultsMeetClients;
 use super::readiness::BecomesReady;
 use super::roles::RolesAreBounded;
+use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
 use crate::system::host::event::Event;
@@ -52,11 +55,15 @@ pub(crate) const CONTINUING: &[&str] =
     &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS, COMMANDS_SUCCEED, assertions::CHECK];
 
 /// The monitors that have something to judge with these settings; all of them without settings.
-pub(crate) fn of<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Monitor<S>>> {
+pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dyn Monitor<S>>> {
     let mut monitors: Vec<Box<dyn Monitor<S>>> = vec![
         Box::new(KeepsRunning(Excuses::new(), LastWords::default())),
         Box::new(BecomesReady::new(settings)),
-        Box::new(Limits { warnings: Warnings::new(settings), messages: None }),
+        Box::new(Limits {
+            warnings: Warnings::new(settings),
+            services: Services::new(settings),
+            messages: None,
+        }),
     ];
     let is_listed = settings.groups.is_empty();
     if is_listed || settings.groups.iter().any(|group| !group.never.is_empty()) {
@@ -111,10 +118,13 @@ impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
         let offence = if let Event::Exited { facts, .. } = event { Some(*facts) } else { None };
         match (self.0.judge((at, node, event), offence, world), event, self.1.observe(at, node, event)) {
-            (true, Event::Exited { what, evidence, .. }, Some(details)) => violation(
+            (true, Event::Exited { what, evidence, facts }, Some(details)) => violation(
                 KEEPS_RUNNING,
                 at,
-                format!("on {node}, {what}, and no fault explains it"),
+                match facts.restart.is_some() && !facts.has_restarts_left {
+                    true => format!("on {node}, {what}, and stays down because it has no restarts left"),
+                    false => format!("on {node}, {what}, and no fault explains it"),
+                },
                 evidence.quoted(),
                 &details,
             ),
@@ -233,10 +243,11 @@ impl<S: CheckedSystem> Monitor<S> for ReadableAnswers {
     }
 }
 
-/// Ends a run that cannot continue, and collects the warnings and the messages of Maelstrom.
+/// Ends a run that cannot continue, and collects the warnings, the counts of services and the messages of Maelstrom.
 #[derive(Clone)]
 struct Limits {
     warnings: Warnings,
+    services: Services,
     messages: Option<Figure>,
 }
 
@@ -256,22 +267,30 @@ impl<S: CheckedSystem> Monitor<S> for Limits {
         LIMITS
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _: &dyn View<S>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
+        self.services.observe(at, node, event, world);
         self.observe(at, node.into(), event)
     }
 
     fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
+        self.services.observe_client(client, event);
         self.observe(at, client.into(), event)
     }
 
     fn on_end(&mut self, _: Time, world: &dyn View<S>) -> Verdict {
         let ports = world.cluster().nodes().iter().filter_map(|&node| world.node(node)?.port());
         self.warnings.finish(world);
+        self.services.finish(world);
         self.messages = port::figures(ports);
         Verdict::Ok
     }
 
     fn figures(&self) -> Vec<Figure> {
-        self.warnings.figures().into_iter().chain(self.messages.clone()).collect()
+        self.warnings
+            .figures()
+            .into_iter()
+            .chain(self.services.figures())
+            .chain(self.messages.clone())
+            .collect()
     }
 }

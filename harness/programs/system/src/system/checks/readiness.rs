@@ -160,7 +160,8 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                 (false, false) => {
                     Verdict::unknown(self.check(), format!("{why}\n{}", node.evidence().text()))
                 }
-                _ => Verdict::Ok,
+                (true, false) => continue,
+                (false, true) => Verdict::Ok,
             };
         }
         Verdict::Ok

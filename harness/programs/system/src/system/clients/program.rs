@@ -12,7 +12,7 @@ use super::protocol::{NOT_A_NUMBER, complete, resolve};
 use crate::system::host::context::Cx;
 use crate::system::host::driver::{HostDriver, ProcessEvent};
 use crate::system::host::event::{Event, Timer};
-use crate::system::host::exits::{ExitFacts, Meaning};
+use crate::system::host::exits::{Announced, ExitFacts, Meaning};
 use crate::system::host::member::Member;
 use crate::system::output::text::excerpt;
 use crate::system::settings::launch::Launch;
@@ -109,8 +109,13 @@ impl ClientProgram {
     fn exited(&mut self, exit: Exit, launch: &Launch, cx: &mut Cx<'_>) {
         self.job = None;
         let (what, evidence) = (format!("`{}` {exit}", launch.command.name), self.host.take_evidence());
-        let is_allowed = std::mem::take(&mut self.has_announced_exit) || launch.allows(exit);
-        let facts = ExitFacts { exit: Some(exit), is_allowed, ..ExitFacts::default() };
+        let announced = std::mem::take(&mut self.has_announced_exit).then_some(Announced::InLastLines);
+        let facts = ExitFacts {
+            exit: Some(exit),
+            is_allowed: launch.allows(exit),
+            announced,
+            ..ExitFacts::default()
+        };
         if facts.meaning() == Meaning::Unexplained {
             let cure =
                 "a client must answer `fail` or `info` after an error, unless `may-exit` allows the exit";

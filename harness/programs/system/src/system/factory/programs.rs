@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize, Serializer};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::internal::CheckFacts;
 use stormglass_core::internal::event::{DetailsOf, Traced};
+use stormglass_core::internal::{CheckFacts, ConnectionsOf};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
@@ -90,6 +90,8 @@ impl System for Programs {
         Traced::Event(event) => event.details(),
     });
     const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
+    const CONNECTIONS: Option<ConnectionsOf<ProgramNode>> =
+        Some(ConnectionsOf(ProgramNode::connections_with));
     const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
     const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
 

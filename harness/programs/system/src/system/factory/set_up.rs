@@ -3,6 +3,9 @@
 //! If a scenario with containers, health checks, `depends-on`, `once-ready` or assertions leaves `phases.warm-up` at its default, and has no faults or changes
 //! at fixed times, the nodes boot once without faults. The warm-up is then a quarter longer than the time until the last of them became ready or finished, and two seconds
 //! more. The settle phase is as long, and lets each health check run twice. If the set-up of another seed takes longer, its faults wait.
+//!
+//! A storm whose groups have only a pattern `ready` is measured in the same way. It keeps the default warm-up if that is long enough, or if its
+//! nodes do not become ready, which its runs then report. Its faults do not wait.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -45,26 +48,56 @@ static KNOWN: Mutex<BTreeMap<String, Result<Duration, Problem>>> = Mutex::new(BT
 pub(crate) fn complete(closed: &mut Scenario) -> Result<(), Problem> {
     let (programs, mut scenario) = (Programs::read(&closed.params)?, closed.open()?);
     let has_commands = add_commands(&programs, &mut scenario)?;
-    let is_measured = scenario.phases.warm_up == Phases::default().warm_up
-        && scenario.faults.is_empty()
-        && programs.settings.changes.is_empty();
+    let is_measured = is_measured(&programs, &scenario);
     if is_measured {
-        let warm_up = SECOND * ((duration(&scenario)?.as_millis() * 5 / 4).div_ceil(1_000) + 2);
-        let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
-        if scenario.phases.settle == Phases::default().settle {
-            scenario.phases.settle =
-                checks.map(|check| check.interval * 2 + SECOND).fold(warm_up.max(SECOND * 10), Duration::max);
-        }
-        scenario.phases.warm_up = warm_up;
-        if let Some(Value::Table(client)) = scenario.params.get_mut("client") {
-            client.entry("wait").or_insert(warm_up.max(SECOND * 5).to_string().into());
-        }
+        fit_phases(&programs, duration(&scenario)?, &mut scenario);
     }
     if is_measured || has_commands {
         set(&mut scenario.params, "holds-faults", true.into());
     }
     *closed = scenario.into();
     Ok(())
+}
+
+/// The same for a scenario whose nodes share no state.
+pub(crate) fn fit_to_patterns(closed: &mut Scenario) -> Result<(), Problem> {
+    if closed.nemesis.is_none() || closed.phases.warm_up != Phases::default().warm_up {
+        return Ok(());
+    }
+    // Later steps report the mistakes of the settings.
+    let Ok(programs) = Programs::read(&closed.params) else { return Ok(()) };
+    let mut scenario = closed.open()?;
+    let mut modes = scenario.modes.values().flat_map(BTreeMap::values);
+    if is_measured(&programs, &scenario)
+        && modes.all(|mode| mode.fault.is_empty() && mode.change.is_empty())
+        && programs.settings.groups.iter().any(|group| group.ready.is_some())
+        && let Ok(start) = duration(&scenario)
+        && start >= scenario.phases.warm_up
+    {
+        fit_phases(&programs, start, &mut scenario);
+        *closed = scenario.into();
+    }
+    Ok(())
+}
+
+fn is_measured(programs: &Programs, scenario: &OpenScenario) -> bool {
+    scenario.phases.warm_up == Phases::default().warm_up
+        && scenario.faults.is_empty()
+        && programs.settings.changes.is_empty()
+}
+
+/// `start` is the time that the nodes take to start.
+fn fit_phases(programs: &Programs, start: Duration, scenario: &mut OpenScenario) {
+    let warm_up = SECOND * ((start.as_millis() * 5 / 4).div_ceil(1_000) + 2);
+    let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
+    if scenario.phases.settle == Phases::default().settle {
+        scenario.phases.settle =
+            checks.map(|check| check.interval * 2 + SECOND).fold(warm_up.max(SECOND * 10), Duration::max);
+    }
+    scenario.phases.warm_up = warm_up;
+    if let Some(Value::Table(client)) = scenario.params.get_mut("client") {
+        client.entry("wait").or_insert(warm_up.max(SECOND * 5).to_string().into());
+    }
 }
 
 fn set(params: &mut Table, key: &str, value: Value) {
@@ -181,6 +214,15 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
             // The runs will report it.
             Some(Verdict::Violated(_)) => return Ok(now.since(Time::ZERO)),
             _ => {}
+        }
+        let is_ready = |&id| {
+            run.world_mut().node_mut(id).is_some_and(|it| it.counts_as_ready() || !it.has_ready_pattern())
+        };
+        if !programs.settings.promises.shares_state
+            && !has_commands
+            && plan.cluster.nodes().iter().all(is_ready)
+        {
+            return Ok(now.since(Time::ZERO));
         }
         let state: &mut ClusterState = run.world_mut().commons().state();
         if std::mem::replace(&mut progress, state.progress) != progress {

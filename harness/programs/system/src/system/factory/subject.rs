@@ -163,6 +163,8 @@ impl Subject for AnyWorkload {
         let promises = Settings::read(&scenario.params).and_then(|settings| Promises::new(&settings));
         if promises.is_ok_and(|it| it.shares_state || it.workload == WorkloadKind::Commands) {
             set_up::complete(&mut scenario)?;
+        } else {
+            set_up::fit_to_patterns(&mut scenario)?;
         }
         keep_clients_alive(&mut scenario)?;
         AnyWorkload::with_settings(&scenario.params).case(&scenario)

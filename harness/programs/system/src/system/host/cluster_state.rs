@@ -37,6 +37,8 @@ pub(crate) struct Reached {
     pub(crate) has_started: bool,
     pub(crate) was_ready: bool,
     pub(crate) has_listened: bool,
+    /// Whether it had a port or had passed a health check when it first became ready.
+    pub(crate) has_served: bool,
     pub(crate) has_finished: bool,
     /// How many of the commands in `once-ready` it has run.
     pub(crate) steps: usize,
@@ -115,6 +117,7 @@ impl ClusterState {
         match what {
             Dependency::Started => reached.has_started,
             Dependency::Ready => reached.was_ready || reached.has_finished,
+            Dependency::Healthy => reached.was_ready,
             _ => reached.has_finished,
         }
     }

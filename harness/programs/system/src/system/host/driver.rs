@@ -312,6 +312,9 @@ impl HostDriver {
             Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
                 "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
             ))),
+            Notice::SparedLog(log) => cx.emit(Event::Warning(format!(
+                "`full-disk` has spared {log}, because the checks read it; to let its writes fail, exclude it in `logs`"
+            ))),
             Notice::Unpreempted(program) => cx.emit(Event::Warning(format!(
                 "`preempt` misses most code of {}, which has neither unwind tables nor symbols, or checks its own bytes",
                 printable(program.as_bytes())

@@ -1,33 +1,59 @@
 //! Decides what the exit of a process means.
 //!
 //! A host collects the facts, and acts on their meaning. It does not know the faults of its disk, so a monitor adds those and asks again for the verdict.
+//!
+//! | the end of the process | a recent disk error excuses it | `restart` excuses it | a line of `may-exit` excuses it |
+//! |---|---|---|---|
+//! | a status, or an uncaught error of a connection | yes | yes | yes |
+//! | another uncaught exception | yes | during the set-up, or after a fault, a change or another node's exit | yes |
+//! | a panic, a failed assertion, `SIGABRT` | yes | no | if it is among the last lines |
+//! | a programming error, such as an index out of bounds | no | no | if it is part of the report |
+//! | `SIGSEGV`, `SIGBUS`, `SIGILL`, `SIGFPE` | no | no | no |
+//!
+//! A status in `may-exit` and a disk that a fault has damaged excuse every exit. The report names each excused exit, with its reason and its last line.
+//!
+//! A disk error is recent for 5 seconds, not counting faults that hold the node up. It stays so while the program has not become ready, if the last
+//! lines name the error, and for the 10 seconds in which a program may stop after the error has ended one of its processes.
 
+use stormglass_core::time::Time;
 use stormglass_files::programs::Restart;
 use stormglass_linux::Exit;
 
-/// `SIGABRT`, and the statuses with which a shell reports that signal and `SIGSEGV`.
-const CRASHES: [Exit; 3] = [Exit::Signal(6), Exit::Status(134), Exit::Status(139)];
+use crate::system::output::uncaught::Uncaught;
+
+const ABORT: Exit = Exit::Signal(6);
 
 /// All that decides the meaning of an exit. By default, nothing excuses it.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct ExitFacts {
     /// `None` for a set-up command, whose status does not matter, and for a forbidden line.
     pub(crate) exit: Option<Exit>,
-    /// Whether `may-exit` has its status, or a line that it has logged.
+    /// Whether `may-exit` has its status.
     pub(crate) is_allowed: bool,
+    /// Where it has last logged a line of `may-exit`.
+    pub(crate) announced: Option<Announced>,
     /// The policy of its group, if the exit ends the node's program.
     pub(crate) restart: Option<Restart>,
     pub(crate) has_restarts_left: bool,
-    /// Whether another group waits for its end, or it has never served.
+    /// Whether another group waits for its end, or nothing shows it to be a server.
     pub(crate) is_job: bool,
     /// Whether it was still starting for the first time, and has met no fault of its host.
     pub(crate) is_first_start: bool,
-    /// Whether it has just logged a panic.
-    pub(crate) has_panicked: bool,
-    /// Whether it has logged a programming error after an error of its disk.
-    pub(crate) has_programming_error: bool,
+    /// Whether the set-up has ended, and nothing has happened to any host that could cause an error.
+    pub(crate) is_undisturbed: bool,
+    pub(crate) uncaught: Option<Uncaught>,
+    /// When the disk has last failed, if only its age decides whether that error is recent.
+    pub(crate) disk_error_at: Option<Time>,
     pub(crate) disk_error: Option<LastDiskError>,
     pub(crate) is_disk_damaged: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Announced {
+    Earlier,
+    InLastLines,
+    /// In the report of an exception or a panic.
+    InReport,
 }
 
 /// The last error of the disk since the program started.
@@ -60,23 +86,47 @@ pub(crate) enum Excuse {
     RestartPolicy,
 }
 
+impl Excuse {
+    pub(crate) const fn reason(self) -> &'static str {
+        match self {
+            Excuse::DamagedDisk => "a fault has damaged its disk",
+            Excuse::MayExit => "`may-exit` allows it",
+            Excuse::DiskError => "it follows an error of its disk",
+            Excuse::RepeatedJob => "`restart` repeats the job",
+            Excuse::RestartPolicy => "`restart` allows it",
+        }
+    }
+}
+
 impl ExitFacts {
     /// The first rule that applies decides.
     pub(crate) fn meaning(&self) -> Meaning {
         let is_success = self.exit == Some(Exit::Status(0));
         let is_done = is_success && self.is_job;
-        let is_fault = self.exit.is_some_and(Exit::is_fault);
-        // No error of the disk explains a wrong instruction or address, or a programming error.
-        let disk_error = self.disk_error.filter(|_| !is_fault && !self.has_programming_error);
-        let has_crashed =
-            is_fault || self.has_panicked || self.exit.is_some_and(|exit| CRASHES.contains(&exit));
-        let may_restart = self.has_restarts_left && !has_crashed;
+        // A shell adds 128 to the signal that has killed its command.
+        let exit = self.exit.map(|exit| match exit {
+            Exit::Status(status @ 129..) => Exit::Signal(status - 128),
+            other => other,
+        });
+        let is_fault = exit.is_some_and(Exit::is_fault);
+        let is_bug = is_fault || self.uncaught == Some(Uncaught::ProgrammingError);
+        let has_crashed = is_bug
+            || self.uncaught == Some(Uncaught::Panic)
+            || exit == Some(ABORT) && self.uncaught != Some(Uncaught::NetworkError);
+        let is_announced = self.announced.is_some_and(|place| match place {
+            Announced::Earlier => !has_crashed,
+            Announced::InLastLines => !is_bug,
+            Announced::InReport => !is_fault,
+        });
+        let lacks_cause =
+            self.uncaught == Some(Uncaught::Exception) && self.is_undisturbed && !self.is_first_start;
+        let may_restart = self.has_restarts_left && !has_crashed && !lacks_cause;
+        let disk_error = self.disk_error.filter(|_| !is_bug);
         match (self.restart, disk_error) {
             (Some(Restart::No | Restart::OnFailure), _) if is_done => Meaning::Finished,
             _ if self.is_disk_damaged => Meaning::Excused(Excuse::DamagedDisk),
-            _ if self.is_allowed => Meaning::Excused(Excuse::MayExit),
+            _ if self.is_allowed || is_announced => Meaning::Excused(Excuse::MayExit),
             (_, Some(LastDiskError::Recent)) => Meaning::Excused(Excuse::DiskError),
-            (_, Some(LastDiskError::Old)) => Meaning::Unexplained,
             (Some(Restart::Always), _) if is_done => Meaning::Excused(Excuse::RepeatedJob),
             (Some(Restart::Always), _) if may_restart => Meaning::Excused(Excuse::RestartPolicy),
             (Some(Restart::OnFailure), _) if may_restart && !is_success => {
@@ -102,6 +152,9 @@ mod tests {
         let [never, on_failure, always] = [Restart::No, Restart::OnFailure, Restart::Always]
             .map(|policy| ExitFacts { restart: Some(policy), ..plain });
         let after_error = ExitFacts { disk_error: Some(LastDiskError::Recent), ..plain };
+        let bug = Some(Uncaught::ProgrammingError);
+        let raised = ExitFacts { uncaught: Some(Uncaught::Exception), ..always };
+        let announced = |place| ExitFacts { announced: Some(place), ..plain };
         let done = |facts| ExitFacts { exit: success, is_job: true, ..facts };
         for (facts, meaning) in [
             (plain, Unexplained),
@@ -115,15 +168,25 @@ mod tests {
             (ExitFacts { exit: segv, is_disk_damaged: true, ..plain }, Excused(DamagedDisk)),
             (after_error, Excused(DiskError)),
             (ExitFacts { exit: None, ..after_error }, Excused(DiskError)),
-            (ExitFacts { exit: abort, has_panicked: true, ..after_error }, Excused(DiskError)),
+            (ExitFacts { exit: abort, uncaught: Some(Uncaught::Panic), ..after_error }, Excused(DiskError)),
             (ExitFacts { exit: segv, ..after_error }, Unexplained),
-            (ExitFacts { has_programming_error: true, ..after_error }, Unexplained),
-            (ExitFacts { disk_error: Some(LastDiskError::Old), ..always }, Unexplained),
+            (ExitFacts { uncaught: bug, ..after_error }, Unexplained),
+            (ExitFacts { disk_error: Some(LastDiskError::Old), ..never }, Unexplained),
+            (ExitFacts { disk_error: Some(LastDiskError::Old), ..always }, Excused(RestartPolicy)),
+            (ExitFacts { uncaught: bug, ..always }, Unexplained),
+            (raised, Excused(RestartPolicy)),
+            (ExitFacts { is_undisturbed: true, ..raised }, Unexplained),
+            (announced(Announced::Earlier), Excused(MayExit)),
+            (ExitFacts { exit: abort, ..announced(Announced::Earlier) }, Unexplained),
+            (ExitFacts { exit: abort, ..announced(Announced::InLastLines) }, Excused(MayExit)),
+            (ExitFacts { uncaught: bug, ..announced(Announced::InLastLines) }, Unexplained),
+            (ExitFacts { uncaught: bug, ..announced(Announced::InReport) }, Excused(MayExit)),
+            (ExitFacts { exit: segv, ..announced(Announced::InReport) }, Unexplained),
             (on_failure, Excused(RestartPolicy)),
             (ExitFacts { exit: success, ..on_failure }, Unexplained),
             (ExitFacts { exit: success, ..always }, Excused(RestartPolicy)),
             (ExitFacts { has_restarts_left: false, ..always }, Unexplained),
-            (ExitFacts { has_panicked: true, ..always }, Unexplained),
+            (ExitFacts { uncaught: Some(Uncaught::Panic), ..always }, Unexplained),
             (ExitFacts { exit: abort, ..always }, Unexplained),
             (ExitFacts { exit: segv, ..on_failure }, Unexplained),
             (ExitFacts { exit: Some(Exit::Status(139)), ..always }, Unexplained),

@@ -82,7 +82,8 @@ impl ProgramNode {
                 self.probes.failures += 1;
                 if self.launch().health.as_ref().is_some_and(|check| self.probes.failures == check.retries) {
                     self.service.incarnation.is_ready = false;
-                    cx.emit(Event::Unhealthy(why));
+                    cx.emit(Event::Unhealthy(why.clone()));
+                    self.fail_dependents(&why, cx);
                 }
             }
         }

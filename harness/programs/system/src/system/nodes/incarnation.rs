@@ -1,20 +1,28 @@
 //! What a node has observed of its program, from one start to the next exit.
 
+use std::collections::VecDeque;
+
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::Exit;
-use stormglass_subject::internal::log_lines;
+use stormglass_linux::net::Errno;
 
 use crate::system::host::context::Cx;
 use crate::system::host::event::Event;
-use crate::system::host::exits::{ExitFacts, LastDiskError};
+use crate::system::host::exits::{Announced, ExitFacts, LastDiskError};
 use crate::system::host::triggers::RecentLines;
+use crate::system::output::uncaught;
 use crate::system::settings::group::Group;
+
+/// A program may take this long to stop. After `SIGTERM`, it is then killed.
+pub(super) const TIME_TO_STOP: Duration = Duration::from_secs(10);
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
 
 /// A line explains an exit that follows within this time.
 const LAST_WORDS: Duration = Duration::from_secs(1);
+/// Go prints the stacks of all its threads after some messages.
+const MOST_LINES: usize = 10_000;
 
 /// What has happened since the last start.
 #[derive(Clone, Debug)]
@@ -25,11 +33,15 @@ pub(crate) struct Incarnation {
     /// The ports on which the host listened when the program became ready.
     pub(crate) ports: Vec<u16>,
     /// When it last reported an error of its disk.
-    pub(crate) disk_failed: Option<Time>,
-    /// Whether it has printed a programming error.
-    is_buggy: bool,
-    /// When it has last printed such an error, or a panic.
-    panicked: Option<Time>,
+    disk_reported: Option<Time>,
+    /// When it last got one.
+    disk_failed: Option<Time>,
+    /// When such an error has last ended one of its processes.
+    began_to_stop: Option<Time>,
+    /// Its last line, and those shortly before it.
+    last_lines: VecDeque<(Time, String)>,
+    /// Whether another host has sent it a packet.
+    pub(crate) has_received: bool,
     /// Whether a health check has passed.
     pub(crate) was_healthy: bool,
     pub(crate) has_announced_exit: bool,
@@ -47,8 +59,10 @@ impl Incarnation {
             is_ready: false,
             ports: Vec::new(),
             disk_failed: None,
-            is_buggy: false,
-            panicked: None,
+            disk_reported: None,
+            began_to_stop: None,
+            last_lines: VecDeque::new(),
+            has_received: false,
             was_healthy: false,
             has_announced_exit: false,
             is_detached: false,
@@ -58,18 +72,24 @@ impl Incarnation {
 
     /// Reports an error of the disk, unless it follows another one closely.
     pub(super) fn note_disk_error(&mut self, cx: &mut Cx<'_>) {
-        if self.disk_failed.is_none_or(|last| cx.elapsed().since(last) >= REPORT_EVERY) {
-            self.disk_failed = Some(cx.elapsed());
+        self.disk_failed = Some(cx.elapsed());
+        if self.disk_reported.is_none_or(|last| cx.elapsed().since(last) >= REPORT_EVERY) {
+            self.disk_reported = self.disk_failed;
             cx.emit(Event::DiskFailed);
         }
     }
 
-    /// Notes whether a line of the log shows a programming error.
-    pub(super) fn note_line(&mut self, line: &str, group: &Group, now: Time) {
-        if group.restart.is_some() && log_lines::is_panic(line) {
-            self.panicked = Some(now);
+    pub(super) fn note_line(&mut self, line: &str, now: Time) {
+        let old = self.last_lines.partition_point(|&(at, _)| now.since(at) > LAST_WORDS);
+        self.last_lines.drain(..old.max(self.last_lines.len().saturating_sub(MOST_LINES)));
+        self.last_lines.push_back((now, line.to_owned()));
+    }
+
+    /// Another process than the first has crashed.
+    pub(super) fn note_crash(&mut self, now: Time) {
+        if self.disk_failed.is_some_and(|at| now.since(at) <= LAST_WORDS) {
+            self.began_to_stop = Some(now);
         }
-        self.is_buggy |= self.disk_failed.is_some() && log_lines::is_programming_error(line);
     }
 
     /// A process that has no parent has ended, and others remain. Tells what has happened if it was the server, and they are its helpers.
@@ -85,38 +105,50 @@ impl Incarnation {
         group.never.iter().find(|pattern| pattern.matches(line)).map(|pattern| Event::Forbidden {
             pattern: pattern.to_string(),
             line: line.to_owned(),
-            facts: self.disk_facts(None),
+            facts: self.disk_facts(None, self.last_lines.back().map_or(self.began, |&(at, _)| at)),
         })
     }
 
     /// The facts for the exit of a process of the program.
     pub(super) fn exit_facts(&self, exit: Option<Exit>, group: &Group, now: Time) -> ExitFacts {
+        let (launch, (lines, report)) = (group.launch(), self.last_words(exit, now));
+        let announced = match lines.iter().rposition(|line| launch.announces_exit(line)) {
+            Some(index) if report.is_some_and(|it| it.start <= index) => Some(Announced::InReport),
+            Some(_) => Some(Announced::InLastLines),
+            None => self.has_announced_exit.then_some(Announced::Earlier),
+        };
+        let is_starting =
+            (group.ready.is_some() || launch.health.is_some()) && !self.is_ready && !self.was_healthy;
+        let still_reacts = is_starting
+            || self.began_to_stop.is_some_and(|at| now.since(at) <= TIME_TO_STOP)
+            || lines
+                .iter()
+                .any(|line| uncaught::names(line, Errno::EIO) || uncaught::names(line, Errno::ENOSPC));
         ExitFacts {
-            is_allowed: self.has_announced_exit || exit.is_some_and(|exit| group.launch().allows(exit)),
-            has_panicked: self.panicked.is_some_and(|at| now.since(at) < LAST_WORDS),
-            ..self.disk_facts(exit)
-        }
-    }
-
-    /// A log line excuses any later exit, also a crash that has nothing to do with it.
-    pub(super) fn warn_of_excused_crash(&self, exit: Option<Exit>, group: &Group, cx: &mut Cx<'_>) {
-        if let Some(exit) =
-            exit.filter(|&it| self.has_announced_exit && it.is_fault() && !group.launch().allows(it))
-        {
-            cx.emit(Event::Warning(format!(
-                "`{}` {exit}, and only an earlier line that matches `may-exit.lines` excuses that",
-                group.name
-            )));
+            is_allowed: exit.is_some_and(|exit| launch.allows(exit)),
+            announced,
+            disk_error_at: self.disk_failed.filter(|_| !still_reacts),
+            ..self.disk_facts(exit, now)
         }
     }
 
     /// The facts for a test command or a forbidden line, which only a fault of the disk can excuse.
-    pub(super) fn disk_facts(&self, exit: Option<Exit>) -> ExitFacts {
+    pub(super) fn disk_facts(&self, exit: Option<Exit>, now: Time) -> ExitFacts {
         ExitFacts {
             exit,
             disk_error: self.disk_failed.map(|_| LastDiskError::Recent),
-            has_programming_error: self.is_buggy,
+            disk_error_at: self.disk_failed,
+            uncaught: self.last_words(exit, now).1.map(|report| report.kind),
             ..ExitFacts::default()
         }
+    }
+
+    /// The lines that belong to an exit, and the report in them. After a fatal one, a runtime may still wait for its threads.
+    fn last_words(&self, exit: Option<Exit>, now: Time) -> (Vec<&str>, Option<uncaught::Report>) {
+        let lines = Vec::from_iter(self.last_lines.iter().map(|(_, line)| &line[..]));
+        let report = uncaught::report(&lines, exit);
+        let longest = if report.is_some_and(|it| it.is_fatal) { TIME_TO_STOP } else { LAST_WORDS };
+        let are_recent = self.last_lines.back().is_some_and(|&(at, _)| now.since(at) <= longest);
+        if are_recent { (lines, report) } else { (Vec::new(), None) }
     }
 }

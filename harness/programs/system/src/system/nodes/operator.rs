@@ -4,16 +4,13 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_linux::{Exit, Job};
 
 use super::ProgramNode;
-use super::incarnation::Incarnation;
+use super::incarnation::{Incarnation, TIME_TO_STOP};
 use super::schedule::{schedule, version_at};
 use super::service::{Action, Stage};
 use crate::system::host::context::Cx;
 use crate::system::host::driver::HostDriver;
 use crate::system::host::event::{Event, Progress, Timer};
 use crate::system::settings::changes::{Step, Target};
-
-/// A program that has not ended this long after `SIGTERM` is killed.
-const TIME_TO_STOP: Duration = Duration::from_secs(10);
 
 /// The changes that a node still has to do.
 #[derive(Clone, Default)]
@@ -93,6 +90,7 @@ impl ProgramNode {
     }
 
     fn stop(&mut self, cx: &mut Cx<'_>) {
+        self.service.restarts = 0;
         match self.service.stage {
             Stage::Running(job) => {
                 self.service.stage = Stage::Stopping(job);

@@ -15,6 +15,9 @@ use crate::system::output::text::printable;
 impl ProgramNode {
     pub(super) fn handle(&mut self, events: Vec<ProcessEvent>, cx: &mut Cx<'_>) {
         let (mut has_exited, mut parentless) = (false, None);
+        let ended = Vec::from_iter(
+            events.iter().filter_map(|it| if let ProcessEvent::Ended(job) = it { Some(*job) } else { None }),
+        );
         for event in events {
             match (event, self.service.stage) {
                 (ProcessEvent::Line(job, Stream::Out, line), Stage::Running(own) | Stage::Stopping(own))
@@ -29,7 +32,7 @@ impl ProgramNode {
                 (ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line), _) => self.read(line, cx),
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
                 (ProcessEvent::Crashed(what, exit), _) => {
-                    self.service.incarnation.warn_of_excused_crash(Some(exit), self.group(), cx);
+                    self.service.incarnation.note_crash(cx.elapsed());
                     let facts = self.service.incarnation.exit_facts(Some(exit), self.group(), cx.elapsed());
                     cx.emit(Event::Exited { what, facts, evidence: self.host.evidence_of_crash() });
                 }
@@ -66,6 +69,7 @@ impl ProgramNode {
                     parentless = parentless.filter(|&first| first != Exit::Status(0)).or(Some(exit));
                 }
                 (ProcessEvent::Exited(job, exit), Stage::Running(own)) if job == own => {
+                    self.service.incarnation.is_detached = exit == Exit::Status(0) && !ended.contains(&job);
                     self.exited(format!("`{}` {exit}", self.launch().command.name), Some(exit), cx);
                 }
                 (ProcessEvent::Ended(job), Stage::Running(own)) if job == own => {
@@ -103,7 +107,7 @@ impl ProgramNode {
     pub(super) fn read(&mut self, line: String, cx: &mut Cx<'_>) {
         let (group, incarnation) = (&self.member.settings.groups[self.group], &mut self.service.incarnation);
         incarnation.has_announced_exit |= group.launch().announces_exit(&line);
-        incarnation.note_line(&line, group, cx.elapsed());
+        incarnation.note_line(&line, cx.elapsed());
         incarnation.lines.add(&line, cx);
         let forbidden = incarnation.forbidden(&line, group);
         let is_running = matches!(self.service.stage, Stage::Running(_));

@@ -24,11 +24,15 @@ pub(super) struct Service {
     pub(super) incarnation: Incarnation,
     /// The exits in a row, and those of them that nothing explains.
     pub(super) exits: (u32, u32),
+    /// How often `restart` has started the program since a fault or a change did.
+    pub(super) restarts: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
     Killed,
+    /// A process has been killed in a sync, and the next start waits for its end.
+    Dying,
     /// This action follows when the timer fires.
     Before(Action),
     /// The command with this index in `setup` runs.

@@ -131,7 +131,7 @@ impl ProgramNode {
         start.stage = command_starts::Stage::Ended(commands::outcome_of(exit));
         triggers::sometimes(cx, interned(&commands::condition(&name)), has_passed);
         if !has_passed {
-            let facts = self.service.incarnation.disk_facts(Some(exit));
+            let facts = self.service.incarnation.disk_facts(Some(exit), cx.elapsed());
             cx.emit(Event::CommandFailed {
                 what: format!("{name} {exit}"),
                 facts,

@@ -54,10 +54,27 @@ impl ProgramNode {
         }
     }
 
+    /// The name of a group that waits for this one in such a way.
+    pub(crate) fn dependent(&self, is_meant: fn(Dependency) -> bool) -> Option<&'static str> {
+        let waits = |&(other, what): &(usize, Dependency)| other == self.group && is_meant(what);
+        self.member.settings.groups.iter().find(|it| it.depends_on.iter().any(waits)).map(|it| it.name)
+    }
+
+    /// It has become unhealthy. Compose gives up if another service still waits for it.
+    pub(super) fn fail_dependents(&mut self, why: &str, cx: &mut Cx<'_>) {
+        let Some(other) = self.dependent(|what| what == Dependency::Healthy) else { return };
+        if !ClusterState::of(cx).reached(self.id()).was_ready {
+            let (name, log) = (self.group().name, self.host.evidence().text());
+            self.service.stage = Stage::Stopped;
+            self.host.fail(format!("`{other}` cannot start, because `{name}` is unhealthy: {why}; if it is only slow, give its health check a longer start period\n{log}"), cx);
+        }
+    }
+
     pub(super) fn describe_wait(&self, group: usize, what: Dependency) -> String {
         let what = match what {
             Dependency::Started => "start",
             Dependency::Ready => "be ready",
+            Dependency::Healthy => "be healthy",
             _ => "finish",
         };
         format!("`{}` to {what}", self.member.settings.groups[group].name)

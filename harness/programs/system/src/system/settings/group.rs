@@ -43,6 +43,8 @@ pub(crate) struct Group {
     /// With the index of each group.
     pub(crate) depends_on: Vec<(usize, Dependency)>,
     pub(crate) is_spared: bool,
+    /// Whether the scenario has settings of a health check, and not only the image.
+    pub(crate) has_own_health: bool,
 }
 
 /// One way to start the program of a group.
@@ -118,6 +120,7 @@ impl Group {
                 .iter()
                 .filter_map(|(other, &what)| Some((scope.group(other)?, what)))
                 .collect(),
+            has_own_health: settings.health.is_some(),
             is_spared: settings.spared == Some(true),
         })
     }
@@ -125,6 +128,20 @@ impl Group {
     /// Whether it is a container, or has a health check or `restart` as one has.
     pub(crate) fn is_like_container(&self) -> bool {
         self.launch().container.image.is_some() || self.launch().health.is_some() || self.restart.is_some()
+    }
+
+    /// Checks that each group for whose health it waits has a health check.
+    pub(super) fn check_dependencies(&self, groups: &[Group]) -> Result<(), Problem> {
+        let mut awaited = self
+            .depends_on
+            .iter()
+            .filter(|(_, what)| *what == Dependency::Healthy)
+            .map(|&(other, _)| &groups[other]);
+        let Some(Group { name, .. }) = awaited.find(|it| it.launch().health.is_none()) else { return Ok(()) };
+        let message =
+            format!("`{}` waits until `{name}` is healthy, but `{name}` has no health check", self.name);
+        Err(Problem::new(format!("params.program.{}.depends-on.\"{name}\"", self.name), message)
+            .help("give it one, or wait only for its start"))
     }
 
     /// The index of the version with this name.

@@ -54,6 +54,7 @@ impl SystemSettings {
             Group::new(name, group, &own.collect::<Vec<_>>(), &scope.of_group(index))
         });
         let groups: Vec<Group> = groups.collect::<Result<_, _>>()?;
+        groups.iter().try_for_each(|group| group.check_dependencies(&groups))?;
         for (index, change) in changes.iter().enumerate() {
             change.check(index, &groups, &settings.program)?;
         }

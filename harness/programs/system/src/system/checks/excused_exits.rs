@@ -1,0 +1,71 @@
+//! Reports each exit that is no violation, with its reason and its last line.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::Address;
+use stormglass_explore::report::WARNED;
+
+use crate::system::host::event::Event;
+use crate::system::host::exits::Excuse;
+use crate::system::output::text::excerpt;
+use crate::system::output::uncaught;
+
+/// The message of an exception is searched in this many lines.
+const KEPT_LINES: usize = 200;
+/// A run reports this many last lines of exits that are otherwise equal.
+const MOST_SIMILAR: usize = 4;
+
+#[derive(Clone, Default)]
+pub(super) struct ExcusedExits {
+    logs: BTreeMap<Address, VecDeque<String>>,
+    /// The last lines for each kind of exit.
+    exits: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl ExcusedExits {
+    /// Takes each event of a host. An excused exit comes with the name of its group, and with its excuse.
+    pub(super) fn observe(&mut self, host: Address, event: &Event, excused: Option<(&str, Excuse)>) {
+        let log = self.logs.entry(host).or_default();
+        match event {
+            Event::Output(line) if !line.trim().is_empty() => {
+                log.drain(..log.len().saturating_sub(KEPT_LINES));
+                log.push_back(line.clone());
+            }
+            Event::Exited { what, facts, .. } | Event::CommandFailed { what, facts, .. } => {
+                let log = std::mem::take(log);
+                let Some((group, excuse)) = excused else { return };
+                let lines = Vec::from_iter(log.iter().map(String::as_str));
+                // The frames of a stack tell less than its message.
+                let report = facts.uncaught.and_then(|_| uncaught::report(&lines, facts.exit));
+                let last = match report.map(|it| &lines[it.message]).or(lines.last()) {
+                    Some(line) => format!("its last line: {}", excerpt(without_numbers(line))),
+                    None => "it has logged nothing".to_owned(),
+                };
+                let kind = format!("in `{group}`, {what}, which is excused because {}", excuse.reason());
+                let similar = self.exits.entry(kind).or_default();
+                similar.extend((similar.len() < MOST_SIMILAR).then_some(last));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn add_to(&self, figures: &mut Vec<Figure>) {
+        for (kind, lines) in &self.exits {
+            lines
+                .iter()
+                .for_each(|last| Coverage::new(WARNED, 0, 1).add_to(&format!("{kind}; {last}"), figures));
+        }
+    }
+}
+
+/// Replaces times and ids, so that a sweep has few different lines. Small numbers, such as those of errors, stay.
+fn without_numbers(line: &str) -> String {
+    let varies = |word: &str| word.bytes().filter(u8::is_ascii_digit).count() > 3;
+    let words = line.split_inclusive([' ', '\t', '"']).map(|word| match varies(word) {
+        true => format!("#{}", word.trim_start_matches(|it| !matches!(it, ' ' | '\t' | '"'))),
+        false => word.to_owned(),
+    });
+    words.collect()
+}

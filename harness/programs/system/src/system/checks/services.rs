@@ -1,0 +1,113 @@
+//! Counts for each service the members that run at the end, or the jobs that have finished, and collects its excused exits.
+//!
+//! Any other member is counted as excused. `keeps-running`, `becomes-ready` and `service-recovers` let a run with such a member pass only if a fault
+//! has damaged its disk, if it is restarting after a fault, a change or an allowed exit, or if `checks` turns them off.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::monitor::View;
+use stormglass_core::time::Time;
+use stormglass_explore::report::WARNED;
+use stormglass_files::programs::Dependency;
+use stormglass_subject::internal::{SERVICE_JOBS, SERVICE_MEMBERS};
+
+use super::excused_exits::ExcusedExits;
+use super::excuses::Excuses;
+use super::system::CheckedSystem;
+use crate::system::host::event::Event;
+use crate::system::host::exits::Excuse;
+use crate::system::nodes::ProgramNode;
+use crate::system::settings::layout::Layout;
+use crate::system::settings::system::SystemSettings;
+
+#[derive(Clone)]
+pub(super) struct Services {
+    settings: Arc<SystemSettings>,
+    excuses: Excuses,
+    exits: ExcusedExits,
+    finished: BTreeSet<NodeId>,
+    counts: Vec<Figure>,
+}
+
+impl Services {
+    pub(super) fn new(settings: &Arc<SystemSettings>) -> Services {
+        Services {
+            settings: settings.clone(),
+            excuses: Excuses::new(),
+            exits: ExcusedExits::default(),
+            finished: BTreeSet::new(),
+            counts: Vec::new(),
+        }
+    }
+
+    pub(super) fn observe(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        world: &dyn View<impl CheckedSystem>,
+    ) {
+        let exit = match event {
+            Event::Exited { facts, .. } | Event::CommandFailed { facts, .. } => Some(*facts),
+            _ => None,
+        };
+        let excuse = self.excuses.excuse((at, node, event), exit, world);
+        if matches!(event, Event::Finished) || excuse == Some(Excuse::RepeatedJob) {
+            self.finished.insert(node);
+        }
+        let excused = excuse.map(|it| (self.settings.groups[self.layout(world).position(node).0].name, it));
+        self.exits.observe(node.into(), event, excused);
+    }
+
+    /// A client reports only the exits that `may-exit` allows.
+    pub(super) fn observe_client(&mut self, client: ClientId, event: &Event) {
+        self.exits.observe(client.into(), event, Some(("client", Excuse::MayExit)));
+    }
+
+    pub(super) fn finish(&mut self, world: &dyn View<impl CheckedSystem>) {
+        let (layout, groups) = (self.layout(world), &self.settings.groups);
+        let runs =
+            |node: &ProgramNode| node.counts_as_ready() || node.is_running() && !node.must_become_ready();
+        for (index, group) in groups.iter().enumerate() {
+            let is_awaited = groups.iter().any(|it| it.depends_on.contains(&(index, Dependency::Finished)));
+            let [mut members, mut jobs] = [SERVICE_MEMBERS, SERVICE_JOBS].map(|of| Coverage::new(of, 0, 0));
+            for id in layout.nodes_of(index) {
+                match self.finished.contains(id) {
+                    false if !is_awaited => members.count(world.node(*id).is_some_and(runs)),
+                    has_finished => jobs.count(has_finished),
+                };
+            }
+            for counts in [members, jobs].into_iter().filter(|it| it.judged + it.excused > 0) {
+                counts.add_to(&format!("service {}", group.name), &mut self.counts);
+            }
+            if layout
+                .nodes_of(index)
+                .iter()
+                .filter_map(|&id| world.node(id))
+                .any(ProgramNode::has_closed_ports)
+            {
+                let text = format!(
+                    "`{}` still runs at the end, but has closed all its ports; a health check would tell whether its server is dead",
+                    group.name
+                );
+                if group.launch().health.is_none() {
+                    Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
+                }
+            }
+        }
+    }
+
+    pub(super) fn figures(&self) -> Vec<Figure> {
+        let mut figures = self.counts.clone();
+        self.exits.add_to(&mut figures);
+        figures
+    }
+
+    fn layout(&self, world: &dyn View<impl CheckedSystem>) -> Layout {
+        Layout::new(&self.settings.groups, world.cluster()).expect("the cluster has been checked")
+    }
+}
