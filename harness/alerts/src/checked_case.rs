@@ -153,6 +153,10 @@ impl Case for CheckedCase {
         Ok(report)
     }
 
+    fn diagnose(&self, report: &mut Report) {
+        self.case.diagnose(report);
+    }
+
     fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
         self.case.trace_until_panic(seed, tracing)
     }

@@ -1,7 +1,8 @@
 //! Repeats the seed that found a planted bug without that bug. If it fails again, the failure has another cause.
 
+use stormglass_console::internal::diagnosed;
 use stormglass_core::random::Seed;
-use stormglass_explore::{Report, audited};
+use stormglass_explore::Report;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::{Failure, failure_page};
 
@@ -20,7 +21,7 @@ pub(crate) fn failure(app: &App, scenario: &Scenario, seed: Seed) -> Result<Opti
         return Ok(None);
     }
     let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
-    let run = app.system(&scenario.system)?.case(&correct).and_then(|case| audited(&*case, seed));
+    let run = app.system(&scenario.system)?.case(&correct).and_then(|case| diagnosed(&*case, seed));
     let report =
         run.map_err(|problem| UsageError::new(format!("`{}` without its bug: {problem}", scenario.name)))?;
     Ok(Some(report).filter(|report| report.verdict.violation().is_some()))

@@ -1,6 +1,7 @@
 //! Reports the results of sweeps, as text or in a format for other programs.
 
 mod claims;
+mod beyond;
 mod drill;
 mod failures;
 #[cfg(feature = "report")]
@@ -199,7 +200,7 @@ impl SweepReport<'_> {
         let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
         let plans = (self.partly_checked_plans > 0)
             .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
-        alerts.into_iter().chain(files).chain(plans).collect()
+        alerts.into_iter().chain(files).chain(plans).chain(beyond::total(results)).collect()
     }
 
     /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.
@@ -239,6 +240,9 @@ impl SweepReport<'_> {
         }
         if let [result] = results {
             summary::print_replay(result, self.app, out)?;
+        }
+        for failure in results.iter().flat_map(|result| beyond::failures(self.app, result)) {
+            print(out, &format!("\n{}", failure.page))?;
         }
         summary::print_failures(results, pages, out)?;
         if matches!(self.rows, Rows::Systems { .. }) && pages.effort.is_some() && side_failures.is_empty() {

@@ -8,6 +8,7 @@ use std::{mem, panic, thread};
 
 use stormglass_console::internal::announce;
 use stormglass_explore::failure_groups::FailureGroup;
+use stormglass_explore::internal::run_diagnosing;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
@@ -149,8 +150,9 @@ impl Runner<'_> {
         let seeds = if self.until == Until::Judged { seeds.start..scenario.seed_range().end } else { seeds };
         let (sweep, tally) = (Sweep { seeds, jobs: self.jobs }, Arc::clone(&shared));
         let (until, stop, is_observed) = (self.until, self.stoppable.flag(), self.observe.is_some());
+        let shows_failures = self.announces.is_some();
         let thread = thread::spawn(move || {
-            sweep.run(&*case, |report| {
+            let mut each = |report: Report| {
                 if is_observed && sender.send(report.clone()).is_err() {
                     return ControlFlow::Break(());
                 }
@@ -165,7 +167,12 @@ impl Runner<'_> {
                     true => ControlFlow::Break(()),
                     false => ControlFlow::Continue(()),
                 }
-            })
+            };
+            if shows_failures {
+                run_diagnosing(&sweep, &*case, &expect, &mut each)
+            } else {
+                sweep.run(&*case, each)
+            }
         });
         let tally = || shared.lock().unwrap_or_else(PoisonError::into_inner);
         while !stop::is_overdue() {

@@ -1,6 +1,10 @@
 //! What only the crates of Stormglass share. It may change in any release.
 
+use stormglass_core::random::Seed;
+use stormglass_explore::{Case, Report, audited};
+use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+pub use stormglass_story::internal::beyond_promise;
 
 use crate::invocation::test_binary;
 use crate::output::notice;
@@ -20,4 +24,14 @@ pub fn announce(text: &str) {
 /// As [`TestSweep::judge`]. A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
 pub fn judge_first(sweep: TestSweep<'_>, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
     sweep.judge_first(scenario, enough)
+}
+
+/// Runs and audits a seed. The report of a failure says what it needs.
+///
+/// # Errors
+/// If no plan can be drawn for the seed.
+pub fn diagnosed(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
+    let mut report = audited(case, seed)?;
+    case.diagnose(&mut report);
+    Ok(report)
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
+use stormglass_plan::internal::BeyondPromise;
 use stormglass_story::coverage::Checked;
 use stormglass_story::failure::{Failure, failure_page};
 
@@ -77,7 +78,13 @@ impl Keeping<'_> {
         let passes = || {
             let verdict = &report.verdict;
             let is_known = !Checked::in_run(&report.figures).known_shown().is_empty();
-            let known = if is_known { "; `--set known=[]` makes its known failure count" } else { "" };
+            let known = if is_known {
+                "; `--set known=[]` makes its known failure count"
+            } else if report.figures.iter().any(|it| BeyondPromise::of(it).is_some()) {
+                "; `--set 'promises=[]'` makes its failure beyond the promise count"
+            } else {
+                ""
+            };
             UsageError::new(format!(
                 "`{name}` seed {seed} does not fail ({verdict}): only failures can be kept{known}"
             ))

@@ -78,7 +78,7 @@ pub fn judge_with_page(
         let replay = console.caller.line_for("replay", file);
         format!("{}\n\n{reason}", page(&Failure::new(&scenario, report, &replay)))
     };
-    let report = run(&*kept.case)?;
+    let mut report = run(&*kept.case)?;
     let wrong = match &expect {
         Expect::Ok if !report.verdict.is_ok() => {
             Some("This plan was kept because it failed once. It must pass now. If you have changed a setting or a file of its scenario, change the plan's copy too.".to_owned())
@@ -89,6 +89,7 @@ pub fn judge_with_page(
         _ => missing_violation(&expect, &report),
     };
     if let Some(reason) = wrong {
+        kept.case.diagnose(&mut report);
         return Err(page(&reason, &report));
     }
     let mut warnings = Vec::new();

@@ -38,7 +38,7 @@ impl FailureKind {
         let check = check_to_minimize(report, &scenario.expect).filter(|&check| check != ALERTS)?;
         let mut violations = report.verdicts.iter().filter_map(Verdict::violation);
         let violation = violations.find(|violation| violation.check == check)?;
-        let identity = Identity::of(violation, &report.figures);
+        let identity = Identity::of(violation, &report.figures).with_needs_of(report);
         Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), identity })
     }
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::{Seed, mix};
-use stormglass_explore::{Case, Minimized, Registry, Report, audited, traced};
+use stormglass_explore::{Case, Minimized, Registry, Report, traced};
 use stormglass_files::Source;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::problem::Problem;
@@ -92,7 +92,8 @@ impl SingleRun {
     /// If no plan can be drawn for the seed.
     pub fn report(&self) -> Result<Report, UsageError> {
         let what = format!("running {}", self.scenario.name);
-        progress::during(&what, || audited(&*self.case, self.seed)).map_err(|problem| self.error(&problem))
+        progress::during(&what, || crate::internal::diagnosed(&*self.case, self.seed))
+            .map_err(|problem| self.error(&problem))
     }
 
     /// Runs it in order to minimize it. The minimizer repeats a failure, so that of a costly system runs only once here.
@@ -103,7 +104,11 @@ impl SingleRun {
         if !self.case.is_costly() {
             return self.report();
         }
-        let once = || traced(&*self.case, self.seed, Tracing::Off);
+        let once = || -> Result<Report, Problem> {
+            let mut report = traced(&*self.case, self.seed, Tracing::Off)?;
+            self.case.diagnose(&mut report);
+            Ok(report)
+        };
         progress::during(&format!("running {}", self.scenario.name), once).map_err(|it| self.error(&it))
     }
 

@@ -3,11 +3,12 @@
 use std::env::VarError;
 use std::ops::{ControlFlow, Range};
 
+use stormglass_core::verdict::Violation;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Registry, Report, Sweep, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
-use stormglass_story::internal::Claim;
+use stormglass_story::internal::{Claim, beyond_promise};
 use stormglass_story::result::{Outcome, Tally};
 
 use crate::internal::announce;
@@ -68,6 +69,13 @@ impl TestSweep<'_> {
             let report = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
             Ok(Some(Found { scenario: scenario.clone(), report, seeds }))
         };
+        for group in beyond_promise(&tally.figures) {
+            let first = Report::without_result(group.first.seed, Violation::new(&group.first.check, ""));
+            notice(&group.page(
+                &scenario.name,
+                &format!("remove `promises`, and run {}", (self.replay)(scenario, &first)),
+            ));
+        }
         match tally.outcome(scenario) {
             Outcome::Ok => {
                 (self.on_pass)(scenario, &tally);

@@ -30,6 +30,10 @@ pub trait Case: Send + Sync {
     /// If no plan can be drawn for this seed.
     fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem>;
 
+    /// Runs a failure of this case under gentler assumptions, and adds to its report what it needs. By default, it adds nothing.
+    #[doc(hidden)]
+    fn diagnose(&self, _report: &mut Report) {}
+
     /// The timeline up to a panic; `None` if the run does not panic or cannot be traced.
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
         let _ = seed;

@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::verdict::Violation;
-use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::hazard::Hazard;
+use stormglass_plan::internal::{Diagnosis, ViolationDetails};
 
 use crate::names::PANIC;
 use crate::report::Report;
@@ -21,6 +22,9 @@ pub struct Identity {
     rule: Rule,
     /// The place in the tested code.
     place: Option<String>,
+    /// What the failure needs, if that is known and differs from everyday faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    needs: Option<String>,
 }
 
 /// Which rule of a check is broken.
@@ -39,10 +43,20 @@ impl Identity {
         Identity::new(violation, ViolationDetails::of(violation, figures))
     }
 
-    /// The identity of the verdict of a run; `None` if that is no violation.
+    /// The identity of the verdict of a run, with what it needs; `None` if it is no violation.
     #[must_use]
     pub fn of_report(report: &Report) -> Option<Identity> {
-        Some(Identity::of(report.verdict.violation()?, &report.figures))
+        Some(Identity::of(report.verdict.violation()?, &report.figures).with_needs_of(report))
+    }
+
+    /// The same, but different from that of a failure with other needs.
+    #[must_use]
+    pub fn with_needs_of(self, report: &Report) -> Identity {
+        let needs = Diagnosis::of(&report.figures).map(|it| it.needs);
+        Identity {
+            needs: needs.filter(|it| it.hazards != [Hazard::EverydayFaults]).map(|it| it.classes()),
+            ..self
+        }
     }
 
     pub(crate) fn new(violation: &Violation, details: ViolationDetails) -> Identity {
@@ -54,6 +68,7 @@ impl Identity {
             check: violation.check.clone(),
             rule,
             place: details.place.or_else(|| of_engine().cloned()),
+            needs: None,
         }
     }
 
@@ -75,7 +90,8 @@ impl Identity {
     pub fn stored(&self) -> Signature {
         let (Rule::Stated(rule) | Rule::Message(rule)) = &self.rule;
         let shape = self.place.as_ref().map_or_else(|| rule.clone(), |place| format!("{rule}, {place}"));
-        Signature { check: self.check.clone(), shape }
+        let needs = self.needs.as_ref().map(|needs| format!("; needs {needs}")).unwrap_or_default();
+        Signature { check: self.check.clone(), shape: shape + &needs }
     }
 }
 

@@ -1,12 +1,18 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Expect;
 pub use stormglass_subject::internal::log_lines;
 
+use crate::case::Case;
 pub use crate::identity::Identity;
 pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
+use crate::report::Report;
 use crate::run::panics::catch_panic;
+use crate::sweep::Sweep;
 
 /// The real files that the runs of a system read. A seed means the same only while they stay the same.
 pub trait RealFiles: Sync {
@@ -26,4 +32,17 @@ pub trait RealFiles: Sync {
 /// The message and the place of the panic.
 pub fn catch_located<T>(work: impl FnOnce() -> T) -> Result<T, (String, Option<String>)> {
     catch_panic(work).map_err(|panic| (panic.message().to_owned(), panic.location))
+}
+
+/// As [`Sweep::run`], and each unexpected failure says what it needs, so that those with different needs form different groups.
+///
+/// # Errors
+/// As [`Sweep::run`].
+pub fn run_diagnosing(
+    sweep: &Sweep,
+    case: &dyn Case,
+    expect: &Expect,
+    each: &mut dyn FnMut(Report) -> ControlFlow<()>,
+) -> Result<(), Problem> {
+    sweep.run_each(case, expect.is_ok(), each)
 }

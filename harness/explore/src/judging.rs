@@ -24,6 +24,7 @@ pub(crate) mod evidence;
 mod expected_loss;
 pub(crate) mod figures;
 pub(crate) mod known;
+pub(crate) mod needs;
 pub(crate) mod outside;
 mod saved;
 pub(crate) mod written_faults;

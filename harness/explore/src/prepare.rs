@@ -1,9 +1,11 @@
 //! Checks a scenario or a saved plan against its system once, and then builds the [`Trial`] of each seed.
 
 mod checks;
+pub(crate) mod gentler;
 mod known;
 mod modes;
 mod no_effect;
+pub(crate) mod promise;
 mod saved;
 mod scenario;
 mod support;
@@ -19,6 +21,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
 use stormglass_subject::ConfiguredSystem;
 
+pub(crate) use known::WHOLE_MESSAGE;
 pub(crate) use saved::Saved;
 pub(crate) use support::check_plan;
 pub(crate) use trial::{Contrast, Setup, Trial};
@@ -32,6 +35,7 @@ pub(crate) struct Prepared {
     pub(crate) source: PlanSource,
     /// If its timers come from the waits of its hosts: the source with those timers, once a seed has needed them.
     pub(crate) with_waits: Option<Arc<OnceLock<PlanSource>>>,
+    pub(crate) recent: Arc<promise::RecentSeeds>,
     /// What migrations changed, and what has no effect.
     pub(crate) warnings: Vec<String>,
 }

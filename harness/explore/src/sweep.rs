@@ -13,6 +13,7 @@ use std::thread;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::internal::Diagnosis;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
@@ -46,13 +47,14 @@ impl Sweep {
         case: &dyn Case,
         mut each: impl FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
-        self.run_each(case, &mut each)
+        self.run_each(case, false, &mut each)
     }
 
     /// Without types, so that it is compiled once.
-    fn run_each(
+    pub(crate) fn run_each(
         &self,
         case: &dyn Case,
+        diagnoses: bool,
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
         let (dealer, stop) = (Dealer::new(self.seeds.clone(), case.is_costly()), AtomicBool::new(false));
@@ -68,7 +70,8 @@ impl Sweep {
                         && let Some(seed) = dealer.next(last)
                     {
                         last = Some(seed);
-                        let result = audited_briefly(&SeedOf(case, Seed(seed)));
+                        let mut result = audited_briefly(&SeedOf(case, Seed(seed)));
+                        result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
                         // Many sweeps end at their first failure, and would have to wait for the next seed. So it begins only when the
                         // receipt of this failure is dropped.
                         let fails = result.as_ref().is_ok_and(|report| report.verdict.violation().is_some());
@@ -118,8 +121,9 @@ pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
     audit::audited(&SeedOf(case, seed))
 }
 
-/// The report with the timeline of its violation. Reports of a sweep have none.
-pub fn with_timeline(case: &dyn Case, report: Report) -> Report {
+/// The report with the timeline of its violation, and with what that needs. Reports of a sweep have neither.
+pub fn with_timeline(case: &dyn Case, mut report: Report) -> Report {
+    case.diagnose(&mut report);
     let check = report.verdict.check();
     if report.verdict.violation().is_none()
         || !report.timeline.is_empty()
@@ -129,7 +133,10 @@ pub fn with_timeline(case: &dyn Case, report: Report) -> Report {
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
     match run_catching_panics(&SeedOf(case, report.seed), tracing) {
-        Ok(again) if again.digest == report.digest => Report { trace: None, ..again },
+        Ok(mut again) if again.digest == report.digest => {
+            Diagnosis::of(&report.figures).iter().for_each(|it| it.add_to(&mut again.figures));
+            Report { trace: None, ..again }
+        }
         _ => report,
     }
 }

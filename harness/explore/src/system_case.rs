@@ -14,12 +14,13 @@ use stormglass_subject::Simulation;
 use crate::case::Case;
 use crate::explain::audit::Repeatable as _;
 use crate::explain::blame::{Blame, Forks};
+use crate::explain::diagnosis;
 use crate::explain::incident::{Incident, Messages};
 use crate::explain::minimized::{self, Minimized};
 use crate::explain::recording::{self, Recording};
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
-use crate::prepare::Prepared;
+use crate::prepare::{PlanSource, Prepared};
 use crate::report::Report;
 use crate::run;
 #[cfg(feature = "command")]
@@ -27,15 +28,28 @@ use crate::run::walk::{Walk, Walker};
 
 impl Case for Prepared {
     fn run(&self, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
-        self.supported_trial(seed)?.report(tracing)
+        self.counted_report(seed, tracing)
+    }
+
+    fn diagnose(&self, report: &mut Report) {
+        if diagnosis::is_due(report)
+            && let Ok(trial) = self.counted_trial(report.seed)
+        {
+            let can_list =
+                matches!(&self.source, PlanSource::Scenario(scenario, _) if scenario.expect.is_ok());
+            diagnosis::add(&trial, report, can_list);
+        }
     }
 
     fn last_steps(&self, seed: Seed) -> Option<LastSteps> {
-        self.trial(seed).ok()?.last_steps()
+        self.counted_trial(seed).ok()?.last_steps()
     }
 
     fn trace_until_panic(&self, seed: Seed, tracing: Tracing) -> Option<Trace> {
-        run::trace_until_panic(&self.trial(seed).ok().filter(|_| self.setup.engine.is_none())?, tracing)
+        run::trace_until_panic(
+            &self.counted_trial(seed).ok().filter(|_| self.setup.engine.is_none())?,
+            tracing,
+        )
     }
 
     fn measuring(mut self: Box<Self>) -> Box<dyn Case> {
@@ -53,6 +67,7 @@ impl Case for Prepared {
     fn on(&self, engine: &str) -> Result<Box<dyn Case>, Problem> {
         let mut case = self.clone();
         case.setup.engine = self.setup.subject.engines().choose(Some(engine))?;
+        case.recent = Arc::default();
         Ok(Box::new(case))
     }
 
@@ -81,18 +96,18 @@ impl Case for Prepared {
     }
 
     fn file(&self, seed: Seed) -> Result<String, Problem> {
-        self.trial(seed)?.file()
+        self.counted_trial(seed).or_else(|_| self.trial(seed))?.file()
     }
 
     fn start(&self, seed: Seed) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
         self.setup.needs_kernel("scraped")?;
-        self.supported_trial(seed)?.start()
+        self.counted_trial(seed)?.start()
     }
 
     #[cfg(feature = "command")]
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {
         self.setup.needs_kernel("stepped through")?;
-        let trial = self.supported_trial(seed)?;
+        let trial = self.counted_trial(seed)?;
         Ok(Box::new(Walker::new(trial.system, trial.closed)?))
     }
 
@@ -102,7 +117,7 @@ impl Case for Prepared {
 
     fn record_incident(&self, seed: Seed, messages: Messages) -> Result<(Recording, Incident), Problem> {
         needs_repeats(self, "drawn")?;
-        recording::record(self.supported_trial(seed)?, messages)
+        recording::record(self.counted_trial(seed)?, messages)
     }
 
     fn shrink(&self, seed: Seed, check: &str, options: &Options<'_>) -> Result<Option<Minimized>, Problem> {
@@ -117,14 +132,14 @@ impl Case for Prepared {
         save: Option<&(dyn Fn(&str) + Sync)>,
     ) -> Result<Option<Minimized>, Problem> {
         needs_repeats(self, "minimized")?;
-        minimized::minimize(self.supported_trial(seed)?, check, options, save)
+        minimized::minimize(self.counted_trial(seed)?, check, options, save)
     }
 
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem> {
         if !self.system.can_probe(self.engine()) {
             self.setup.needs_kernel("analyzed for blame")?;
         }
-        Ok(minimized::blame(self.supported_trial(seed)?, check, forks))
+        Ok(minimized::blame(self.counted_trial(seed)?, check, forks))
     }
 }
 

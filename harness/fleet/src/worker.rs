@@ -9,6 +9,7 @@ use std::ops::{ControlFlow, Range};
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
+use stormglass_explore::internal::run_diagnosing;
 use stormglass_explore::{Registry, Sweep};
 use stormglass_report::{Summary, Tally};
 
@@ -71,7 +72,7 @@ fn run(
     inputs::check(&folder.inputs(sweep)?, &*case, &planned.request)?;
     let mut connected = send(out, &Message::Ready).is_ok();
     let (mut tally, mut digests, mut reported) = (Tally::default(), DefaultHasher::new(), Instant::now());
-    let swept = Sweep { seeds, jobs: cores() }.run(&*case, |report| {
+    let swept = run_diagnosing(&Sweep { seeds, jobs: cores() }, &*case, &scenario.expect, &mut |report| {
         digests.write_u64(report.digest.0);
         tally.add(report, &scenario.expect);
         if reported.elapsed() >= REPORT_INTERVAL {

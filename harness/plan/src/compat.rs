@@ -11,5 +11,6 @@ pub(crate) mod plan;
 pub(crate) mod scenario;
 pub(crate) mod storm;
 mod violation;
+mod needs;
 pub(crate) mod reserved;
 pub(crate) mod names;

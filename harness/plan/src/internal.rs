@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
-use stormglass_core::random::CausalId;
+use stormglass_core::random::{CausalId, Seed};
+
+use crate::hazard::Hazard;
 
 /// What a check states about a violation, beside its text. `compat/violation.rs` carries it through the closed types.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,4 +39,39 @@ impl ViolationDetails {
     pub fn of_panic(place: Option<String>) -> ViolationDetails {
         ViolationDetails { place, ..ViolationDetails::default() }
     }
+}
+
+/// What a failure needs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Needs {
+    /// In order. It is empty if the failure needs no fault, and has everyday faults only if they are enough.
+    pub hazards: Vec<Hazard>,
+    /// The same for people, with the kinds of faults and the settings.
+    pub text: String,
+}
+
+impl Needs {
+    /// The hazards alone: `a power loss and disk errors`.
+    #[must_use]
+    pub fn classes(&self) -> String {
+        let all: Vec<String> = self.hazards.iter().map(ToString::to_string).collect();
+        if all.is_empty() { "no fault".to_owned() } else { all.join(" and ") }
+    }
+}
+
+/// What gentler runs have shown about a failure. `compat/needs.rs` carries it in a report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Diagnosis {
+    pub needs: Needs,
+    /// The entries of `[[known]]` that accept the violations of the run, as TOML.
+    pub known: Vec<String>,
+}
+
+/// A failure that needs more than its scenario promises.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BeyondPromise {
+    pub seed: Seed,
+    pub check: String,
+    pub message: String,
+    pub needs: Needs,
 }

@@ -7,7 +7,7 @@
 //! # Reading order
 //!
 //! - What to test: [`scenario`], [`builder`], [`count`], [`workload`], [`nemesis`].
-//! - What goes wrong: [`fault`], [`kind`], [`latency`], [`topology`].
+//! - What goes wrong: [`fault`], [`kind`], [`hazard`], [`latency`], [`topology`].
 //! - What happens in one run: [`plan`](mod@plan), [`operation`], [`trigger`], [`draw`], [`page`].
 //! - What can be wrong: [`validate`], [`problem`], [`parser_messages`]; the settings of a system: [`configure`].
 //! - What runs a plan: [`engine`], [`effect`].
@@ -26,6 +26,7 @@ pub mod outages;
 pub mod alerts;
 pub mod fault;
 pub mod kind;
+pub mod hazard;
 pub mod latency;
 pub mod topology;
 pub mod plan;

@@ -14,6 +14,7 @@ use crate::alerts::OpenAlerts;
 use crate::change::Changes;
 use crate::count::Count;
 use crate::fault::OpenFault;
+use crate::hazard::Hazard;
 use crate::latency::Latency;
 use crate::modes::OpenMode;
 use crate::nemesis::{Features, OpenNemesis};
@@ -85,6 +86,8 @@ pub struct OpenScenario {
     pub alerts: Option<OpenAlerts>,
     /// Bugs of the system that are known, and that do not fail a sweep.
     pub known: Vec<KnownFailure>,
+    /// What the system promises to survive. Failures that need more do not fail a sweep. If it is empty, every failure counts.
+    pub promises: Vec<Hazard>,
 }
 
 /// A bug of the system that is known. Its violations are counted apart, and do not fail the run. Other violations still do.
@@ -99,6 +102,12 @@ pub struct KnownFailure {
     /// prints in the 60 seconds before the violation: the output of a program, or what a crash has lost. If the summary names
     /// nodes, only their lines count.
     pub pattern: String,
+    /// The place in the tested code, as the entry in a report has it: `at app.py:42`. Default: any place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<String>,
+    /// What the bug needs. A failure that also occurs without one of these is not accepted. Default: nothing.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needs: Vec<Hazard>,
     /// Where the bug is reported or described.
     pub link: String,
 }

@@ -3,8 +3,9 @@
 use askama::Template;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::internal::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::internal::{Claims, Status};
+use stormglass_story::internal::{BeyondGroup, Claims, Status, beyond_promise};
 
 use crate::reach::{self, Reached};
 use crate::result::{Outcome, Tally};
@@ -135,6 +136,17 @@ impl Sweep {
         }
     }
 
+    /// Adds failures beyond the promise, with the command that replays the first.
+    #[doc(hidden)]
+    pub fn add_beyond(&mut self, group: &BeyondGroup<'_>, replay: String) {
+        let BeyondPromise { seed, check, message, needs } = group.first;
+        let verdict = format!(
+            "BEYOND the promise, in {} of the seeds: {check}: {message}; needs {}",
+            group.seeds, needs.text
+        );
+        self.failures.push(Failure { seed: *seed, verdict, replay, file: None });
+    }
+
     /// Adds a failing run with the command that replays it. `file` is the name of its page in the same folder, if it has one.
     pub fn add_failure(&mut self, seed: Seed, verdict: &Verdict, replay: String, file: Option<String>) {
         self.failures.push(Failure { seed, verdict: verdict.to_string(), replay, file });
@@ -145,6 +157,7 @@ impl Sweep {
 pub(crate) fn is_complete(scenario: &Scenario, tally: &Tally) -> bool {
     // A search ends when it finds its bug, perhaps before the other checks have had a case.
     (tally.settled() || !tally.claims(scenario).lacks_evidence())
+        && beyond_promise(&tally.figures).is_empty()
         && (scenario.alerts.is_none() || tally.alerts_checked > 0)
 }
 

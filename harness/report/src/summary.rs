@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::figure::Key;
 use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
@@ -199,9 +200,15 @@ impl FailureKind {
             // Repeated here, the run would end this process.
             Report::without_result(seed, Violation::new(check, &signature.shape))
         } else {
-            let report = replay(seed)?;
+            let mut report = replay(seed)?;
+            let is_stored =
+                |report: &Report| Identity::of_report(report).is_some_and(|it| it.stored() == signature);
+            // A sweep that expects its violations, or one of an older release, has stored no needs.
+            if !is_stored(&report) {
+                report.figures.retain(|figure| figure.key() != Key::Diagnosis);
+            }
             match report.verdict.violation() {
-                Some(violation) if Identity::of(violation, &report.figures).stored() == signature => {
+                Some(violation) if is_stored(&report) => {
                     return Ok(FailureGroup {
                         signature: Signature::of(violation),
                         first: report,
@@ -225,7 +232,7 @@ impl FailureKind {
 /// A group whose first run could not be repeated keeps the signature with which it was stored.
 fn stored_signature(FailureGroup { signature, first, .. }: &FailureGroup) -> Signature {
     let violation = first.verdict.violation().filter(|violation| Signature::of(violation) == *signature);
-    violation.map_or_else(|| signature.clone(), |violation| Identity::of(violation, &first.figures).stored())
+    violation.and(Identity::of_report(first)).map_or_else(|| signature.clone(), |identity| identity.stored())
 }
 
 /// The smaller of two values, if there are any.

@@ -8,6 +8,7 @@ mod lines;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
+use stormglass_story::internal::{BeyondGroup, beyond_promise};
 
 pub use crate::compat::sweeps::*;
 pub use github::github;
@@ -39,7 +40,7 @@ pub struct ScenarioResult<'r> {
 pub struct ReportedFailure<'r> {
     /// The seed of the run.
     pub seed: Seed,
-    /// The verdict: violated or unknown.
+    /// The verdict: violated or unknown. It is ok for a failure beyond the promise.
     pub verdict: &'r Verdict,
     /// The failure page as text.
     pub page: String,
@@ -64,6 +65,33 @@ impl ScenarioResult<'_> {
         let claims = self.tally.claims(self.scenario);
         let omissions = claims.omissions().filter(|_| self.outcome == Outcome::Ok);
         omissions.map(|claim| (claim.name.clone(), claim.sentence())).collect()
+    }
+
+    /// The failures beyond the promise, each with its text and its command if the caller has supplied them among the failures.
+    fn beyond(&self) -> Vec<(BeyondGroup<'_>, Option<&ReportedFailure<'_>>)> {
+        let page = |seed| self.failures.iter().find(|it| it.verdict.is_ok() && it.seed == seed);
+        let groups = beyond_promise(&self.tally.figures).into_iter();
+        groups
+            .map(|group| {
+                let page = page(group.first.seed);
+                (group, page)
+            })
+            .collect()
+    }
+
+    /// A name and a text for each of them.
+    fn beyond_texts(&self) -> impl Iterator<Item = (String, String)> {
+        self.beyond().into_iter().map(|(group, reported)| {
+            let name = &self.scenario.name;
+            let page = reported.map_or_else(|| group.page(name, &group.replay(name)), |it| it.page.clone());
+            (format!("beyond the promise, seed {}", group.first.seed), page)
+        })
+    }
+
+    /// The failures that count.
+    fn counted(&self) -> impl Iterator<Item = &ReportedFailure<'_>> {
+        let beyond = beyond_promise(&self.tally.figures);
+        self.failures.iter().filter(move |it| beyond.iter().all(|group| group.first.seed != it.seed))
     }
 
     /// The problem in one sentence, for results without a failure page.

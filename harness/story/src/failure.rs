@@ -12,6 +12,7 @@ use stormglass_explore::shrink::EndReason;
 use stormglass_plan::scenario::Scenario;
 
 use crate::coverage::Checked;
+use crate::needs;
 use crate::result::Tally;
 
 /// The content of a failure page.
@@ -72,7 +73,12 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     };
     let checked = Checked::in_run(&report.figures);
     let known = checked.known_shown();
+    let beyond = needs::beyond_in(report);
     match &shown.verdict {
+        Verdict::Ok if beyond.is_some() => {
+            page.push_str(&head("BEYOND", "it fails only beyond the promise", None));
+            beyond.iter().flatten().for_each(|text| indent(&mut page, text));
+        }
         Verdict::Ok if !known.is_empty() => {
             page.push_str(&head("KNOWN", "no other check is violated", None));
             indent(&mut page, "`--set known=[]` shows the story");
@@ -115,6 +121,11 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     others(&mut page, report, shown);
     page.push('\n');
     known.iter().for_each(|name| line(&mut page, "known", name.trim_start_matches("known ")));
+    needs::text(report, shown).iter().for_each(|text| line(&mut page, "needs", text));
+    if let Some(entries) = needs::known_entries(report) {
+        line(&mut page, "accept", "until it is fixed, add this to the end of the scenario:");
+        indent(&mut page, &entries);
+    }
     more(&mut page, failure);
     page.truncate(page.trim_end().len());
     page

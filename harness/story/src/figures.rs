@@ -9,6 +9,7 @@ use stormglass_availability::Measures;
 use stormglass_availability::interval::student_quantile;
 use stormglass_core::figure::{Figure, Key, Unit};
 use stormglass_explore::Report;
+use stormglass_plan::internal::BeyondPromise;
 
 use crate::code::Visits;
 use crate::coverage::is_measurement;
@@ -56,6 +57,9 @@ pub struct Statistics {
     /// Only for the code of a program.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) visits: Option<Visits>,
+    /// Only for a kind of failure beyond the promise: the one with the smallest seed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) first_beyond: Option<Box<BeyondPromise>>,
 }
 
 /// A sum as an integer, because sums of floating-point numbers depend on their order. In JSON it is text: it needs 128 bits.
@@ -107,6 +111,7 @@ impl Statistics {
             squares,
             predictions,
             visits: Visits::of(figure),
+            first_beyond: BeyondPromise::of(figure).map(Box::new),
         }
     }
 
@@ -118,6 +123,8 @@ impl Statistics {
         self.at_most = self.at_most.into_iter().chain(other.at_most).reduce(f64::max);
         self.beyond += other.beyond;
         self.visits.iter_mut().zip(&other.visits).for_each(|(own, other)| own.merge(other));
+        self.first_beyond =
+            self.first_beyond.take().into_iter().chain(other.first_beyond.clone()).min_by_key(|it| it.seed);
         self.sum = self.sum.plus(other.sum);
         self.squares = self.squares.plus(other.squares);
         self.predictions = self.predictions.zip(other.predictions).map(|(own, other)| own.plus(other));
@@ -202,8 +209,10 @@ impl Figures {
 
     /// Adds the figures of a run. A value such as 0 / 0 is no measurement.
     pub fn add(&mut self, figures: &[Figure]) {
-        let details = Key::Violation.name();
-        for figure in figures.iter().filter(|figure| figure.value.is_finite() && figure.name != details) {
+        let details = [Key::Violation, Key::Diagnosis].map(Key::name);
+        for figure in
+            figures.iter().filter(|figure| figure.value.is_finite() && !details.contains(&figure.name))
+        {
             self.add_statistics(&figure.name, &Statistics::of(figure));
         }
     }

@@ -44,6 +44,7 @@ pub mod command_line;
 #[doc(hidden)]
 pub mod internal;
 mod kind_name;
+mod needs;
 mod compat;
 mod similar_warnings;
 

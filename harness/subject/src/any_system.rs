@@ -128,6 +128,12 @@ pub trait AnySystem: Send + Sync {
         settings.clone()
     }
 
+    /// The same settings, with the guarantees of ext4 on all hosts. `None` if they have them already, or the system has no such choice.
+    #[doc(hidden)]
+    fn settings_on_ext4(&self, _settings: &toml::Table) -> Option<toml::Table> {
+        None
+    }
+
     /// The last time that the settings of a plan name. The minimizer moves nothing before it.
     #[doc(hidden)]
     fn last_fixed_time(&self, _plan: &Plan) -> Option<Time> {

@@ -51,6 +51,7 @@ mod mistakes;
 mod models;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod packages;
+mod needs;
 mod nemesis_keys;
 mod parts;
 mod pasted_files;

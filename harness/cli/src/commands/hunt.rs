@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use stormglass_alerts::AlertCheck;
+use stormglass_console::internal::beyond_promise;
 use stormglass_core::time::Duration;
 use stormglass_explore::Case;
 use stormglass_explore::shrink::Effort;
@@ -68,7 +69,12 @@ impl Hunt {
             notice("the code under test has changed, so the hunt begins again with its first seed");
         }
         let stoppable = stop::stoppable();
-        let search = Search::begin(Arc::clone(&case), real_files, &record, (self.time, self.jobs.get()));
+        let search = Search::begin(
+            Arc::clone(&case),
+            real_files,
+            (&record, loaded.scenario.expect.clone()),
+            (self.time, self.jobs.get()),
+        );
         let explainer = Explainer {
             app,
             loaded: &loaded,
@@ -104,6 +110,12 @@ impl Hunt {
             ));
         }
         drop(progress);
+        for group in beyond_promise(&record.summary.figures) {
+            print(
+                out,
+                &format!("{}\n", group.page(&loaded.scenario.name, &app.line(&group.replay(&loaded.called)))),
+            )?;
+        }
         let status = report(&record, &loaded.scenario, case.engine(), out)?;
         search.spoiled().map_or(Ok(()), |why| print(out, why))?;
         let is_stopped = stoppable.requested() || search.spoiled().is_some();
@@ -157,6 +169,10 @@ fn report(
         (0, None) => "nothing failed".to_owned(),
         (0, Some(_)) => "nothing failed, but the result is UNKNOWN".to_owned(),
         (causes, _) => count(causes, "cause"),
+    };
+    let found = match beyond_promise(&tally.figures).iter().map(|group| group.seeds).sum::<u64>() {
+        0 => found,
+        seeds => format!("{} failed BEYOND the promise; within it, {found}", count(seeds as usize, "seed")),
     };
     let found = claims.idleness().fold(found, |line, words| format!("{line}; {words}"));
     let time = Duration::from_millis(record.millis).rough();

@@ -102,7 +102,9 @@ impl FailurePages<'_> {
         result: &'r SweepResult,
     ) -> Result<ScenarioResult<'r>, UsageError> {
         let failures = result.failures().into_iter().take(self.limit());
-        let failures = failures.map(|failure| self.page(result, failure)).collect::<Result<_, _>>()?;
+        let mut failures =
+            failures.map(|failure| self.page(result, failure)).collect::<Result<Vec<_>, _>>()?;
+        failures.extend(super::beyond::failures(self.app, result));
         Ok(ScenarioResult {
             scenario: &result.scenario,
             file: result.file.clone(),

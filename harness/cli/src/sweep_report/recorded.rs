@@ -72,6 +72,7 @@ impl SweepReport<'_> {
                 .failures()
                 .into_iter()
                 .map(|first| self.recorded_failure(result, first, build))
+                .chain(super::beyond::failures(self.app, result))
                 .collect(),
         });
         let scenarios: Vec<ScenarioResult<'_>> =

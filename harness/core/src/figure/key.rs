@@ -50,6 +50,10 @@ pub enum Key<'n> {
     /// What the run has shown about a claim of its scenario.
     #[doc(hidden)]
     Evidence(Evidence<'n>),
+    /// The figure carries what the failure of the run needs. Sweeps do not add it up.
+    Diagnosis,
+    /// The seed has a failure of this kind, which its scenario does not promise to avoid.
+    BeyondPromise(&'n str),
 }
 
 const COUNTED: [(Counted, &str); 2] = [(Counted::Judged, " judged"), (Counted::Excused, " excused")];
@@ -62,6 +66,8 @@ const DISTRIBUTION: &str = "distribution of ";
 const EFFECT: &str = "effect of faults: ";
 const CODE: &str = "code reached of ";
 const VIOLATION: &str = "details of a violation";
+const DIAGNOSIS: &str = "diagnosis of a failure";
+const BEYOND_PROMISE: &str = "beyond the promise: ";
 const WAIT: &str = "wait of programs for ";
 
 impl<'n> Key<'n> {
@@ -86,12 +92,17 @@ impl<'n> Key<'n> {
             Some(Key::Code { of, total: total.parse().ok()? })
         };
         (code()
+            .or_else(|| name.strip_prefix(BEYOND_PROMISE).map(Key::BeyondPromise))
             .or_else(|| COUNTED.into_iter().find_map(cases))
             .or_else(|| REACHED.into_iter().find_map(reached)))
         .or_else(|| name.strip_prefix(DISTRIBUTION).map(Key::Distribution))
         .or_else(effect)
         .or_else(|| name.strip_prefix(WAIT)?.parse().ok().map(Key::Wait))
-        .unwrap_or(if name == VIOLATION { Key::Violation } else { Key::Measurement(name) })
+        .unwrap_or(match name {
+            VIOLATION => Key::Violation,
+            DIAGNOSIS => Key::Diagnosis,
+            _ => Key::Measurement(name),
+        })
     }
 
     /// The name of a figure with this key.
@@ -110,6 +121,8 @@ impl<'n> Key<'n> {
             Key::Wait(limit) => format!("{WAIT}{limit}"),
             Key::Violation => VIOLATION.to_owned(),
             Key::Evidence(evidence) => evidence.name(),
+            Key::Diagnosis => DIAGNOSIS.to_owned(),
+            Key::BeyondPromise(kind) => [BEYOND_PROMISE, kind].concat(),
         }
     }
 }
@@ -123,6 +136,8 @@ mod tests {
         let mut keys = vec![
             Key::Measurement("RTO"),
             Key::Violation,
+            Key::Diagnosis,
+            Key::BeyondPromise("a: b judged"),
             Key::Distribution("latency"),
             Key::Effect { kind: "only", counter: "dropped" },
             Key::Code { of: "functions of a: b judged", total: 7 },

@@ -49,7 +49,7 @@ pub(super) struct CheckResult {
 
 impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
-    /// settings are invalid, or which lacks the workload that the measure needs.
+    /// settings are invalid, which goes beyond the promise, or which lacks the workload that the measure needs.
     pub(super) fn run(&self, plan: &Arc<OpenPlan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
         let check = self.original.check();
         let has_workload = !self.cause.needs_workload
@@ -57,7 +57,10 @@ impl Candidates<'_> {
         let Some(Ok(trial)) = has_workload.then(|| self.trial.with_plan(plan.clone())) else {
             return (Attempt { finding: None, work: RUN_COST }, None);
         };
-        if check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).is_err() {
+        let leaves_promise = !trial.unpromised().is_empty() && self.trial.unpromised().is_empty();
+        if leaves_promise
+            || check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).is_err()
+        {
             return (Attempt { finding: None, work: 0 }, None);
         }
         let CheckResult { finding, identity, cause, mut work, observed } =

@@ -21,11 +21,11 @@ use super::audit::{audited, run_catching_panics};
 use super::blame::{Blame, BlameSearch, CostlyBlame, Forks, Moment};
 use super::candidates::{Candidates, CheckResult, resume_check, run_check};
 use super::checkpoints::{Checkpoints, are_copies_faithful};
-use super::contrast;
 use super::shrink::effort::slowness;
 use super::shrink::{
     Attempt, Change, EndReason, Options, Progress, Signature, Size, Smallest, costly, shrink_open,
 };
+use super::{contrast, diagnosis};
 use crate::judging::known;
 use crate::names::PANIC;
 use crate::prepare::{Contrast, Trial};
@@ -195,9 +195,10 @@ impl Minimizing<'_> {
         &self,
         smallest: Smallest,
         small: &Trial,
-        report: Report,
+        mut report: Report,
         moment: Option<Moment>,
     ) -> Result<Minimized, Problem> {
+        diagnosis::add(small, &mut report, false);
         Ok(Minimized {
             change: Change { before: Size::of_open(&self.trial.plan), after: Size::of_open(&small.plan) },
             signature: smallest.finding.signature,

@@ -13,11 +13,13 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::Detail;
 use stormglass_subject::internal::detail;
 
+use super::needs::{GentlerRuns, Symptom};
 use crate::identity::{Identity, accused};
 use crate::prepare::Trial;
 use crate::report::KNOWN;
@@ -77,9 +79,11 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
     let log = LazyCell::new(|| log_of(trial));
     // The time of the last violation of each check on the same nodes.
     let mut last = SortedMap::new();
+    let mut gentler = GentlerRuns::default();
     let explanation = |(index, verdict): (usize, &Verdict)| {
         let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
-        let nodes = accused(violation, &ViolationDetails::of(violation, figures));
+        let details = ViolationDetails::of(violation, figures);
+        let nodes = accused(violation, &details);
         let previous = last.insert((violation.check.clone(), nodes.clone()), violation.at).flatten();
         let counts = |&&(at, host, _): &&Line| {
             violation.at.is_none_or(|end| at <= end && end <= at + RECENT)
@@ -96,14 +100,25 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
             |(at, _, line): &&Line| Some(*at) != violation.at || Some(line) != next_line.as_ref();
         let message =
             || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
+        let needs = LazyCell::new(|| gentler.needs(trial, &Symptom::of(verdict, figures)).hazards);
+        let is_needed =
+            |it: &Hazard| needs.contains(it) || *it == Hazard::EverydayFaults && !needs.is_empty();
         trial.setup.known.iter().position(|known| {
             known.check == violation.check
+                && (known.place.is_none() || known.place == details.place)
                 && (message().any(&known.matches)
+                    || known.spans_lines
+                        && (known.matches)(&format!(
+                            "{}\n{}",
+                            violation.summary,
+                            violation.evidence.join("\n")
+                        ))
                     || log
                         .iter()
                         .filter(counts)
                         .take_while(is_before_next)
                         .any(|(.., line)| (known.matches)(line)))
+                && known.needs.iter().all(is_needed)
         })
     };
     verdicts.iter().enumerate().map(explanation).collect()

@@ -2,11 +2,15 @@
 
 use std::sync::Arc;
 
+use stormglass_plan::hazard::Hazard;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, KnownFailure, OpenScenario};
 use stormglass_subject::CheckInfo;
 
 use crate::names::PANIC;
+
+/// A pattern that begins with this flag can also match several lines of a message together.
+pub(crate) const WHOLE_MESSAGE: &str = "(?s)";
 
 type Matcher = Box<dyn Fn(&str) -> bool + Send + Sync>;
 
@@ -15,6 +19,9 @@ pub(crate) struct Known {
     /// How reports name it.
     pub(crate) label: String,
     pub(crate) matches: Matcher,
+    pub(crate) spans_lines: bool,
+    pub(crate) place: Option<String>,
+    pub(crate) needs: Vec<Hazard>,
 }
 
 pub(super) fn read(
@@ -28,7 +35,7 @@ pub(super) fn read(
         );
         return Ok(Arc::default());
     }
-    let read = |(index, KnownFailure { check, pattern, link, .. }): (usize, &KnownFailure)| {
+    let read = |(index, KnownFailure { check, pattern, place, needs, link, .. }): (usize, &KnownFailure)| {
         let problem = |key: &str, what: String| Problem::new(format!("known[{index}].{key}"), what);
         if checks.iter().all(|it| it.name != check) {
             let names: Vec<&str> = checks.iter().map(|it| it.name).collect();
@@ -58,6 +65,9 @@ pub(super) fn read(
             check: check.clone(),
             label: format!("known failure {} ({check}, {link})", index + 1),
             matches,
+            spans_lines: pattern.starts_with(WHOLE_MESSAGE),
+            place: place.clone(),
+            needs: needs.clone(),
         })
     };
     scenario.known.iter().enumerate().map(read).collect()

@@ -38,6 +38,7 @@ impl Saved {
             written: Arc::default(),
             is_drill: plan.outages.is_none() && plan.faults.iter().all(|fault| fault.timed().is_some()),
             known: Arc::default(),
+            promises: Arc::default(),
             measures: false,
             #[cfg(feature = "command")]
             logs: None,
@@ -48,6 +49,7 @@ impl Saved {
             system,
             source: PlanSource::Plan(Arc::new(plan), Arc::new(closed)),
             with_waits: None,
+            recent: Arc::default(),
             warnings,
         };
         let correct_version =

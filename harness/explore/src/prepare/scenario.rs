@@ -12,7 +12,7 @@ use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};
 use super::written::Written;
-use super::{PlanSource, Prepared, Setup, known, modes, no_effect, support};
+use super::{PlanSource, Prepared, Setup, known, modes, no_effect, promise, support};
 use crate::report::ALERTS;
 
 impl Prepared {
@@ -87,6 +87,7 @@ impl Prepared {
             written: Arc::new(Written::of(&scenario, system.facts())),
             is_drill: scenario.nemesis.is_none() && scenario.outages.is_none(),
             known: known::read(&scenario, &checks, &mut warnings)?,
+            promises: promise::read(&scenario, &mut warnings),
             measures: false,
             #[cfg(feature = "command")]
             logs: None,
@@ -100,7 +101,7 @@ impl Prepared {
         leave_out_unsupported(&mut scenario, &setup);
         let source = PlanSource::of(scenario.clone());
         let with_waits = measures_waits.then(Arc::default);
-        let prepared = Prepared { setup, system, source, with_waits, warnings };
+        let prepared = Prepared { setup, system, source, with_waits, recent: Arc::default(), warnings };
 
         // Some errors of a scenario only appear when a plan is drawn, so draw one now.
         prepared.draw(&prepared.source, Seed(0))?;

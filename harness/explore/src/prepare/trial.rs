@@ -7,6 +7,7 @@ use stormglass_kernel::Kernel;
 #[cfg(feature = "command")]
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
+use stormglass_plan::hazard::Hazard;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
@@ -49,6 +50,8 @@ pub(crate) struct Setup {
     pub(crate) checks: Option<Vec<String>>,
     pub(crate) known: Arc<[Known]>,
     pub(crate) written: Arc<Written>,
+    /// What the system promises to survive. Empty if every failure counts, as it does in a saved plan.
+    pub(crate) promises: Arc<[Hazard]>,
     /// Whether all faults are written, and none is drawn.
     pub(crate) is_drill: bool,
     /// Whether to measure availability even if the scenario asserts nothing about it.

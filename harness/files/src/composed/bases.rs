@@ -8,7 +8,7 @@ use crate::diagnostic::Diagnostics;
 use crate::source::{Source, Step, steps};
 
 /// The keys that a scenario does not take from its base.
-const NOT_INHERITED: [&str; 4] = ["name", "about", "expect", "known"];
+const NOT_INHERITED: [&str; 5] = ["name", "about", "expect", "known", "promises"];
 
 /// A scenario file in a chain of bases.
 pub(super) struct Layer {

@@ -7,6 +7,7 @@ use serde::Deserialize;
 use stormglass_availability::Bounds;
 use stormglass_plan::alerts::OpenAlerts;
 use stormglass_plan::change::{Change, Changes, Version};
+use stormglass_plan::hazard::Hazard;
 use stormglass_plan::modes::OpenMode;
 use stormglass_plan::nemesis::OpenNemesis;
 use stormglass_plan::outages::Outages;
@@ -94,6 +95,9 @@ pub(crate) struct Document {
     modes: Option<BTreeMap<String, BTreeMap<String, OpenMode>>>,
     /// Bugs of the system that are known. Runs that show one are counted apart, and do not fail the sweep.
     known: Option<Vec<KnownFailure>>,
+    /// What the system promises to survive: `["power-loss", "disk-errors"]`. A failure that needs more is shown apart, and does not fail the
+    /// sweep. It is not inherited. Without the key, or with an empty list, every failure counts.
+    promises: Option<Vec<Hazard>>,
     /// What an operator does during the run.
     change: Option<Written<Vec<Change>>>,
     /// For systems in Rust: the versions in which a change can restart nodes, by name.
@@ -177,6 +181,7 @@ impl Document {
             fault,
             modes,
             known,
+            promises,
             change,
             versions,
             program,
@@ -213,6 +218,7 @@ impl Document {
         it.outages = outages;
         it.alerts = alerts;
         it.known = known.unwrap_or_default();
+        it.promises = promises.unwrap_or_default();
         (it.params, it.faults, it.modes) = (params, fault, modes.unwrap_or_default());
         it.workload = workload.map(|workload| workload.into_workload(has_programs)).transpose()?;
         let tables = present([

@@ -14,6 +14,7 @@ use crate::alerts::{OpenExpectedAlert, Resolution};
 use crate::boot::Boot;
 use crate::change::{Change, Changes, Version};
 use crate::configure::{to_table, to_value};
+use crate::hazard::Hazard;
 use crate::kind::OpenKind;
 use crate::modes::{OpenMode, merge};
 use crate::nemesis::Shape;
@@ -37,6 +38,7 @@ const MODES: &str = "modes";
 const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
 const ORDER: &str = "order";
+const PROMISES: &str = "promises";
 const NEWER_KINDS: &str = "newer-kinds";
 /// By the ids of their faults in a plan, and by their indexes in a scenario.
 const TRIGGERS: &str = "triggers";
@@ -83,6 +85,9 @@ impl OpenScenario {
         add(&mut self.params, TRIGGERS, &triggers.collect::<BTreeMap<_, _>>());
         add(&mut self.params, CHANGES, &self.changes);
         add(&mut self.params, KNOWN, &Known { known: self.known.clone() });
+        if !self.promises.is_empty() {
+            set(&mut self.params, PROMISES, PROMISES, Some(&self.promises));
+        }
         if let Some(it) = self.nemesis.clone() {
             kinds.faults = newer(it.faults.as_deref().unwrap_or_default(), |kind| *kind);
             kinds.except = newer(&it.except, |kind| *kind);
@@ -109,6 +114,9 @@ impl OpenScenario {
         for (name, table) in take(&mut self.params)? {
             match (&name[..], &mut self.nemesis, &mut self.alerts) {
                 (KNOWN, ..) => Known { known: self.known } = read_value("", &table)?,
+                (PROMISES, ..) => {
+                    self.promises = read_value(PROMISES, table.get(PROMISES).ok_or_else(misuse)?)?
+                }
                 (TRIGGERS, ..) => {
                     let mut triggers: BTreeMap<String, Trigger> = read_value(TRIGGERS, &table)?;
                     (0..)
@@ -202,7 +210,7 @@ impl OpenPlan {
                 CHANGES => self.changes = read_changes(&table)?,
                 NETWORK => self.quiet_end = table.get(QUIET_END).is_some(),
                 // A plan may have been given the `params` of its scenario.
-                MODES | NEMESIS | ALERTS | NEWER_KINDS => {}
+                MODES | NEMESIS | ALERTS | NEWER_KINDS | PROMISES => {}
                 _ => return Err(misuse()),
             }
         }
@@ -228,6 +236,14 @@ impl Scenario {
             modes.into_iter().map(|(name, mode)| (name, Mode::part_of(mode))).collect()
         };
         groups.into_iter().map(|(group, modes)| (group, closed(modes))).collect()
+    }
+
+    /// States what the system promises to survive. Failures that need more are shown apart, and do not fail a sweep.
+    #[must_use]
+    pub fn promises(mut self, hazards: impl IntoIterator<Item = Hazard>) -> Scenario {
+        let hazards = Vec::from_iter(hazards);
+        set(&mut self.params, PROMISES, PROMISES, Some(&hazards).filter(|it| !it.is_empty()));
+        self
     }
 
     /// The shapes of storms of which each seed draws one.

@@ -189,6 +189,7 @@ impl Scenario {
             modes: Default::default(),
             changes: Default::default(),
             known: Vec::new(),
+            promises: Vec::new(),
             faults: self.faults.iter().cloned().map(OpenTimedFault::from).collect(),
             nemesis: self.nemesis.clone().map(Into::into),
             alerts: self.alerts.clone().map(Into::into),

@@ -30,13 +30,20 @@ pub fn github(results: &[ScenarioResult<'_>]) -> String {
         };
         if result.has_unchecked_alerts() && (result.as_expected() || result.tally.runs == 0) {
             line(name.clone(), ALERTS_UNCHECKED);
-        } else if result.failures.is_empty() && !result.as_expected() {
+        } else if result.counted().next().is_none() && !result.as_expected() {
             line(name.clone(), &result.problem());
         }
         result.omissions().iter().for_each(|(_, why)| line(name.clone(), why));
-        for failure in result.failures.iter().filter(|_| !result.as_expected()) {
+        for failure in result.counted().filter(|_| !result.as_expected()) {
             line(format!("{name} seed {}: {}", failure.seed, failure.verdict.check()), &failure.page);
         }
+        lines.extend(result.beyond_texts().map(|(title, page)| {
+            format!(
+                "::warning {file}title={}::{}\n",
+                property(&format!("{name}: {title}")),
+                data(&shortened(&page))
+            )
+        }));
     }
     lines
 }

@@ -16,6 +16,7 @@ pub fn junit(results: &[ScenarioResult<'_>]) -> String {
             result.has_unchecked_alerts().then(|| skipped(result, "alerts", ALERTS_UNCHECKED)),
         );
         suite.add_test_cases(result.omissions().iter().map(|(name, why)| skipped(result, name, why)));
+        suite.add_test_cases(result.beyond_texts().map(|(name, page)| skipped(result, &name, &page)));
     }
     let mut report = Report::new("stormglass");
     report.add_test_suite(suite);
@@ -54,7 +55,7 @@ fn skipped(result: &ScenarioResult<'_>, name: &str, why: &str) -> TestCase {
 /// The message is from the first failure. The description contains all failure pages.
 fn failed(result: &ScenarioResult<'_>, kind: NonSuccessKind) -> TestCaseStatus {
     let mut status = TestCaseStatus::non_success(kind);
-    match result.failures.first() {
+    match result.counted().next() {
         Some(first) => {
             let message = first
                 .verdict
@@ -67,7 +68,7 @@ fn failed(result: &ScenarioResult<'_>, kind: NonSuccessKind) -> TestCaseStatus {
             status.set_message(result.problem());
         }
     }
-    let pages: Vec<&str> = result.failures.iter().map(|failure| failure.page.as_str()).collect();
+    let pages: Vec<&str> = result.counted().map(|failure| failure.page.as_str()).collect();
     if !pages.is_empty() {
         status.set_description(pages.join("\n\n"));
     }

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
-use stormglass_story::internal::Claims;
+use stormglass_plan::internal::Diagnosis;
+use stormglass_story::internal::{BeyondGroup, Claims};
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
@@ -50,7 +51,12 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             reached,
             code: serde_json::to_value(result.tally.figures.code()).ok().filter(|code| *code != json!([])),
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
-            failures: result.failures.iter().map(failure).collect(),
+            failures: result.counted().map(|it| failure(result, it)).collect(),
+            beyond_promise: result
+                .beyond()
+                .into_iter()
+                .map(|(group, it)| Beyond { group, replay: it.map(|it| &it.replay[..]) })
+                .collect(),
         };
         serde_json::to_string(&line).expect("a line has only keys that are text") + "\n"
     });
@@ -104,13 +110,28 @@ struct Line<'r> {
     virtual_seconds: f64,
     /// The failures that have a page.
     failures: Vec<Value>,
+    /// The failures beyond the promise. Their seeds are among those that are ok.
+    #[serde(rename = "beyond-promise", skip_serializing_if = "Vec::is_empty")]
+    beyond_promise: Vec<Beyond<'r>>,
 }
 
-fn failure(failure: &ReportedFailure<'_>) -> Value {
+#[derive(Serialize)]
+struct Beyond<'r> {
+    #[serde(flatten)]
+    group: BeyondGroup<'r>,
+    replay: Option<&'r str>,
+}
+
+fn failure(result: &ScenarioResult<'_>, failure: &ReportedFailure<'_>) -> Value {
+    let group = result.tally.failure_groups.groups().iter().find(|it| it.first.seed == failure.seed);
+    let (needs, known) =
+        group.and_then(|it| Diagnosis::of(&it.first.figures)).map(|it| (it.needs, it.known)).unzip();
     json!({
         "seed": failure.seed.0,
         "check": failure.verdict.check(),
         "verdict": failure.verdict,
+        "needs": needs,
+        "known-entries": known.unwrap_or_default(),
         "replay": failure.replay,
         "page": failure.page,
     })

@@ -14,6 +14,7 @@ use crate::blame::needs;
 use crate::coverage::Checked;
 use crate::failure::{Failure, other_verdicts};
 use crate::figures::{all_figures, figure_rows};
+use crate::needs::{beyond_in, known_entries};
 use crate::result::Tally;
 
 /// The scripts in the order in which the page contains them. They share one scope.
@@ -54,7 +55,7 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
         || Tally::of_faults(shown).claims(failure.scenario).omissions().any(|it| it.topic != Topic::Failover)
         || !checked.omissions().is_empty();
     let badge = match shown.verdict.is_ok() && is_partial {
-        true if word == "KNOWN" => html!(r#"<span class="badge partial">KNOWN</span>"#),
+        _ if ["KNOWN", "BEYOND"].contains(&word) => html!(r#"<span class="badge partial">{}</span>"#, word),
         true => html!(r#"<span class="badge partial">OK, NOT FULLY CHECKED</span>"#),
         false => html!(r#"<span class="badge {}">{}</span>"#, word.to_lowercase(), word),
     };
@@ -106,6 +107,9 @@ fn verdict<'r>(shown: &'r Report, checked: &Checked, lacks_alerts: bool) -> (&'s
     let passed = match &shown.verdict {
         Verdict::Unknown(Undecided { reason, .. }) => return ("UNKNOWN", reason),
         Verdict::Violated(violation) => return ("VIOLATED", &violation.summary),
+        Verdict::Ok if beyond_in(shown).is_some() => {
+            return ("BEYOND", "This seed fails only beyond the promise.");
+        }
         Verdict::Ok if !checked.known_shown().is_empty() => {
             return ("KNOWN", "A known failure has occurred. No other check failed.");
         }
@@ -163,7 +167,21 @@ fn facts(failure: &Failure<'_>) -> Html {
     let known = each(Checked::in_run(&failure.report.figures).known_shown(), |name| {
         html!("<dt>listed as</dt><dd>{}</dd>", name)
     });
-    html!("{}{}{}{}{}", known, minimized, similar, replay, keep)
+    let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
+    let diagnosis = html!(
+        "{}{}{}",
+        each(beyond_in(shown), |lines| html!(
+            "<dt>beyond</dt><dd>{}</dd>",
+            each(lines, |it| html!("{}<br>", it))
+        )),
+        each(crate::needs::text(failure.report, shown), |text| html!("<dt>needs</dt><dd>{}</dd>", text)),
+        each(known_entries(failure.report), |text| html!(
+            "<dt>accept</dt><dd><code>{}</code> {}</dd>",
+            each(text.lines(), |it| html!("{}<br>", it)),
+            copy(&text)
+        ))
+    );
+    html!("{}{}{}{}{}{}", diagnosis, known, minimized, similar, replay, keep)
 }
 
 fn timeline(shown: &Report) -> Html {

@@ -68,6 +68,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         settings.clone()
     }
 
+    fn settings_on_ext4(&self, _: &toml::Table) -> Option<toml::Table> {
+        None
+    }
+
     fn last_fixed_time(&self, _: &Plan) -> Option<Time> {
         None
     }

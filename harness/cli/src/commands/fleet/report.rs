@@ -4,9 +4,9 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use stormglass_console::internal::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
-use stormglass_explore::audited;
 use stormglass_fleet::{Folder, Status, SweepRequest};
 use stormglass_plan::scenario::Scenario;
 
@@ -43,7 +43,7 @@ impl Report {
             let tally = if replayable {
                 let invalid = |problem| UsageError::new(format!("{}: {problem}", scenario.name));
                 let case = app.system(&scenario.system)?.case(&scenario).map_err(invalid)?;
-                sweep.summary.tally(|seed| audited(&*case, seed)).map_err(invalid)?
+                sweep.summary.tally(|seed| diagnosed(&*case, seed)).map_err(invalid)?
             } else {
                 recorded_tally(sweep.summary)
             };

@@ -1,7 +1,8 @@
 //! Groups the failures of a hunt by their causes, and minimizes one of each.
 //!
 //! A *symptom* is the identity of a failure. For programs, it also has the line of their log that best explains it. A *cause* is a
-//! symptom with the sorts of faults that its minimized plan needs. A failure joins a cause if it has that symptom and all of those sorts. So two bugs with
+//! symptom with the sorts of faults that its minimized plan needs. A failure joins a cause if it has that symptom, all of those sorts,
+//! and the same need for power losses, disk errors and a harsh disk. So two bugs with
 //! one symptom and the same faults are one cause until the first is fixed, and a bug with two symptoms is two.
 
 use std::collections::BTreeSet;
@@ -18,7 +19,8 @@ use stormglass_explore::internal::{Identity, log_lines};
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options};
 use stormglass_explore::{Case, Report, audited};
-use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::hazard::Hazard;
+use stormglass_plan::internal::{Diagnosis, Needs, ViolationDetails};
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::scenario::Expect;
 use stormglass_report::{Failure, failure_page};
@@ -46,6 +48,9 @@ pub(super) struct Find {
     identity: Option<Identity>,
     /// The sorts of its faults. For the first failure of a cause, those of its minimized plan.
     faults: BTreeSet<String>,
+    /// For the first failure of a cause, the needs are those of its minimized plan if it needs less.
+    #[serde(default)]
+    diagnosis: Option<Diagnosis>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -59,6 +64,9 @@ pub(super) struct Cause {
     /// Whether the folder has its plan.
     has_plan: bool,
     pub(super) page: String,
+    /// What its failures seemed to need until they were minimized. Further ones with these needs are not minimized again.
+    #[serde(default)]
+    apparent_needs: BTreeSet<BTreeSet<Hazard>>,
 }
 
 impl Find {
@@ -80,12 +88,33 @@ impl Find {
         let check =
             check_to_minimize(report, &Expect::Ok).filter(|&check| check != ALERTS).map(str::to_owned);
         let is_violation = report.verdict.violation().is_some();
-        Some(Find { seed: report.seed, is_violation, check, symptom, identity, faults: sorts(report) })
+        Some(Find {
+            seed: report.seed,
+            is_violation,
+            check,
+            symptom,
+            identity,
+            faults: sorts(report),
+            diagnosis: Diagnosis::of(&report.figures),
+        })
+    }
+
+    /// What it needs beyond everyday faults, if that is known.
+    fn hazards(&self) -> Option<BTreeSet<Hazard>> {
+        self.diagnosis.as_ref().map(|it| unusual(&it.needs))
+    }
+
+    fn has_needs_of(&self, other: &Find) -> bool {
+        self.hazards().zip(other.hazards()).is_none_or(|(own, other)| own == other)
     }
 
     fn has_symptom_of(&self, other: &Find) -> bool {
         (&self.identity, &self.symptom) == (&other.identity, &other.symptom)
     }
+}
+
+fn unusual(needs: &Needs) -> BTreeSet<Hazard> {
+    needs.hazards.iter().copied().filter(|it| *it != Hazard::EverydayFaults).collect()
 }
 
 fn sorts(report: &Report) -> BTreeSet<String> {
@@ -104,6 +133,10 @@ fn sorts(report: &Report) -> BTreeSet<String> {
 }
 
 impl Cause {
+    fn has_absorbed(&self, find: &Find) -> bool {
+        find.hazards().is_some_and(|hazards| self.apparent_needs.contains(&hazards))
+    }
+
     /// The code has changed, and its first run now fails like this. An edit can move or replace the failure, and older releases stored no identity.
     fn renew(&mut self, now: Find) {
         self.seeds = 1;
@@ -125,7 +158,9 @@ impl fmt::Display for Cause {
             sorts if sorts.is_empty() => "; needs no fault".to_owned(),
             sorts => format!("; with {}", sorts.join(", ")),
         };
-        write!(f, "{symptom}{needs}; {}, first {seed}", count(self.seeds as usize, "seed"))
+        let hazards = self.first.diagnosis.as_ref().map(|it| &it.needs).filter(|it| !unusual(it).is_empty());
+        let hazards = hazards.map(|it| format!("; needs {}", it.classes())).unwrap_or_default();
+        write!(f, "{symptom}{needs}{hazards}; {}, first {seed}", count(self.seeds as usize, "seed"))
     }
 }
 
@@ -183,8 +218,12 @@ impl Explainer<'_> {
         find: &Find,
         causes: &'c mut Vec<Cause>,
     ) -> Result<Option<&'c Cause>, UsageError> {
-        let mut similar: Vec<&mut Cause> =
-            causes.iter_mut().filter(|it| it.first.has_symptom_of(find)).collect();
+        let mut similar: Vec<&mut Cause> = causes
+            .iter_mut()
+            .filter(|it| {
+                it.first.has_symptom_of(find) && (it.first.has_needs_of(find) || it.has_absorbed(find))
+            })
+            .collect();
         let explains =
             |it: &&mut Cause| !it.is_finished || !it.has_plan || it.first.faults.is_subset(&find.faults);
         let known = similar
@@ -195,8 +234,14 @@ impl Explainer<'_> {
             similar[index].seeds += u64::from(similar[index].first.seed != find.seed);
             return Ok(None);
         }
-        let mut cause =
-            Cause { first: find.clone(), seeds: 1, is_finished: false, has_plan: false, page: String::new() };
+        let mut cause = Cause {
+            first: find.clone(),
+            seeds: 1,
+            is_finished: false,
+            has_plan: false,
+            page: String::new(),
+            apparent_needs: find.hazards().into_iter().collect(),
+        };
         // Minimizing can take minutes.
         notice(&format!("seed {}: {}", find.seed, find.symptom));
         self.minimize(self.case, &mut cause)?;
@@ -204,11 +249,16 @@ impl Explainer<'_> {
         let is_same = |old: &mut Cause| {
             cause.has_plan
                 && old.first.has_symptom_of(find)
+                && old.first.has_needs_of(&cause.first)
                 && cause.first.faults.is_subset(&old.first.faults)
         };
-        let same: u64 = causes.extract_if(.., is_same).map(|old| old.seeds).sum();
-        causes.push(Cause { seeds: same + 1, ..cause });
-        Ok(causes.last().filter(|_| same == 0))
+        let same: Vec<Cause> = causes.extract_if(.., is_same).collect();
+        for old in &same {
+            cause.seeds += old.seeds;
+            cause.apparent_needs.extend(old.apparent_needs.iter().cloned());
+        }
+        causes.push(cause);
+        Ok(causes.last().filter(|_| same.is_empty()))
     }
 
     /// Minimizes the first failure of a cause in the time that is left, and gives it a page.
@@ -225,7 +275,10 @@ impl Explainer<'_> {
             cause.is_finished = has_time || check.is_none();
             if cause.page.is_empty() {
                 let replay = self.app.line(&format!("replay {} --seed {seed}", self.loaded.called));
-                cause.page = failure_page(&Failure::new(scenario, &self.run(case, seed)?, &replay));
+                let mut report = self.run(case, seed)?;
+                cause.first.diagnosis.iter().for_each(|it| it.add_to(&mut report.figures));
+                case.diagnose(&mut report);
+                cause.page = failure_page(&Failure::new(scenario, &report, &replay));
             }
             return Ok(());
         };
@@ -234,7 +287,14 @@ impl Explainer<'_> {
         plan_file::save(&file, &plan_file::minimized(&title, seed, &minimized))?;
         let [replay, keep] =
             ["replay", "keep"].map(|command| self.app.console().caller.line_for(command, &file));
-        let first = Report { seed, ..minimized.report.clone() };
+        let mut first = Report { seed, ..minimized.report.clone() };
+        if let Some(found) = &mut cause.first.diagnosis {
+            let small = Diagnosis::of(&first.figures).map(|it| it.needs);
+            if let Some(small) = small.filter(|it| unusual(it).is_subset(&unusual(&found.needs))) {
+                found.needs = small;
+            }
+            found.add_to(&mut first.figures);
+        }
         let failure = Failure::new(scenario, &first, &replay);
         cause.page = failure_page(&Failure { minimized: Some(&minimized), keep: Some(&keep), ..failure });
         (cause.is_finished, cause.has_plan) = (minimized.ended != EndReason::Stopped, true);

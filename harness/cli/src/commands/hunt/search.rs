@@ -7,7 +7,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::RealFiles;
+use stormglass_explore::internal::{RealFiles, run_diagnosing};
 use stormglass_explore::{Case, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
@@ -49,7 +49,7 @@ impl Search {
     pub(super) fn begin(
         case: Arc<dyn Case>,
         real_files: Option<&'static dyn RealFiles>,
-        record: &Record,
+        (record, expect): (&Record, Expect),
         (time, jobs): (stormglass_core::time::Duration, usize),
     ) -> Search {
         let (shared, began) = (Arc::<Shared>::default(), Instant::now());
@@ -66,7 +66,7 @@ impl Search {
         let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
         let sweep = thread::spawn(move || {
             let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
-            let ended = sweep.run(&*case, |report| {
+            let ended = run_diagnosing(&sweep, &*case, &expect, &mut |report| {
                 if matches!(report.verdict, Verdict::Unknown(_))
                     && let Some(change) = real_files.and_then(RealFiles::noticed_change)
                 {

@@ -88,6 +88,11 @@ impl CostlySearch<'_> {
         if !self.first_or_reseeded(changed(&without_network, disk)) {
             self.first(vec![without_network, without_disk]);
         }
+        // A failure that needs torn sectors rarely needs the drawn time of a sync too.
+        let (best, usual) = (self.search.best.clone(), Disks::default());
+        if best.disk.atomic_write != usual.atomic_write && best.disk.sync != usual.sync {
+            self.first_or_reseeded(changed(&*best, |plan| plan.disk.sync = usual.sync.clone()));
+        }
     }
 
     /// Gives the operations to fewer clients, and removes the others. Only the last step needs another boot, so it also gives the boot

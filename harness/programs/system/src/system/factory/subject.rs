@@ -202,6 +202,14 @@ impl AnySystem for WithRealFiles {
         outline(settings)
     }
 
+    fn settings_on_ext4(&self, settings: &toml::Table) -> Option<toml::Table> {
+        let mut changed = settings.clone();
+        for (_, group) in changed.get_mut("program")?.as_table_mut()? {
+            group.as_table_mut()?.insert("file-system".to_owned(), "ext4".into());
+        }
+        (changed != *settings).then_some(changed)
+    }
+
     fn last_fixed_time(&self, plan: &Plan) -> Option<Time> {
         last_change(plan)
     }

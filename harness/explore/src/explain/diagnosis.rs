@@ -1,0 +1,45 @@
+//! Adds to the report of a failure what it needs, and the entries of `[[known]]` that would accept it.
+
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::internal::{Diagnosis, ViolationDetails};
+
+use super::known_entry;
+use crate::judging::needs::{GentlerRuns, Symptom};
+use crate::judging::outside::is_refusal;
+use crate::names::{ABORT, HANG, OUTSIDE};
+use crate::prepare::Trial;
+use crate::report::{ALERTS, Report};
+
+/// Whether another run of the plan can show the verdict again. The others are about the test itself, or depend on real time.
+pub(super) fn depends_on_plan(verdict: &Verdict) -> bool {
+    !["determinism", "limits", ABORT, ALERTS, HANG, OUTSIDE].contains(&verdict.check())
+        && !is_refusal(verdict)
+}
+
+/// Whether the report is that of a failure which can have a diagnosis, and has none yet.
+pub(crate) fn is_due(report: &Report) -> bool {
+    report.verdict.violation().is_some()
+        && depends_on_plan(&report.verdict)
+        && Diagnosis::of(&report.figures).is_none()
+}
+
+/// Diagnoses the report of this trial. Only a scenario that must pass `can_list` known failures.
+pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
+    if !is_due(report) || !trial.setup.repeats() {
+        return;
+    }
+    let mut runs = GentlerRuns::default();
+    let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict, &report.figures));
+    let mut diagnosis = Diagnosis { needs: needs_of(&report.verdict), known: Vec::new() };
+    let checks =
+        if can_list && cfg!(feature = "command") { trial.setup.subject.checks() } else { Vec::new() };
+    for verdict in report.verdicts.iter().filter(|it| checks.iter().any(|check| check.name == it.check())) {
+        let Some(violation) = verdict.violation() else { continue };
+        let details = ViolationDetails::of(violation, &report.figures);
+        let entry = known_entry::text(violation, &details, &needs_of(verdict).hazards);
+        if !diagnosis.known.contains(&entry) {
+            diagnosis.known.push(entry);
+        }
+    }
+    diagnosis.add_to(&mut report.figures);
+}

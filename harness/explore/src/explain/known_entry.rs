@@ -1,0 +1,116 @@
+//! Writes the entry of `[[known]]` that accepts one violation, and as few others as possible.
+//!
+//! Its pattern has the summary, and the line of a log that best names the cause. Only what differs between runs is left open: numbers, times and ids.
+
+use stormglass_core::verdict::Violation;
+use stormglass_plan::hazard::Hazard;
+use stormglass_plan::internal::ViolationDetails;
+use stormglass_subject::internal::log_lines::stable_words;
+use toml::Value;
+
+use crate::prepare::WHOLE_MESSAGE;
+
+/// A pattern ends after this many characters of its line, so that its automaton stays small.
+const LONGEST: usize = 240;
+
+/// The entry as TOML, without a newline at the end.
+pub(super) fn text(violation: &Violation, details: &ViolationDetails, needs: &[Hazard]) -> String {
+    let needs: Vec<Hazard> = needs.iter().copied().filter(|it| *it != Hazard::EverydayFaults).collect();
+    let keys = [
+        ("check", Some(Value::from(&violation.check[..]))),
+        ("pattern", Some(pattern(violation, details).into())),
+        ("place", details.place.as_deref().map(Value::from)),
+        ("needs", Value::try_from(&needs).ok().filter(|_| !needs.is_empty())),
+        ("link", Some("where this bug is described".into())),
+    ];
+    let lines = keys.into_iter().filter_map(|(key, value)| Some(format!("\n{key} = {}", value?)));
+    std::iter::once("[[known]]".to_owned()).chain(lines).collect()
+}
+
+fn pattern(violation: &Violation, details: &ViolationDetails) -> String {
+    let rule = details.rule.as_deref().unwrap_or_default();
+    let lines = || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
+    // The rule of a crash has the words of its message.
+    let of_crash = lines().skip(1).find(|line| {
+        let words = stable_words(line);
+        !words.is_empty() && rule.contains(&format!("({words})"))
+    });
+    let of_log =
+        details.log_line.as_deref().map(str::trim).filter(|it| lines().any(|line| line.contains(it)));
+    // The evidence indents the lines of a log.
+    let last = lines()
+        .rfind(|line| line.starts_with("  "))
+        .filter(|_| details.involved.is_some() && details.place.is_none());
+    let summary = generalized(violation.summary.lines().next().unwrap_or_default(), rule);
+    let is_further = |line: &&str| !stable_words(line).is_empty() && !violation.summary.contains(line);
+    match of_crash.or(of_log).or(last).filter(is_further) {
+        Some(line) => format!("{WHOLE_MESSAGE}^{summary}.*{}", generalized(without_prefix(line), "")),
+        None if summary.is_empty() => {
+            format!("{WHOLE_MESSAGE}^{}", generalized(&format!("{}\n", violation.summary), rule))
+        }
+        None => format!("^{summary}"),
+    }
+}
+
+/// A log line without the times and ids before its first word.
+fn without_prefix(mut line: &str) -> &str {
+    while let Some((word, rest)) = line.split_once(' ')
+        && stable_words(word).is_empty()
+    {
+        line = rest;
+    }
+    line
+}
+
+/// A pattern for the line with any numbers. Those of the `rule` stay, because they tell it from other rules.
+fn generalized(line: &str, rule: &str) -> String {
+    let end = line.char_indices().nth(LONGEST).map_or(line.len(), |(index, _)| index);
+    let is_separator = |letter: char| !letter.is_ascii_alphanumeric();
+    let has_words = !stable_words(line).is_empty();
+    let (mut pattern, mut rest) = (String::new(), &line[..end]);
+    while let Some(first) = rest.chars().next() {
+        let mut length = rest.find(is_separator).unwrap_or(rest.len()).max(first.len_utf8());
+        let word = &rest[..length];
+        // `G1a` is the name of an anomaly.
+        let is_term =
+            first.is_ascii_uppercase() && length <= 4 || rule.split(is_separator).any(|it| it == word);
+        if has_words && has_digit(word) && !is_term {
+            let is_list;
+            (length, is_list) = values_at(rest);
+            pattern.push_str(if is_list { r"[\w.]+(, [\w.]+)*" } else { any_like(&rest[..length]) });
+        } else if first.is_ascii_control() {
+            pattern.push_str(&format!(r"\x{:02x}", u32::from(first)));
+        } else {
+            pattern.extend(r"\.+*?()|[]{}^$".contains(first).then_some('\\'));
+            pattern.push_str(word);
+        }
+        rest = &rest[length..];
+    }
+    pattern
+}
+
+/// The length of the value at the start of a text, such as `1.5s`, or of the list of values there, and whether it is a list.
+fn values_at(text: &str) -> (usize, bool) {
+    let word = |text: &str| text.find(|it: char| !it.is_ascii_alphanumeric()).unwrap_or(text.len());
+    let (mut length, mut is_list) = (word(text), false);
+    while let Some(next) = [".", ", "].iter().find_map(|it| text[length..].strip_prefix(it))
+        && has_digit(&next[..word(next)])
+    {
+        is_list |= text[length..].starts_with(',');
+        length = text.len() - next.len() + word(next);
+    }
+    (length, is_list)
+}
+
+fn any_like(value: &str) -> &'static str {
+    let is_number = |text: &str| text.bytes().all(|it| it.is_ascii_digit());
+    match value.split_at(1) {
+        _ if is_number(value) => r"\d+",
+        ("n", number) if is_number(number) => r"n\d+",
+        _ => r"[\w.]+",
+    }
+}
+
+fn has_digit(word: &str) -> bool {
+    word.bytes().any(|it| it.is_ascii_digit())
+}

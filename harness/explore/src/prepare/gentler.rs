@@ -1,0 +1,216 @@
+//! Takes harsh assumptions out of a trial, and varies the result.
+
+use std::sync::Arc;
+
+use stormglass_core::disk::CrashLoss;
+use stormglass_core::numbered::sort_by_key;
+use stormglass_core::random::{Ratio, Seed, mix};
+use stormglass_core::time::Duration;
+use stormglass_plan::fault::{Crash, OpenFault};
+use stormglass_plan::hazard::Hazard;
+use stormglass_plan::kind::{Family, OpenKind};
+use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault};
+
+use super::{Trial, check_plan, support};
+
+/// Each further neighbour of a plan delays its faults by this much more.
+const DELAY: Duration = Duration::from_micros(130);
+
+/// Something that a plan assumes, and that a gentler plan does not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Assumption {
+    DiskError(OpenKind),
+    /// Without it, each crash kills only the process.
+    PowerLoss,
+    TornSectors,
+    /// A file system with fewer guarantees than ext4.
+    Posix,
+}
+
+impl Assumption {
+    pub(crate) const fn hazard(self) -> Hazard {
+        match self {
+            Assumption::DiskError(_) => Hazard::DiskErrors,
+            Assumption::PowerLoss => Hazard::PowerLoss,
+            Assumption::TornSectors | Assumption::Posix => Hazard::HarshDisk,
+        }
+    }
+}
+
+impl Trial {
+    /// What the plan assumes beyond everyday faults. A harsh disk shows only at a power loss, and what the budget always spares never happens.
+    pub(crate) fn assumptions(&self) -> Vec<Assumption> {
+        let plan = &*self.plan;
+        let may_destroy = !plan.budget.is_declared() || self.system.may_lose_a_copy(&self.closed);
+        let errors = self.kinds(&|it| is_disk_error(it.kind()) && (may_destroy || !it.kind().destroys()));
+        let mut all: Vec<Assumption> = errors.into_iter().map(Assumption::DiskError).collect();
+        if let Some(first) = plan.faults.iter().find(|fault| loses_power(&fault.inject)) {
+            let atomic_write = plan.conditions_at(first.at).1.atomic_write.min(plan.disk.atomic_write);
+            all.push(Assumption::PowerLoss);
+            all.extend((atomic_write < sector()).then_some(Assumption::TornSectors));
+            all.extend(self.setup.subject.settings_on_ext4(&plan.params).map(|_| Assumption::Posix));
+        }
+        all
+    }
+
+    /// The assumptions that the scenario does not promise to survive. There are none if it states no promise.
+    pub(crate) fn unpromised(&self) -> Vec<Assumption> {
+        let promises = &self.setup.promises;
+        if promises.is_empty() {
+            return Vec::new();
+        }
+        let mut all = self.assumptions();
+        all.retain(|it| !promises.contains(&it.hazard()));
+        all
+    }
+
+    /// The kinds of the selected faults, each once.
+    pub(crate) fn kinds(&self, select: &dyn Fn(&OpenFault) -> bool) -> Vec<OpenKind> {
+        let has = |kind: &OpenKind| {
+            self.plan.faults.iter().any(|it| it.inject.kind() == *kind && select(&it.inject))
+        };
+        OpenKind::ALL.iter().copied().filter(has).collect()
+    }
+
+    /// The plan without these assumptions.
+    pub(crate) fn without(&self, removed: &[Assumption]) -> OpenPlan {
+        self.soften(OpenPlan::clone(&self.plan), removed)
+    }
+
+    /// Other plans without these assumptions, the nearest first. A failure that has only lost its schedule is likely to return in one of them.
+    pub(crate) fn neighbours(
+        &self,
+        removed: &[Assumption],
+        varied: u64,
+    ) -> impl Iterator<Item = OpenPlan> + use<> {
+        let exact = self.without(removed);
+        let killed = self.with_kills(removed).filter(|plan| *plan != exact);
+        // Another file system changes the run from its start. Without power losses it makes no difference, so it can stay.
+        let powered = removed
+            .contains(&Assumption::Posix)
+            .then(|| self.without(&[removed, &[Assumption::PowerLoss]].concat()));
+        let powered = powered.filter(|plan| *plan != exact);
+        let nearest = killed.clone().into_iter().chain(powered);
+        let vary = move |number| vary(killed.as_ref().filter(|_| number % 4 == 3).unwrap_or(&exact), number);
+        nearest.chain((1..=varied).map(vary))
+    }
+
+    /// The plan without faults, `buggify` points, and a network that loses, repeats or reorders messages.
+    pub(crate) fn without_faults(&self) -> OpenPlan {
+        let mut plan = OpenPlan::clone(&self.plan);
+        // A fault of the load consists of operations.
+        for fault in
+            std::mem::take(&mut plan.faults).iter().filter(|it| it.operations > 0 && plan.order.is_empty())
+        {
+            plan.operations.retain(|operation| !(fault.at..fault.until).contains(&operation.at));
+        }
+        plan.buggify.clear();
+        make_reliable(&mut plan.network);
+        plan.boot.iter_mut().for_each(|boot| make_reliable(&mut boot.network));
+        plan
+    }
+
+    /// The trial of such a plan; `None` if the system or the engine cannot run it.
+    pub(crate) fn gentler(&self, plan: Arc<OpenPlan>) -> Option<Trial> {
+        let trial = Trial { modes: self.modes.clone(), ..self.with_plan(plan).ok()? };
+        check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).ok()?;
+        support::check(&trial, true).ok().map(|()| trial)
+    }
+
+    fn soften(&self, mut plan: OpenPlan, removed: &[Assumption]) -> OpenPlan {
+        plan.faults.retain(|fault| !removed.contains(&Assumption::DiskError(fault.inject.kind())));
+        if removed.contains(&Assumption::PowerLoss) {
+            plan.faults
+                .iter_mut()
+                .flat_map(|it| losses(&mut it.inject))
+                .for_each(|it| *it = CrashLoss::Nothing);
+            return plan;
+        }
+        if removed.contains(&Assumption::TornSectors) {
+            // An unchanged boot can still be shared.
+            let boot = plan.boot.as_mut().filter(|boot| plan.faults.iter().any(|it| it.at < boot.until));
+            for disk in boot.map(|boot| &mut boot.disk).into_iter().chain([&mut plan.disk]) {
+                disk.atomic_write = disk.atomic_write.max(sector());
+            }
+        }
+        if removed.contains(&Assumption::Posix)
+            && let Some(params) = self.setup.subject.settings_on_ext4(&plan.params)
+        {
+            plan.params = params;
+        }
+        plan
+    }
+
+    /// Many systems restart after a disk error, and a failure may need only that. So here a kill takes the place of each drawn error.
+    /// `None` if the storm has drawn no crash of its own, or has bounds that a further one could break.
+    fn with_kills(&self, removed: &[Assumption]) -> Option<OpenPlan> {
+        let mut plan = OpenPlan::clone(&self.plan);
+        let is_crash =
+            |it: &OpenPlannedFault| it.timed().is_none() && !losses(&mut it.inject.clone()).is_empty();
+        if plan.availability.is_some() || !plan.faults.iter().any(is_crash) {
+            return None;
+        }
+        for fault in plan.faults.iter_mut().filter(|it| it.timed().is_none() && it.at < it.until) {
+            if removed.contains(&Assumption::DiskError(fault.inject.kind())) {
+                let target = fault.inject.targets().pop()?;
+                fault.inject = Crash { target, after_effects: None, unsynced: CrashLoss::Nothing }.into();
+            }
+        }
+        Some(self.soften(plan, removed))
+    }
+}
+
+/// An even number gives other random choices. An odd one delays the faults a little, and lets power losses keep other sectors.
+fn vary(plan: &OpenPlan, number: u64) -> OpenPlan {
+    let mut plan = plan.clone();
+    let draw = mix(plan.seed.0, number);
+    if number.is_multiple_of(2) {
+        plan.seed = Seed(draw >> 32);
+        return plan;
+    }
+    for fault in &mut plan.faults {
+        let later = fault.at + Duration::from_nanos(DELAY.as_nanos() * number);
+        if later < fault.until.min(plan.timeline.heal) {
+            fault.at = later;
+        }
+        for loss in losses(&mut fault.inject) {
+            if let CrashLoss::Sectors(share) = loss {
+                *share = Ratio::from_percent(20 + (draw % 61) as u32);
+            }
+        }
+    }
+    sort_by_key(&mut plan.faults, |fault| fault.at);
+    plan
+}
+
+fn make_reliable(network: &mut Network) {
+    for link in network.links.iter_mut().map(|it| &mut it.link).chain([&mut network.link]) {
+        (link.loss, link.duplicate, link.reorder) = (Ratio::ZERO, Ratio::ZERO, Ratio::ZERO);
+    }
+}
+
+fn sector() -> u32 {
+    Disks::default().atomic_write
+}
+
+fn is_disk_error(kind: OpenKind) -> bool {
+    let is_only_slow = matches!(kind, OpenKind::SlowDisk | OpenKind::StallDisk | OpenKind::ReorderSyncs);
+    kind.destroys() || kind.family() == Family::Disk && !is_only_slow
+}
+
+pub(crate) fn loses_power(fault: &OpenFault) -> bool {
+    losses(&mut fault.clone()).iter().any(|loss| loss.is_power_loss())
+}
+
+/// What the crashes of a fault do to unsynced writes.
+fn losses(fault: &mut OpenFault) -> Vec<&mut CrashLoss> {
+    match fault {
+        OpenFault::Crash(it) => vec![&mut it.unsynced],
+        OpenFault::CrashAtPoint(it) => vec![&mut it.unsynced],
+        OpenFault::CrashInRecovery(it) => it.first_unsynced.iter_mut().chain([&mut it.unsynced]).collect(),
+        OpenFault::RollingRestart(it) => vec![&mut it.unsynced],
+        OpenFault::RegionOutage(it) => vec![&mut it.unsynced],
+        OpenFault::ZoneOutage(it) => vec![&mut it.unsynced],
+        _ => Vec::new(),
+    }
+}
