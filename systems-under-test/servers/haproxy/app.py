@@ -3,25 +3,37 @@
 import json
 import socket
 import sys
+import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 # A new connection for each request would make a lost packet cost a second, after which a balancer gives up on this server.
-idle: list[socket.socket] = []
+idle: list[tuple[socket.socket, float]] = []
+# The store may have restarted while a connection was idle. A POST that finds this out cannot be repeated.
+MAX_IDLE_SECONDS = 2
+
+
+def connection() -> socket.socket:
+    """Returns a connection that has worked recently, or a new one."""
+    while True:
+        try:
+            store, used = idle.pop()
+        except IndexError:
+            return socket.create_connection((sys.argv[1], 6379), timeout=1)
+        if time.monotonic() - used < MAX_IDLE_SECONDS:
+            return store
+        store.close()
 
 
 def command(line: str) -> list[int]:
     """Executes a command on an idle connection. After an error, none of them is trusted any more."""
-    try:
-        store = idle.pop()
-    except IndexError:
-        store = socket.create_connection((sys.argv[1], 6379), timeout=1)
+    store = connection()
     try:
         result = execute(line, store)
     except (OSError, ValueError):
         store.close()
         idle.clear()
         raise
-    idle.append(store)
+    idle.append((store, time.monotonic()))
     return result
 
 
