@@ -14,6 +14,8 @@ use crate::{AnySystem, Detail, FinishedRun};
 pub const SERVICE_MEMBERS: &str = "members running at the end";
 /// The same for the nodes of a job.
 pub const SERVICE_JOBS: &str = "jobs finished";
+/// The checks that can fail because of such a node. The first one is that of its exit.
+pub const SERVICE_CHECKS: [&str; 3] = ["keeps-running", "becomes-ready", "service-recovers"];
 
 /// Empties the trace of a run that a released interface has returned, and restores the details of its records.
 pub fn take_events(run: &mut FinishedRun) -> Vec<Event> {

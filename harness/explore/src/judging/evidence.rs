@@ -3,14 +3,14 @@
 mod objectives;
 
 use stormglass_availability::LeadershipChange;
-use stormglass_core::coverage::Coverage;
+use stormglass_core::coverage::{Counted, Coverage};
 use stormglass_core::figure::{Figure, Key};
 use stormglass_core::internal::evidence::{Evidence, Finding, Topic};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::kind::OpenKind;
 use stormglass_subject::internal::incidents::{Incident, incidents};
-use stormglass_subject::internal::{EVERY_KIND, count_reads};
+use stormglass_subject::internal::{EVERY_KIND, SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS, count_reads};
 use stormglass_subject::judge::RECOVERS;
 use stormglass_subject::{FinishedRun, WARNED};
 
@@ -33,10 +33,7 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     objectives::record(trial, judged, &incidents, &mut figures);
     if let Some(streams) = streams {
         let is_steady = trial.setup.written.has_steady_workload;
-        let failed = verdicts.iter().filter(|it| [RECOVERS.name, EVERY_KIND].contains(&it.check()));
-        let failure = failed.map(|it| it.violation().is_some()).max().map(|is_violated| {
-            (if is_violated { Finding::Violated } else { Finding::Undecided }, trial.plan.seed.0)
-        });
+        let failure = failure_of(&[RECOVERS.name, EVERY_KIND], verdicts).map(|it| (it, trial.plan.seed.0));
         streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut figures);
     }
     if let Some(unread) = meaning_of_unread_keys(trial, judged) {
@@ -52,6 +49,7 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     for weakness in &trial.setup.written.weaknesses {
         Coverage::new(WARNED, 0, 1).add_to(weakness, &mut figures);
     }
+    count_services(trial, judged, &mut figures);
     let is_off = |it: Evidence<'_>| it.topic == Topic::Assertion && !trial.is_enabled(ASSERTIONS);
     judged
         .run
@@ -63,6 +61,36 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
             figure.name = Key::Evidence(Evidence { finding: Finding::Exempt, ..lack }).name();
         }
     }
+}
+
+/// The worst verdict of these checks.
+fn failure_of(checks: &[&str], verdicts: &[Verdict]) -> Option<Finding> {
+    let failed = verdicts.iter().filter(|it| checks.contains(&it.check()));
+    Some(if failed.map(|it| it.violation().is_some()).max()? {
+        Finding::Violated
+    } else {
+        Finding::Undecided
+    })
+}
+
+/// Replaces the counts of services with evidence. The verdicts say what it means that a member is not ready.
+fn count_services(trial: &Trial, judged: &mut JudgedRun, figures: &mut Vec<Figure>) {
+    let failure = failure_of(&SERVICE_CHECKS, &judged.verdicts);
+    let is_claimed = trial.is_enabled(SERVICE_CHECKS[0]);
+    judged.run.figures.retain(|figure| {
+        let Key::Cases { check, of: of @ (SERVICE_MEMBERS | SERVICE_JOBS), counted } = figure.key() else {
+            return true;
+        };
+        let (mut claim, count) = (Topic::Service.claim(check, figures), figure.value as usize);
+        let others = if of == SERVICE_JOBS { "jobs not finished" } else { "members not ready at the end" };
+        match (counted, failure) {
+            (Counted::Judged, _) => claim.judged(count, of),
+            (Counted::Excused, Some(failure)) => claim.add(failure, trial.plan.seed.0, ""),
+            (Counted::Excused, None) if is_claimed => claim.lacking(count, others),
+            (Counted::Excused, None) => claim.exempt(count, others),
+        };
+        false
+    });
 }
 
 /// Whether monitors have counted cases in a run that no other check has seen yet.

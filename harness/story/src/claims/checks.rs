@@ -6,9 +6,11 @@ use stormglass_explore::report::{ALERTS, LATE_OPERATIONS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
 use super::Claims;
-use super::claim::Weight;
+use super::claim::{Weight, counted};
 use crate::coverage::{Checked, Counts};
+use crate::needs::beyond_promise;
 use crate::result::Tally;
+use crate::similar_warnings;
 
 /// Adds a claim for each check, and the warnings of the system.
 pub(super) fn add(claims: &mut Claims, checked: &Checked, scenario: Option<&Scenario>) {
@@ -38,7 +40,8 @@ pub(super) fn add(claims: &mut Claims, checked: &Checked, scenario: Option<&Scen
     if let Some(named) = scenario.and_then(|it| it.checks.as_ref()) {
         add_selection(claims, checked, named);
     }
-    for (text, _) in checked.warned.iter().filter(|(_, runs)| runs.judged == 0 && runs.excused > 0) {
+    let warned = checked.warned.iter().filter(|(_, runs)| runs.judged == 0 && runs.excused > 0);
+    for text in similar_warnings::bounded(warned.map(|(text, _)| &text[..])) {
         claims.warn(text);
     }
 }
@@ -75,6 +78,13 @@ pub(super) fn add_exemptions(claims: &mut Claims, scenario: &Scenario, tally: &T
                 format!("{name} occurred in {shown} of {runs} runs; with `--set known=[]` they fail"),
             ),
         }
+    }
+    let beyond: u64 = beyond_promise(&tally.figures).iter().map(|group| group.seeds).sum();
+    if beyond > 0 {
+        claims.push(Topic::Run, "promises").doubt(
+            Weight::Optional,
+            format!("{} failed beyond them; the counts are those of gentler runs", counted(beyond, "seeds")),
+        );
     }
     if let Some((seed, loss)) = &tally.first_loss {
         let sentence =
