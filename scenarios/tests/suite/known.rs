@@ -114,7 +114,7 @@ fn a_later_violation_of_the_same_check_still_counts_and_is_the_one_that_is_minim
     assert!(run(&folder, "replay mine.toml --seed 0 --set program.mine.env.LAST=old", 0).contains("KNOWN"));
     for command in ["replay mine.toml --seed 0", "replay mine.toml --seed 0 --shrink"] {
         let page = run(&folder, command, 1);
-        let verdict = page.split("logged a line that matches").last().unwrap();
+        let verdict = page.split("logged a line that matches `oops`\n").last().unwrap();
         assert!(verdict.contains("oops: new") && verdict.contains("violated this check before"), "{page}");
     }
     let report = run(&folder, "replay mine.toml --seed 0 --set known=[] --format json", 1);

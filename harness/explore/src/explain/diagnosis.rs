@@ -1,6 +1,7 @@
 //! Adds to the report of a failure what it needs, and the entries of `[[known]]` that would accept it.
 
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::{Diagnosis, ViolationDetails};
 
 use super::known_entry;
@@ -42,4 +43,16 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
         }
     }
     diagnosis.add_to(&mut report.figures);
+}
+
+/// If the `minimized` run of a trial needs a harsh disk, but the trial does not: the gentler trial that has the same failure.
+pub(super) fn on_usual_disk(trial: &Trial, minimized: &Report) -> Option<Trial> {
+    Diagnosis::of(&minimized.figures).filter(|it| it.needs.hazards.contains(&Hazard::HarshDisk))?;
+    let mut harsh = trial.assumptions();
+    harsh.retain(|it| it.hazard() == Hazard::HarshDisk);
+    GentlerRuns::default().failing_without(
+        trial,
+        &harsh,
+        &Symptom::of(&minimized.verdict, &minimized.figures),
+    )
 }

@@ -43,12 +43,21 @@ fn pattern(violation: &Violation, details: &ViolationDetails) -> String {
         .filter(|_| details.involved.is_some() && details.place.is_none());
     let summary = generalized(violation.summary.lines().next().unwrap_or_default(), rule);
     let is_further = |line: &&str| !stable_words(line).is_empty() && !violation.summary.contains(line);
+    let end = |line: &str, anchor| {
+        let is_whole = line.len() <= LONGEST
+            && [&violation.summary].into_iter().chain(&violation.evidence).any(|it| it.ends_with(line));
+        if is_whole { anchor } else { "" }
+    };
     match of_crash.or(of_log).or(last).filter(is_further) {
-        Some(line) => format!("{WHOLE_MESSAGE}^{summary}.*{}", generalized(without_prefix(line), "")),
+        Some(line) => format!(
+            "{WHOLE_MESSAGE}^{summary}.*{}{}",
+            generalized(without_prefix(line), ""),
+            end(line, r"(\n|$)")
+        ),
         None if summary.is_empty() => {
             format!("{WHOLE_MESSAGE}^{}", generalized(&format!("{}\n", violation.summary), rule))
         }
-        None => format!("^{summary}"),
+        None => format!("^{summary}{}", end(&violation.summary, "$")),
     }
 }
 

@@ -68,8 +68,23 @@ pub(crate) fn minimize(
     save: Option<&(dyn Fn(&str) + Sync)>,
 ) -> Result<Option<Minimized>, Problem> {
     let trial = only_for(trial, check);
+    let first = minimize_once(&trial, check, options, save)?;
+    // On a harsh disk, a smaller plan can show the same symptom for another reason. The search then begins again on a usual disk.
+    let finished = first.as_ref().filter(|it| it.ended != EndReason::Stopped);
+    match finished.and_then(|it| diagnosis::on_usual_disk(&trial, &it.report)) {
+        Some(gentler) => Ok(minimize_once(&gentler, check, options, save)?.or(first)),
+        None => Ok(first),
+    }
+}
+
+fn minimize_once(
+    trial: &Trial,
+    check: &str,
+    options: &Options<'_>,
+    save: Option<&(dyn Fn(&str) + Sync)>,
+) -> Result<Option<Minimized>, Problem> {
     on_fresh_thread(options, |options| {
-        let minimizing = Minimizing { trial: &trial, check, options, save };
+        let minimizing = Minimizing { trial, check, options, save };
         match trial.system.facts().is_costly {
             false => minimizing.cheap(),
             true if cfg!(feature = "command") => minimizing.costly(Checkpoints::of_hosts()),

@@ -94,7 +94,13 @@ impl GentlerRuns {
         (gentlest, needs)
     }
 
-    fn failing_without(&mut self, trial: &Trial, removed: &[Assumption], symptom: &Symptom) -> Option<Trial> {
+    /// The nearest trial without these assumptions that has the symptom.
+    pub(crate) fn failing_without(
+        &mut self,
+        trial: &Trial,
+        removed: &[Assumption],
+        symptom: &Symptom,
+    ) -> Option<Trial> {
         let varied = match (trial.system.facts().is_costly, removed.first()?.hazard()) {
             (false, _) => NEIGHBOURS,
             (true, Hazard::HarshDisk) => COSTLY_NEIGHBOURS,
