@@ -12,6 +12,7 @@ mod boots;
 mod bounds;
 mod built;
 mod changes;
+mod claims;
 mod compare;
 mod composed;
 mod continued;

@@ -125,3 +125,17 @@ fn the_guide_to_looking_inside_works() {
 fn servers_in_python_and_node_pass_a_storm() {
     crate::installed::run(&tempdir().unwrap(), "run programs/python programs/node --seeds 1..3", 0);
 }
+
+#[test]
+#[ignore = "needs Redis: just servers-test"]
+fn a_loss_that_later_writes_hide_does_not_pass() {
+    for (drill, reason) in [
+        ("wrong-file.toml", "so more than 200 may be lost"),
+        ("one-key.toml --seeds 1", "use more `workload.kv.keys`"),
+        ("second-loss.toml --seeds 2..3", "nothing judged `writes before fault[1]`"),
+    ] {
+        let line = format!("run {}/claims/{drill} --set program.redis.packages=[]", crate::claims::INPUTS);
+        let report = run(&tempdir().unwrap(), DEBIAN, &line, 3);
+        assert!(report.contains(reason), "{report}");
+    }
+}

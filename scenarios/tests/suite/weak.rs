@@ -20,9 +20,10 @@ fn a_sweep_whose_only_check_lacks_its_settings_is_undecided() {
 
 #[test]
 fn an_outage_that_ends_within_the_rto_and_a_workload_without_writes_get_warnings() {
-    let folder = tempdir().unwrap();
     let warns = |set: &str, warning: &str| {
-        run(&folder, &format!("explain deployment/region-loss --seed 0 --set {set}"), 0).contains(warning)
+        let line =
+            ["run", "deployment/region-loss", "--seeds", "1", "--no-shrink", "--details", "--set", set];
+        crate::support::stormglass(&line).unwrap().0.contains(warning)
     };
     assert!(
         warns("fault[0].lasts=4s", "can be kept without a failover")
@@ -43,7 +44,7 @@ fn a_program_that_keeps_failing_one_key_or_is_never_read_gets_a_warning() {
     run(&folder, "new programs/mine", 0);
     let line = "run programs/mine --seeds 1 --no-shrink";
     assert!(
-        run(&folder, "explain programs/mine --seed 0 --set workload.kv.mix.read=0", 0)
+        run(&folder, "replay programs/mine --seed 0 --set workload.kv.mix.read=0", 0)
             .contains("has no reads")
     );
     let file = folder.path().join("scenarios/programs/mine.toml");

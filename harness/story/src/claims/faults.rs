@@ -83,6 +83,10 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
 
 /// Without a leader, any new role counts as a failover. A storm should cause one if the roles can change.
 pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &Checked) {
+    // Other roles of a system in Rust may be mere phases of its start.
+    let has_roles =
+        claims.find(Topic::Failover, FAILOVER).is_some() || scenario.params.contains_key("program");
+    let weight = if has_roles { Weight::Expected } else { Weight::Notable };
     let claim = match (claims.find(Topic::Failover, FAILOVER), checked.role_changes) {
         (Some(_), _) => claims.entry(Topic::Failover, FAILOVER),
         (None, Some(changes)) => {
@@ -91,7 +95,7 @@ pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &C
         (None, None) => return,
     };
     match scenario.nemesis.is_some() && checked.role_changes.is_some() {
-        true => claim.without_cases(Weight::Expected, "no role moved to another node, so no failover was tested; faults must outlast the timeouts of the system"),
+        true => claim.without_cases(weight, "no role moved to another node, so no failover was tested; faults must outlast the timeouts of the system"),
         false => claim.without_cases(Weight::Optional, "no role moved to another node"),
     }
 }

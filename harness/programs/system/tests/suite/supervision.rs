@@ -167,13 +167,13 @@ fn services_are_counted_whatever_the_checks_are() {
         shell("job", "true", "restart = 'no'"),
     ];
     let report = run(&format!("{FIXED}checks = ['becomes-ready']\n{}", groups.concat()));
-    let counts = report.figures.iter().filter(|it| it.name.starts_with("service "));
+    let counts = report.figures.iter().filter(|it| it.name.starts_with("evidence|service|"));
     assert_eq!(
         Vec::from_iter(counts.map(|it| format!("{} {}", it.name, it.value))),
         [
-            "service db: members running at the end judged 1",
-            "service db: members running at the end excused 1",
-            "service job: jobs finished judged 1"
+            "evidence|service|judged|members running at the end|service db 1",
+            "evidence|service|exempt|members not ready at the end|service db 1",
+            "evidence|service|judged|jobs finished|service job 1"
         ]
     );
 }
