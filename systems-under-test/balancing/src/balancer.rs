@@ -73,6 +73,8 @@ mod client;
 mod conditions;
 mod bugs;
 mod monitors;
+#[doc(hidden)]
+pub mod internal;
 
 pub use attempts::{Balancer, Next};
 pub use breaker::BreakerSettings;

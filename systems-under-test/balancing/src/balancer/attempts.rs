@@ -20,6 +20,19 @@ pub struct Balancer<T> {
     pub(super) in_flight: SortedMap<AttemptId, Attempt<T>>,
     latest: u64,
     tokens: Tokens,
+    /// Only monitors read it.
+    pub(super) last_failed: Option<Failed>,
+}
+
+/// An attempt that has failed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Failed {
+    /// If it has timed out: how long the balancer has waited, and what it had told the server.
+    pub(super) timeout: Option<(Duration, Duration)>,
+    /// How long the client still waited then, if that is known.
+    pub(super) left: Option<Duration>,
+    /// How many attempts the request has had, if the balancer has refused it for their number.
+    pub(super) exhausted: Option<u32>,
 }
 
 /// What the caller must do with a request.
@@ -50,8 +63,9 @@ pub(super) struct Call<T> {
     pub(super) first: AttemptId,
     /// How long the client waits, from `arrived`.
     pub(super) within: Option<Duration>,
-    arrived: Time,
+    pub(super) arrived: Time,
     retries: u32,
+    attempts: u32,
 }
 
 /// An attempt that was sent to a server and is not answered yet.
@@ -60,6 +74,9 @@ pub(super) struct Attempt<T> {
     pub(super) call: Call<T>,
     pub(super) to: NodeId,
     pub(super) patience: Duration,
+    pub(super) sent: Time,
+    /// Whether it ends early, because its server is down.
+    pub(super) is_abandoned: bool,
 }
 
 impl<T> Call<T> {
@@ -77,6 +94,7 @@ impl<T: Clone> Balancer<T> {
             in_flight: SortedMap::new(),
             latest: 0,
             tokens: Tokens::new(&system),
+            last_failed: None,
         }
     }
 
@@ -115,10 +133,15 @@ impl<T: Clone> Balancer<T> {
             return refuse(request, Limit::InFlight, cx);
         }
         if within.is_some_and(Duration::is_zero) {
+            self.last_failed = None;
             return refuse(request, Limit::Deadline, cx);
         }
         let first = AttemptId(self.latest + 1);
-        self.attempt(Call { request, key, first, within, arrived: cx.elapsed(), retries: 0 }, None, cx)
+        self.attempt(
+            Call { request, key, first, within, arrived: cx.elapsed(), retries: 0, attempts: 0 },
+            None,
+            cx,
+        )
     }
 
     /// Handles a successful reply. Returns the request, or `None` if the attempt has ended before.
@@ -142,7 +165,11 @@ impl<T: Clone> Balancer<T> {
 
     /// Ends an attempt, and begins another one if the limit, the deadline and the budget allow it.
     fn retry(&mut self, id: AttemptId, failure: Failure, cx: &mut dyn Host) -> Option<Next<T>> {
-        let Attempt { mut call, to, .. } = self.in_flight.remove(&id)?;
+        let Attempt { mut call, to, patience, sent, is_abandoned } = self.in_flight.remove(&id)?;
+        let timeout =
+            (failure == Failure::Timeout && !is_abandoned).then(|| (cx.elapsed().since(sent), patience));
+        let failed =
+            self.last_failed.insert(Failed { timeout, left: call.time_left(cx.elapsed()), exhausted: None });
         self.pool.ended(to, id, Some(failure), cx);
         let system = &self.pool.system;
         if !(system.has(BalancingBug::BusyRetriesUncounted) && failure == Failure::Busy) {
@@ -152,6 +179,7 @@ impl<T: Clone> Balancer<T> {
             call.arrived = cx.elapsed();
         }
         Some(if call.retries > system.settings().retries {
+            failed.exhausted = Some(call.attempts);
             Next::Refuse(call.request)
         } else if call.time_left(cx.elapsed()).is_some_and(Duration::is_zero) {
             refuse(call.request, Limit::Deadline, cx)
@@ -166,7 +194,7 @@ impl<T: Clone> Balancer<T> {
         })
     }
 
-    fn attempt(&mut self, call: Call<T>, after: Option<NodeId>, cx: &mut dyn Host) -> Next<T> {
+    fn attempt(&mut self, mut call: Call<T>, after: Option<NodeId>, cx: &mut dyn Host) -> Next<T> {
         let Some(to) = self.pool.choose(call.key, after, cx) else {
             cx.emit(Event::NoServerToChoose);
             return Next::Refuse(call.request);
@@ -181,8 +209,10 @@ impl<T: Clone> Balancer<T> {
             _ => timeout,
         };
         self.latest += 1;
+        call.attempts += 1;
         let (attempt, request) = (AttemptId(self.latest), call.request.clone());
-        self.in_flight.insert(attempt, Attempt { call, to, patience });
+        self.in_flight
+            .insert(attempt, Attempt { call, to, patience, sent: cx.elapsed(), is_abandoned: false });
         self.pool.sent(to, attempt, cx);
         cx.emit(Event::Sent { to, after });
         cx.set_timer(Timer::Attempt(attempt), patience);

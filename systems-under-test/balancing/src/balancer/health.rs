@@ -25,7 +25,7 @@ pub(super) struct ServerState {
     /// Its weight, by its last report.
     pub(super) weight: u64,
     /// When its last successful probe was sent.
-    last_good: Option<Time>,
+    pub(super) last_good: Option<Time>,
     good_in_row: u32,
     bad_in_row: u32,
     /// The number of the unanswered probe, and when it was sent.
@@ -38,6 +38,8 @@ pub(super) struct Health {
     system: Balancing,
     servers: SortedMap<NodeId, ServerState>,
     probes: u64,
+    /// When the last two rounds of probes began, the latest first. Only a monitor reads it.
+    pub(super) rounds: [Option<Time>; 2],
 }
 
 impl Health {
@@ -56,11 +58,16 @@ impl Health {
             system,
             servers: servers.map(|(server, weight)| (server, state(weight))).collect(),
             probes: 0,
+            rounds: [None; 2],
         }
     }
 
     pub(super) fn servers(&self) -> impl Iterator<Item = (NodeId, &ServerState)> {
         self.servers.iter().map(|(&server, state)| (server, state))
+    }
+
+    pub(super) fn is_up(&self, server: NodeId) -> bool {
+        self.servers.get(&server).is_some_and(|state| state.up)
     }
 
     /// Whether a server is healthy at `now`.
@@ -91,6 +98,7 @@ impl Health {
     pub(super) fn probe(&mut self, first: u64, cx: &mut dyn Host) {
         self.probes = self.probes.max(first) + 1;
         let now = cx.elapsed();
+        self.rounds = [Some(now), self.rounds[0].filter(|it| it.as_nanos() > first)];
         if self.servers.values().any(|state| state.up && !self.is_fresh(state, now)) {
             cx.sometimes(conditions::PROBE_TOO_OLD, true);
         }

@@ -20,6 +20,8 @@ mod hashing;
 mod attempts;
 mod breakers;
 mod shedding;
+mod early;
+mod timers;
 mod sharing;
 mod usage;
 
@@ -29,6 +31,7 @@ use stormglass_kit::monitors::{violated, violation};
 use stormglass_kit::{Embeds, Group, GroupView, Part, PartMonitor};
 
 use super::attempts::Attempt;
+use super::internal::Dropped;
 use super::{Balancer, Balancing, Event, FleetNode, Reporter, Settings};
 
 /// The part of a node that belongs to a fleet: a balancer, a server, or both. Monitors read it.
@@ -47,6 +50,12 @@ pub trait Member: Part<Event = Event> {
 
     /// The setting `queue` of this server, if it can differ from that of the fleet.
     fn queue_limit(&self) -> Option<u32> {
+        None
+    }
+
+    /// The job that the queue of this server has dropped last.
+    #[doc(hidden)]
+    fn last_dropped(&self) -> Option<Dropped> {
         None
     }
 }
@@ -79,6 +88,8 @@ pub fn monitors<N: Member, S: Embeds<N>>(settings: &Settings, group: &Group) -> 
         attempts::WithinDeadline::default().lift(group),
         breakers::BreakerRules::new(settings).lift(group),
         shedding::Shedding::new(settings).lift(group),
+        early::NothingEarly::default().lift(group),
+        timers::Timers::default().lift(group),
     ]
 }
 

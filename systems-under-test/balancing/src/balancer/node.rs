@@ -86,6 +86,10 @@ impl Member for FleetNode {
         Some(self.server()?.queue.queued())
     }
 
+    fn last_dropped(&self) -> Option<super::internal::Dropped> {
+        self.server()?.queue.last_dropped
+    }
+
     fn queue_limit(&self) -> Option<u32> {
         Some(self.server()?.system.settings.queue)
     }

@@ -28,7 +28,7 @@ pub(super) struct Pool {
     pub(super) system: Balancing,
     /// When the balancer started, by its monotonic clock. The number increases with every start.
     boot: Time,
-    health: Health,
+    pub(super) health: Health,
     breakers: Breakers,
     pub(super) loads: Loads,
     pub(super) candidates: Candidates,

@@ -9,6 +9,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::bugs::BalancingBug;
+use super::internal::Dropped;
 use super::settings::Deadlines;
 use super::system::Balancing;
 
@@ -21,6 +22,8 @@ pub struct Queue<T> {
     pub(super) queued: VecDeque<Queued<T>>,
     /// How long the job that last left the queue had waited. Only the bug `shedding-sticky` uses it.
     last_wait: Duration,
+    /// Only a monitor reads it.
+    pub(super) last_dropped: Option<Dropped>,
 }
 
 /// What has happened to a new job.
@@ -47,7 +50,13 @@ impl<T> Queue<T> {
     /// Creates an empty queue.
     #[must_use]
     pub fn new(system: Balancing) -> Queue<T> {
-        Queue { system, busy: SortedMap::new(), queued: VecDeque::new(), last_wait: Duration::ZERO }
+        Queue {
+            system,
+            busy: SortedMap::new(),
+            queued: VecDeque::new(),
+            last_wait: Duration::ZERO,
+            last_dropped: None,
+        }
     }
 
     /// The number of jobs in service and in the queue.
@@ -127,7 +136,10 @@ impl<T> Queue<T> {
             return;
         }
         while self.queued.front().is_some_and(|oldest| now.since(oldest.arrived) >= oldest.patience) {
-            self.queued.pop_front();
+            self.last_dropped = self
+                .queued
+                .pop_front()
+                .map(|it| Dropped { waited: now.since(it.arrived), patience: it.patience });
             if self.system.has(BalancingBug::DropsOneExpired) {
                 break;
             }

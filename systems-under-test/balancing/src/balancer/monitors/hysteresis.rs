@@ -1,4 +1,4 @@
-//! Rise and fall: a server is taken down only after `fall` failed probes in a row, and brought up only after `rise`
+//! Rise and fall: a server is taken down exactly after `fall` failed probes in a row, and brought up exactly after `rise`
 //! successful ones.
 
 use stormglass_core::coverage::Coverage;
@@ -6,7 +6,7 @@ use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::{GroupView, PartMonitor};
 
-use super::{ByPair, violation};
+use super::{ByPair, balancer, violation};
 use crate::balancer::{Event, Member, Settings};
 
 /// Counts equal probe results in a row, by balancer and server.
@@ -31,19 +31,29 @@ impl<N: Member> PartMonitor<N> for RiseAndFall {
     }
 
     fn about(&self) -> &'static str {
-        "a server is taken down only after `fall` failed probes in a row, and brought up only after `rise` successful ones"
+        "a server is taken down exactly after `fall` failed probes in a row, and brought up exactly after `rise` successful ones"
     }
 
     fn reads(&self, event: &Event) -> bool {
         matches!(event, Event::HealthChanged { .. } | Event::Probed { .. } | Event::Started)
     }
 
-    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _fleet: &dyn GroupView<N>) -> Verdict {
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, fleet: &dyn GroupView<N>) -> Verdict {
         match *event {
             Event::Started => _ = self.streaks.remove(&node),
             Event::Probed { server, answered } => {
                 let streak = self.streaks.entry(node).or_default().entry(server).or_insert((answered, 0));
                 *streak = if streak.0 == answered { (answered, streak.1 + 1) } else { (answered, 1) };
+                if streak.1 == if answered { self.rise } else { self.fall }
+                    && balancer(fleet, node).is_some_and(|it| it.pool.health.is_up(server) != answered)
+                {
+                    let (word, kind) = if answered { ("down", "successful") } else { ("up", "failed") };
+                    let summary = format!(
+                        "{node} still considers {server} {word} after {} {kind} probes in a row",
+                        streak.1
+                    );
+                    return violation("rise-and-fall", at, server, summary);
+                }
             }
             Event::HealthChanged { server, up } => {
                 let streak = self
