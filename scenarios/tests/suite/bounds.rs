@@ -66,10 +66,22 @@ fn long_a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
         let rto = &result["figures"]["RTO"];
         assert!(rto["samples"] == 4 && rto["min"].as_f64().unwrap() > 50.0, "{rto}");
     }
-    // 66 GB at 100 MB/s.
-    assert!((660.0..670.0).contains(&most(&large, "RTO of priority 2")), "{large}");
+    // Two minutes from the deletion to the restore, and 66 GB at 100 MB/s.
+    assert!((780.0..790.0).contains(&most(&large, "RTO of priority 2")), "{large}");
     let bounded = json("restore-rto --set params.data[1].rto=10min", Violated);
     assert_eq!(bounded["failures"][0]["check"], "data-within-rto", "{bounded}");
+}
+
+#[test]
+fn a_restore_after_a_failback_returns_to_its_target() {
+    let result = json("restores/stale-restore", Ok);
+    assert!((415.0..425.0).contains(&most(&result, "RPO")), "{result}");
+}
+
+#[test]
+fn deleted_data_is_away_from_its_deletion() {
+    let result = json("restores/truncated", Violated);
+    assert!((600.0..605.0).contains(&most(&result, "RTO of priority 1")), "{result}");
 }
 
 #[test]

@@ -327,3 +327,17 @@ fn a_wiped_region_owes_no_backup_while_it_cannot_get_its_data() {
 fn a_restore_need_not_have_the_changes_after_its_command() {
     passes(include_str!("../../../snapshots/mended/restore-ahead-of-the-clock.plan"));
 }
+
+#[test]
+fn clients_are_served_between_a_failover_and_a_restore() {
+    passes(include_str!("../../../snapshots/mended/restore-after-failover.plan"));
+    replays("deployment/storm", "11000356");
+}
+
+#[test]
+fn a_balancer_retries_the_attempts_on_a_server_that_it_takes_down() {
+    passes(include_str!("../../../snapshots/mended/attempt-on-dead-server.plan"));
+    passes(include_str!("../../../snapshots/mended/attempt-on-dead-leader.plan"));
+    replays("deployment/storm-asynchronous", "11002494");
+    replays("deployment/storm-synchronous", "11002494");
+}

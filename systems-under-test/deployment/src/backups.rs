@@ -178,10 +178,13 @@ impl Backups {
 
 /// The content of a backup, which is also reported to monitors; `None` if it cannot be decoded.
 pub(crate) fn unpack(restored: &Restored, cx: &mut Cx<'_>) -> Option<Image> {
-    let image =
-        restored.replay(|base| postcard::from_bytes(base).map_err(|_| InvalidSnapshot), Image::apply).ok();
+    let image = decode(restored);
     restored.report(image.as_ref().map_or(u64::MAX, Image::digest), cx);
     image
+}
+
+pub(crate) fn decode(restored: &Restored) -> Option<Image> {
+    restored.replay(|base| postcard::from_bytes(base).map_err(|_| InvalidSnapshot), Image::apply).ok()
 }
 
 pub(crate) fn setup(layout: &Layout) -> Setup<BackupSettings, BackupBug> {

@@ -59,4 +59,4 @@ pub(crate) use alerts::Alert;
 pub(crate) use controller::Controller;
 pub(crate) use directory::{Change, Directory};
 pub(crate) use observer::Report;
-pub(crate) use observer::{PROBED_KEY, is_probe};
+pub(crate) use observer::{PROBED_KEY, is_probe, time_of_probe};

@@ -7,9 +7,11 @@ mod fails_back;
 mod pages;
 mod backups;
 mod restores;
+mod restore_targets;
 mod restored_data;
 mod recent_copy;
 mod late_data;
+mod timers;
 mod parts;
 mod story;
 
@@ -43,6 +45,8 @@ pub(crate) fn all(&system: &Deployment) -> Vec<Box<dyn Monitor<Deployment>>> {
     monitors.extend(parts::monitors(system));
     monitors.push(Box::new(fails_back::FailsBack::new(system)));
     monitors.push(Box::new(restored_data::RestoredData::new(system)));
+    monitors.push(Box::new(restore_targets::RestoreTargets::new(system)));
+    monitors.push(with_layout::<timers::Timers>(system));
     monitors
 }
 

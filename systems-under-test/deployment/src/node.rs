@@ -37,6 +37,8 @@ pub(crate) struct DeploymentNode {
     power: Power,
     seed: Option<Box<Seed>>,
     pub(crate) edit: Option<Box<Edit>>,
+    /// Since when its replica has served all keys without a break, by its monotonic clock.
+    serves_since: Option<Time>,
 }
 
 impl DeploymentNode {
@@ -52,11 +54,21 @@ impl DeploymentNode {
             power: Power::Off,
             seed: None,
             edit: None,
+            serves_since: None,
         }
     }
 
     pub(crate) fn is_on(&self) -> bool {
         self.power == Power::On
+    }
+
+    pub(crate) const fn layout(&self) -> &Layout {
+        &self.layout
+    }
+
+    /// The settings of its version.
+    pub(crate) fn settings(&self) -> &crate::settings::Settings {
+        self.layout.settings()
     }
 
     pub(crate) fn region(&self) -> Region {
@@ -85,6 +97,8 @@ impl DeploymentNode {
     fn follow_store(&mut self, cx: &mut Cx<'_>) {
         if let Some(store) = &mut self.store {
             self.seed.take_if(|seed| seed.advance(store, &self.layout, cx));
+            let serves = store.is_serving() && self.seed.is_none();
+            self.serves_since = serves.then(|| self.serves_since.unwrap_or(cx.elapsed()));
             self.edit.take_if(|edit| !edit.is_current(store));
             self.backups.follow(store, self.id, &self.layout, cx);
         }
@@ -148,7 +162,7 @@ impl Node<Deployment> for DeploymentNode {
             }
             (Message::Backup(message), ..) => {
                 self.seed.iter_mut().for_each(|seed| seed.on_message(&message, layout, cx));
-                self.edit.iter_mut().for_each(|edit| edit.on_message(&message, layout, cx));
+                self.edit.iter_mut().for_each(|edit| edit.on_message(from, &message, layout, cx));
                 self.backups.on_message(from, *message, layout, cx);
             }
             (Message::Start, ..) => self.power.start(layout, cx),
@@ -220,7 +234,7 @@ impl Node<Deployment> for DeploymentNode {
                 if edit.order != order.id() {
                     return Progress::Waiting("the end of an earlier command");
                 }
-                let progress = edit.advance(store, writer, archive, layout, cx);
+                let progress = edit.advance(store, writer, (archive, self.serves_since), layout, cx);
                 self.edit.take_if(|_| !matches!(progress, Progress::Waiting(_)));
                 progress
             }

@@ -59,6 +59,10 @@ impl Member for Serving {
         Some(&self.server.as_ref()?.reporter)
     }
 
+    fn last_dropped(&self) -> Option<balancer::internal::Dropped> {
+        balancer::internal::last_dropped(&self.server.as_ref()?.queue)
+    }
+
     fn queued(&self) -> Option<usize> {
         Some(self.server.as_ref()?.queue.queued())
     }

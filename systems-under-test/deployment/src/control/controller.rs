@@ -28,7 +28,7 @@ pub(crate) struct Controller {
     me: NodeId,
     pub(crate) directory: Raft<Directory>,
     /// Whether this node has started later than the deployment, as after a crash.
-    has_past: bool,
+    pub(crate) has_past: bool,
     observer: Observer,
     answers: AnswerLog,
     last_answers: SortedMap<Name, Answer>,

@@ -37,6 +37,11 @@ pub(crate) const fn is_probe(request: Request) -> bool {
     request.client.0 >= CANARY
 }
 
+/// When the probe that writes this value was sent, by the clock of its observer.
+pub(crate) const fn time_of_probe(value: u64) -> Duration {
+    Duration::from_millis(value / 1_000)
+}
+
 /// What one observer believes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Report {

@@ -1,13 +1,19 @@
 //! The time until each class of data is served again. Clients are served long before the last class is back, so their RTO does not show it.
+//!
+//! Deleted data is away from its deletion until a restore brings it back, or until the run ends.
 
+use stormglass_backup::{Event as BackupEvent, Job, Target};
+use stormglass_core::clock::EPOCH;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_cross_region::{Appointment, Request, StoreEvent};
 use stormglass_subject::Measures;
 
+use crate::control::PROBED_KEY;
 use crate::event::Event;
-use crate::settings::{Settings, Standby};
+use crate::node::DeploymentNode;
+use crate::settings::{Keys, Settings, Standby};
 use crate::system::Deployment;
 
 #[derive(Clone)]
@@ -21,8 +27,12 @@ pub(super) struct LateData {
     has_taken_over: bool,
     /// When its first client was served, or else when clients could find it.
     opened: Option<Time>,
-    /// For each priority, how long the standby took, and the longest restore of an operator.
+    /// For each priority, how long the standby took, and the longest absence that an operator has caused.
     took: [SortedMap<u32, Duration>; 2],
+    /// The keys that an operator has deleted, each with the time.
+    deleted: SortedMap<u64, Time>,
+    /// For each leader, the deleted keys that its restore brings back.
+    returning: SortedMap<NodeId, Vec<u64>>,
 }
 
 impl LateData {
@@ -35,7 +45,33 @@ impl LateData {
             has_taken_over: false,
             opened: None,
             took,
+            deleted: SortedMap::new(),
+            returning: SortedMap::new(),
         }
+    }
+
+    fn on_deleting(&mut self, at: Time, node: &DeploymentNode) -> Option<()> {
+        let (keys, state) = (node.edit.as_ref()?.keys, node.store.as_ref()?.state()?);
+        for (key, _) in state.values().filter(|&(key, _)| key != PROBED_KEY && keys.contains(key)) {
+            self.deleted.entry(key).or_insert(at);
+        }
+        Some(())
+    }
+
+    /// A backup from after a deletion brings back only the keys that it has.
+    fn on_backup_read(&mut self, node: NodeId, moment: Time, (keys, saved): (Keys, &[(u64, u64)])) {
+        let is_back = |key, deleted| moment <= deleted || saved.binary_search_by_key(&key, |it| it.0).is_ok();
+        let returning = self.deleted.iter().filter(|&(&key, &at)| keys.contains(key) && is_back(key, at));
+        self.returning.insert(node, returning.map(|(&key, _)| key).collect());
+    }
+
+    fn priority_of(&self, key: u64) -> u32 {
+        self.settings.data.priority(self.settings.data.class_of(key))
+    }
+
+    fn note_absence(&mut self, priority: u32, took: Duration) {
+        let longest = self.took[1].entry(priority).or_default();
+        *longest = took.max(*longest);
     }
 
     /// The longest time for which the data of each priority was away, with its bound.
@@ -54,7 +90,7 @@ impl Monitor<Deployment> for LateData {
     }
 
     fn about(&self) -> &'static str {
-        "each class of `data` that has an `rto` is served again within it, after a failover to the backups or the command to restore it"
+        "each class of `data` that has an `rto` is served again within it, after a failover to the backups, its deletion or the command to restore it"
     }
 
     fn reads(&self, event: &Event) -> bool {
@@ -86,8 +122,26 @@ impl Monitor<Deployment> for LateData {
             Event::DataRestored(priority, took)
                 if world.node(node).is_some_and(|node| !node.is_seeding()) =>
             {
-                let longest = self.took[1].entry(priority).or_default();
-                *longest = took.max(*longest);
+                self.note_absence(priority, took);
+                for key in self.returning.get(&node).cloned().unwrap_or_default() {
+                    if self.priority_of(key) == priority
+                        && let Some(deleted) = self.deleted.remove(&key)
+                    {
+                        self.note_absence(priority, at.since(deleted));
+                    }
+                }
+            }
+            Event::Deleting(_) => _ = world.node(node).and_then(|own| self.on_deleting(at, own)),
+            Event::Backup(ref event) => {
+                if let BackupEvent::Restored { job: Job::Restore, target, age, .. } = **event
+                    && let Some(loading) = world.node(node).and_then(|own| own.edit.as_ref()?.loading())
+                {
+                    let moment = match target {
+                        Target::Time(time) => time.since(EPOCH),
+                        Target::Latest => at.since(Time::ZERO + age),
+                    };
+                    self.on_backup_read(node, Time::ZERO + moment, loading);
+                }
             }
             Event::DataRestored(priority, _) => {
                 self.loading.iter_mut().for_each(|loading| loading.retain(|&other| other != priority));
@@ -99,8 +153,12 @@ impl Monitor<Deployment> for LateData {
     }
 
     fn on_end(&mut self, at: Time, _world: &dyn View<Deployment>) -> Verdict {
-        let missing = self.loading.clone().unwrap_or_default();
+        let mut missing = self.loading.clone().unwrap_or_default();
         missing.iter().for_each(|&priority| _ = self.took[0].insert(priority, at.since(self.answered)));
+        for (&key, &deleted) in &std::mem::take(&mut self.deleted) {
+            missing.push(self.priority_of(key));
+            self.note_absence(self.priority_of(key), at.since(deleted));
+        }
         let mut verdict = Verdict::Ok;
         for (priority, took, rto) in self.times() {
             let summary = |rto| {

@@ -5,16 +5,15 @@
 
 use std::collections::BTreeMap;
 
-use stormglass_backup::archive::RestoreError;
-use stormglass_backup::{self as backup, Restorer, Target, Writer};
+use stormglass_backup::{self as backup, Target, Writer};
 use stormglass_core::change::Progress;
-use stormglass_core::id::NodeId;
-use stormglass_core::numbered::sort_by_key;
+use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Time;
 use stormglass_cross_region::{RegionState, Request, Store};
 
+use super::search::{DAMAGED, Search};
 use super::{Leadership, leadership};
-use crate::backups::{setup, unpack};
+use crate::backups::unpack;
 use crate::conditions;
 use crate::control::{PROBED_KEY, is_probe};
 use crate::event::Event;
@@ -32,7 +31,7 @@ pub(crate) enum EditKind {
 #[derive(Clone, Debug)]
 pub(crate) struct Edit {
     pub(crate) order: usize,
-    keys: Keys,
+    pub(crate) keys: Keys,
     leadership: Option<Leadership>,
     began: Time,
     step: Step,
@@ -47,8 +46,7 @@ enum Step {
     Deleting,
     /// The changes up to the target may not be in a backup yet.
     BackingUp(Target),
-    /// With the object stores of the other regions, which may have older backups.
-    Reading(Box<Restorer>, Target, Vec<NodeId>),
+    Reading(Box<Search>),
     /// The values of the backup, and when their data began to arrive.
     Loading(Vec<(u64, u64)>, Time),
     Failed(String),
@@ -99,28 +97,32 @@ impl Edit {
             || layout.settings().data.class_of(key) < self.served
     }
 
-    pub(crate) fn on_message(&mut self, message: &backup::Message, layout: &Layout, cx: &mut Cx<'_>) {
-        let Step::Reading(restorer, target, others) = &mut self.step else { return };
-        let Some(result) = restorer.on_message(message, cx) else { return };
-        if result.is_err()
-            && let Some(other) = others.pop()
-        {
-            **restorer = Restorer::start(setup(layout), other, *target, cx);
-            return;
+    pub(crate) fn on_message(
+        &mut self,
+        from: Address,
+        message: &backup::Message,
+        layout: &Layout,
+        cx: &mut Cx<'_>,
+    ) {
+        if let Step::Reading(search) = &mut self.step {
+            search.on_message(from, message, layout, cx);
+            self.follow_search(layout, cx);
         }
-        self.step = match result.map(|restored| unpack(&restored, cx)) {
-            Ok(Some(image)) => Step::Loading(image.values().collect(), cx.elapsed()),
-            Err(RestoreError::Empty | RestoreError::Expired) => {
-                Step::Failed("no backup is old enough; `backups-kept` sets how many are kept".to_owned())
-            }
-            Ok(None) | Err(RestoreError::Damaged(_)) => Step::Failed("the backup is damaged".to_owned()),
-        };
     }
 
     pub(crate) fn on_timer(&mut self, timer: backup::Timer, cx: &mut Cx<'_>) {
-        if let Step::Reading(restorer, ..) = &mut self.step {
-            restorer.on_timer(timer, cx);
+        if let Step::Reading(search) = &mut self.step {
+            search.on_timer(timer, cx);
         }
+    }
+
+    fn follow_search(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+        let Step::Reading(search) = &self.step else { return };
+        let Some(result) = search.result(cx.elapsed(), layout) else { return };
+        self.step = match result.and_then(|restored| unpack(restored, cx).ok_or(DAMAGED)) {
+            Ok(image) => Step::Loading(image.values().collect(), cx.elapsed()),
+            Err(why) => Step::Failed(why.to_owned()),
+        };
     }
 
     /// Runs each time that the operator repeats the command.
@@ -128,7 +130,7 @@ impl Edit {
         &mut self,
         store: &mut Store,
         writer: Option<&Writer>,
-        archive: NodeId,
+        (archive, serves_since): (NodeId, Option<Time>),
         layout: &Layout,
         cx: &mut Cx<'_>,
     ) -> Progress {
@@ -140,17 +142,28 @@ impl Edit {
             Step::Deleting => Progress::Done,
             Step::Failed(why) => Progress::Failed(why.clone()),
             &Step::BackingUp(target) => {
-                let is_saved = |writer: &Writer| writer.saved().is_some_and(|saved| saved.cut >= self.began);
-                if target == Target::Latest || writer.is_none_or(is_saved) {
-                    // The own backups come first, unless their writer is fenced and they have ended.
-                    let mut archives: Vec<NodeId> = layout.stacks.iter().map(|stack| stack.archive).collect();
-                    sort_by_key(&mut archives, |&it| (it == archive) == writer.is_some());
-                    let first = Restorer::start(setup(layout), archives.pop().unwrap_or(archive), target, cx);
-                    self.step = Step::Reading(Box::new(first), target, archives);
+                // Clients that have waited for a failover must not wait for the restore too.
+                let Some(since) =
+                    serves_since.filter(|&it| cx.elapsed().since(it) >= settings.attempt_timeout * 2)
+                else {
+                    return Progress::Waiting("its region to serve the waiting clients");
+                };
+                let cut = writer.and_then(Writer::saved).map(|saved| saved.cut);
+                if target == Target::Latest || writer.is_none() || cut >= Some(self.began) {
+                    let trusts_own = cut >= Some(since)
+                        && match target {
+                            Target::Latest => true,
+                            Target::Time(time) => cx.wall_clock().since(time) <= cx.elapsed().since(since),
+                        };
+                    self.step =
+                        Step::Reading(Box::new(Search::start(target, archive, trusts_own, layout, cx)));
                 }
                 Progress::Waiting("a backup of the latest changes")
             }
-            Step::Reading(..) => Progress::Waiting("the object store"),
+            Step::Reading(_) => {
+                self.follow_search(layout, cx);
+                Progress::Waiting("the object store")
+            }
             Step::Loading(saved, since) => {
                 if self.writing.take().is_some() {
                     if settings.data.has(self.served, self.keys) {

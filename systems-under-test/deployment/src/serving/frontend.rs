@@ -59,6 +59,10 @@ impl Frontend {
 
     pub(crate) fn on_timer(&mut self, timer: balancer::Timer, cx: &mut Cx<'_>) {
         let next = self.balancer.on_timer(timer, cx);
+        // An attempt has all the time of its request, so its own timeout would come too late for a retry.
+        if timer == balancer::Timer::ProbeTimeout {
+            balancer::internal::abandon_dead_servers(&mut self.balancer, cx);
+        }
         self.follow(next.as_ref(), cx);
     }
 
