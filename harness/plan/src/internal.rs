@@ -1,5 +1,7 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
+pub mod secrets;
+
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Seed};

@@ -5,6 +5,7 @@
 
 mod connection;
 mod datagrams;
+mod credentials;
 mod first_line;
 mod frames;
 mod names;

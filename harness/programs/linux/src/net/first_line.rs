@@ -5,7 +5,7 @@ use std::borrow::Cow;
 /// So many elements of an array are read.
 const WORDS: usize = 12;
 
-/// `None` for other protocols. A command of Redis is written as one would type it.
+/// `None` for other protocols. A command of Redis is written as one would type it, without its password.
 pub(super) fn of(mut bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
     let first = line(&mut bytes).filter(|first| !first.is_empty())?;
     if first.starts_with(b"HTTP/1.") || first.ends_with(b" HTTP/1.1") || first.ends_with(b" HTTP/1.0") {
@@ -34,6 +34,7 @@ pub(super) fn of(mut bytes: &[u8]) -> Option<Cow<'_, [u8]>> {
         next = line(&mut bytes);
     }
     words.extend((left > 0).then_some(&b"..."[..]));
+    super::credentials::mask_command(&mut words);
     (!words.is_empty()).then(|| words.join(&b' ').into())
 }
 
@@ -54,6 +55,8 @@ mod tests {
             ("*2\r\n*1\r\n:5\r\n$-1\r\n", Some("5 (nil)")),
             ("*2\r\n$9\r\nab", Some("ab ...")),
             ("-READONLY You can't write\r\n", Some("-READONLY You can't write")),
+            ("*2\r\n$4\r\nAUTH\r\n$4\r\nword\r\n", Some("AUTH ***")),
+            ("*5\r\n$5\r\nhello\r\n$1\r\n3\r\n$4\r\nauth\r\n$1\r\na\r\n$4\r\nwo", Some("hello 3 auth ***")),
             ("hello\r\n", None),
             ("*x\r\n", None),
             ("\r\n", None),

@@ -134,7 +134,8 @@ impl fmt::Debug for Packet {
         if bytes.is_empty() {
             return Ok(());
         }
-        let (line, most) = super::first_line::of(bytes).map_or((bytes.into(), SHOWN), |line| (line, LINE));
+        let (line, most) = super::first_line::of(bytes)
+            .map_or_else(|| (super::credentials::masked(bytes, SHOWN), SHOWN), |line| (line, LINE));
         write!(f, ", {} bytes: \"", bytes.len())?;
         for &byte in line.iter().take(most) {
             match byte {

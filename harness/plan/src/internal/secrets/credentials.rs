@@ -1,0 +1,84 @@
+//! Recognises credentials by their place: in URLs, in headers, and after names such as `password`.
+
+use std::ops::Range;
+
+/// The endings of names whose values are secret in any text.
+const ENDINGS: &str = "password passwd passphrase requirepass masterauth secret apikey api_key api-key secret_key access_key \
+                       private_key access_token auth_token api_token refresh_token _pass";
+/// Further words that make a variable or an option secret.
+const WORDS: &str = "pass pw pwd key keys token tokens secrets auth authorization credential credentials creds salt cookie pepper \
+                     dsn webhook pat pin";
+/// The last words of names that only describe a secret.
+const DESCRIPTIONS: &str = "algorithm backend count dir enabled encryption expiry file header host id length method mode name \
+                            path port prefix provider size timeout ttl type uri url user username";
+const PARAMETERS: &str =
+    "token auth sig signature pass pwd jwt x-amz-signature x-amz-credential x-amz-security-token";
+const HEADERS: &str = "authorization cookie -api-key -auth-token -vault-token -consul-token -security-token";
+
+fn has(list: &str, word: &str) -> bool {
+    list.split(' ').any(|it| it == word)
+}
+
+fn has_ending(list: &str, name: &str) -> bool {
+    list.split(' ').any(|it| name.ends_with(it))
+}
+
+/// Whether the name of a variable or an option says that its value is secret.
+#[must_use]
+pub fn is_secret_name(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let words = || name.rsplit(['_', '-', '.']);
+    let is_secret = |word| has(WORDS, word) || has_ending(ENDINGS, word) || has_ending("token pass", word);
+    let is_description = words().next().is_some_and(|last| has(DESCRIPTIONS, last));
+    name != "pwd" && words().any(is_secret) && (!is_description || name.contains("webhook"))
+}
+
+/// The places of the credentials in a text.
+#[must_use]
+pub fn credentials_in(text: &str) -> Vec<Range<usize>> {
+    let (text, mut found) = (&text.to_ascii_lowercase(), Vec::new());
+    for (index, sign) in text.match_indices([':', '=']) {
+        let range = match text[index..].starts_with("://") {
+            true => password_of_url(text, index + 3),
+            false => named_value(text, index, sign),
+        };
+        found.extend(range);
+    }
+    // These are statements of SQL, and a command of Redis in the buffer of a system call.
+    for (opening, end) in [("password '", "'"), ("identified by '", "'"), (r"$4\r\nauth\r\n", "\"")] {
+        found.extend(text.match_indices(opening).map(|(index, _)| until(text, index + opening.len(), end)));
+    }
+    found.retain(|range| !range.is_empty() && !text[range.clone()].starts_with("${"));
+    found
+}
+
+/// The text from `start` to the first of these characters, or to the end of what its line shows.
+fn until(text: &str, start: usize, ends: &str) -> Range<usize> {
+    let len = text[start..].find(|it| it == '\n' || it == '…' || ends.contains(it));
+    start..len.map_or(text.len(), |len| start + len)
+}
+
+fn password_of_url(text: &str, start: usize) -> Option<Range<usize>> {
+    let authority = until(text, start, "/ \"`");
+    let password = start + text[authority.clone()].find(':')? + 1;
+    let rest = &text[password..authority.end];
+    let is_cut = text[authority.end..].starts_with('…') && rest.parse::<u16>().is_err();
+    Some(password..password + rest.rfind('@').or(is_cut.then_some(rest.len()))?)
+}
+
+/// The value after the `=` or `:` at this index, if the name before it is that of a credential.
+fn named_value(text: &str, index: usize, sign: &str) -> Option<Range<usize>> {
+    let named = text[..index].trim_end_matches(['"', '\'', '\\']);
+    let before = named.trim_end_matches(|it: char| it.is_ascii_alphanumeric() || "_-".contains(it));
+    let (name, value) = (&named[before.len()..], text[index + 1..].trim_start_matches([' ', '\\']));
+    let (start, is_header) = (text.len() - value.len(), has_ending(HEADERS, name));
+    if value.starts_with(['"', '\'']) {
+        let is_secret = is_header || name == "pass" || has_ending(ENDINGS, name);
+        is_secret.then(|| until(text, start + 1, &value[..1]))
+    } else if sign == ":" {
+        is_header.then(|| until(text, start, "\\\"'`\r"))
+    } else {
+        let is_secret = has_ending(ENDINGS, name) || before.ends_with(['?', '&']) && has(PARAMETERS, name);
+        is_secret.then(|| until(text, index + 1, " \t\r&;\"'`·"))
+    }
+}
