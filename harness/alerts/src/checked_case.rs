@@ -10,6 +10,7 @@ use stormglass_core::trace::Trace;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::blame::{Blame, Forks};
 use stormglass_explore::incident::{Incident, Messages};
+use stormglass_explore::internal::HostNames;
 use stormglass_explore::report::Line;
 use stormglass_explore::shrink::Options;
 use stormglass_explore::{Case, LastSteps, Minimized, Recording, Report, Walk};
@@ -196,6 +197,10 @@ impl Case for CheckedCase {
 
     fn repeats(&self) -> bool {
         self.case.repeats()
+    }
+
+    fn host_names(&self, seed: Seed) -> HostNames {
+        self.case.host_names(seed)
     }
 
     fn is_costly(&self) -> bool {

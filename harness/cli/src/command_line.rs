@@ -5,6 +5,7 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches};
+use stormglass_console::internal::unmasked;
 use stormglass_explore::sweep::WORKER;
 
 use crate::app::App;
@@ -85,7 +86,11 @@ impl App {
         {
             return command.execute(&app, out);
         }
-        let mut out = Output::new(out);
+        let mut out = match &command {
+            Command::Compose(_) => unmasked(out),
+            Command::Replay(replay) if replay.show_secrets => unmasked(out),
+            _ => Output::new(out),
+        };
         let result = command.execute(&app, &mut out);
         let flushed = out.flush();
         if out.is_closed() {

@@ -23,16 +23,9 @@ pub(crate) enum Use {
 #[cfg(feature = "programs")]
 pub(crate) fn translated(path: &Path, purpose: Use) -> Option<Result<Source, UsageError>> {
     stormglass_compose::is_compose(path).then(|| {
-        let environment = std::env::vars_os()
-            .filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
-        // Compose has this variable also if no shell has set it.
-        let folder = std::env::current_dir().ok().map(|it| ("PWD".to_owned(), it.display().to_string()));
-        let translation = stormglass_compose::translate(
-            path,
-            folder.into_iter().chain(environment).collect(),
-            purpose == Use::Alone,
-        )
-        .map_err(|error| UsageError::new(error.to_string()))?;
+        let environment = stormglass_files::internal::variables::environment();
+        let translation = stormglass_compose::translate(path, environment, purpose == Use::Alone)
+            .map_err(|error| UsageError::new(error.to_string()))?;
         for note in translation.notes.iter().filter(|_| purpose != Use::Listed) {
             crate::output::notice(&format!("note: {}: {note}", path.display()));
         }

@@ -169,7 +169,7 @@ impl Runner<'_> {
                 }
             };
             if shows_failures {
-                run_diagnosing(&sweep, &*case, &expect, &mut each)
+                run_diagnosing(&sweep, &*case, &claimed.expect, &mut each)
             } else {
                 sweep.run(&*case, each)
             }

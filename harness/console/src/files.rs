@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::exit::UsageError;
-use crate::output::Output;
+use crate::output::{Output, Treatment};
 
 /// Replaces a file with the output of `content`. Creates missing folders.
 ///
@@ -21,18 +21,24 @@ pub fn replace(
     content: impl FnOnce(&mut dyn Write) -> Result<(), UsageError>,
 ) -> Result<(), UsageError> {
     let mut content = Some(content);
-    replace_with(file, true, &mut |out| content.take().map_or(Ok(()), |content| content(out)))
+    replace_with(file, Treatment::MaskedAndEscaped, &mut |out| {
+        content.take().map_or(Ok(()), |content| content(out))
+    })
 }
 
 /// As [`replace`], for a format that is no text, so that nothing is escaped.
 #[doc(hidden)]
 pub fn replace_binary(file: &Path, content: Content<'_>) -> Result<(), UsageError> {
-    replace_with(file, false, content)
+    replace_with(file, Treatment::Unchanged, content)
 }
 
 type Content<'c> = &'c mut dyn FnMut(&mut dyn Write) -> Result<(), UsageError>;
 
-fn replace_with(file: &Path, is_text: bool, content: Content<'_>) -> Result<(), UsageError> {
+pub(crate) fn replace_with(
+    file: &Path,
+    treatment: Treatment,
+    content: Content<'_>,
+) -> Result<(), UsageError> {
     let failed = |error: io::Error| not_written(file, &error);
     // Replaces the target of a link, not the link.
     let target = &fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
@@ -43,7 +49,12 @@ fn replace_with(file: &Path, is_text: bool, content: Content<'_>) -> Result<(), 
         }
         // A device or a pipe has no old content to protect, and must not be replaced.
         Some(old) if !old.is_file() => {
-            return fill(file, &File::options().write(true).open(target).map_err(failed)?, is_text, content);
+            return fill(
+                file,
+                &File::options().write(true).open(target).map_err(failed)?,
+                treatment,
+                content,
+            );
         }
         Some(old) if old.permissions().readonly() => {
             return Err(UsageError::new(format!("`{}` is read-only; nothing was changed", file.display())));
@@ -51,13 +62,13 @@ fn replace_with(file: &Path, is_text: bool, content: Content<'_>) -> Result<(), 
         _ => {}
     }
     let new = Temporary::beside(target, old.as_ref()).map_err(failed)?;
-    fill(file, &new.file, is_text, content)?;
+    fill(file, &new.file, treatment, content)?;
     new.file.sync_all().map_err(failed)?;
     fs::rename(&new.path, target).map_err(failed)?;
     sync_folder(target).map_err(failed)
 }
 
-/// As [`replace`], but without a sync, for a file that is replaced often and can be made again.
+/// As [`replace`], but without a sync, for a file that is replaced often and can be made again. Nothing is masked.
 ///
 /// # Errors
 /// If the file cannot be written, or is no ordinary file.
@@ -67,7 +78,7 @@ pub fn replace_quickly(file: &Path, text: &str) -> io::Result<()> {
         return Err(io::ErrorKind::InvalidInput.into());
     }
     let mut new = Temporary::beside(file, old.as_ref())?;
-    Output::new(&mut new.file).write_all(text.as_bytes())?;
+    Output::with(&mut new.file, Treatment::Escaped).write_all(text.as_bytes())?;
     fs::rename(&new.path, file)
 }
 
@@ -119,9 +130,8 @@ pub fn stem(scenario: &str) -> String {
     stem
 }
 
-fn fill(file: &Path, new: &File, is_text: bool, content: Content<'_>) -> Result<(), UsageError> {
-    let mut out = Output::new(BufWriter::new(new));
-    out.is_text = is_text;
+fn fill(file: &Path, new: &File, treatment: Treatment, content: Content<'_>) -> Result<(), UsageError> {
+    let mut out = Output::with(BufWriter::new(new), treatment);
     let written = content(&mut out).and_then(|()| out.flush().map_err(|error| not_written(file, &error)));
     // An error of the disk is reported with the name of the file.
     out.into_error().map_or(written, |error| Err(not_written(file, &error)))

@@ -2,12 +2,13 @@
 
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, Report, audited};
+use stormglass_plan::internal::secrets;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 pub use stormglass_story::internal::beyond_promise;
 
 use crate::invocation::test_binary;
-use crate::output::notice;
+use crate::output::{Output, Treatment, notice};
 use crate::test_sweep::{Found, TestSweep};
 
 /// Reports a failure as soon as it is found, even while a test runner captures the output.
@@ -16,7 +17,7 @@ use crate::test_sweep::{Found, TestSweep};
 #[expect(clippy::print_stderr, reason = "test runners capture only what the macros print")]
 pub fn announce(text: &str) {
     match std::env::var_os("STORMGLASS_CAPTURE").is_some() && test_binary().is_some() {
-        true => eprintln!("{text}"),
+        true => eprintln!("{}", secrets::masked(text)),
         false => notice(text),
     }
 }
@@ -34,4 +35,9 @@ pub fn diagnosed(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
     let mut report = audited(case, seed)?;
     case.diagnose(&mut report);
     Ok(report)
+}
+
+/// An output for settings, which a mask would change, and for a user who asks to see secrets.
+pub const fn unmasked<W: std::io::Write>(out: W) -> Output<W> {
+    Output::with(out, Treatment::Escaped)
 }

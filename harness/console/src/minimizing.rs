@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::HostNames;
 use stormglass_explore::internal::Identity;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options, Progress};
@@ -46,8 +47,9 @@ impl FailureKind {
 /// What is printed as soon as a failure is found: the verdict, the seed, and the command that replays it.
 #[must_use]
 pub fn announcement(scenario: &str, report: &Report, replay: &str) -> String {
+    let verdict = HostNames::of(report).verdict(&report.verdict);
     let summary =
-        report.verdict.violation().and_then(|violation| violation.summary.lines().next()).unwrap_or_default();
+        verdict.violation().and_then(|violation| violation.summary.lines().next()).unwrap_or_default();
     format!(
         "VIOLATED  {scenario}   seed {}   {}: {summary}\n replay   {replay}",
         report.seed,

@@ -2,8 +2,12 @@
 //!
 //! Names, files and messages of systems may contain control characters. A terminal would execute them: change colours, clear the
 //! screen, overwrite lines. So they are printed as `\u001b`, which is the same character in JSON.
+//!
+//! Secrets are masked in each single write, so a caller must write a whole line or document at once.
 
 use std::io::{self, Write};
+
+use stormglass_plan::internal::secrets;
 
 use crate::exit::UsageError;
 
@@ -40,17 +44,30 @@ pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
-/// A writer that escapes control characters and keeps its last error.
+/// A writer that masks secrets, escapes control characters and keeps its last error.
 pub struct Output<W> {
     inner: W,
     error: Option<io::Error>,
-    pub(crate) is_text: bool,
+    treatment: Treatment,
+}
+
+/// What happens to the bytes of an output.
+#[derive(Clone, Copy)]
+pub(crate) enum Treatment {
+    MaskedAndEscaped,
+    /// For settings, which a mask would change.
+    Escaped,
+    Unchanged,
 }
 
 impl<W: Write> Output<W> {
     /// Wraps a writer.
     pub const fn new(inner: W) -> Output<W> {
-        Output { inner, error: None, is_text: true }
+        Output::with(inner, Treatment::MaskedAndEscaped)
+    }
+
+    pub(crate) const fn with(inner: W, treatment: Treatment) -> Output<W> {
+        Output { inner, error: None, treatment }
     }
 
     /// Whether the output is a pipe that was closed at the other end.
@@ -73,7 +90,13 @@ impl<W: Write> Output<W> {
 
 impl<W: Write> Write for Output<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let result = if self.is_text { escape(bytes, &mut self.inner) } else { self.inner.write_all(bytes) };
+        let result = match (self.treatment, str::from_utf8(bytes)) {
+            (Treatment::Unchanged, _) => self.inner.write_all(bytes),
+            (Treatment::MaskedAndEscaped, Ok(text)) => {
+                escape(secrets::masked_document(text).as_bytes(), &mut self.inner)
+            }
+            _ => escape(bytes, &mut self.inner),
+        };
         self.keep_error(result).map(|()| bytes.len())
     }
 

@@ -9,7 +9,7 @@ use stormglass_files::Source;
 
 use crate::exit::UsageError;
 use crate::files;
-use crate::output::print;
+use crate::output::{Treatment, print};
 
 /// Whether the file is a saved plan. Only plans have the key `format` before their first table.
 #[must_use]
@@ -54,7 +54,7 @@ pub fn check_target(file: &Path) -> Result<(), UsageError> {
 /// # Errors
 /// If the file cannot be written.
 pub fn save(file: &Path, text: &str) -> Result<(), UsageError> {
-    files::replace(file, |out| print(out, text.trim_end()))
+    files::replace_with(file, Treatment::Escaped, &mut |out| print(out, text.trim_end()))
 }
 
 /// The text of a minimized plan, with comments about the failure above it. The comments begin with `title`. `seed` is

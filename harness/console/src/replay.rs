@@ -5,6 +5,7 @@ use std::path::Path;
 
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Verdict;
+use stormglass_explore::internal::HostNames;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report, traced};
@@ -73,9 +74,10 @@ impl Shown {
     pub fn print_events(&self, tracing: Tracing, out: &mut dyn Write) -> Result<(), UsageError> {
         let traced =
             traced(&*self.run.case, self.run.seed, tracing).map_err(|problem| self.run.error(&problem))?;
+        let names = HostNames::of(&traced);
         for record in traced.trace.unwrap_or_default().records {
             if tracing == Tracing::On || record.kind == Kind::Log {
-                print(out, &record.to_string())?;
+                print(out, &names.record(&record))?;
             }
         }
         print(out, "")
@@ -92,7 +94,9 @@ impl Shown {
             None => run.report()?,
         };
         match report.availability.as_deref() {
-            Some(Ok(measured)) => print(out, &format!("{}\n", availability_page(measured)))?,
+            Some(Ok(measured)) => {
+                print(out, &format!("{}\n", HostNames::of(&report).text(&availability_page(measured))))?;
+            }
             Some(Err(undecided)) => print(out, &format!("availability is unknown: {}\n", undecided.reason))?,
             None => {}
         }

@@ -18,6 +18,7 @@ use crate::explain::minimized::Minimized;
 use crate::explain::recording::Recording;
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
+use crate::host_names::HostNames;
 use crate::report::Report;
 #[cfg(feature = "command")]
 use crate::run::walk::Walk;
@@ -87,6 +88,12 @@ pub trait Case: Send + Sync {
     /// Whether its runs are [costly](stormglass_core::system::System::COSTLY). Blame then has few forks.
     fn is_costly(&self) -> bool {
         false
+    }
+
+    /// What the user calls the nodes of a seed.
+    #[doc(hidden)]
+    fn host_names(&self, _seed: Seed) -> HostNames {
+        HostNames::default()
     }
 
     /// The plan of one seed, formatted for reading.

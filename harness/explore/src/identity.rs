@@ -10,12 +10,12 @@ use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{Diagnosis, ViolationDetails};
+use stormglass_plan::internal::{Diagnosis, ViolationDetails, secrets};
 
 use crate::names::PANIC;
 use crate::report::Report;
 
-/// Equal for all runs that fail in the same way.
+/// Equal for all runs that fail in the same way. Files store it, so it has no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Identity {
     check: String,
@@ -60,7 +60,10 @@ impl Identity {
     }
 
     pub(crate) fn new(violation: &Violation, details: ViolationDetails) -> Identity {
-        let rule = details.rule.map_or_else(|| Rule::Message(form(&violation.summary)), Rule::Stated);
+        let rule = details.rule.map_or_else(
+            || Rule::Message(form(&violation.summary)),
+            |it| Rule::Stated(secrets::masked(&it).into()),
+        );
         // An `Engine` returns the place of a panic as its first evidence.
         let of_engine =
             || violation.evidence.first().filter(|it| violation.check == PANIC && it.starts_with("at "));
@@ -139,7 +142,7 @@ impl Signature {
 fn skeleton(sentence: &str) -> String {
     let mut shape = String::new();
     let mut blank = false;
-    for word in sentence.split_whitespace() {
+    for word in secrets::masked(sentence).split_whitespace() {
         let bare = word.trim_matches(|letter: char| !letter.is_alphanumeric());
         // `AC5` and `G1a` are names of rules and stay; `n5`, `58`, `1.902s` and `596us` do not.
         let term = bare.chars().next().is_some_and(char::is_uppercase);

@@ -8,6 +8,7 @@ use stormglass_plan::scenario::Expect;
 pub use stormglass_subject::internal::log_lines;
 
 use crate::case::Case;
+pub use crate::host_names::HostNames;
 pub use crate::identity::Identity;
 pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
 use crate::report::Report;

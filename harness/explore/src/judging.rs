@@ -118,6 +118,11 @@ impl Trial {
         verdicts.extend(self.setup.subject.judge(&*run.history, &|name| self.is_enabled(name)));
         let mut may_hide_losses = false;
         let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
+            if !self.setup.subject.has_requests() {
+                let reason =
+                    "test commands are not requests, so only a [client] can measure the service".to_owned();
+                return Err(Undecided { check: AVAILABILITY.name.to_owned(), reason });
+            }
             let missing = self.missing_writes(&run, &outline);
             let lost = missing.revealed();
             if self.setup.is_drill

@@ -19,6 +19,7 @@ pub mod report;
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
 mod pattern;
 mod identity;
+mod host_names;
 mod prepare;
 mod run;
 mod judging;

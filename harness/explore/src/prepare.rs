@@ -2,7 +2,7 @@
 
 mod checks;
 pub(crate) mod gentler;
-mod known;
+pub(crate) mod known;
 mod modes;
 mod no_effect;
 pub(crate) mod promise;

@@ -20,6 +20,7 @@ use crate::explain::minimized::{self, Minimized};
 use crate::explain::recording::{self, Recording};
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
+use crate::host_names::HostNames;
 use crate::prepare::{PlanSource, Prepared};
 use crate::report::Report;
 use crate::run;
@@ -85,6 +86,10 @@ impl Case for Prepared {
 
     fn repeats(&self) -> bool {
         self.setup.repeats()
+    }
+
+    fn host_names(&self, seed: Seed) -> HostNames {
+        self.trial(seed).map(|trial| trial.host_names()).unwrap_or_default()
     }
 
     fn is_costly(&self) -> bool {

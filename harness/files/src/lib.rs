@@ -38,7 +38,7 @@
 //! - What is read and written: [`scenario_file`], [`composed`], [`overrides`], [`plan_file`].
 //! - What files may contain: [`programs`], [`schema`], [`parameters`], [`settings`], [`draft`].
 //!
-//! Only [`Source::open`](source::Source::open) and [`memory`] access files. This crate does no work per seed, so it is compiled without optimisation.
+//! Only [`Source::open`](source::Source::open), [`memory`] and references to variables access files. This crate does no work per seed, so it is compiled without optimisation.
 
 pub mod source;
 pub mod diagnostic;

@@ -14,6 +14,8 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
+#[cfg(feature = "scenarios")]
+use crate::internal::variables;
 use crate::plan_document::PlanDocument;
 use crate::source::Source;
 use crate::{memory, program_tables};
@@ -87,6 +89,12 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "boot", boot)?;
     }
     if program_tables::is_named(system) {
+        #[cfg(feature = "scenarios")]
+        let params = &{
+            let mut params = params.clone();
+            variables::conceal(&mut params, &|_| true);
+            params
+        };
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {
         line(&mut text, "params", params)?;
@@ -161,6 +169,8 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
         let key =
             if is_bare { key.clone() } else { serde_json::to_string(key).expect("a string is valid JSON") };
         match value {
+            #[cfg(feature = "scenarios")]
+            _ if variables::is_reference(value) => line(text, &format!("{name}.{key}"), value)?,
             toml::Value::Table(inner) if !inner.is_empty() => lines(text, &format!("{name}.{key}"), inner)?,
             _ => line(text, &format!("{name}.{key}"), value)?,
         }
@@ -243,6 +253,10 @@ impl Source {
         self.plan_head(systems)?;
         let plan = self.parse::<PlanDocument>()?.into_plan();
         let mut plan = Plan::from(plan.map_err(|problem| self.diagnose(&problem))?);
+        #[cfg(feature = "scenarios")]
+        if program_tables::is_named(&plan.system) {
+            variables::resolve(&mut plan.params).map_err(|problem| self.diagnose(&problem))?;
+        }
         for (index, planned) in plan.operations.iter_mut().enumerate() {
             let op = typed(&planned.op, &format!("operations[{index}].op"));
             planned.op = op.map_err(|problem| self.diagnose(&problem))?;

@@ -119,6 +119,10 @@ pub struct Settings {
     /// In a saved plan: the real files that its run has read, each with its size and checksum, and the real processor.
     #[schemars(skip)]
     pub inputs: BTreeMap<String, String>,
+    /// Which settings were made from variables, and which files are secrets.
+    #[schemars(skip)]
+    #[serde(rename = "variables")]
+    _variables: toml::Table,
 }
 
 impl Settings {

@@ -8,6 +8,7 @@ use toml::de::{DeTable, Deserializer};
 
 use crate::diagnostic::Diagnostics;
 use crate::document::Document;
+use crate::internal::variables;
 use crate::source::Source;
 use crate::{memory, programs};
 
@@ -37,6 +38,7 @@ impl Source {
         if programs::is_named(&scenario.system)
             && programs::TABLES.iter().any(|&table| scenario.params.contains_key(table))
         {
+            variables::resolve(&mut scenario.params).map_err(|problem| self.diagnose(&problem))?;
             programs::complete(&mut scenario, counts_nodes).map_err(|problem| self.diagnose(&problem))?;
         }
         let mut problems = scenario.problems();

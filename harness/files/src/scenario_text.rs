@@ -5,6 +5,9 @@
 use serde::{Deserialize, Deserializer, Serializer, de, ser};
 use stormglass_plan::scenario::Scenario;
 
+use crate::internal::variables;
+use crate::program_tables;
+
 /// The text of a file with this scenario.
 ///
 /// # Errors
@@ -16,21 +19,28 @@ pub fn write(scenario: &Scenario) -> Result<String, toml::ser::Error> {
 
 #[inline(never)]
 fn read(text: &str) -> Result<Scenario, toml::de::Error> {
-    toml::from_str(text)
+    let mut scenario: Scenario = toml::from_str(text)?;
+    if program_tables::is_named(&scenario.system) {
+        variables::resolve(&mut scenario.params).map_err(<toml::de::Error as de::Error>::custom)?;
+        if let Some(difference) = variables::differences(&scenario.params).first() {
+            return Err(de::Error::custom(format!("{difference}; set it as it was when this was saved")));
+        }
+    }
+    Ok(scenario)
 }
 
-/// Writes a scenario as one string.
+/// Writes a scenario as one string, without the values of its variables.
 ///
 /// # Errors
 /// As [`write()`].
 pub fn serialize<S: Serializer>(scenario: &Scenario, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&write(scenario).map_err(ser::Error::custom)?)
+    serializer.serialize_str(&write(&variables::concealed(scenario)).map_err(ser::Error::custom)?)
 }
 
 /// Reads a scenario from one string.
 ///
 /// # Errors
-/// If the string is not a scenario.
+/// If the string is not a scenario, or its variables are missing or have other values.
 pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Scenario, D::Error> {
     read(&String::deserialize(deserializer)?).map_err(de::Error::custom)
 }

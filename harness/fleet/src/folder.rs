@@ -9,6 +9,7 @@ use std::path::{Component, Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use stormglass_plan::internal::secrets;
 use stormglass_report::Summary;
 use tempfile::Builder;
 
@@ -236,6 +237,7 @@ impl Folder {
     pub fn publish(&self, sweep: usize, seeds: &Range<u64>, result: &RangeResult) -> Result<(), FleetError> {
         let file = self.file(sweep, seeds, ".json");
         let unwritten = |file: &Path, error| FleetError::file(file, "written", error);
+        let result = &without_secrets(result).map_err(|error| unwritten(&file, error))?;
         match write_new(&file, result) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             written => return written.map_err(|error| unwritten(&file, error)),
@@ -306,6 +308,14 @@ impl Folder {
             }
         }
         Ok(ranges)
+    }
+}
+
+fn without_secrets(result: &RangeResult) -> io::Result<RangeResult> {
+    let text = serde_json::to_string(result)?;
+    match secrets::masked_document(&text) {
+        masked if masked == text => Ok(result.clone()),
+        masked => Ok(serde_json::from_str(&masked)?),
     }
 }
 

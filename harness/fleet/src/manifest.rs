@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use stormglass_files::internal::seeds_per_boot;
+use stormglass_files::internal::{seeds_per_boot, variables};
 use stormglass_plan::scenario::Scenario;
 
 use crate::canary::Canary;
@@ -89,7 +89,7 @@ impl Manifest {
     /// called by its name or by the path of its file.
     #[must_use]
     pub fn difference(&self, requests: &[SweepRequest]) -> Option<String> {
-        let value = |request: &SweepRequest| json!({ "scenario": request.scenario, "seeds": request.seeds });
+        let value = |request: &SweepRequest| json!({ "scenario": variables::concealed(&request.scenario), "seeds": request.seeds });
         let old = self.sweeps.iter().map(|sweep| value(&sweep.request)).collect();
         difference("sweeps", &old, &requests.iter().map(value).collect())
     }

@@ -4,6 +4,7 @@
 //! elements.
 
 mod full;
+mod replicas;
 mod last;
 
 pub use crate::compat::sets::*;

@@ -9,8 +9,8 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 
-/// A trace names this many losses of one crash.
-const LOSSES: usize = 12;
+/// A trace names this many losses of one crash. A story chooses among them.
+const LOSSES: usize = 256;
 /// Steps whose changes are durable are forgotten at every multiple of this number.
 const STEPS: usize = 256;
 

@@ -21,7 +21,7 @@ test("the page of etcd opens on the write that the crash has lost", async ({ pag
 test("the page of Redis marks its leaders and lost writes", async ({ page }) => {
   const problems = await open(page, "redis");
   await expect(page.locator("#lost")).toContainText("Acknowledged writes are lost");
-  await expect(marks(page, "leader")).toContainText(["n1 becomes leader", "n2 becomes leader"]);
+  await expect(marks(page, "leader")).toContainText(["redis-1 becomes leader", "redis-2 becomes leader"]);
   await expect(marks(page, "lost write")).toContainText(["add 2", "add 3"]);
   expect(await pixels(page, "#incident-chart", "violation")).toBeGreaterThan(20);
   expect(problems).toEqual([]);
@@ -30,9 +30,9 @@ test("the page of Redis marks its leaders and lost writes", async ({ page }) => 
 test("logs are filtered by host and text, stay text, and lead to their moment", async ({ page }) => {
   await open(page, "redis");
   await page.locator("#log-text").fill("MASTER <-> REPLICA sync: flushing");
-  await expect(page.locator("#log-lines tr", { hasText: "n2" }).first()).toBeVisible();
-  await page.locator("#log-host").selectOption({ label: "n1" });
-  await expect(page.locator("#log-lines tr")).toHaveText([/42\.\d+ s.*n1.*MASTER <-> REPLICA sync: Flushing old data/]);
+  await expect(page.locator("#log-lines tr", { hasText: "redis-2" }).first()).toBeVisible();
+  await page.locator("#log-host").selectOption({ label: "redis-1" });
+  await expect(page.locator("#log-lines tr")).toHaveText([/42\.\d+ s.*redis-1.*MASTER <-> REPLICA sync: Flushing old data/]);
   await page.locator("#log-lines button").click();
   await settled(page);
   await expect(page.locator("#panel")).toContainText("Flushing old data");

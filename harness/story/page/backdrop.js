@@ -193,12 +193,12 @@ function drawNames(context, plan) {
   for (const [member, lane] of plan.lanes) {
     context.font = BOLD;
     context.fillStyle = colour("ink");
-    context.fillText(cut(context, name(member), 44), 8, lane.line);
+    context.fillText(cut(context, name(member), NAME_WIDTH), 8, lane.line);
     context.font = SMALL;
     context.fillStyle = colour("muted");
     const { region } = run.members[member];
     const role = lane.node ? roleAt(member, Math.min(view.to, run.end)) : "client";
-    context.fillText(cut(context, role === null ? "down" : role ?? "", GUTTER - 58), 54, lane.line);
+    context.fillText(cut(context, role === null ? "down" : role ?? "", GUTTER - NAME_WIDTH - 14), NAME_WIDTH + 10, lane.line);
     if (region) context.fillText(cut(context, region, GUTTER - 12), 8, lane.line + 15);
   }
   context.font = SMALL;

@@ -1,6 +1,8 @@
 // The layout of the diagram: a row for each visible fault, a lane for each node and client, and the time axis.
 
-const GUTTER = 128;
+// The gutter has the name of each member, and then its role.
+const NAME_WIDTH = Math.min(160, Math.max(44, ...run.members.map((member) => member.name.length * 10)));
+const GUTTER = NAME_WIDTH + 84;
 const ROWS = { marks: 20, fault: 17, faultGap: 2, faultsMost: 7, node: 58, client: 46, outage: 16, axis: 26 };
 
 function layout(width) {

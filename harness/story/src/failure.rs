@@ -6,9 +6,10 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Minimized;
 use stormglass_explore::blame::{Decided, ForkMode, Moment};
-use stormglass_explore::internal::Identity;
+use stormglass_explore::internal::{HostNames, Identity};
 use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
+use stormglass_plan::internal::secrets;
 use stormglass_plan::scenario::Scenario;
 
 use crate::coverage::Checked;
@@ -57,6 +58,20 @@ impl<'f> Failure<'f> {
             html: None,
         }
     }
+
+    /// The verdict of the shown run, in words for people.
+    pub(crate) fn shown_verdict(&self) -> Verdict {
+        let shown = self.minimized.map_or(self.report, |minimized| &minimized.report);
+        let mut verdict = HostNames::of(shown).verdict(&shown.verdict);
+        // The check means that no fault excuses an exit. Below faults that the failure needs, its words would deny the story.
+        if let Verdict::Violated(violation) = &mut verdict
+            && self.minimized.is_some()
+            && shown.faults > 0
+        {
+            violation.summary = violation.summary.replace(", and no fault explains it", "");
+        }
+        verdict
+    }
 }
 
 /// The failure page, without a newline at the end.
@@ -74,7 +89,8 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     let checked = Checked::in_run(&report.figures);
     let known = checked.known_shown();
     let beyond = needs::beyond_in(report);
-    match &shown.verdict {
+    let names = HostNames::of(shown);
+    match &failure.shown_verdict() {
         Verdict::Ok if beyond.is_some() => {
             page.push_str(&head("BEYOND", "it fails only beyond the promise", None));
             beyond.iter().flatten().for_each(|text| indent(&mut page, text));
@@ -126,9 +142,11 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         line(&mut page, "accept", "until it is fixed, add this to the end of the scenario:");
         indent(&mut page, &entries);
     }
+    names.legend().iter().filter(|_| !shown.verdict.is_ok()).for_each(|it| line(&mut page, "nodes", it));
     more(&mut page, failure);
     page.truncate(page.trim_end().len());
-    page
+    // A test shows its page in a panic, which no output masks.
+    secrets::masked(&page).into_owned()
 }
 
 /// A timeline, with a newline after each line.
@@ -184,7 +202,11 @@ fn more(page: &mut String, failure: &Failure<'_>) {
         line(page, "continue", command_to_continue);
     }
     if let Some(moment) = failure.minimized.and_then(|minimized| inevitable(minimized.moment.as_ref()?)) {
-        line(page, "decided", &moment);
+        line(
+            page,
+            "decided",
+            &HostNames::of(failure.minimized.map_or(failure.report, |it| &it.report)).text(&moment),
+        );
     }
     if failure.scenario.alerts.is_some() && failure.report.verdict.is_ok() && !failure.report.alerts_checked {
         line(page, "alerts", "NOT CHECKED in this run; the command `alerts` checks any seed");
@@ -247,8 +269,8 @@ pub(crate) fn other_verdicts(report: &Report, shown: &Report) -> Vec<String> {
     let text =
         |verdict: &Verdict| match shown.verdicts.iter().find(|own| kind(own, shown) == kind(verdict, report))
         {
-            Some(own) => own.to_string(),
-            None => format!("{verdict} (before minimizing)"),
+            Some(own) => HostNames::of(shown).verdict(own).to_string(),
+            None => format!("{} (before minimizing)", HostNames::of(report).verdict(verdict)),
         };
     others.take(5).map(text).collect()
 }

@@ -25,6 +25,7 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::engines::EngineSet;
 use crate::history::{ClientHistory, HistoryCopier};
+use crate::internal::vocabulary::Vocabulary;
 use crate::judge::CheckInfo;
 use crate::migrations::Migrations;
 use crate::simulation::{FinishedRun, Simulation};
@@ -157,6 +158,18 @@ pub trait AnySystem: Send + Sync {
     /// A warning if the [recorded inputs](AnySystem::record_inputs) of a saved plan have changed.
     fn changed_inputs(&self, _plan: &Plan) -> Option<String> {
         None
+    }
+
+    /// The terms in which the user has described the system of a plan.
+    #[doc(hidden)]
+    fn vocabulary(&self, _plan: &Plan) -> Vocabulary {
+        Vocabulary::default()
+    }
+
+    /// Whether its operations are requests to the service, from which availability can be measured.
+    #[doc(hidden)]
+    fn has_requests(&self) -> bool {
+        true
     }
 }
 

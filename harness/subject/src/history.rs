@@ -24,6 +24,12 @@ pub trait ClientHistory {
         self.op(id)
     }
 
+    /// The key of an operation, if it has exactly one.
+    #[doc(hidden)]
+    fn key_of(&self, _id: OperationId) -> Option<u64> {
+        None
+    }
+
     /// What an operation returned, or why it failed.
     fn result(&self, id: OperationId) -> String;
 
@@ -60,6 +66,10 @@ where
 
     fn op_in_messages(&self, id: OperationId) -> String {
         panics::format(format_args!("{:?}", self.operation(id).op))
+    }
+
+    fn key_of(&self, id: OperationId) -> Option<u64> {
+        self.operation(id).op.key()
     }
 
     fn result(&self, id: OperationId) -> String {

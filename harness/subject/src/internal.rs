@@ -2,6 +2,7 @@
 
 pub mod incidents;
 pub mod log_lines;
+pub mod vocabulary;
 
 use stormglass_core::internal::event::{Details, Event};
 

@@ -74,13 +74,13 @@ fn long_a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
 
 #[test]
 fn a_restore_after_a_failback_returns_to_its_target() {
-    let result = json("restores/stale-restore", Ok);
+    let result = json("claims/stale-restore", Ok);
     assert!((415.0..425.0).contains(&most(&result, "RPO")), "{result}");
 }
 
 #[test]
 fn deleted_data_is_away_from_its_deletion() {
-    let result = json("restores/truncated", Violated);
+    let result = json("claims/truncated", Violated);
     assert!((600.0..605.0).contains(&most(&result, "RTO of priority 1")), "{result}");
 }
 

@@ -4,6 +4,7 @@ mod building;
 mod giving_up;
 mod outside;
 mod released;
+mod secrets;
 
 use std::fs;
 use std::process::Command;
@@ -17,6 +18,12 @@ use building::{Layer, layout};
 /// Runs the command with a cache in the folder, asserts the exit code, and returns the output.
 #[track_caller]
 fn run(folder: &TempDir, line: &str, code: i32) -> String {
+    let (text, found) = output(folder, line);
+    assert_eq!(found, Some(code), "{line}\n{text}");
+    text
+}
+
+fn output(folder: &TempDir, line: &str) -> (String, Option<i32>) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
     command
         .args(line.split(' '))
@@ -25,8 +32,7 @@ fn run(folder: &TempDir, line: &str, code: i32) -> String {
         .env("STORMGLASS_PACKAGES", folder.path().join("cache"));
     let output = command.output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert_eq!(output.status.code(), Some(code), "{line}\n{text}");
-    text
+    (text, output.status.code())
 }
 
 fn shell() -> Vec<u8> {
@@ -39,7 +45,11 @@ fn write(folder: &TempDir, name: &str, text: &str) {
 
 /// The lines after `>` that the containers of a Compose file print.
 fn printed(folder: &TempDir) -> Vec<String> {
-    let output = run(folder, "replay compose.yaml --seed 0 --set nemesis.faults=[\"delay\"] --log info", 0);
+    let output = run(
+        folder,
+        "replay compose.yaml --seed 0 --set nemesis.faults=[\"delay\"] --log info --show-secrets",
+        0,
+    );
     output.lines().filter_map(|line| Some(line.split_once(" >")?.1.trim().to_owned())).collect()
 }
 

@@ -74,8 +74,8 @@ fn the_story_of_seaweedfs_has_its_crash_and_the_file_that_it_lost() {
         &[
             &["• c", "ok write"],
             &["fault crash"],
-            &["n1  crashed and lost"],
-            &["n1  lost bytes", "/data/filerldb2/", "it answered write"],
+            &["filer  crashed and lost"],
+            &["filer  lost bytes", "/data/filerldb2/", "it answered write"],
             &["• c", "ok read"],
         ],
     );

@@ -78,6 +78,7 @@ mod shrinking;
 mod side_failures;
 mod skipped;
 mod stories;
+mod story_evidence;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod thin_workloads;
 mod timelines;

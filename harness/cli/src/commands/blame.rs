@@ -62,7 +62,7 @@ impl Blame {
         let min = self.forks.unwrap_or(if case.is_costly() { 8 } else { 64 });
         let forks = Forks { min, effort, jobs: cores(), stop: stoppable.flag() };
         match case.blame(run.seed, check, &forks).map_err(|problem| run.error(&problem))? {
-            Some(blame) => print(out, &blame_page(&run.scenario, &blame))?,
+            Some(blame) => print(out, &case.host_names(run.seed).text(&blame_page(&run.scenario, &blame)))?,
             None => print(out, "this run has no plan that could be blamed")?,
         }
         Ok(ExitStatus::Violated)

@@ -4,6 +4,8 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use stormglass_files::internal::variables::{self, Reference};
+use toml::Table;
 
 use crate::app::App;
 use crate::containers::{self, Use};
@@ -30,7 +32,18 @@ impl Compose {
         };
         let source = containers::translated(&self.file, Use::Alone).unwrap_or_else(other)?;
         source.scenario(&app.registry.names())?;
-        print(out, source.text.trim_end())?;
+        print(out, without_secrets(&source.text).trim_end())?;
         Ok(ExitStatus::Ok)
     }
+}
+
+/// The text of a translated scenario with references in the place of its secret variables.
+fn without_secrets(text: &str) -> String {
+    let mut scenario: Table = text.parse().expect("the scenario has been read");
+    let mut params: Table = scenario.remove("params").and_then(|it| it.try_into().ok()).unwrap_or_default();
+    params.extend(scenario.remove_entry("program"));
+    variables::conceal(&mut params, &Reference::has_secret);
+    scenario.extend(params.remove_entry("program"));
+    scenario.extend((!params.is_empty()).then(|| ("params".to_owned(), params.into())));
+    scenario.to_string()
 }

@@ -89,7 +89,7 @@ impl Hunt {
         loop {
             let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
             if let Some(real_files) = real_files {
-                real_files.add_read(&mut record.files);
+                record.add_files(real_files, &loaded.scenario);
             }
             record.save(&folder)?;
             for find in std::mem::take(&mut record.waiting) {

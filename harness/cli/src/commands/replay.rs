@@ -45,9 +45,9 @@ pub(crate) struct Replay {
     /// Show the state of all hosts at this virtual time, such as 2.1s
     #[arg(long, value_name = "TIME", conflicts_with_all = ["step", "trace", "availability", "format"])]
     at: Option<Duration>,
-    /// Show the full state of this node or client, such as n1 or c0. Can be repeated
+    /// Show the full state of this node or client, such as n1, c0 or db. Can be repeated
     #[arg(long, value_name = "HOST", requires = "at")]
-    node: Vec<Address>,
+    node: Vec<String>,
     /// Save the files on the disks of programs at that time into this new folder: those of all nodes, or of each --node
     #[arg(long, value_name = "FOLDER", requires = "at")]
     save_files: Option<PathBuf>,
@@ -73,6 +73,9 @@ pub(crate) struct Replay {
     /// `disk` shows every change of a file, and `calls` every system call of programs. Their output is printed with any filter
     #[arg(long, value_name = "FILTER", conflicts_with_all = ["at", "step"])]
     log: Option<Directives>,
+    /// Do not mask secrets in the lines of --log
+    #[arg(long, requires = "log", conflicts_with = "format")]
+    pub(crate) show_secrets: bool,
     /// Measure and print the availability of the system: outages, failovers, and latencies by region
     #[arg(long)]
     availability: bool,
@@ -104,11 +107,14 @@ impl Replay {
                 "only programs have files to save; for `{system}`, --node shows what is on a disk"
             )));
         }
-        self.inside.check(
-            &self.node,
-            app.facts_of(&run.scenario).has_operating_system,
-            &run.scenario.system,
-        )?;
+        let names = run.case.host_names(run.seed);
+        let hosts: Vec<Address> = self
+            .node
+            .iter()
+            .map(|word| names.find(word))
+            .collect::<Result<_, _>>()
+            .map_err(UsageError::new)?;
+        self.inside.check(&hosts, app.facts_of(&run.scenario).has_operating_system, &run.scenario.system)?;
         let mut minimized = None;
         if self.shrink {
             let minimizer = Minimizer {
@@ -131,16 +137,17 @@ impl Replay {
             run.case = run.case.logging(filter);
         }
         if self.inside.option().is_some() {
-            return self.inside.execute(&run, self.at.unwrap_or_default(), &self.node, out);
+            return self.inside.execute(&run, self.at.unwrap_or_default(), &hosts, out);
         }
         if self.at.is_some() || self.step {
             let mut steps = run.case.walk(run.seed).map_err(|problem| run.error(&problem))?;
+            names.legend().iter().for_each(|legend| notice(&format!("note: {legend}")));
             let Some(time) = self.at else {
                 return walk::step(&mut *steps, &mut std::io::stdin().lock(), out);
             };
-            let status = walk::show_state_at(&mut *steps, time, &self.node, out)?;
+            let status = walk::show_state_at(&mut *steps, time, &hosts, out)?;
             if let Some(folder) = &self.save_files {
-                saved_files::save(&*steps, &self.node, folder, out)?;
+                saved_files::save(&*steps, &hosts, folder, out)?;
             }
             return Ok(status);
         }
@@ -217,15 +224,16 @@ impl Replay {
                 _ => format!("`{name}` is a calculation, which has no events"),
             }));
         };
-        let mut out = std::io::BufWriter::new(out);
+        // The output masks secrets only in a whole document.
+        let mut text = Vec::new();
         let written = match self.format {
-            ReplayFormat::Perfetto => traces::perfetto(trace, &mut out),
-            ReplayFormat::Shiviz => traces::shiviz(trace, &mut out),
+            ReplayFormat::Perfetto => traces::perfetto(trace, &mut text),
+            ReplayFormat::Shiviz => traces::shiviz(trace, &mut text),
             ReplayFormat::Json | ReplayFormat::Text | ReplayFormat::Html => {
-                traces::json_lines(trace, &mut out)
+                traces::json_lines(trace, &mut text)
             }
         };
-        written.and_then(|()| out.flush()).map_err(|error| not_printed(&error))?;
+        written.and_then(|()| out.write_all(&text)).map_err(|error| not_printed(&error))?;
         Ok(conclude(&report))
     }
 }

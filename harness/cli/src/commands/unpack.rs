@@ -4,6 +4,7 @@ use std::io::{ErrorKind, Write};
 
 use clap::Args;
 use stormglass_files::Override;
+use stormglass_files::internal::variables;
 use toml::{Table, Value};
 
 use crate::app::App;
@@ -32,9 +33,11 @@ impl Unpack {
         for name in &self.names {
             if let Some(source) = plan_file::open(name)? {
                 source.plan_head(&app.registry.names())?;
-                let plan: Table =
+                let mut plan: Table =
                     source.text.parse().map_err(|error| UsageError::new(format!("{name}: {error}")))?;
-                if let Some(params) = plan.get("params").and_then(Value::as_table) {
+                if let Some(params) = plan.get_mut("params").and_then(Value::as_table_mut) {
+                    variables::resolve(params)
+                        .map_err(|problem| UsageError::new(format!("{name}: {problem}")))?;
                     packages.extend(named_in(params));
                     images += containers::unpack_images(params, out)?;
                 }

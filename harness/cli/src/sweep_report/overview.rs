@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_console::internal::beyond_promise;
+use stormglass_explore::internal::HostNames;
 use stormglass_report::overview::{Overview, Sweep};
 
 use super::failures::FailurePages;
@@ -31,7 +32,12 @@ pub(super) fn write(
         let failures = result.failures().into_iter().map(|failure| failure.report);
         for report in failures.chain(&result.tally.found) {
             let replay = pages.app.line(&format!("replay {} --seed {}", result.called, report.seed));
-            sweep.add_failure(report.seed, &report.verdict, replay, pages.file_name(result, report.seed));
+            sweep.add_failure(
+                report.seed,
+                &HostNames::of(report).verdict(&report.verdict),
+                replay,
+                pages.file_name(result, report.seed),
+            );
         }
         for group in beyond_promise(&result.tally.figures) {
             sweep.add_beyond(&group, pages.app.line(&group.replay(&result.called)));

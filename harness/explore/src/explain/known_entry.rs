@@ -4,7 +4,7 @@
 
 use stormglass_core::verdict::Violation;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::internal::{ViolationDetails, secrets};
 use stormglass_subject::internal::log_lines::stable_words;
 use toml::Value;
 
@@ -72,7 +72,12 @@ fn without_prefix(mut line: &str) -> &str {
 }
 
 /// A pattern for the line with any numbers. Those of the `rule` stay, because they tell it from other rules.
+/// Any text can stand in the place of a secret.
 fn generalized(line: &str, rule: &str) -> String {
+    with_any_numbers(&secrets::masked(line), rule).replace(&r"\*".repeat(secrets::MASK.len()), ".*")
+}
+
+fn with_any_numbers(line: &str, rule: &str) -> String {
     let end = line.char_indices().nth(LONGEST).map_or(line.len(), |(index, _)| index);
     let is_separator = |letter: char| !letter.is_ascii_alphanumeric();
     let has_words = !stable_words(line).is_empty();

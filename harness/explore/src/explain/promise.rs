@@ -17,6 +17,7 @@ use stormglass_plan::problem::Problem;
 
 use super::audit::{Repeatable as _, run_catching_panics};
 use super::diagnosis::depends_on_plan;
+use crate::host_names::HostNames;
 use crate::identity::Identity;
 use crate::judging::needs::{GentlerRuns, Symptom};
 use crate::prepare::promise::Counted;
@@ -51,7 +52,7 @@ impl Prepared {
         };
         match (counted, &mut report.verdict) {
             (Counted::Gentler(_), Verdict::Violated(violation)) => {
-                violation.evidence.push(IS_GENTLER.to_owned())
+                violation.evidence.push(IS_GENTLER.to_owned());
             }
             (Counted::Beyond { drawn, figure, .. }, _) => {
                 copy_faults(&drawn, &mut report);
@@ -122,7 +123,7 @@ fn search(trial: &Trial) -> Result<(Counted, Report), Problem> {
     }
     let check = drawn.verdict.check().to_owned();
     let identity = Identity::of_report(&drawn).map_or_else(|| check.clone(), |it| it.to_string());
-    let message = match &drawn.verdict {
+    let message = match &HostNames::of(&drawn).verdict(&drawn.verdict) {
         Verdict::Violated(violation) => violation.summary.clone(),
         Verdict::Unknown(undecided) => format!("it could not decide: {}", undecided.reason),
         Verdict::Ok => unreachable!("the run has failed"),

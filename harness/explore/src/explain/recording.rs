@@ -38,7 +38,7 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_plan::engine::{InjectedFault, Tracing};
-use stormglass_plan::plan::{OpenPlan, Plan, Timeline};
+use stormglass_plan::plan::{OpenPlan, Timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{ClientHistory, Simulation};
 
@@ -208,7 +208,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
     });
     simulation.iter().for_each(|simulation| survey.note_losses(trial, &report, &**simulation));
     let recording = recorder.finish(report, simulation.as_deref(), &[Time::ZERO..=Time::MAX]);
-    let traffic = simulation.map(|simulation| traffic(&trial.closed, simulation)).unwrap_or_default();
+    let traffic = simulation.map(|simulation| traffic(trial, simulation)).unwrap_or_default();
     Ok((recording, survey.into_incident(traffic, messages, None)))
 }
 
@@ -227,7 +227,7 @@ fn record_excerpts(
     let moments =
         excerpts::Moments::of(&report, simulation.history(), simulation.injected_faults(), &survey.marks);
     survey.note_losses(trial, &report, &*simulation);
-    let traffic = traffic(&trial.closed, simulation);
+    let traffic = traffic(trial, simulation);
     let (recording, spans) = match messages {
         Messages::Between(from, until) => record_spans(trial, &report, &survey, messages, &[from..=until]),
         _ => moments.record(&survey, |spans| record_spans(trial, &report, &survey, messages, spans)),
@@ -256,8 +256,9 @@ fn record_spans(
 }
 
 /// Empty if a monitor panics when the run stops. The report already contains that panic.
-fn traffic(plan: &Plan, simulation: Box<dyn Simulation>) -> Traffic {
-    let run = catch_panic(|| simulation.stop());
+fn traffic(trial: &Trial, simulation: Box<dyn Simulation>) -> Traffic {
+    let plan = &*trial.closed;
+    let run = catch_panic(|| simulation.stop()).ok().filter(|_| trial.setup.subject.has_requests());
     run.map(|run| Traffic::of(plan, &run.request_results(plan))).unwrap_or_default()
 }
 

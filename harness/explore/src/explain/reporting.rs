@@ -65,6 +65,8 @@ impl Repeatable for Trial {
                     events: &events,
                     contrast: &contrast,
                     details: &ViolationDetails::of(violation, &run.figures),
+                    vocabulary: &self.setup.subject.vocabulary(&self.closed),
+                    names: &self.host_names(),
                 };
                 timeline::of_system(&*self.setup.subject, violation, &run)
             }
@@ -85,6 +87,7 @@ impl Repeatable for Trial {
         run.figures.extend(stormglass_plan::outages::Outages::figure(&self.closed));
         written_faults::count_targets(plan, &run.injected_faults, &mut run.figures);
         run.figures.extend(self.modes.figures());
+        run.figures.extend(self.host_names().figure());
         let (operations, measures) = (outline.operations(), measures.filter(|_| self.setup.measures));
         Ok(Report {
             seed: plan.seed,
@@ -93,14 +96,17 @@ impl Repeatable for Trial {
             invoked: operations.len(),
             succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
             effects: to_closed(effects, &mut run.figures),
-            common_figures: measures.as_ref().map_or(Vec::new(), |measures| {
-                figures::common(
-                    &self.closed,
-                    &outline,
-                    measures.as_ref().ok(),
-                    self.setup.subject.finds_losses(),
-                )
-            }),
+            common_figures: measures.as_ref().filter(|_| self.setup.subject.has_requests()).map_or(
+                Vec::new(),
+                |measures| {
+                    figures::common(
+                        &self.closed,
+                        &outline,
+                        measures.as_ref().ok(),
+                        self.setup.subject.finds_losses(),
+                    )
+                },
+            ),
             alerts_checked: false,
             availability: measures.map(|measures| Box::new(measures.map(|it| it.measured().clone()))),
             expected_loss,

@@ -18,6 +18,7 @@ mod gather;
 mod involved;
 mod item;
 mod loss;
+mod lost_files;
 mod named;
 mod news;
 mod output;
@@ -26,6 +27,7 @@ mod preemptions;
 mod roles;
 mod shape;
 mod tidy;
+mod triggers;
 mod values;
 mod wording;
 
@@ -39,8 +41,10 @@ use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_subject::internal::detail;
+use stormglass_subject::internal::vocabulary::Vocabulary;
 use stormglass_subject::{AnySystem, ClientHistory, Detail, Simulation};
 
+use crate::host_names::HostNames;
 use crate::names::PANIC;
 use crate::prepare::{Contrast, Trial};
 use crate::report::Line;
@@ -75,6 +79,8 @@ pub(crate) struct TracedRun<'r> {
     pub(crate) contrast: &'r Contrast,
     /// What the check has stated about the violation.
     pub(crate) details: &'r ViolationDetails,
+    pub(crate) vocabulary: &'r Vocabulary,
+    pub(crate) names: &'r HostNames,
 }
 
 impl TracedRun<'_> {
@@ -96,7 +102,7 @@ impl TracedRun<'_> {
 pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
     let (records, violation) = (run.events, &with_revealing_read(system, violation, run));
     if !system.facts().has_operating_system && records.iter().all(|it| detail(system, it) == Detail::Usual) {
-        return lines(&of_violation(violation, run, false));
+        return lines(&of_violation(violation, run, false), run);
     }
     let (mut tidier, mut shown, mut output) = (Tidier::new(system), Vec::new(), Vec::new());
     let mut preempted = Vec::new();
@@ -110,7 +116,7 @@ pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &Tra
     let mut timeline = of_violation(violation, &TracedRun { events: &shown, ..*run }, !output.is_empty());
     preemptions::add_to(&mut timeline, &preempted, violation, run);
     output::add_to(&mut timeline, &output, violation, run, MOST_LINES);
-    lines(&timeline)
+    lines(&timeline, run)
 }
 
 /// A verdict about lost writes may name only these. The story ends with the last read that lacks one of them.
@@ -139,8 +145,11 @@ fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) ->
     fold::fit(gather::gather(violation, run, lines), lines, most)
 }
 
-fn lines(items: &[Item]) -> Vec<Line> {
-    items.iter().map(|item| Line { at: item.at, text: item.words(), conflicting: item.conflicting }).collect()
+fn lines(items: &[Item], run: &TracedRun<'_>) -> Vec<Line> {
+    items
+        .iter()
+        .map(|item| Line { at: item.at, text: item.words(run.names), conflicting: item.conflicting })
+        .collect()
 }
 
 /// A short timeline of a run that passed: its faults, and the later events that contain one of these phrases. An event that several
@@ -153,7 +162,10 @@ pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases:
         let text = match record.kind {
             Kind::Fault => {
                 shown.clear();
-                format!("fault {}", fault::words(&Event::restored(record.clone()), plan, faults))
+                format!(
+                    "fault {}",
+                    fault::words(&Event::restored(record.clone()), plan, faults, &HostNames::default())
+                )
             }
             Kind::Event => {
                 let event = wording::event(&record.text);
@@ -192,11 +204,13 @@ fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) 
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
     let (outline, contrast) = (&history.outline(), &Contrast { without_each_fault, ..Contrast::default() });
     let details = &ViolationDetails::default();
-    let run = TracedRun { plan, history, outline, injected_faults, events, contrast, details };
+    let (vocabulary, names) = (&Vocabulary::default(), &HostNames::default());
+    let run =
+        TracedRun { plan, history, outline, injected_faults, events, contrast, details, vocabulary, names };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };
     let panicked = path::Path::of(&violation, &run, &parents(events)).shown;
     let address = panicked.last().and_then(|&index| events[index].address);
-    LastSteps { at, address, timeline: lines(&of_violation(&violation, &run, false)) }
+    LastSteps { at, address, timeline: lines(&of_violation(&violation, &run, false), &run) }
 }
 
 /// Describes a record without its time.

@@ -98,8 +98,11 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
             next.find(|(it, details)| accused(it, details) == nodes).and_then(|(_, it)| it.log_line);
         let is_before_next =
             |(at, _, line): &&Line| Some(*at) != violation.at || Some(line) != next_line.as_ref();
+        // A pattern can call nodes by their ids, or by their names as a story does.
+        let named = trial.host_names().verdict(verdict);
+        let forms = || [violation].into_iter().chain(named.violation());
         let message =
-            || [&violation.summary].into_iter().chain(&violation.evidence).flat_map(|it| it.lines());
+            || forms().flat_map(|it| [&it.summary].into_iter().chain(&it.evidence)).flat_map(|it| it.lines());
         let needs = LazyCell::new(|| gentler.needs(trial, &Symptom::of(verdict, figures)).hazards);
         let is_needed =
             |it: &Hazard| needs.contains(it) || *it == Hazard::EverydayFaults && !needs.is_empty();

@@ -74,12 +74,12 @@ pub(super) fn read(
 }
 
 #[cfg(feature = "command")]
-fn compile(pattern: &str, path: &str) -> Result<Matcher, Problem> {
+pub(crate) fn compile(pattern: &str, path: &str) -> Result<Matcher, Problem> {
     let pattern = crate::pattern::Pattern::new(pattern, path)?;
     Ok(Box::new(move |line| pattern.matches(line)))
 }
 
 #[cfg(not(feature = "command"))]
-fn compile(_: &str, path: &str) -> Result<Matcher, Problem> {
+pub(crate) fn compile(_: &str, path: &str) -> Result<Matcher, Problem> {
     Err(Problem::new(path, "only the crate `stormglass` has regular expressions"))
 }

@@ -15,6 +15,7 @@ use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
 use super::known::Known;
 use super::modes::DrawnModes;
 use super::written::Written;
+use crate::host_names::HostNames;
 
 /// One plan, the system with its settings, and how to run and judge them.
 #[derive(Clone)]
@@ -92,6 +93,10 @@ impl Trial {
     pub(crate) fn checked_by(mut self, checks: Option<Vec<String>>) -> Trial {
         self.setup.checks = checks;
         self
+    }
+
+    pub(crate) fn host_names(&self) -> HostNames {
+        HostNames(self.setup.subject.vocabulary(&self.closed).names)
     }
 
     /// The plan, formatted for reading. Its modes are listed before the cluster.

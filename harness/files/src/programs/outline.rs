@@ -11,6 +11,7 @@ pub fn outline(params: &Table) -> Table {
             ("inputs", Value::Table(files)) => {
                 add(key.clone(), &format!("({} files)", files.len()).into(), &mut outline);
             }
+            ("variables", _) => {}
             ("program" | "client", _) => add(key.clone(), value, &mut outline),
             ("change", Value::Array(changes)) => {
                 (0..)

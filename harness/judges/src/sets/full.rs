@@ -10,6 +10,7 @@ use stormglass_core::op::set::{SetOp, SetRet};
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
 
+use super::replicas;
 use crate::finding::{Finding, verdict};
 
 /// What the set guarantees.
@@ -155,7 +156,7 @@ fn judge(
         time_to_stability: None,
     };
     let last_read = reads.last().map(|read| read.invoked);
-    let (mut findings, mut spans) = (Vec::new(), Vec::new());
+    let (mut findings, mut spans, mut misses) = (Vec::new(), Vec::new(), Vec::new());
     let find = |summary: String, read: usize, timeline: &Timeline| {
         let at = history.operations()[read].completed;
         Finding::new(summary).at(at).by(timeline.add.into_iter().chain([read]))
@@ -191,6 +192,7 @@ fn judge(
             if guarantee == SetGuarantee::Linearizable {
                 let summary =
                     format!("{client} missed {element}, in the set for {ago}; a later read shows it again");
+                misses.push((findings.len(), element, read));
                 findings.push(find(summary, read, timeline).about(format!("element {element}")));
             }
         } else {
@@ -198,8 +200,16 @@ fn judge(
             let summary = format!(
                 "{element} was lost: {client} missed it after {ago} in the set, and no later read shows it"
             );
+            misses.push((findings.len(), element, read));
             findings.push(find(summary, read, timeline).about(format!("element {element}")));
         }
+    }
+    // A verdict has only the evidence of its first finding.
+    if let Some((index, element, read)) = misses.into_iter().min_by_key(|miss| findings[miss.0].at)
+        && let Some((text, witness)) = replicas::difference(history, element, read)
+    {
+        findings[index].evidence.push(text);
+        findings[index].operations.push(witness);
     }
     for (element, &read) in duplicated.iter() {
         let client = history.operations()[read].client;

@@ -115,7 +115,7 @@ impl OpenScenario {
             match (&name[..], &mut self.nemesis, &mut self.alerts) {
                 (KNOWN, ..) => Known { known: self.known } = read_value("", &table)?,
                 (PROMISES, ..) => {
-                    self.promises = read_value(PROMISES, table.get(PROMISES).ok_or_else(misuse)?)?
+                    self.promises = read_value(PROMISES, table.get(PROMISES).ok_or_else(misuse)?)?;
                 }
                 (TRIGGERS, ..) => {
                     let mut triggers: BTreeMap<String, Trigger> = read_value(TRIGGERS, &table)?;

@@ -10,8 +10,7 @@
 mod node;
 mod yaml;
 mod variables;
-mod dotenv;
-mod words;
+mod durations;
 mod forms;
 mod project;
 mod keys;
@@ -23,6 +22,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use stormglass_files::{Diagnostics, Source};
+use stormglass_plan::internal::secrets;
 
 /// What a Compose file becomes.
 #[derive(Debug)]
@@ -49,8 +49,11 @@ pub fn translate(
     has_storm: bool,
 ) -> Result<Translation, Diagnostics> {
     let mut notes = keys::Notes::default();
-    let project = project::Project::load(path, environment, &mut notes)?;
-    let text = scenario::text(&project, has_storm, &mut notes)?;
+    // An error can quote a line with a password.
+    secrets::add([]);
+    let project = project::Project::load(path, environment.clone(), &mut notes)?;
+    secrets::add_public(&project.name);
+    let text = scenario::text(&project, environment, has_storm, &mut notes)?;
     Ok(Translation {
         source: Source::new(format!("{} as a scenario", path.display()), text),
         notes: notes.into_lines(),

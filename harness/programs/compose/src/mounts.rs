@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use stormglass_files::internal::variables::{Form, Reference};
 use toml::Table;
 
 use crate::forms::in_container;
 use crate::keys::{self, Notes};
 use crate::node::{Node, Result, portable};
 use crate::project::Project;
+use crate::variables::{Scope, verbatim};
 
 /// With these, a run would depend on the computer.
 const TIME_ZONES: [&str; 2] = ["/etc/localtime", "/etc/timezone"];
@@ -122,29 +124,34 @@ pub(crate) fn add_granted(
             keys::check(grant, &keys::GRANT, &format!("{section}."), notes)?;
             let declared = project.declared(section, grant.get("source").unwrap_or(grant))?;
             keys::check(declared, &keys::GRANTED, &format!("{section}."), notes)?;
-            let text = match (declared.get("file"), declared.get("environment"), declared.text_of("content")?)
-            {
-                (Some(file), ..) => {
-                    let path = Some(file.path()?)
-                        .filter(|it| it.exists())
-                        .ok_or_else(|| file.error("there is no such file"))?;
-                    mounts.insert(
-                        target.name().to_owned(),
-                        Mount { origin: Origin::Real(path), is_read_only: true, is_empty: false },
-                    );
-                    grant
-                        .get("mode")
-                        .into_iter()
-                        .for_each(|_| notes.add_idle(format!("{section}.mode of a file")));
-                    continue;
-                }
-                (_, Some(name), _) => project
-                    .variables
-                    .get(name.text()?)
-                    .ok_or_else(|| name.error("this variable is not set"))?,
-                (.., Some(content)) => content,
-                _ => return Err(keys::refusal(grant, &format!("external {section}"))),
-            };
+            let text =
+                match (declared.get("file"), declared.get("environment"), verbatim(declared, "content")?) {
+                    (Some(file), ..) => {
+                        let path = Some(file.path()?)
+                            .filter(|it| it.exists())
+                            .ok_or_else(|| file.error("there is no such file"))?;
+                        mounts.insert(
+                            target.name().to_owned(),
+                            Mount { origin: Origin::Real(path), is_read_only: true, is_empty: false },
+                        );
+                        grant
+                            .get("mode")
+                            .into_iter()
+                            .for_each(|_| notes.add_idle(format!("{section}.mode of a file")));
+                        continue;
+                    }
+                    (_, Some(name), _) => {
+                        let Scope { values, sources } = &project.variables;
+                        let value =
+                            values.get(name.text()?).ok_or_else(|| name.error("this variable is not set"))?;
+                        match section {
+                            "secrets" => Reference::to_secret(name.name(), value, sources).into(),
+                            _ => Reference::to(name.name(), value, sources, Form::Verbatim).into(),
+                        }
+                    }
+                    (.., Some(content)) => content,
+                    _ => return Err(keys::refusal(grant, &format!("external {section}"))),
+                };
             let mode = |mode: &Node| {
                 i64::from_str_radix(
                     mode.name().trim_start_matches("0o"),
@@ -153,7 +160,7 @@ pub(crate) fn add_granted(
                 .map_err(|_| mode.error("this must be a mode such as 0440"))
             };
             let entries = [
-                ("text", text.into()),
+                ("text", text),
                 ("placeholders", false.into()),
                 ("mode", grant.get("mode").map_or(Ok(0o444), mode)?.into()),
             ];
@@ -165,6 +172,12 @@ pub(crate) fn add_granted(
         }
     }
     Ok(files)
+}
+
+/// The real files of the secrets of a project.
+pub(crate) fn secret_files(project: &Project) -> Vec<String> {
+    let secrets = project.root.entries_of("secrets").unwrap_or_default();
+    secrets.iter().filter_map(|(_, secret)| Some(portable(&secret.get("file")?.path().ok()?))).collect()
 }
 
 /// How often each origin is mounted, and whether one of those can change it.

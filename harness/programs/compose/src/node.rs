@@ -3,6 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use stormglass_files::internal::variables::Sources;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 
@@ -21,6 +22,15 @@ pub(crate) struct Node {
     pub(crate) file: Rc<File>,
     /// The line from 1, and the character in it from 0.
     pub(crate) place: (usize, usize),
+    pub(crate) origin: Option<Rc<Interpolated>>,
+}
+
+/// A text before its variables were replaced.
+pub(crate) struct Interpolated {
+    pub(crate) written: String,
+    /// Its length afterwards. A shorter node has only a part of it.
+    pub(crate) len: usize,
+    pub(crate) sources: Sources,
 }
 
 #[derive(Clone)]
@@ -44,7 +54,7 @@ pub(crate) enum Tag {
 impl Node {
     /// Another value at the same place.
     pub(crate) fn with(&self, value: Value) -> Node {
-        Node { value, tag: self.tag, file: self.file.clone(), place: self.place }
+        Node { value, tag: self.tag, file: self.file.clone(), place: self.place, origin: self.origin.clone() }
     }
 
     pub(crate) fn with_text(&self, text: impl Into<String>) -> Node {

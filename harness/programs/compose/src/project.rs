@@ -3,15 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use stormglass_files::internal::variables::expansion::{Expansion, Variables};
+use stormglass_files::internal::variables::{Sources, dotenv};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 
 use crate::keys::{self, Notes};
 use crate::node::{File, Node, Result, Value, cleaned, portable};
-use crate::variables::{Expansion, Variables};
-use crate::{dotenv, forms, yaml};
+use crate::variables::{Scope, expand};
+use crate::{forms, yaml};
 
-const LARGEST_FILE: u64 = 4 << 20;
 /// A file can name others any number of times, and so can each of those.
 const MOST_FILES: usize = 1_000;
 const LONGEST_CHAIN: usize = 32;
@@ -22,7 +23,7 @@ pub(crate) struct Project {
     pub(crate) name: String,
     pub(crate) root: Node,
     /// Those of the environment, and of `.env`.
-    pub(crate) variables: Variables,
+    pub(crate) variables: Scope,
 }
 
 struct Loader<'n> {
@@ -34,11 +35,8 @@ impl Project {
     pub(crate) fn load(path: &Path, environment: Variables, notes: &mut Notes) -> Result<Project> {
         let whole = cleaned(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned()));
         let (folder, mut loader) = (whole.with_file_name(""), Loader { notes, files: 0 });
-        let mut variables = loader.variables(
-            &Vec::from_iter(Some(folder.join(".env")).filter(|it| it.is_file())),
-            environment,
-            None,
-        )?;
+        let outer = Scope { values: environment, sources: Sources::default() };
+        let mut variables = loader.variables(None, &folder, outer, None)?;
         let mut documents = loader.read(&whole, &folder, None)?;
         let is_usual = whole.file_stem().is_some_and(|stem| stem == "compose" || stem == "docker-compose");
         let overrides = ["override.yml", "override.yaml"].map(|ending| whole.with_extension(ending));
@@ -49,12 +47,14 @@ impl Project {
         let mut written = documents.iter().rev().find_map(|it| it.get("name")).cloned();
         written.iter_mut().try_for_each(|name| loader.expand(name, &variables))?;
         let usual = folder.file_name().unwrap_or_default().to_string_lossy();
-        let name = [variables.get(NAME).map(String::as_str), written.as_ref().map(Node::name), Some(&usual)]
-            .into_iter()
-            .flatten()
-            .map(sanitized);
+        let name =
+            [variables.values.get(NAME).map(String::as_str), written.as_ref().map(Node::name), Some(&usual)]
+                .into_iter()
+                .flatten()
+                .map(sanitized);
         let name = { name }.find(|it| !it.is_empty()).unwrap_or_else(|| "compose".to_owned());
-        variables.insert(NAME.to_owned(), name.clone());
+        variables.sources.project = Some(name.clone());
+        variables.values.insert(NAME.to_owned(), name.clone());
         let root = loader.merged(documents, &variables, 0)?;
         Ok(Project { name, root, variables })
     }
@@ -68,19 +68,23 @@ impl Project {
 }
 
 impl Loader<'_> {
-    /// The environment has the last word.
+    /// Adds the variables of the `named` files, or else of `.env` in the folder. Those of `outer` have the last word.
     fn variables(
         &mut self,
-        files: &[PathBuf],
-        environment: Variables,
+        named: Option<Vec<PathBuf>>,
+        folder: &Path,
+        mut outer: Scope,
         at: Option<&Node>,
-    ) -> Result<Variables> {
-        let mut all = Variables::new();
-        for file in files {
-            dotenv::read(&open(file, at)?, false, &environment, &mut all, &mut self.notes.unset)?;
+    ) -> Result<Scope> {
+        let (is_required, mut values) = (named.is_some(), Variables::new());
+        let files = named.unwrap_or_else(|| vec![folder.join(".env")]);
+        for file in files.iter().filter(|file| is_required || file.is_file()) {
+            dotenv::read(&open(file, at)?, false, &outer.values, &mut values, &mut self.notes.unset)?;
         }
-        all.extend(environment);
-        Ok(all)
+        values.extend(outer.values);
+        outer.sources.dotenv.push(files.iter().map(|file| portable(file)).collect());
+        outer.sources.dotenv.dedup();
+        Ok(Scope { values, sources: outer.sources })
     }
 
     fn read(&mut self, path: &Path, folder: &Path, at: Option<&Node>) -> Result<Vec<Node>> {
@@ -97,11 +101,12 @@ impl Loader<'_> {
         Ok(documents)
     }
 
-    fn expand(&mut self, node: &mut Node, variables: &Variables) -> Result<()> {
-        Expansion { lookup: &|name| variables.get(name).cloned(), unset: &mut self.notes.unset }.apply(node)
+    fn expand(&mut self, node: &mut Node, variables: &Scope) -> Result<()> {
+        let lookup = &|name: &str| variables.values.get(name).cloned();
+        expand(node, &mut Expansion { lookup, unset: &mut self.notes.unset }, &variables.sources)
     }
 
-    fn prepare(&mut self, document: &mut Node, variables: &Variables) -> Result<()> {
+    fn prepare(&mut self, document: &mut Node, variables: &Scope) -> Result<()> {
         self.expand(document, variables)?;
         keys::check(document, &keys::TOP, "", self.notes)?;
         document.entries_of("services")?;
@@ -109,7 +114,7 @@ impl Loader<'_> {
     }
 
     /// There is at least one document.
-    fn merged(&mut self, documents: Vec<Node>, variables: &Variables, depth: usize) -> Result<Node> {
+    fn merged(&mut self, documents: Vec<Node>, variables: &Scope, depth: usize) -> Result<Node> {
         let mut root = documents[0].with(Value::Map(Vec::new()));
         for mut document in documents {
             self.prepare(&mut document, variables)?;
@@ -128,7 +133,7 @@ impl Loader<'_> {
         Ok(root)
     }
 
-    fn include(&mut self, item: &Node, outer: &Variables, depth: usize) -> Result<Node> {
+    fn include(&mut self, item: &Node, outer: &Scope, depth: usize) -> Result<Node> {
         let list = |node: &Node| {
             if node.as_text().is_some() {
                 Ok(vec![node.path()?])
@@ -146,10 +151,9 @@ impl Loader<'_> {
             .ok_or_else(|| item.error("this names no file, or a file that includes itself"))?;
         let folder =
             item.get("project_directory").map_or_else(|| Ok(first.with_file_name("")), Node::path)?;
-        let files = item
-            .get("env_file")
-            .map_or_else(|| Ok(Vec::from_iter(Some(folder.join(".env")).filter(|it| it.is_file()))), list)?;
-        let (variables, mut documents) = (self.variables(&files, outer.clone(), Some(item))?, Vec::new());
+        let files = item.get("env_file").map(list).transpose()?;
+        let (variables, mut documents) =
+            (self.variables(files, &folder, outer.clone(), Some(item))?, Vec::new());
         for path in &paths {
             documents.extend(self.read(path, &folder, Some(item))?);
         }
@@ -161,7 +165,7 @@ impl Loader<'_> {
         &mut self,
         mut service: Node,
         document: &Node,
-        variables: &Variables,
+        variables: &Scope,
         depth: usize,
     ) -> Result<Node> {
         let Some(extends) = service.take("extends").filter(|it| !it.is_null()) else { return Ok(service) };
@@ -194,7 +198,7 @@ fn entries_mut(node: &mut Node) -> &mut [(Node, Node)] {
     if let Value::Map(entries) = &mut node.value { entries } else { &mut [] }
 }
 
-/// Reads a text file, which the node `at` has named. Editors on Windows can save one as UTF-16.
+/// Reads a text file, which the node `at` has named.
 pub(crate) fn open(path: &Path, at: Option<&Node>) -> Result<Source> {
     let name = portable(path);
     let error = |why: String| match at {
@@ -203,25 +207,7 @@ pub(crate) fn open(path: &Path, at: Option<&Node>) -> Result<Source> {
             Source::new(&name, "").at(0..0, &Problem::new("", format!("the file cannot be read: {why}"))),
         ),
     };
-    let about = path.metadata().map_err(|it| error(it.to_string()))?;
-    if !about.is_file() || about.len() > LARGEST_FILE {
-        return Err(error(format!("it is no regular file of at most {} MiB", LARGEST_FILE >> 20)));
-    }
-    let bytes = std::fs::read(path).map_err(|it| error(it.to_string()))?;
-    let units = |unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(&Vec::from_iter(bytes.as_chunks().0.iter().copied().map(unit))).into_bytes()
-    };
-    let bytes = match bytes[..] {
-        [0xff, 0xfe, ..] => units(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => units(u16::from_be_bytes),
-        _ => bytes,
-    };
-    // Old editors of macOS end lines with a carriage return alone.
-    let line_end = if bytes.contains(&b'\n') { b'\r' } else { b'\n' };
-    Source::from_bytes(
-        &name,
-        bytes.into_iter().map(|byte| if byte == b'\r' { line_end } else { byte }).collect(),
-    )
+    Source::from_bytes(&name, dotenv::bytes_of(path).map_err(error)?)
 }
 
 fn sanitized(name: &str) -> String {

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_files::internal::variables;
+use stormglass_files::internal::variables::expansion::Variables;
 use toml::Table;
 
 use crate::keys::{self, Notes};
@@ -28,7 +30,12 @@ struct Service<'p> {
 /// By the names of their groups.
 type Services<'p> = BTreeMap<String, Service<'p>>;
 
-pub(crate) fn text(project: &Project, has_storm: bool, notes: &mut Notes) -> Result<String> {
+pub(crate) fn text(
+    project: &Project,
+    environment: Variables,
+    has_storm: bool,
+    notes: &mut Notes,
+) -> Result<String> {
     let (services, mut users) = (running(project, notes)?, Users::default());
     let mut parts = Vec::new();
     for service in services.values() {
@@ -56,24 +63,15 @@ pub(crate) fn text(project: &Project, has_storm: bool, notes: &mut Notes) -> Res
     let mut scenario = parsed(OF_ALL);
     set(&mut scenario, "name", Some(format!("compose/{}", project.name)));
     set(&mut scenario, "about", Some("The services keep running, stay healthy, and keep their assertions."));
-    set(&mut scenario, "program", Some(groups));
+    let mut params = Table::from_iter([("program".to_owned(), groups.into())]);
+    variables::adopt(&mut params, environment, &project.variables.sources, mounts::secret_files(project))
+        .map_err(|problem| project.root.problem(&problem))?;
+    set(&mut scenario, "program", params.remove("program"));
+    set(&mut scenario, "params", Some(params));
     if has_storm {
         scenario.extend(parsed(STORM));
-        notes.add(legend(&services));
     }
     Ok(scenario.to_string())
-}
-
-/// What reports call the containers.
-fn legend(services: &Services<'_>) -> String {
-    let mut last = 0;
-    let each = services.values().map(|service| {
-        let first = last + 1;
-        last += service.replicas;
-        let nodes = if first == last { format!("n{first} is") } else { format!("n{first} to n{last} are") };
-        format!("{nodes} {}", service.key.name())
-    });
-    Vec::from_iter(each).join(", ")
 }
 
 fn parsed(text: &str) -> Table {
@@ -92,7 +90,13 @@ fn group_of(service: &str) -> String {
 
 fn running<'p>(project: &'p Project, notes: &mut Notes) -> Result<Services<'p>> {
     let active = Vec::from_iter(
-        project.variables.get("COMPOSE_PROFILES").into_iter().flat_map(|all| all.split(',')).map(str::trim),
+        project
+            .variables
+            .values
+            .get("COMPOSE_PROFILES")
+            .into_iter()
+            .flat_map(|all| all.split(','))
+            .map(str::trim),
     );
     let (mut services, mut nodes) = (Services::new(), 0_u32);
     for (key, node) in project.root.entries_of("services")? {

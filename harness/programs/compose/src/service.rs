@@ -2,14 +2,15 @@
 
 use std::path::Path;
 
-use stormglass_files::programs::braces::escaped;
+use stormglass_files::internal::variables::expansion::Variables;
+use stormglass_files::internal::variables::{EnvFile, Form, Reference, dotenv, words};
 use toml::{Table, Value};
 
+use crate::durations;
 use crate::keys::{self, Notes};
 use crate::node::{Node, Result, cleaned, portable};
 use crate::project::{self, Project};
-use crate::variables::Variables;
-use crate::{dotenv, words};
+use crate::variables::{Scope, setting, verbatim};
 
 pub(crate) fn set(table: &mut Table, key: &str, value: Option<impl Into<Value>>) {
     let is_empty = |value: &Value| value.as_table().is_some_and(Table::is_empty) && key != "health";
@@ -43,8 +44,8 @@ pub(crate) fn group(name: &Node, service: &Node, project: &Project, notes: &mut 
         set(&mut group, key, service.get(key).map(|it| command(it, notes)).transpose()?);
     }
     set(&mut group, "env", Some(environment(service, project, notes)?));
-    set(&mut group, "folder", nonempty("working_dir")?);
-    set(&mut group, "user", nonempty("user")?);
+    set(&mut group, "folder", nonempty("working_dir")?.and(verbatim(service, "working_dir")?));
+    set(&mut group, "user", nonempty("user")?.and(verbatim(service, "user")?));
     set(
         &mut group,
         "open-input",
@@ -62,7 +63,11 @@ fn build(node: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
         (Table::new(), node.get("context").cloned().unwrap_or_else(|| node.with_text(".")));
     let is_remote = context.text()?.contains("://") || context.name().starts_with("git@");
     let (folder, file) = (context.path()?, node.text_of("dockerfile")?);
-    set(&mut table, "context", Some(if is_remote { context.name().to_owned() } else { portable(&folder) }));
+    set(
+        &mut table,
+        "context",
+        Some(if is_remote { setting(&context, Form::Verbatim)? } else { portable(&folder).into() }),
+    );
     set(
         &mut table,
         "file",
@@ -72,27 +77,34 @@ fn build(node: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
             },
         ),
     );
-    set(&mut table, "text", node.text_of("dockerfile_inline")?);
-    set(&mut table, "target", node.text_of("target")?);
-    let args = node
-        .entries_of("args")?
-        .iter()
-        .filter_map(|(name, value)| Some((name.name().to_owned(), value_of(name, value, project)?.into())));
-    set(&mut table, "args", Some(args.collect::<Table>()));
+    set(&mut table, "text", verbatim(node, "dockerfile_inline")?);
+    set(&mut table, "target", verbatim(node, "target")?);
+    let mut args = Table::new();
+    for (name, value) in node.entries_of("args")? {
+        set(&mut args, name.name(), value_of(name, value, project, Form::Verbatim)?);
+    }
+    set(&mut table, "args", Some(args));
     Ok(table)
 }
 
 /// A variable without a value takes that of the environment.
-fn value_of(name: &Node, value: &Node, project: &Project) -> Option<String> {
-    value.as_text().map(str::to_owned).or_else(|| project.variables.get(name.name()).cloned())
+fn value_of(name: &Node, value: &Node, project: &Project, form: Form) -> Result<Option<Value>> {
+    let Scope { values, sources } = &project.variables;
+    match value.as_text() {
+        Some(_) => setting(value, form).map(Some),
+        None => {
+            Ok(values.get(name.name()).map(|value| Reference::to(name.name(), value, sources, form).into()))
+        }
+    }
 }
 
-fn command(node: &Node, notes: &mut Notes) -> Result<Vec<String>> {
-    let Some(text) = node.as_text() else {
-        return node.items()?.iter().map(|word| word.text().map(escaped)).collect();
-    };
-    let (words, is_cut) = words::split(text)
-        .ok_or_else(|| node.error("a quote or a parenthesis of this command is not closed"))?;
+fn words_of(words: &[Node]) -> Result<Vec<Value>> {
+    words.iter().map(|word| setting(word, Form::Escaped)).collect()
+}
+
+fn command(node: &Node, notes: &mut Notes) -> Result<Value> {
+    let Some(text) = node.as_text() else { return Ok(words_of(node.items()?)?.into()) };
+    let is_cut = words::split(text).is_some_and(|(_, is_cut)| is_cut);
     if is_cut && !text.trim_end().ends_with([';', '&']) {
         notes.add(format!("no shell runs the command in line {} of {}, so it ends at its first `;`, `&`, `|`, `<` or `>`, as in Compose", node.place.0, node.file.source.file));
     }
@@ -102,17 +114,17 @@ fn command(node: &Node, notes: &mut Notes) -> Result<Vec<String>> {
             node.place.0, node.file.source.file
         ));
     }
-    Ok(words.iter().map(|word| escaped(word)).collect())
+    setting(node, Form::Words)
 }
 
 fn environment(service: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
-    let (mut all, mut outer) = (Variables::new(), project.variables.clone());
+    let (mut all, Scope { values: mut outer, mut sources }) = (Variables::new(), project.variables.clone());
     let own = service.entries_of("environment")?;
     for (name, value) in own {
         outer.extend(
             value
                 .as_text()
-                .filter(|_| !project.variables.contains_key(name.name()))
+                .filter(|_| !project.variables.values.contains_key(name.name()))
                 .map(|value| (name.name().to_owned(), value.to_owned())),
         );
     }
@@ -124,33 +136,34 @@ fn environment(service: &Node, project: &Project, notes: &mut Notes) -> Result<T
         if path.exists() || item.get("required").map_or(Ok(true), Node::flag)? {
             let is_raw = item.text_of("format")? == Some("raw");
             dotenv::read(&project::open(&path, Some(item))?, is_raw, &outer, &mut all, &mut notes.unset)?;
+            sources.env_files.push(EnvFile { path: portable(&path), raw: is_raw });
         }
     }
+    let reference = |(name, value): (&String, &String)| {
+        (name.clone(), Reference::to(name, value, &sources, Form::Escaped).into())
+    };
+    let mut all: Table = all.iter().map(reference).collect();
     for (name, value) in own {
-        match value_of(name, value, project) {
+        match value_of(name, value, project, Form::Escaped)? {
             Some(value) => all.insert(name.name().to_owned(), value),
             None => all.remove(name.name()),
         };
     }
-    Ok(all.into_iter().map(|(name, value)| (name, escaped(&value).into())).collect())
+    Ok(all)
 }
 
 fn health(node: &Node, notes: &mut Notes) -> Result<Table> {
     keys::check(node, &keys::HEALTH, "healthcheck.", notes)?;
-    let in_shell = |script: &str| vec!["/bin/sh".to_owned(), "-c".to_owned(), escaped(script)];
+    let in_shell = |words: Vec<Value>| [vec!["/bin/sh".into(), "-c".into()], words].concat();
     let command = match node.get("test") {
         _ if node.flag_of("disable")? => Some(Vec::new()),
         None => None,
-        Some(test) if let Some(script) = test.as_text() => Some(in_shell(script)),
+        Some(test) if test.as_text().is_some() => Some(in_shell(vec![setting(test, Form::Escaped)?])),
         Some(test) => match test.items()?.iter().map(Node::text).collect::<Result<Vec<_>>>()?[..] {
             [] => None,
             ["NONE", ..] => Some(Vec::new()),
-            ["CMD", ref words @ ..] if !words.is_empty() => {
-                Some(words.iter().map(|word| escaped(word)).collect())
-            }
-            ["CMD-SHELL", script, ref arguments @ ..] => {
-                Some(in_shell(script).into_iter().chain(arguments.iter().map(|word| escaped(word))).collect())
-            }
+            ["CMD", _, ..] => Some(words_of(&test.items()?[1..])?),
+            ["CMD-SHELL", _, ..] => Some(in_shell(words_of(&test.items()?[1..])?)),
             _ => return Err(test.error("this must be `NONE`, or `CMD` or `CMD-SHELL` with a command")),
         },
     };
@@ -159,7 +172,8 @@ fn health(node: &Node, notes: &mut Notes) -> Result<Table> {
     set(&mut table, "retries", node.get("retries").map(Node::number).transpose()?);
     for key in ["interval", "timeout", "start_period", "start_interval"] {
         let time = |it: &Node| {
-            words::microseconds(it.name()).ok_or_else(|| it.error("this must be a duration such as `1m30s`"))
+            durations::microseconds(it.name())
+                .ok_or_else(|| it.error("this must be a duration such as `1m30s`"))
         };
         let written = |micros: u64| {
             if micros.is_multiple_of(1_000_000) {

@@ -1,98 +1,54 @@
-//! Replaces `$NAME` and `${NAME}`, also with `:-`, `-`, `:+`, `+`, `:?` and `?`. `$$` is one dollar sign.
+//! Puts the values of variables into nodes, which remember what was written.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
-use crate::node::{Node, Result, Value};
+use stormglass_files::internal::variables::expansion::{Expansion, Variables};
+use stormglass_files::internal::variables::{Form, Reference, Sources};
 
-pub(crate) type Variables = BTreeMap<String, String>;
+use crate::node::{Interpolated, Node, Result, Value};
 
-const DEEPEST: usize = 32;
-/// Variables that are defined by earlier ones can double in each line.
-const LONGEST: usize = 1 << 20;
-
-pub(crate) struct Expansion<'v> {
-    pub(crate) lookup: &'v dyn Fn(&str) -> Option<String>,
-    /// The variables that were needed and are not set.
-    pub(crate) unset: &'v mut BTreeSet<String>,
+/// The variables that a file sees, and where they come from.
+#[derive(Clone)]
+pub(crate) struct Scope {
+    pub(crate) values: Variables,
+    pub(crate) sources: Sources,
 }
 
-impl Expansion<'_> {
-    /// Changes all values below a node. Keys stay as they are.
-    pub(crate) fn apply(&mut self, node: &mut Node) -> Result<()> {
-        match &mut node.value {
-            Value::Text(text) | Value::Plain(text) if text.contains('$') => {
-                let text = text.clone();
-                node.value = Value::Text(self.text(&text, 0).map_err(|why| node.error(why))?);
-                Ok(())
-            }
-            Value::List(items) => items.iter_mut().try_for_each(|item| self.apply(item)),
-            Value::Map(entries) => entries.iter_mut().try_for_each(|(_, value)| self.apply(value)),
-            _ => Ok(()),
+/// Changes all values below a node. Keys stay as they are.
+pub(crate) fn expand(node: &mut Node, expansion: &mut Expansion<'_>, sources: &Sources) -> Result<()> {
+    match &mut node.value {
+        Value::Text(text) | Value::Plain(text) if text.contains('$') => {
+            let written = text.clone();
+            let text = expansion.text(&written, 0).map_err(|why| node.error(why))?;
+            node.origin = Some(Rc::new(Interpolated { written, len: text.len(), sources: sources.clone() }));
+            node.value = Value::Text(text);
+            Ok(())
         }
-    }
-
-    pub(crate) fn text(&mut self, mut rest: &str, depth: usize) -> std::result::Result<String, String> {
-        let mut result = String::new();
-        while let Some((before, after)) = rest.split_once('$') {
-            let (value, len) = match (after.strip_prefix('{'), name_in(after)) {
-                (Some(inside), _) => {
-                    let end = closing(inside).ok_or("this `${` has no `}`; write `$$` for a dollar sign")?;
-                    (self.braced(&inside[..end], depth)?, end + 2)
-                }
-                (None, "") => ("$".to_owned(), usize::from(after.starts_with('$'))),
-                (None, name) => (self.value(name), name.len()),
-            };
-            result.extend([before, &value]);
-            rest = &after[len..];
-            if result.len() > LONGEST {
-                return Err(format!("with its variables, this text has more than {} MiB", LONGEST >> 20));
-            }
+        Value::List(items) => items.iter_mut().try_for_each(|item| expand(item, expansion, sources)),
+        Value::Map(entries) => {
+            entries.iter_mut().try_for_each(|(_, value)| expand(value, expansion, sources))
         }
-        Ok(result + rest)
-    }
-
-    fn value(&mut self, name: &str) -> String {
-        (self.lookup)(name).unwrap_or_else(|| {
-            self.unset.insert(name.to_owned());
-            String::new()
-        })
-    }
-
-    fn braced(&mut self, inside: &str, depth: usize) -> std::result::Result<String, String> {
-        let name = name_in(inside);
-        let (needs_text, rest) = inside[name.len()..]
-            .strip_prefix(':')
-            .map_or((false, &inside[name.len()..]), |rest| (true, rest));
-        let value = (self.lookup)(name).filter(|value| !needs_text || !value.is_empty());
-        match (rest.split_at_checked(1), value) {
-            _ if name.is_empty() || depth > DEEPEST => {}
-            (None, _) if rest.is_empty() && !needs_text => return Ok(self.value(name)),
-            (Some(("-" | "?", _)), Some(value)) => return Ok(value),
-            (Some(("-", other)), None) | (Some(("+", other)), Some(_)) => return self.text(other, depth + 1),
-            (Some(("+", _)), None) => return Ok(String::new()),
-            (Some(("?", why)), None) => {
-                return Err(format!("the variable `{name}` needs a value: {}", self.text(why, depth + 1)?));
-            }
-            _ => {}
-        }
-        Err(format!(
-            "`${{{inside}}}` is no form of a variable that Compose has; write `$$` for a dollar sign"
-        ))
+        _ => Ok(()),
     }
 }
 
-/// The name at the start of a text.
-fn name_in(text: &str) -> &str {
-    let end = text.find(|it: char| !it.is_ascii_alphanumeric() && it != '_').unwrap_or(text.len());
-    if text.starts_with(|first: char| first.is_ascii_digit()) { "" } else { &text[..end] }
+/// The setting that a text becomes. If it had variables, this is a reference with its value.
+pub(crate) fn setting(node: &Node, form: Form) -> Result<toml::Value> {
+    let value = form.apply(node.text()?);
+    let value = value.ok_or_else(|| node.error("a quote or a parenthesis of this command is not closed"))?;
+    let Some(origin) = &node.origin else { return Ok(value) };
+    let reference = Reference {
+        interpolate: origin.written.clone(),
+        from: origin.sources.clone(),
+        form,
+        assignment: node.name().len() < origin.len,
+        value: Some(value),
+        ..Reference::default()
+    };
+    Ok(reference.into())
 }
 
-/// The position of the brace that closes the one before this text.
-fn closing(text: &str) -> Option<usize> {
-    let mut open = 1;
-    let balanced = text.bytes().position(|byte| {
-        open += i32::from(byte == b'{') - i32::from(byte == b'}');
-        open == 0
-    });
-    balanced.or_else(|| text.rfind('}'))
+/// The same for a key of a mapping that takes no placeholders.
+pub(crate) fn verbatim(mapping: &Node, key: &str) -> Result<Option<toml::Value>> {
+    mapping.get(key).map(|node| setting(node, Form::Verbatim)).transpose()
 }

@@ -37,7 +37,7 @@ pub(crate) fn documents(file: &Rc<File>) -> Result<Vec<Node>> {
 
 impl Reader<'_> {
     fn at(&self, mark: &Marker, value: Value) -> Node {
-        Node { value, tag: None, file: self.file.clone(), place: (mark.line(), mark.col()) }
+        Node { value, tag: None, file: self.file.clone(), place: (mark.line(), mark.col()), origin: None }
     }
 
     fn next(&mut self) -> Result<(Event, Marker)> {

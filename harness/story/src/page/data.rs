@@ -4,6 +4,7 @@
 //! in nanoseconds; the time of an event is stored as the difference to the previous event. Nodes and clients are stored as indices
 //! into `members`, with -1 for none.
 
+use std::borrow::Cow;
 use std::io;
 
 use serde::Serialize;
@@ -11,8 +12,10 @@ use stormglass_core::id::Address;
 use stormglass_core::internal::event::Note;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Kind;
 use stormglass_explore::blame::{FailureRate, ForkMode};
 use stormglass_explore::incident::Incident;
+use stormglass_explore::internal::HostNames;
 use stormglass_explore::recording::{
     ClockReading, Member, RecordedFault, RecordedOperation, Recording, RoleChange, StateSnapshot,
 };
@@ -24,13 +27,16 @@ use super::states::States;
 use super::string_table::StringTable;
 use crate::kind_name;
 
+/// The incident marks this many losses of one crash. The log has the others.
+const LOSSES: usize = 12;
+
 /// The complete data.
 #[derive(Serialize)]
 pub(super) struct Data<'d> {
     end: u64,
     phases: Vec<(&'static str, u64)>,
     members: Vec<MemberData>,
-    texts: Vec<&'d str>,
+    texts: Vec<Cow<'d, str>>,
     events: EventColumns,
     faults: Vec<FaultBand<'d>>,
     operations: OperationColumns,
@@ -92,7 +98,7 @@ struct OperationColumns {
 #[derive(Serialize)]
 struct FaultBand<'d> {
     name: &'d str,
-    plan: &'d str,
+    plan: String,
     at: u64,
     until: u64,
     on: Vec<i64>,
@@ -119,15 +125,16 @@ impl<'d> Data<'d> {
         let number = |address: Option<Address>| address.and_then(member).map_or(-1, |place| place as i64);
         let mut texts = StringTable::default();
         let end = recording.report.stats.ended.max(last(recording));
+        let names = HostNames::of(&recording.report);
         let phases = recording.phases;
         let named = |Member { address, region }: &Member| MemberData {
-            name: address.to_string(),
+            name: names.name(*address),
             node: address.node().is_some(),
             region: region.clone(),
         };
         let band = |fault: &'d RecordedFault| FaultBand {
             name: &fault.name,
-            plan: &fault.plan,
+            plan: names.text(&fault.plan),
             at: fault.at.as_nanos(),
             until: fault.until.unwrap_or(end).as_nanos(),
             on: fault.on.iter().map(|&address| number(Some(address))).collect(),
@@ -200,7 +207,7 @@ fn decision(page: &Page<'_>) -> Option<Decision> {
         of: decided.after.runs,
         later: later(decided.mode),
         before: decided.before.is_some(),
-        what: decided.what.iter().take(4).cloned().collect(),
+        what: decided.what.iter().take(4).map(|it| HostNames::of(&page.recording.report).text(it)).collect(),
     })
 }
 
@@ -219,10 +226,13 @@ fn events<'d>(
 ) -> EventColumns {
     let records = &recording.trace.records;
     let mut events = EventColumns::default();
-    let mut previous = 0;
+    let (mut previous, names) = (0, HostNames::of(&recording.report));
+    let mut losses = SortedMap::<_, usize>::new();
     for (index, record) in records.iter().enumerate() {
         if let Some(Note::LostChange(change)) = Note::restored(record) {
-            events.losses.push((index, change.to_string()));
+            let count = losses.entry((record.at, record.address)).or_default();
+            *count += 1;
+            events.losses.extend((*count <= LOSSES).then(|| (index, change.to_string())));
         }
         let at = record.at.as_nanos();
         events.at.push(at - previous);
@@ -233,7 +243,10 @@ fn events<'d>(
         events.kinds.extend(known.is_none().then_some(word));
         events.address.push(number(record.address));
         events.peer.push(number(record.peer));
-        events.text.push(texts.index_of(&record.text));
+        events.text.push(match record.kind {
+            Kind::Fault | Kind::Phase => texts.index_of(names.text(&record.text)),
+            _ => texts.index_of(&record.text),
+        });
     }
     let parents = recording.trace.parents().into_iter().enumerate();
     events.parent = parents.map(|(index, parent)| parent.map_or(0, |parent| index - parent)).collect();

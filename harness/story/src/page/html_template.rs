@@ -4,6 +4,7 @@ use stormglass_core::internal::evidence::Topic;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Report;
 use stormglass_explore::blame::Blame;
+use stormglass_explore::internal::HostNames;
 use stormglass_explore::shrink::EndReason;
 
 use super::html::{Html, ToHtml, each, html, when};
@@ -43,6 +44,8 @@ const SCRIPTS: [(&str, &str); 18] = [
 pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let (failure, report) = (&page.failure, &page.recording.report);
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
+    let names = HostNames::of(shown);
+    let shown = &Report { verdict: failure.shown_verdict(), ..shown.clone() };
     let (checked, violation) = (Checked::in_run(&report.figures), shown.verdict.violation());
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
@@ -79,7 +82,8 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
         )),
         summary = summary,
         evidence = evidence(failure, shown),
-        facts = facts(failure),
+        facts =
+            html!("{}{}", each(names.legend(), |it| html!("<dt>nodes</dt><dd>{}</dd>", it)), facts(failure)),
         counts = format!(
             "{} events, {} messages ({} lost), {} of {} operations ok",
             stats.events, stats.sent, stats.dropped, report.succeeded, report.invoked
@@ -91,7 +95,10 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
         tables = html!(
             "{}{}",
             when(!checked.is_empty(), table("Checks", checked.table())),
-            each(measured(report), |measured| table("Availability", availability_page(measured)))
+            each(measured(report), |measured| table(
+                "Availability",
+                names.text(&availability_page(measured))
+            ))
         ),
         data = Html(data),
         licence = include_str!("../../vendor/uplot/LICENSE"),

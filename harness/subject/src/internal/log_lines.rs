@@ -41,7 +41,13 @@ const CERTIFICATE_DATES: [&str; 4] = ["not yet valid", "NotYetValid", "NOT_YET_V
 /// Whether a line is worth quoting although it is not among the last ones.
 #[must_use]
 pub fn reports_error(line: &str) -> bool {
-    has_any(&line.to_ascii_lowercase(), &ERRORS)
+    has_any(&line.to_ascii_lowercase(), &ERRORS) || is_fatal_of_glog(line)
+}
+
+/// glog and klog give the level as one letter before the date: `F0913 12:26:40`.
+fn is_fatal_of_glog(line: &str) -> bool {
+    let date = line.strip_prefix('F').and_then(|rest| rest.split_once(' '));
+    date.is_some_and(|(date, _)| date.len() >= 4 && date.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
 #[must_use]
@@ -57,8 +63,11 @@ pub fn weight(line: &str) -> Option<i32> {
     let is_frame = line.starts_with(['\t', ' '])
         && (line.contains(".go:") || line.trim_start().starts_with("at "))
         || line.contains("(0x")
-        || line.ends_with("()");
-    (!is_frame).then(|| (4 * has(&LOSSES)).max(2 * has(&TROUBLES)).max(2 * has(&TURNS)))
+        || line.ends_with("()")
+        || line.ends_with("(...)");
+    (!is_frame).then(|| {
+        (4 * has(&LOSSES).max(is_fatal_of_glog(line).into())).max(2 * has(&TROUBLES)).max(2 * has(&TURNS))
+    })
 }
 
 /// Of the last lines of a log, the one that most likely names the cause of an exit.
@@ -105,6 +114,8 @@ pub fn crash<'l>(lines: &[&'l str], status: Option<u8>) -> Crash<'l> {
 #[must_use]
 pub fn stable_words(line: &str) -> String {
     const MOST: usize = 16;
+    // A secret could no longer be recognised in these words.
+    let line = stormglass_plan::internal::secrets::masked(line);
     let mut parts = line.split(" '");
     let unquoted =
         parts.next().into_iter().chain(parts.map(|it| it.split_once('\'').map_or(it, |(_, rest)| rest)));

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use crate::any_system::Detail;
+use crate::internal::vocabulary::Vocabulary;
 use crate::migrations::Migrations;
 use stormglass_core::facts::Facts;
 use stormglass_core::history::OperationId;
@@ -143,6 +144,14 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
 
     fn changed_inputs(&self, _plan: &Plan) -> Option<String> {
         None
+    }
+
+    fn vocabulary(&self, _plan: &Plan) -> Vocabulary {
+        Vocabulary::default()
+    }
+
+    fn has_requests(&self) -> bool {
+        true
     }
 
     fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {

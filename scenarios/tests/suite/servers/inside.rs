@@ -67,14 +67,22 @@ fn the_old_primary_of_redis_discards_its_writes() {
     assert_in_order(
         &story("redis-sentinel/bug-default-limits"),
         &[
-            &["fault isolate n1 (leader)"],
-            &["• c0 ok add 2 from n1"],
-            &["n2  became leader"],
-            &["n1  became follower"],
-            &["n1  | ", "Flushing old data"],
-            &["• c0 ok read → [1] from n2"],
+            &["fault isolate redis-1 (leader)"],
+            &["• c0 ok add 2 from redis-1"],
+            &["redis-2  became leader"],
+            &["redis-1  became follower"],
+            &["redis-1  | ", "Flushing old data"],
+            &["• c0 ok read → [1] from redis-2"],
         ],
     );
+}
+
+#[test]
+#[ignore = "downloads MinIO: just servers-test"]
+fn the_story_of_minio_has_the_cancelled_overwrite() {
+    let lines: [&[&str]; 3] =
+        [&["• c0 ok write 1 ← 2"], &["c0 info write 1 ← 3"], &["• c0 ok read 1 → nothing"]];
+    assert_in_order(&story("minio/cancelled-overwrite"), &lines);
 }
 
 #[test]

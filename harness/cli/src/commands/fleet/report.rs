@@ -7,6 +7,7 @@ use clap::Args;
 use stormglass_console::internal::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
+use stormglass_files::internal::variables::concealed;
 use stormglass_fleet::{Folder, Status, SweepRequest};
 use stormglass_plan::scenario::Scenario;
 
@@ -101,7 +102,9 @@ fn conflicts(app: &App, folder: &Folder, results: &[SweepResult]) -> Result<Vec<
 /// sweep began.
 fn called_here(app: &App, request: &SweepRequest) -> String {
     let is_same = |word: &String| {
-        app.library.load(word, &app.registry).is_ok_and(|loaded| loaded.scenario == request.scenario)
+        app.library
+            .load(word, &app.registry)
+            .is_ok_and(|loaded| concealed(&loaded.scenario) == concealed(&request.scenario))
     };
     let mut words = shlex::split(&request.called).into_iter().flatten().chain(request.file.clone());
     if let Some(word) = words.find(is_same) {

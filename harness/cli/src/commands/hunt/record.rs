@@ -10,6 +10,8 @@ use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
 use stormglass_explore::internal::RealFiles;
+use stormglass_files::internal::variables;
+use stormglass_plan::internal::secrets;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Summary, Tally};
 
@@ -30,7 +32,7 @@ pub(super) struct Record {
     code: String,
     /// The checksums of the real files that any of its runs has read.
     #[serde(default)]
-    pub(super) files: BTreeMap<String, String>,
+    files: BTreeMap<String, String>,
     pub(super) next_seed: u64,
     /// The time that all parts of the hunt have taken.
     pub(super) millis: u64,
@@ -42,14 +44,29 @@ pub(super) struct Record {
 
 /// A changed scenario gets another folder.
 pub(super) fn usual_folder(scenario: &Scenario) -> PathBuf {
-    failures_folder().with_file_name("hunts").join(format!(
-        "{}-{}",
-        files::stem(&scenario.name),
-        checksum(scenario)
-    ))
+    let folder = |checksum| {
+        failures_folder().with_file_name("hunts").join(format!("{}-{checksum}", files::stem(&scenario.name)))
+    };
+    Some(folder(former_checksum(scenario)))
+        .filter(|it| it.exists())
+        .unwrap_or_else(|| folder(checksum(scenario)))
 }
 
+/// It does not depend on secrets, which could be guessed from it.
 fn checksum(scenario: &Scenario) -> String {
+    checksum_as_written(&variables::concealed(scenario))
+}
+
+/// The checksum in a hunt of an older release, whose scenarios had only the values of their variables.
+fn former_checksum(scenario: &Scenario) -> String {
+    let mut former = scenario.clone();
+    if former.params.contains_key("program") {
+        former.params.remove(variables::KEY);
+    }
+    checksum_as_written(&former)
+}
+
+fn checksum_as_written(scenario: &Scenario) -> String {
     checksum_of(&stormglass_files::scenario_text::write(scenario).unwrap_or_else(|_| format!("{scenario:?}")))
 }
 
@@ -88,7 +105,7 @@ impl Record {
         };
         match () {
             () if record.format != FORMAT => Err(refused("was written by a newer release")),
-            () if record.scenario != checksum(scenario) => {
+            () if ![checksum(scenario), former_checksum(scenario)].contains(&record.scenario) => {
                 Err(refused("belongs to another scenario, or to other values"))
             }
             () => Ok((record, lock)),
@@ -119,7 +136,18 @@ impl Record {
 
     pub(super) fn save(&self, folder: &Path) -> Result<(), UsageError> {
         let (file, text) = (folder.join(FILE), serde_json::to_string(self).expect("all keys are text"));
-        files::replace_quickly(&file, &text).map_err(|error| files::not_written(&file, &error))
+        files::replace_quickly(&file, &secrets::masked_document(&text))
+            .map_err(|error| files::not_written(&file, &error))
+    }
+
+    /// Notes the files that runs have read, except secrets, which could be guessed from their checksums.
+    pub(super) fn add_files(&mut self, real_files: &dyn RealFiles, scenario: &Scenario) {
+        real_files.add_read(&mut self.files);
+        for secret in
+            variables::secret_files(&scenario.params).iter().filter_map(|it| std::fs::canonicalize(it).ok())
+        {
+            self.files.retain(|path, _| !std::fs::canonicalize(path).is_ok_and(|it| it == secret));
+        }
     }
 
     /// The counts of all runs, without their failures.

@@ -122,6 +122,7 @@ mod programs {
                         Ok(())
                     })?;
                     print(out, &format!("wrote {count} packets to {}", file.display()))?;
+                    notice("note: secrets are not masked in these packets");
                 }
                 _ => {
                     for (node, threads) in inspection.stacks(&nodes).map_err(UsageError::new)? {

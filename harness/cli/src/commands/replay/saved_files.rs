@@ -9,7 +9,7 @@ use stormglass_explore::Walk;
 
 use crate::exit::UsageError;
 use crate::files;
-use crate::output::print;
+use crate::output::{notice, print};
 
 /// Rejects a folder with files, which would be mixed with the saved ones.
 pub(super) fn check_target(folder: &Path) -> Result<(), UsageError> {
@@ -42,6 +42,7 @@ pub(super) fn save(
         saved.map_err(|error| files::not_written(&target, &error))?;
         print(out, &format!("saved the files of {host} in {}", target.display()))?;
     }
+    notice("note: secrets are not masked in these files");
     Ok(())
 }
 

@@ -13,6 +13,9 @@ pub(super) fn item(run: &TracedRun<'_>, is_outage: bool) -> Option<Item> {
     let (link, disk, is_minimized) = (&run.plan.network.link, &run.plan.disk, run.is_minimized());
     let has = |kind| run.events.iter().any(|record| record.kind == kind);
     let is_lossy = !link.loss.is_zero() && (is_minimized || is_outage) && has(Kind::Drop);
+    // A disk may have stayed only because it tears sectors, so its syncs count only if they are clearly slow.
+    let usual = Disks::default();
+    let usual_sync = usual.sync.longest() * if disk.atomic_write < usual.atomic_write { 2 } else { 1 };
     let needed = [
         (!link.duplicate.is_zero(), format!("{} of all messages arrive twice", link.duplicate)),
         (!link.reorder.is_zero(), format!("{} of all messages are overtaken", link.reorder)),
@@ -20,10 +23,7 @@ pub(super) fn item(run: &TracedRun<'_>, is_outage: bool) -> Option<Item> {
             link.latency.longest() > Link::default().latency.longest(),
             format!("a message takes {}", link.latency),
         ),
-        (
-            disk.sync.longest() > Disks::default().sync.longest() && has(Kind::Sync),
-            format!("a sync takes {}", disk.sync),
-        ),
+        (disk.sync.longest() > usual_sync && has(Kind::Sync), format!("a sync takes {}", disk.sync)),
     ];
     let loss = is_lossy.then(|| format!("{} of all messages are lost", link.loss));
     let needed = needed.into_iter().filter(|(holds, _)| *holds && is_minimized).map(|(_, text)| text);

@@ -8,39 +8,50 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Kind;
+use stormglass_core::verdict::Violation;
 
 use super::item::{Importance, Item, Subject};
+use super::lost_files::{Bearing, bearing};
 use super::{TracedRun, wording};
+use crate::identity::accused;
 
 /// The number of losses of one crash, and of all.
 const OF_EACH: usize = 2;
 const SHOWN: usize = 4;
+/// They are chosen from this many, the last ones.
+const SEARCHED: usize = 1_000;
 
-/// `records` end at the violation. Losses that follow an answer to one of the `shown` operations come first, and then the latest ones.
+/// `records` end at the violation. Files that it names come first, then losses that follow an answer to one of the `shown` operations, those
+/// of the accused nodes, and the latest ones.
 pub(super) fn items(
     records: &[Event],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
+    violation: &Violation,
     shown: &[OperationId],
 ) -> Vec<Item> {
     let changes = records.iter().enumerate().filter_map(|(index, record)| match record.note() {
         Some(Note::LostChange(change)) => Some((index, record, change)),
         _ => None,
     });
-    let mut losses = Vec::new();
-    for (index, record, change) in changes.rev().take(100) {
+    let (mut losses, accused) = (Vec::new(), accused(violation, run.details));
+    for (index, record, change) in changes.rev().take(SEARCHED) {
+        let bearing = bearing(change, violation, shown, run);
+        if bearing == Bearing::None {
+            continue;
+        }
         let meanwhile = parents[index].map_or(&[][..], |write| &records[write..index]);
         let (relevance, answer) = answer(meanwhile, record, change, run, shown).unwrap_or_default();
-        let is_log = change.path.starts_with("/var/log/");
+        let is_accused = accused.iter().any(|&node| record.address == Some(node.into()));
         let has_sync = change.sync != SyncState::NotRequested;
-        let rank = (is_log, Reverse((relevance, has_sync, record.at)), index);
+        let rank = (Reverse((bearing, relevance, is_accused)), Reverse((has_sync, record.at)), index);
         let (node, text) = (Subject::host(record.address), format!("{change}{answer}"));
         losses.push((rank, Item::needed(Importance::Turn, record.at, node, text)));
     }
     sort_by_key(&mut losses, |(rank, _)| *rank);
     let mut items: Vec<Item> = Vec::new();
     let mut best = SortedMap::new();
-    for ((_, Reverse((_, has_sync, _)), _), loss) in losses {
+    for ((_, Reverse((has_sync, _)), _), loss) in losses {
         // Beside a sync that was pending or has failed, other losses explain little.
         let (count, has_best_sync) = best.entry((loss.at, loss.subject.clone())).or_insert((0, has_sync));
         *count += 1;
@@ -77,7 +88,7 @@ fn answer(
             .peer
             .filter(|it| it.node().is_some())?;
         let reply = sent().find(|it| it.peer == Some(writer)).filter(|it| wording::is_readable(&it.text))?;
-        Some(format!("; at {} it sent {writer} {}", reply.at, wording::brief(&reply.text)))
+        Some(format!("; at {} it sent {} {}", reply.at, run.names.name(writer), wording::brief(&reply.text)))
     };
     shown
         .iter()

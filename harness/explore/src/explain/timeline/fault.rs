@@ -8,15 +8,22 @@ use stormglass_plan::fault::Target;
 use stormglass_plan::plan::OpenPlan;
 
 use super::TracedRun;
+use crate::host_names::HostNames;
 
 /// If a fault affected more nodes than this, its end does not name them.
 const NAMED: usize = 2;
 
 /// Describes the beginning or end of a fault: `isolate n3 (leader)`, `isolate n3 ends`.
-pub(super) fn words(record: &Event, plan: &OpenPlan, injected_faults: &[InjectedFault]) -> String {
+pub(super) fn words(
+    record: &Event,
+    plan: &OpenPlan,
+    injected_faults: &[InjectedFault],
+    names: &HostNames,
+) -> String {
     let injected = injected(record, plan, injected_faults);
     let Some(Note::FaultEnds { kind: name }) = record.note() else {
-        return injected.map_or_else(|| record.text.clone(), |injected| begins(record, plan, injected));
+        return injected
+            .map_or_else(|| record.text.clone(), |injected| begins(record, plan, injected, names));
     };
     // A fault of links lists all nodes at one end of the links, which is not helpful here.
     let is_of_nodes = |injected: &&InjectedFault| {
@@ -45,7 +52,7 @@ pub(super) fn injected<'f>(
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the
 /// record.
-fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault) -> String {
+fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault, names: &HostNames) -> String {
     let mut fault = plan.faults[injected.fault].inject.clone();
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()
@@ -58,7 +65,8 @@ fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault) -> String {
     let Some(Note::FaultBegins { hosts, .. }) = record.note() else { return words };
     for (host, state) in hosts {
         let name = host.to_string();
-        if !matches!(state, HostState::Role(role) if role == Role::FOLLOWER.0)
+        let is_obvious = |role: &str| role == Role::FOLLOWER.0 || names.name(*host).starts_with(role);
+        if !matches!(state, HostState::Role(role) if is_obvious(role))
             && let Some(index) = find_word(&words, &name)
         {
             words.insert_str(index + name.len(), &state.to_string());

@@ -112,7 +112,7 @@ mod tests {
     }
 
     fn lines(items: Vec<Item>, lines: usize) -> Vec<String> {
-        fit(items, lines, lines).iter().map(Item::words).collect()
+        fit(items, lines, lines).iter().map(|item| item.words(&Default::default())).collect()
     }
 
     /// A run that fits is shown completely, with equal events of several nodes on one line.

@@ -11,7 +11,7 @@ use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 
-use super::involved::{AFTERMATH, FAULTS, operations, outage, relevant_faults};
+use super::involved::{AFTERMATH, FAULTS, operations, outage, relevant_faults, suspects, unnamed_server};
 use super::item::{Importance, Item, Subject};
 use super::named::Named;
 use super::path::{self, Path};
@@ -50,8 +50,16 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
     items.extend(
         (until..records.len()).filter(|&index| context.names(index)).filter_map(|index| context.item(index)),
     );
-    items.extend(context.operations.iter().map(|&id| context.operation(id)));
-    items.extend(durability::items(&records[..until], &context.parents, run, &context.operations));
+    let suspects = suspects(violation, run, context.violated_at);
+    let shown: SortedSet<OperationId> = context.operations.iter().chain(&suspects).copied().collect();
+    items.extend(shown.iter().map(|id| context.operation(*id, suspects.contains(id))));
+    // A single operation has no source if it has read nothing, so any write may be the lost one.
+    let answered =
+        if context.operations.len() == 1 { Vec::from_iter(shown) } else { context.operations.clone() };
+    for loss in durability::items(&records[..until], &context.parents, run, violation, &answered) {
+        context.keep_crash(&loss, &mut items);
+        items.push(loss);
+    }
     items.splice(..0, conditions::item(run, outage(violation, run).is_some()));
     items.extend(loss::decisive(violation, run, &context.parents, context.violated_at));
     if let Some((from, until)) = outage(violation, run) {
@@ -153,10 +161,30 @@ impl<'g> ViolationContext<'g> {
         }
     }
 
-    fn operation(&self, id: OperationId) -> Item {
+    /// Makes sure that the timeline has the crash that has caused a loss, or else the fault that stands for that crash.
+    fn keep_crash(&self, loss: &Item, items: &mut Vec<Item>) {
+        let from = self.records.partition_point(|record| record.at < loss.at);
+        let is_cause = |record: &Event| match record.kind {
+            Kind::Crash => Subject::host(record.address) == loss.subject,
+            kind => kind == Kind::Fault && !record.ends_fault(),
+        };
+        let causes = (from..).zip(self.at(loss.at)).filter(|(_, record)| is_cause(record));
+        for cause in causes.filter_map(|(index, _)| self.item(index)) {
+            let cause = Item { needed: true, named: true, ..cause };
+            match items
+                .iter_mut()
+                .find(|it| (it.at, &it.subject, &it.text) == (cause.at, &cause.subject, &cause.text))
+            {
+                Some(same) => *same = cause,
+                None => items.push(cause),
+            }
+        }
+    }
+
+    fn operation(&self, id: OperationId, is_suspect: bool) -> Item {
         let (at, text) = operation(id, self.run);
         let (conflicting, named) =
-            (self.violation.operations.contains(&id), self.words.operations.contains(&id));
+            (self.violation.operations.contains(&id), is_suspect || self.words.operations.contains(&id));
         Item { conflicting, named, ..Item::needed(Importance::Turn, at, Subject::Operation(id), text) }
     }
 
@@ -174,7 +202,7 @@ impl<'g> ViolationContext<'g> {
             Kind::Fault if record.ends_fault() && self.restarts_at(record.at) => return None,
             Kind::Fault if record.ends_fault() && self.has_many_faults() => return None,
             Kind::Fault => {
-                let text = fault::words(record, self.run.plan, self.run.injected_faults)
+                let text = fault::words(record, self.run.plan, self.run.injected_faults, self.run.names)
                     + &self.duration(record)
                     + &fault::necessity(record, self.run).unwrap_or_default();
                 (Subject::Fault, text, self.is_relevant(record) || self.begins_needed_fault(record))
@@ -354,7 +382,12 @@ pub(super) fn operation(id: OperationId, run: &TracedRun<'_>) -> (Time, String) 
     match operation.completed {
         Some(completed) => {
             let took = completed.at.since(invoked).rounded();
-            (completed.at, format!("{}   (invoked {took} earlier)", history.line(id)))
+            let server = unnamed_server(id, run).filter(|_| run.plan.cluster.nodes().len() > 1);
+            let server = server.map(|it| format!(", answered by {}", run.names.name(it))).unwrap_or_default();
+            (
+                completed.at,
+                format!("{}   (invoked {took} earlier{server})", run.names.operation(&history.line(id))),
+            )
         }
         None => (invoked, format!("{} invokes {}   (never completed)", operation.client, history.op(id))),
     }

@@ -5,6 +5,7 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 
 use super::shape;
+use crate::host_names::HostNames;
 
 /// One event, or several similar ones.
 #[derive(Clone, Debug)]
@@ -20,7 +21,7 @@ pub(super) struct Item {
     pub(super) needed: bool,
     /// If there are too many needed items, the least important ones go first.
     pub(super) importance: Importance,
-    /// Whether the words of the violation name it. It is then needed, and never left out.
+    /// Whether it is never left out, as when the words of the violation name it. It is then needed too.
     pub(super) named: bool,
     /// Whether it is about the subject of the violation, such as `lock 0`, or has no equal in a passing run.
     pub(super) about: bool,
@@ -101,7 +102,7 @@ impl Item {
     }
 
     /// The line, without its time.
-    pub(super) fn words(&self) -> String {
+    pub(super) fn words(&self, names: &HostNames) -> String {
         let text = match &self.last {
             None => shape::with_one_range(&self.text),
             Some((until, last)) => {
@@ -109,13 +110,14 @@ impl Item {
                 format!("{text}   ({} times until {until})", self.count)
             }
         };
-        let hosts = self.subject.hosts().iter().map(Address::to_string).collect::<Vec<_>>().join(" ");
+        let hosts = self.subject.hosts().iter().map(|&host| names.name(host)).collect::<Vec<_>>().join(" ");
         match &self.subject {
-            Subject::Run | Subject::Operation(_) => text,
-            Subject::Fault => format!("fault {text}"),
+            Subject::Run => names.text(&text),
+            Subject::Operation(_) => text,
+            Subject::Fault => format!("fault {}", names.text(&text)),
             Subject::Hosts(_) => format!("{hosts}  {text}"),
             Subject::Output(_) => format!("{hosts}  | {}", self.text),
-            Subject::Message { from, .. } => format!("{from} → {hosts}  {text}"),
+            Subject::Message { from, .. } => format!("{} → {hosts}  {text}", names.name(*from)),
         }
     }
 

@@ -9,10 +9,11 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Violation;
+use stormglass_plan::internal::secrets;
 use stormglass_subject::internal::log_lines;
 
 use super::item::{Item, Subject};
-use super::{TracedRun, UNEQUALLED, kind_of};
+use super::{TracedRun, UNEQUALLED, kind_of, triggers};
 use crate::identity::accused;
 
 /// The largest number of lines.
@@ -28,6 +29,7 @@ const START: usize = 110;
 const BURST: Duration = Duration::from_millis(20);
 
 struct Candidate<'r> {
+    index: usize,
     record: &'r Event,
     text: &'r str,
     kind: String,
@@ -48,12 +50,15 @@ pub(super) fn add_to(
     let from =
         firsts.into_iter().flatten().map(|line| line.at).filter(|&at| at < until).min().unwrap_or(Time::ZERO);
     let calm_until = firsts[0].map_or(from, |fault| fault.at);
-    let earlier = output
-        .iter()
-        .take_while(|(record, _)| record.at <= until)
-        .filter(|(_, text)| !text.trim().is_empty());
-    let mut candidates: Vec<Candidate<'_>> =
-        earlier.map(|&(record, text)| Candidate { record, text, kind: kind_of(record), weight: 0 }).collect();
+    let output = &output[..output.partition_point(|(record, _)| record.at <= until)];
+    let faults = Vec::from_iter(timeline.iter().filter(|it| it.subject == Subject::Fault).map(|it| it.at));
+    let mut lines = triggers::lines(output, &faults, run);
+    let cause = output.iter().rposition(|(_, text)| run.details.log_line.as_deref() == Some(text));
+    lines.extend(cause.map(|index| (index, "")));
+    let earlier = output.iter().enumerate().filter(|(_, (_, text))| !text.trim().is_empty());
+    let mut candidates: Vec<Candidate<'_>> = earlier
+        .map(|(index, &(record, text))| Candidate { index, record, text, kind: kind_of(record), weight: 0 })
+        .collect();
     let mut counts = SortedMap::<(Option<Address>, String), (u32, bool)>::new();
     for candidate in &candidates {
         let (count, is_old) = counts.entry((candidate.record.address, candidate.kind.clone())).or_default();
@@ -77,10 +82,16 @@ pub(super) fn add_to(
             2 + rarity + 2 * i32::from(is_involved) + log_lines::weight(candidate.text).unwrap_or(NEVER)
                 - count.ilog2().min(6) as i32 / 2;
     }
-    let chosen = choose(candidates, most.saturating_sub(timeline.len()).min(LINES));
-    let lines = chosen.iter().filter_map(|Candidate { record, text, kind, .. }| {
-        let mark =
-            if run.rarity(record)[1] && !counts[&(record.address, kind.clone())].1 { UNEQUALLED } else { "" };
+    let kinds = Vec::from_iter(lines.iter().map(|&(index, _)| kind_of(output[index].0)));
+    candidates.retain(|candidate| !kinds.contains(&candidate.kind));
+    let room = most.saturating_sub(timeline.len()).min(LINES).saturating_sub(lines.len());
+    lines.extend(choose(candidates, room).iter().map(|line| (line.index, "")));
+    sort_by_key(&mut lines, |&(index, mark)| (index, mark.is_empty()));
+    lines.dedup_by_key(|(index, _)| *index);
+    let lines = lines.into_iter().filter_map(|(index, mark)| {
+        let (record, text) = output[index];
+        let is_new = counts.get(&(record.address, kind_of(record))).is_some_and(|(_, is_old)| !is_old);
+        let mark = if mark.is_empty() && run.rarity(record)[1] && is_new { UNEQUALLED } else { mark };
         Some(Item::new(record.at, Subject::Output(record.address?), shortened(text) + mark))
     });
     // A line comes before what follows from it at the same moment.
@@ -88,15 +99,14 @@ pub(super) fn add_to(
     sort_by_key(timeline, |line| line.at);
 }
 
-/// The heaviest lines in order of time, one of each kind. Of equally heavy ones, the first is taken, which may have caused the others.
+/// The heaviest lines, one of each kind. Of equally heavy ones, the first is taken, which may have caused the others.
 fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>> {
     let mut chosen = Vec::new();
-    let mut order: Vec<usize> = (0..candidates.len()).collect();
     while chosen.len() < count
         && let Some(best) = (0..candidates.len()).rev().max_by_key(|&index| candidates[index].weight)
         && candidates[best].weight > if chosen.len() < FEWEST { NEVER / 2 } else { 1 }
     {
-        let (line, position) = (candidates.remove(best), order.remove(best));
+        let line = candidates.remove(best);
         for other in &mut candidates {
             let distance = other.record.at.since(line.record.at).max(line.record.at.since(other.record.at));
             match other.kind == line.kind {
@@ -107,14 +117,13 @@ fn choose(mut candidates: Vec<Candidate<'_>>, count: usize) -> Vec<Candidate<'_>
                 }
             }
         }
-        chosen.push((position, line));
+        chosen.push(line);
     }
-    sort_by_key(&mut chosen, |(position, _)| *position);
-    chosen.into_iter().map(|(_, line)| line).collect()
+    chosen
 }
 
 fn shortened(text: &str) -> String {
-    let letters: Vec<char> = text.trim_end().chars().collect();
+    let letters: Vec<char> = secrets::masked(text).trim_end().chars().collect();
     match letters.len().checked_sub(WIDTH) {
         Some(surplus @ 1..) => {
             letters[..START].iter().chain(&['…']).chain(&letters[START + surplus + 1..]).collect()

@@ -7,3 +7,4 @@ mod inputs;
 pub(crate) mod programs;
 mod set_up;
 pub(crate) mod subject;
+mod vocabulary;

@@ -266,7 +266,7 @@ impl ProgramNode {
             self.service.incarnation.ports = self.host.listening_ports();
             self.is_first_start &= !self.has_ready_pattern();
             if !self.is_first_start {
-                self.host.forget_obstacles();
+                self.host.note_healthy_start(&self.member, cx);
             }
             cx.emit(Event::Ready);
             self.answer_clients(cx);
@@ -284,6 +284,7 @@ impl ProgramNode {
 
 impl<S: HostSystem> Node<S> for ProgramNode {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
+        self.host.recall_healthy_starts(&self.member, cx);
         self.join(cx);
         (self.service.exits, self.service.restarts) = ((0, 0), 0);
         self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
@@ -297,7 +298,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             Message::Packet(packet) => {
                 self.service.incarnation.has_received = true;
                 if self.service.incarnation.is_ready && std::mem::take(&mut self.is_first_start) {
-                    self.host.forget_obstacles();
+                    self.host.note_healthy_start(&self.member, cx);
                 }
                 self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
             }
@@ -346,7 +347,9 @@ impl<S: HostSystem> Node<S> for ProgramNode {
                 self.on_woken(cx);
             };
         }
-        self.is_first_start = false;
+        if std::mem::take(&mut self.is_first_start) && self.service.incarnation.is_ready {
+            self.host.note_healthy_start(&self.member, cx);
+        }
         if event == HostEvent::Killed {
             self.end_helpers("a fault has killed it", cx);
             (self.service.stage, self.service.incarnation) =

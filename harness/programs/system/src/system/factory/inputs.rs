@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_files::internal::variables;
 use stormglass_files::programs::inputs::{INPUTS, PROCESSOR};
 use stormglass_kernel::MonitoredRun;
 use stormglass_plan::engine::Tracing;
@@ -42,8 +43,8 @@ pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
 
 /// A warning that names the inputs of a plan that differ on this computer; `None` if all are equal.
 pub(super) fn differences(settings: &SystemSettings, plan: &Plan) -> Option<String> {
-    let (mut differences, images) = (Vec::new(), images(settings));
-    for (path, recorded) in plan.params.get(INPUTS)?.as_table()? {
+    let (mut differences, images) = (variables::differences(&plan.params), images(settings));
+    for (path, recorded) in plan.params.get(INPUTS).and_then(toml::Value::as_table).into_iter().flatten() {
         if path == PROCESSOR {
             let (then, now) = (recorded.as_str().unwrap_or_default(), stormglass_linux::real_processor());
             differences.extend((then != now).then(|| format!("the processor was {then}, and now is {now}")));

@@ -18,6 +18,7 @@ use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::internal::RealFiles;
 use stormglass_explore::{Case, Regression, Subject};
+use stormglass_files::internal::variables;
 use stormglass_files::programs::{SYSTEM, Settings, last_change, outline, workload_name};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::change::Change;
@@ -27,13 +28,14 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
+use stormglass_subject::internal::vocabulary::Vocabulary;
 use stormglass_subject::{
     AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations,
 };
 
 use super::client_death::keep_clients_alive;
 use super::programs::Programs;
-use super::{inputs, set_up};
+use super::{inputs, set_up, vocabulary};
 use crate::requirement::{PLATFORM, Requirement};
 use crate::system::checks::monitors::LIMITS;
 use crate::system::checks::workloads::{judged, key_values};
@@ -84,7 +86,10 @@ impl AnyWorkload {
 
     fn for_plan(source: &Source) -> Box<dyn Subject> {
         let plan: toml::Table = source.text.parse().unwrap_or_default();
-        AnyWorkload::with_settings(plan.get("params").and_then(toml::Value::as_table).unwrap_or(&plan))
+        let mut params = plan.get("params").and_then(toml::Value::as_table).unwrap_or(&plan).clone();
+        // A missing variable is reported when the plan is read.
+        _ = variables::resolve(&mut params);
+        AnyWorkload::with_settings(&params)
     }
 }
 
@@ -228,6 +233,14 @@ impl AnySystem for WithRealFiles {
 
     fn changed_inputs(&self, plan: &Plan) -> Option<String> {
         inputs::differences(&SystemSettings::read(&plan.params).ok()?, plan)
+    }
+
+    fn vocabulary(&self, plan: &Plan) -> Vocabulary {
+        vocabulary::of(plan).unwrap_or_default()
+    }
+
+    fn has_requests(&self) -> bool {
+        self.1 != WorkloadKind::Commands
     }
 
     /// Every run has limits, so their monitor is no check of this system.

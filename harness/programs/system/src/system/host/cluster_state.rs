@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::commons::{Commons, State};
-use stormglass_core::id::NodeId;
+use stormglass_core::id::{Address, NodeId};
 use stormglass_files::programs::Dependency;
-use stormglass_linux::SharedFiles;
+use stormglass_linux::{Obstacle, SharedFiles};
 
 use super::command_starts::Starts;
 use super::context::Cx;
@@ -22,6 +22,8 @@ pub(crate) struct ClusterState {
     pub(crate) assertions: Assertions,
     pub(crate) starts: Starts,
     reached: BTreeMap<NodeId, Reached>,
+    /// What the healthy starts of each host have wanted in vain. It outlasts a loss of power.
+    pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,
     /// Whether a program has said that the set-up is complete.
     pub(crate) is_signalled: bool,
     pub(crate) is_set_up: bool,

@@ -213,14 +213,24 @@ impl HostDriver {
     /// The evidence since the previous call.
     pub(crate) fn take_evidence(&mut self) -> Evidence {
         let evidence = self.evidence();
+        let harmless = self.log.harmless.take();
         (self.unfinished, self.log) = Default::default();
-        self.forget_obstacles();
+        self.log.harmless = harmless;
+        self.machine.iter_mut().for_each(Machine::forget_obstacles);
         evidence
     }
 
     /// What a program has lacked so far has not kept it from starting.
-    pub(crate) fn forget_obstacles(&mut self) {
+    pub(crate) fn note_healthy_start(&mut self, member: &Member, cx: &mut Cx<'_>) {
+        let harmless = ClusterState::of(cx).harmless.entry(member.address).or_default();
+        let new = self.machine.iter().flat_map(Machine::obstacles).filter(|it| !harmless.contains(it));
+        harmless.extend(Vec::from_iter(new.cloned()));
         self.machine.iter_mut().for_each(Machine::forget_obstacles);
+        self.recall_healthy_starts(member, cx);
+    }
+
+    pub(crate) fn recall_healthy_starts(&mut self, member: &Member, cx: &mut Cx<'_>) {
+        self.log.harmless = ClusterState::of(cx).harmless.get(&member.address).cloned();
     }
 
     /// The evidence for a crash that the program survives.

@@ -182,6 +182,8 @@ impl Event {
             Event::Output(line) | Event::Held(Held { line, .. }) => Details::Output(line.as_str().into()),
             // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
             Event::Refused(name) if name.starts_with(REFUSED_FILE) => Details::Routine,
+            // The report lists its warnings, which are about the scenario and explain no failure.
+            Event::Warning(_) => Details::Routine,
             Event::Preempted(_) => Details::Preemption,
             _ => Details::Notable,
         }

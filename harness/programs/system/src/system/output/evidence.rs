@@ -1,4 +1,7 @@
 //! What a report shows of a program that has exited or does not become ready: the end of its log, and what it has wanted in vain.
+//!
+//! Healthy programs look for many things that they do not need. So advice leaves out what a healthy start of the node has lacked too, and names a
+//! missing file only if the log complains of it, or gives no other reason.
 
 use std::collections::VecDeque;
 
@@ -31,6 +34,9 @@ const PROBED: [&str; 15] = [
     "selinux",
     "/malloc.conf",
 ];
+/// A log says with these words that a file is missing.
+const COMPLAINTS: [&str; 7] =
+    ["no such file", "enoent", "filenotfound", "file not found", "not open", "not find", "to open"];
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct Evidence {
@@ -48,6 +54,8 @@ pub(crate) struct Log {
     errors: VecDeque<String>,
     /// The stack of a thread that has just crashed.
     pub(crate) stack: Option<String>,
+    /// What the healthy starts of its node have lacked; `None` before the first one.
+    pub(crate) harmless: Option<Vec<Obstacle>>,
 }
 
 /// Where the user changes settings.
@@ -113,10 +121,19 @@ impl Log {
         let is_mentioned = |obstacle: &Obstacle| {
             subject(obstacle).rsplit('/').next().is_some_and(|it| it.len() > 2 && mentions(it))
         };
+        obstacles.retain(|it| !self.harmless.iter().flatten().any(|harmless| harmless == *it));
+        let complains =
+            self.last.iter().any(|line| COMPLAINTS.iter().any(|it| line.to_lowercase().contains(it)));
+        let names_file =
+            obstacles.iter().any(|it| matches!(it, Obstacle::MissingFile(path) if mentions(path)));
+        let may_lack_any = self.harmless.is_none() && (self.last.is_empty() || complains && !names_file);
         obstacles.retain(|it| match it {
             Obstacle::MissingFile(path) => {
-                is_mentioned(it) && (mentions(path) || !path.contains("/lib/") && !path.contains("/sbin/"))
-                    || cures == Cures::Scenario && !PROBED.iter().any(|part| path.contains(part))
+                let is_probed = PROBED.iter().any(|part| path.contains(part));
+                let is_meant = complains && !names_file || !is_probed || cures == Cures::Options;
+                is_mentioned(it)
+                    && (mentions(path) || is_meant && !path.contains("/lib/") && !path.contains("/sbin/"))
+                    || cures == Cures::Scenario && may_lack_any && !is_probed
             }
             Obstacle::Unsupported(call) => !call.contains("posix_acl"),
             _ => true,
@@ -125,7 +142,13 @@ impl Log {
         obstacles.sort_by_key(|it| !is_mentioned(it));
         let mut kinds: Vec<(_, Vec<String>)> = Vec::new();
         for obstacle in obstacles {
-            let (kind, name) = (advice(obstacle, cures), format!("`{}`", subject(obstacle).escape_debug()));
+            let kind = match obstacle {
+                Obstacle::MissingFile(_) if self.harmless.is_some() => {
+                    ("it has not found", "its healthy start did not miss that")
+                }
+                _ => advice(obstacle, cures),
+            };
+            let name = format!("`{}`", subject(obstacle).escape_debug());
             match kinds.iter_mut().find(|(known, _)| *known == kind) {
                 Some((_, names)) => names.extend((names.len() < OF_EACH_KIND).then_some(name)),
                 None => kinds.push((kind, vec![name])),

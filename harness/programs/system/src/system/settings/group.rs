@@ -55,6 +55,11 @@ pub(crate) struct Version {
     pub(crate) commands: BTreeMap<usize, Result<CommandLine, Problem>>,
 }
 
+/// The name of the condition that a pattern in `sometimes` stands for.
+pub(crate) fn condition_of_line(group: &str, pattern: &str) -> String {
+    format!("{group} logs `{pattern}`")
+}
+
 impl Group {
     /// `changes` are those that may concern it, with their indexes.
     pub(crate) fn new(
@@ -95,7 +100,8 @@ impl Group {
             )?);
         }
         let sometimes = Pattern::all(&settings.sometimes, &format!("{path}.sometimes"))?.into_iter();
-        let sometimes = sometimes.map(|pattern| (interned(&format!("{name} logs `{pattern}`")), pattern));
+        let sometimes =
+            sometimes.map(|pattern| (interned(&condition_of_line(name, &pattern.to_string())), pattern));
         Ok(Group {
             name: interned(name),
             nodes: settings.nodes.clone(),

@@ -64,7 +64,11 @@ impl Layout {
     }
 }
 
-fn assign(groups: &[(&str, Option<&Nodes>)], cluster: &Cluster) -> Result<Vec<Vec<NodeId>>, String> {
+/// The nodes of each of these groups.
+pub(crate) fn assign(
+    groups: &[(&str, Option<&Nodes>)],
+    cluster: &Cluster,
+) -> Result<Vec<Vec<NodeId>>, String> {
     if let Some(node) = cluster.nodes().last().filter(|node| node.0 >= CLIENTS - NODES - 1) {
         return Err(format!("{node} has no address, because its number is too large"));
     }

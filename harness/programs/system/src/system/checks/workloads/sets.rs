@@ -7,6 +7,7 @@ use stormglass_core::op::set::{SetOp, SetRet};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_judges::sets::{SetGuarantee, set, set_full};
+use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::eventual::without_late_adds;
@@ -52,7 +53,14 @@ pub(super) fn adds_are_kept(history: &AnyHistory) -> Verdict {
 pub(super) fn converges(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
     let settle = run.plan.timeline.settle;
     let late = plausible_reads(&without_late_adds(run.history, settle), settle);
-    Judgement::of_history(renamed(set_full(&late, SetGuarantee::Linearizable).verdict, CONVERGES), &late)
+    let verdict = match renamed(set_full(&late, SetGuarantee::Linearizable).verdict, CONVERGES) {
+        // The third operation is a read that still has the element. With a rule of its own, minimizing keeps that read.
+        Verdict::Violated(it) if it.operations.len() > 2 => {
+            ViolationDetails::of_rule("the replicas differ", &[]).attach(it).into()
+        }
+        other => other,
+    };
+    Judgement::of_history(verdict, &late)
 }
 
 /// The acknowledged adds that the last read lacks.

@@ -1,0 +1,117 @@
+//! Decides which values are secrets. Most variables are not, and stories need them.
+
+use std::collections::BTreeSet;
+
+use stormglass_plan::internal::secrets::{self, credentials_in, is_secret_name};
+use toml::{Table, Value};
+
+use super::dotenv;
+use crate::programs::inputs::INPUTS;
+
+/// A value of this length with small letters, capitals and digits is taken for a generated key.
+const GENERATED: usize = 16;
+/// A larger secret file is data, whose lines would take too long to search for.
+const LARGEST_FILE: usize = 64 << 10;
+
+/// Whether a variable is secret by its name, its value, or its place in the `template` of a setting with this `label`.
+pub(super) fn is_secret(name: &str, value: &str, label: &str, template: &str) -> bool {
+    let is_generated = value.len() >= GENERATED
+        && !value.contains([' ', '/', '.', ':', ','])
+        && [char::is_lowercase, char::is_uppercase, char::is_numeric].iter().all(|is| value.contains(is));
+    let uses = template
+        .match_indices(name)
+        .filter_map(|(index, _)| template[..index].trim_end_matches('{').strip_suffix('$'));
+    let mut words_before = uses.map(|before| match before.trim_end_matches([' ', '=', ':', '"', '\'']) {
+        "" => label,
+        _ if ends_in_credential(before, template) => "password",
+        before => {
+            before.rsplit(|it: char| !it.is_alphanumeric() && !"_-".contains(it)).next().unwrap_or_default()
+        }
+    });
+    is_generated || is_named_secret(name, value) || words_before.any(|word| is_named_secret(word, value))
+}
+
+/// Whether a credential follows this beginning of a template.
+fn ends_in_credential(before: &str, template: &str) -> bool {
+    credentials_in(&template.replace('$', "x")).iter().any(|range| range.contains(&before.len()))
+}
+
+pub(super) fn is_named_secret(name: &str, value: &str) -> bool {
+    let is_path = value.starts_with(['/', '.']) && value.contains('/') && !value.contains(char::is_uppercase);
+    // The values in `ROUTING_KEY=orders` and `AUTH=basic` are ordinary words.
+    let is_word =
+        value.len() < GENERATED && value.chars().all(|it| it.is_ascii_lowercase() || "_.:".contains(it));
+    let is_certain =
+        || ["pass", "pw", "secret", "token", "api"].iter().any(|it| name.to_ascii_lowercase().contains(it));
+    is_secret_name(name) && !is_path && (!is_word || is_certain())
+}
+
+/// The key of a setting, or the word before it in a command.
+pub(super) fn label<'p>(path: &'p [String], parent: &'p Value) -> &'p str {
+    let key = &path[path.len() - 1];
+    let earlier = || parent.get(key.parse::<usize>().ok()?.checked_sub(1)?)?.as_str();
+    earlier().unwrap_or(key)
+}
+
+/// Of such a value, which is usually a URL, only a part is secret.
+pub(super) fn has_credentials(value: &str) -> bool {
+    !credentials_in(value).is_empty()
+}
+
+pub(super) fn register_credentials(text: &str) {
+    secrets::add(credentials_in(text).into_iter().map(|range| &text[range]));
+}
+
+fn register_variable(name: &str, value: &str) {
+    register_credentials(value);
+    secrets::add((is_named_secret(name, value) && !has_credentials(value)).then_some(value));
+}
+
+/// Has the secrets in the environments of programs and in these files masked.
+pub(super) fn register(params: &Table, secret_files: &[String]) {
+    public_names(params).iter().for_each(|name| secrets::add_public(name));
+    variables(params).for_each(|(name, value)| register_variable(name, value));
+    let contents = secret_files.iter().filter_map(|path| dotenv::bytes_of(path.as_ref()).ok());
+    for text in contents.filter(|it| it.len() <= LARGEST_FILE).filter_map(|it| String::from_utf8(it).ok()) {
+        secrets::add([&text[..]]);
+        register_credentials(&text);
+        for (name, value) in text.lines().filter_map(|line| line.trim().split_once(['=', ':', ' '])) {
+            let [name, value] = [name, value].map(|it| it.trim_matches([' ', '=', '"', '\'', ',']));
+            register_variable(name, value);
+        }
+    }
+}
+
+/// The names of services, hosts, users and databases. Examples often use one of them as the password.
+pub(super) fn public_names(params: &Table) -> BTreeSet<String> {
+    let is_name =
+        |name: &str| ["USER", "USERNAME", "_DB", "DATABASE", "_NAME"].iter().any(|it| name.ends_with(it));
+    let named = variables(params).filter(|(name, _)| is_name(name)).map(|(_, value)| value);
+    named.chain(groups(params).map(|(name, _)| &name[..])).map(str::to_owned).collect()
+}
+
+/// The size and the checksum of a file would let a reader guess the password in it.
+pub(super) fn remove_checksums(params: &mut Table, secret_files: &[String]) {
+    let volumes = groups(params).flat_map(|(_, group)| entries(group.get("volumes")));
+    let is_secret =
+        |volume: &Value| secret_files.iter().any(|it| volume.get("from").and_then(Value::as_str) == Some(it));
+    let paths = Vec::from_iter(volumes.filter(|(_, volume)| is_secret(volume)).map(|(path, _)| path.clone()));
+    if let Some(Value::Table(inputs)) = params.get_mut(INPUTS) {
+        inputs.retain(|input, _| paths.iter().all(|path| path != input));
+    }
+}
+
+fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
+    table.and_then(Value::as_table).into_iter().flatten()
+}
+
+fn groups(params: &Table) -> impl Iterator<Item = (&String, &Value)> {
+    entries(params.get("program"))
+}
+
+fn variables(params: &Table) -> impl Iterator<Item = (&str, &str)> {
+    let programs = groups(params).map(|(_, group)| group).chain(params.get("client"));
+    programs
+        .flat_map(|it| entries(it.get("env")))
+        .filter_map(|(name, value)| Some((&name[..], value.as_str()?)))
+}
