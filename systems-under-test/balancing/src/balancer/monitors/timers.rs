@@ -1,6 +1,7 @@
 //! The timers of a balancer fire neither early nor late, by its own clock.
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
 use stormglass_kit::{GroupView, PartMonitor};
@@ -36,7 +37,7 @@ impl Timers {
         Some(format!("leaves out {server}, although it passes its probes and no breaker may block it"))
     }
 
-    /// A timer can wait for other work of its node. After a fault of the node, that can take any time.
+    /// A timer can wait for other work of its node. After a fault that has held the node up, that can take any time.
     fn compare(
         &mut self,
         what: &str,
@@ -76,8 +77,7 @@ impl<N: Member> PartMonitor<N> for Timers {
             return Verdict::Ok;
         };
         let (settings, now) = (balancer.pool.system.settings(), clock.elapsed(at));
-        let is_disturbed =
-            &|| fleet.faults().iter().any(|it| it.nodes.is_empty() || it.nodes.contains(&node));
+        let is_disturbed = &|| fleet.disturbances().iter().any(|it| it.does_to(Harm::HoldsUp, node));
         let mistake = match (event, balancer.pool.health.rounds) {
             (&Event::BreakerOpened { server }, _) => {
                 let open_for = settings.breaker.unwrap_or_default().open_for;
