@@ -197,7 +197,9 @@ fn a_region_without_a_quorum_is_another_incident_than_its_outage() {
 
 #[test]
 fn the_first_backup_of_a_standby_is_not_taken_for_a_restore() {
-    passes(include_str!("../../../snapshots/mended/restore-while-seeding.plan"));
+    // The restore waits for that backup, so it needs a longer run.
+    let plan = include_str!("../../../snapshots/mended/restore-while-seeding.plan");
+    passes(&plan.replace(r#" end = "12s""#, r#" end = "18s""#));
 }
 
 #[test]

@@ -92,7 +92,7 @@ impl RestoreTargets {
                 }
             }
             BackupEvent::RestoreFailed { store, job: Job::Restore, .. } => {
-                self.requests.get_mut(&node)?.failed.push(store)
+                self.requests.get_mut(&node)?.failed.push(store);
             }
             BackupEvent::Restored { job: Job::Restore, target, digest, .. } => {
                 let request = self.requests.remove(&node)?;
