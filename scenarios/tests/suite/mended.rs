@@ -343,3 +343,8 @@ fn a_balancer_retries_the_attempts_on_a_server_that_it_takes_down() {
     replays("deployment/storm-asynchronous", "11002494");
     replays("deployment/storm-synchronous", "11002494");
 }
+
+#[test]
+fn a_leader_whose_first_backup_is_after_the_target_asks_other_regions() {
+    replays("deployment/storm", "14000203");
+}

@@ -10,7 +10,7 @@ use crate::control::Controller;
 use crate::layout::Layout;
 use crate::message::{Message, Timer};
 use crate::orders::Command;
-use crate::recovery::{Edit, Power, Seed};
+use crate::recovery::{Edit, Power, Seed, Tenure};
 use crate::serving::{Frontend, Server, Serving};
 use crate::system::{Cx, Deployment};
 
@@ -37,8 +37,7 @@ pub(crate) struct DeploymentNode {
     power: Power,
     seed: Option<Box<Seed>>,
     pub(crate) edit: Option<Box<Edit>>,
-    /// Since when its replica has served all keys without a break, by its monotonic clock.
-    serves_since: Option<Time>,
+    tenure: Option<Tenure>,
 }
 
 impl DeploymentNode {
@@ -54,7 +53,7 @@ impl DeploymentNode {
             power: Power::Off,
             seed: None,
             edit: None,
-            serves_since: None,
+            tenure: None,
         }
     }
 
@@ -98,7 +97,7 @@ impl DeploymentNode {
         if let Some(store) = &mut self.store {
             self.seed.take_if(|seed| seed.advance(store, &self.layout, cx));
             let serves = store.is_serving() && self.seed.is_none();
-            self.serves_since = serves.then(|| self.serves_since.unwrap_or(cx.elapsed()));
+            self.tenure = serves.then(|| Tenure::continued(self.tenure, self.backups.writer(), cx.elapsed()));
             self.edit.take_if(|edit| !edit.is_current(store));
             self.backups.follow(store, self.id, &self.layout, cx);
         }
@@ -234,7 +233,7 @@ impl Node<Deployment> for DeploymentNode {
                 if edit.order != order.id() {
                     return Progress::Waiting("the end of an earlier command");
                 }
-                let progress = edit.advance(store, writer, (archive, self.serves_since), layout, cx);
+                let progress = edit.advance(store, writer, (archive, self.tenure), layout, cx);
                 self.edit.take_if(|_| !matches!(progress, Progress::Waiting(_)));
                 progress
             }

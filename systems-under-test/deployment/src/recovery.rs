@@ -27,7 +27,7 @@ mod edit;
 
 use stormglass_cross_region::{Epoch, Store};
 
-pub(crate) use edit::{Edit, EditKind};
+pub(crate) use edit::{Edit, EditKind, Tenure};
 pub(crate) use power::Power;
 pub(crate) use seed::Seed;
 

@@ -27,6 +27,22 @@ pub(crate) enum EditKind {
     Restore(Target),
 }
 
+/// The time in which a leader has served all keys without a break, by its monotonic clock.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Tenure {
+    began: Time,
+    /// Its backups have every change from this time on.
+    saved_since: Option<Time>,
+}
+
+impl Tenure {
+    pub(crate) fn continued(before: Option<Tenure>, writer: Option<&Writer>, now: Time) -> Tenure {
+        let Tenure { began, saved_since } = before.unwrap_or(Tenure { began: now, saved_since: None });
+        let cut = writer.and_then(Writer::saved).map(|saved| saved.cut).filter(|&cut| cut >= began);
+        Tenure { began, saved_since: cut.map(|cut| saved_since.unwrap_or(cut)) }
+    }
+}
+
 /// A command that a leader is executing.
 #[derive(Clone, Debug)]
 pub(crate) struct Edit {
@@ -130,7 +146,7 @@ impl Edit {
         &mut self,
         store: &mut Store,
         writer: Option<&Writer>,
-        (archive, serves_since): (NodeId, Option<Time>),
+        (archive, tenure): (NodeId, Option<Tenure>),
         layout: &Layout,
         cx: &mut Cx<'_>,
     ) -> Progress {
@@ -143,18 +159,17 @@ impl Edit {
             Step::Failed(why) => Progress::Failed(why.clone()),
             &Step::BackingUp(target) => {
                 // Clients that have waited for a failover must not wait for the restore too.
-                let Some(since) =
-                    serves_since.filter(|&it| cx.elapsed().since(it) >= settings.attempt_timeout * 2)
+                let Some(tenure) =
+                    tenure.filter(|it| cx.elapsed().since(it.began) >= settings.attempt_timeout * 2)
                 else {
                     return Progress::Waiting("its region to serve the waiting clients");
                 };
                 let cut = writer.and_then(Writer::saved).map(|saved| saved.cut);
                 if target == Target::Latest || writer.is_none() || cut >= Some(self.began) {
-                    let trusts_own = cut >= Some(since)
-                        && match target {
-                            Target::Latest => true,
-                            Target::Time(time) => cx.wall_clock().since(time) <= cx.elapsed().since(since),
-                        };
+                    let trusts_own = tenure.saved_since.is_some_and(|since| match target {
+                        Target::Latest => true,
+                        Target::Time(time) => cx.wall_clock().since(time) <= cx.elapsed().since(since),
+                    });
                     self.step =
                         Step::Reading(Box::new(Search::start(target, archive, trusts_own, layout, cx)));
                 }

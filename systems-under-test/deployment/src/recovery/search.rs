@@ -1,7 +1,7 @@
 //! Finds the backup that is closest to the target of a restore.
 //!
 //! The backups of a region end where it was down or cut off, so they can be much older than a target that they seem to cover. A leader relies on its
-//! own backups only if it has served since the target. Otherwise it reads those of all regions, and takes the latest state.
+//! own backups only if it has served and made backups since the target. Otherwise it reads those of all regions, and takes the latest state.
 
 use stormglass_backup::archive::RestoreError;
 use stormglass_backup::{self as backup, Restored, Restorer, Target};
