@@ -206,9 +206,9 @@ impl SweepReport<'_> {
     /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.
     fn idleness(&self, results: &[SweepResult]) -> Vec<String> {
         let mut idle: SortedMap<&str, usize> = SortedMap::new();
-        for result in
-            results.iter().filter(|it| !it.tally.settled() && self.rows != Rows::Systems { is_shipped: true })
-        {
+        for result in results.iter().filter(|it| {
+            it.tally.skipped == 0 && !it.tally.settled() && self.rows != Rows::Systems { is_shipped: true }
+        }) {
             result
                 .tally
                 .claims(&result.scenario)

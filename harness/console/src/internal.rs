@@ -5,6 +5,7 @@ use stormglass_explore::{Case, Report, audited};
 use stormglass_plan::internal::secrets;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+pub use stormglass_story::internal::NO_REQUEST;
 pub use stormglass_story::internal::beyond_promise;
 
 use crate::invocation::test_binary;

@@ -116,7 +116,7 @@ impl Trial {
         }
         let streams = self.judge_streams(&run, &outline, &mut verdicts);
         verdicts.extend(self.setup.subject.judge(&*run.history, &|name| self.is_enabled(name)));
-        let mut may_hide_losses = false;
+        let mut hidden_loss = Verdict::Ok;
         let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
             if !self.setup.subject.has_requests() {
                 let reason =
@@ -129,11 +129,12 @@ impl Trial {
                 && let Some((keys, doubt)) = missing.hidden(&lost)
             {
                 keys.add_to(AVAILABILITY.name, &mut run.figures);
-                may_hide_losses = !doubt.is_ok();
-                verdicts.push(doubt);
+                hidden_loss = doubt;
             }
             run.measures(plan, &outline, lost)
         });
+        let may_hide_losses = !hidden_loss.is_ok() && !figures::exceeds_losses(plan, measures.as_ref());
+        verdicts.extend(may_hide_losses.then_some(hidden_loss));
         match (&plan.availability, &measures) {
             (Some(bounds), Some(Ok(measures))) => {
                 let requests = measures.measured().whole().invoked;
@@ -161,6 +162,9 @@ impl Trial {
             if is_strict { Excess::Fails } else { Excess::IsCounted },
         );
         endless::judge(self, &mut run, &outline, &mut verdicts);
+        if let Some(Ok(measures)) = &measures {
+            endless::judge_unseen_end(self, &mut run, measures, &mut verdicts);
+        }
         JudgedRun { run, outline, verdicts, measures, expected_loss, streams, may_hide_losses, has_monitors }
     }
 

@@ -160,11 +160,12 @@ impl Claims {
         ];
         for (status, runs, first) in failed {
             if runs > 0 && self.iter().all(|it| it.status() != status) {
-                let name = first.map_or("all seeds end", |report| report.verdict.check());
+                let name = first.map_or("seeds that did not end", |report| report.verdict.check());
                 self.push(Topic::Check, name).fail(status, runs, first.map(|report| report.seed.0));
             }
         }
     }
 }
 
-const NO_REQUEST: &str = "no request was sent";
+/// The words for a sweep without traffic.
+pub const NO_REQUEST: &str = "no request was sent";

@@ -210,10 +210,9 @@ pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut
         }
     }
     for (origin, [unread, read]) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
-        Topic::Data.claim(&format!("writes before {origin}"), figures).judged(read, "keys read again").add(
-            if_unread,
-            unread as u64,
-            "keys overwritten or never read",
-        );
+        Topic::Data
+            .claim(&format!("reads after {origin}"), figures)
+            .judged(read, "keys that were written before")
+            .add(if_unread, unread as u64, "keys overwritten or never read");
     }
 }

@@ -74,13 +74,13 @@ fn long_a_longer_restore_has_no_shorter_rto_and_late_data_has_its_own() {
 
 #[test]
 fn a_restore_after_a_failback_returns_to_its_target() {
-    let result = json("claims/stale-restore", Ok);
+    let result = json(&format!("{}/claims/stale-restore.toml", crate::verdicts::INPUTS), Ok);
     assert!((415.0..425.0).contains(&most(&result, "RPO")), "{result}");
 }
 
 #[test]
 fn deleted_data_is_away_from_its_deletion() {
-    let result = json("claims/truncated", Violated);
+    let result = json(&format!("{}/claims/truncated.toml", crate::verdicts::INPUTS), Violated);
     assert!((600.0..605.0).contains(&most(&result, "RTO of priority 1")), "{result}");
 }
 
@@ -130,7 +130,7 @@ fn a_harmless_fault_does_not_hide_a_crash_that_never_came() {
     let faults =
         fault("crash-at-point = { target = 'all', point = 'none' }") + &fault("duplicate.rate = 0.1");
     let text = changed("run deployment/zone-loss", "", &faults, Undecided);
-    assert_has(&text, &["the crash-at-point of this drill never had an effect"]);
+    assert_has(&text, &["the crash of fault[0] never had an effect"]);
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value;
 use tempfile::tempdir;
 
-pub(crate) const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs");
+use crate::verdicts::INPUTS;
 
 #[track_caller]
 fn run(line: &str, code: i32) -> String {
@@ -77,7 +77,7 @@ fn a_setting_that_bounds_nothing_does_not_pass_beyond_its_value() {
 fn long_an_eventual_store_must_accept_writes_again() {
     let line = format!("{INPUTS}/exits/eventual-never-writes.toml");
     assert_eq!(claims(&line, 1, ["every-kind-recovers"])[0]["status"], "violated");
-    run(&format!("{line} --set program.store.env.MODE=healthy"), 0);
+    run(&format!("{line} --set program.store.env.MODE=healthy --set program.store.assertions=true"), 0);
 }
 
 #[test]
@@ -95,4 +95,16 @@ fn one_false_assertion_hides_no_other() {
     let report = run(file.to_str().unwrap(), 1);
     assert!(report.lines().any(|it| it.starts_with(" also") && it.contains("money is lost")), "{report}");
     assert!(report.contains("NOT as expected; no request was sent"), "{report}");
+}
+
+#[test]
+fn an_outage_whose_end_no_request_has_seen_is_undecided() {
+    let drill = |at: &str| {
+        format!(
+            "{INPUTS}/passes.toml --seeds 1 --set workload.kv.rate=50 --set phases.chaos=5s --set phases.idle=5s --set availability.unavailable-at-most=4s --set fault=[{{at='{at}',lasts='2s',inject.crash.target='all'}}]"
+        )
+    };
+    run(&drill("1500ms"), 0);
+    assert!(run(&drill("5s"), 3).contains("requests ended during the outage"));
+    assert!(run(&drill("7s"), 3).contains("no fault met a request"));
 }

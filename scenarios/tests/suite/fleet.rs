@@ -96,7 +96,10 @@ fn the_report_of_a_released_folder_says_what_it_cannot_replay() {
     assert_eq!(fs::read_dir(pages.path()).unwrap().count(), 0);
     // The results do not name the check of an undecided run.
     let expected = released(OLDEST, "report.txt").replace("vacuity", "unrecorded");
-    assert_eq!(report.lines().take(5).collect::<Vec<_>>(), expected.lines().take(5).collect::<Vec<_>>());
+    assert_eq!(
+        report.lines().skip_while(|it| !it.starts_with(" scenario ")).take(5).collect::<Vec<_>>(),
+        expected.lines().take(5).collect::<Vec<_>>()
+    );
     assert_eq!(report.lines().last(), expected.lines().last());
     for text in ["VIOLATED  lock/broken", "UNKNOWN   raft/down", "← only with build ", "NOT REPLAYED"] {
         assert!(report.contains(text), "{text}: {report}");

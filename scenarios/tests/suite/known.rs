@@ -26,7 +26,7 @@ fn a_known_failure_is_counted_apart_and_never_called_ok() {
         "{report}"
     );
     assert!(report.contains("OCCURRED") && !report.contains("everything as expected"), "{report}");
-    for (format, part) in [("json", r#"/1)":1}"#), ("junit", "<skipped"), ("github", "has OCCURRED")] {
+    for (format, part) in [("json", r#"/1)":1}"#), ("junit", "<skipped"), ("github", "occurred in 1 of 2")] {
         let text = run(&folder, &format!("run mine.toml --seeds 95..97 --format {format}"), 0);
         assert!(text.contains(part), "{text}");
     }

@@ -5,11 +5,16 @@ use stormglass::cli::exit::ExitStatus;
 use crate::support::stormglass;
 
 fn passes(plan: &str) {
+    replay(plan, ExitStatus::Ok);
+}
+
+fn replay(plan: &str, expected: ExitStatus) -> String {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("plan.toml");
     std::fs::write(&file, plan).unwrap();
     let (text, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
-    assert_eq!(status, ExitStatus::Ok, "{text}");
+    assert_eq!(status, expected, "{text}");
+    text
 }
 
 fn replays(storm: &str, seed: &str) {
@@ -197,8 +202,9 @@ fn a_region_without_a_quorum_is_another_incident_than_its_outage() {
 
 #[test]
 fn the_first_backup_of_a_standby_is_not_taken_for_a_restore() {
-    // The restore waits for that backup, so it needs a longer run.
+    // The restore waits for that backup, so only a longer run sees its end.
     let plan = include_str!("../../../snapshots/mended/restore-while-seeding.plan");
+    assert!(replay(plan, ExitStatus::Undecided).contains("changes-finish"));
     passes(&plan.replace(r#" end = "12s""#, r#" end = "18s""#));
 }
 

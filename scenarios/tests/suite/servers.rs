@@ -132,9 +132,9 @@ fn a_loss_that_later_writes_hide_does_not_pass() {
     for (drill, reason) in [
         ("wrong-file.toml", "so more than 200 may be lost"),
         ("one-key.toml --seeds 1", "use more `workload.kv.keys`"),
-        ("second-loss.toml --seeds 2..3", "nothing judged `writes before fault[1]`"),
+        ("second-loss.toml --seeds 2..3", "nothing judged `reads after fault[1]`"),
     ] {
-        let line = format!("run {}/claims/{drill} --set program.redis.packages=[]", crate::claims::INPUTS);
+        let line = format!("run {}/claims/{drill} --set program.redis.packages=[]", crate::verdicts::INPUTS);
         let report = run(&tempdir().unwrap(), DEBIAN, &line, 3);
         assert!(report.contains(reason), "{report}");
     }

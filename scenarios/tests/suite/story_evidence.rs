@@ -94,8 +94,9 @@ fn a_story_cites_the_lost_data_with_its_crash_and_no_other_files() {
 fn a_torn_record_is_blamed_on_neither_syncs_nor_an_optional_file() {
     let story =
         output(&input("torn-sector.toml"), "replay a.toml --seed 0 --shrink --set disk.atomic-write=1", 1);
+    // The entry of `[[known]]` has the words of the check.
     check(
-        &story,
+        story.split("\n accept ").next().unwrap(),
         &["the record is damaged", "/data/record"],
         &["a sync takes", "store-optional", "no fault explains"],
     );

@@ -119,7 +119,7 @@ fn correct_deployments_pass() {
 fn a_check_that_judged_nothing_is_not_shown_as_passed() {
     let calm = "calm-four-nines --seeds 1 --set phases.chaos=10s";
     assert_has(
-        &output(&format!("run {calm}"), ExitStatus::Ok),
+        &output(&format!("run {calm} --details"), ExitStatus::Ok),
         &["failover-justified failovers 0 0 judged nothing"],
     );
     assert!(
@@ -207,10 +207,11 @@ fn losses_on_separate_links_are_not_added_up() {
 
 #[test]
 fn a_write_on_its_way_to_another_active_region_is_not_lost() {
-    output(
+    let report = output(
         "run calm-four-nines --seeds 3 --set params.replication=active-active --set phases.chaos=5s --set phases.warm-up=5s --set workload.kv.rate=100 --set workload.kv.keys=1 --set availability.lost-writes=0",
-        ExitStatus::Ok,
+        ExitStatus::Undecided,
     );
+    assert_has(&report, &["3 runs without a write before a fault"]);
 }
 
 #[test]

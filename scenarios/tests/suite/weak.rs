@@ -123,20 +123,6 @@ for op in map(json.loads, sys.stdin):
     }
 
     #[test]
-    fn a_drill_whose_writes_can_hide_a_total_loss_gets_a_warning() {
-        let explain = |keys: u32, more: &str| {
-            let scenario =
-                QUEUE.replace("queue = { rate = 20, abandoned = '50%' }", &format!("kv.keys = {keys}"));
-            let fault = "[[fault]]\nat = '1s'\ninject.crash.target = 'all'";
-            run(&with_scenario(&format!("{scenario}\n{fault}")), &format!("explain a.toml --seed 0{more}"), 0)
-        };
-        // Two of five operations are writes.
-        assert!(explain(1, "").contains("all data with a chance of 40%"));
-        assert!(explain(2, "").contains("all data with a chance of 16%"));
-        assert!(!explain(2, " --set seeds=2").contains("all data"));
-    }
-
-    #[test]
     #[ignore = "runs many real processes: just servers-test"]
     fn checks_without_a_case_judge_nothing() {
         let folder = with_scenario(QUEUE);

@@ -2,6 +2,7 @@
 
 use std::io::Write;
 
+use stormglass_console::internal::beyond_promise;
 use stormglass_plan::boot;
 use stormglass_plan::scenario::OpenScenario;
 use stormglass_report::figures::with_unit;
@@ -16,6 +17,9 @@ use crate::output::print;
 
 /// The lines for claims and figures. With its title, result and totals, the report of a pass then has at most 25.
 const LINES: usize = 18;
+/// Each kind of failure beyond the promise takes this many of them, but the claims keep a few.
+const BEYOND_LINES: usize = 5;
+const FEWEST_LINES: usize = 8;
 
 /// What the user has asked for beyond the short list of claims.
 #[derive(Clone, Copy)]
@@ -42,12 +46,13 @@ pub(super) fn print_scenarios(
 fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> Vec<(&'static str, String)> {
     let SweepResult { scenario, tally, .. } = result;
     let (claims, figures) = (tally.claims(scenario), tally.figures.measurements());
-    let short = claims.short_table(LINES);
+    let lines = LINES.saturating_sub(BEYOND_LINES * beyond_promise(&tally.figures).len()).max(FEWEST_LINES);
+    let short = claims.short_table(lines);
     // The figures are the result of a calculation, which has no checks.
     let shows_figures = details
         || tally.availability.is_some()
         || tally.checked().is_empty()
-        || short.lines().count() + figures.0.len() + 3 <= LINES;
+        || short.lines().count() + figures.0.len() + 3 <= lines;
     let mut tables = Vec::new();
     // A sweep that ended when it found its bug has not injected all of its faults.
     if !tally.settled() && details {

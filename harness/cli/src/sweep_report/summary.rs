@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
+use stormglass_console::internal::NO_REQUEST;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::table::long_time;
@@ -134,7 +135,7 @@ pub(super) fn totals(
             format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
         }
         0 if is_stopped || !omissions.is_empty() => String::new(),
-        0 if !idleness.is_empty() => "; nothing failed".to_owned(),
+        0 if idleness.iter().any(|it| it.starts_with(NO_REQUEST)) => "; nothing failed".to_owned(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };

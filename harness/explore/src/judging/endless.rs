@@ -1,10 +1,10 @@
 //! A written fault without `lasts` ends with the phase of faults. If only that brings the service back, the length of the run decides the
-//! recovery time, and a bound on it is undecided.
+//! recovery time, and a bound on it is undecided. So is the length of an outage that outlasts the requests of a drill.
 
 use std::collections::BTreeSet;
 
 use stormglass_availability::internal::{cut_off_waits, outages, served_by};
-use stormglass_availability::{GapEnd, Measures};
+use stormglass_availability::{GapEnd, Measures, Unavailable};
 use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
@@ -44,14 +44,8 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
         measures.interruptions().iter().chain(cut_off_waits(&measures).iter().filter(|_| counts_cuts));
     let is_waiting = waits.any(|it| it.span.start < latest && served_by(it) >= heal);
     let is_away = bounds.filter(|it| it.unavailable_at_most.is_some()).is_some_and(|bounds| {
-        outages(bounds, &measures).any(|it| {
-            let is_last = || {
-                plan.operations
-                    .iter()
-                    .all(|planned| planned.at <= it.until + it.length() || planned.at >= chaos)
-            };
-            it.from < latest && (it.until >= heal || it.ended != GapEnd::Served && is_last())
-        })
+        outages(bounds, &measures)
+            .any(|it| it.from < latest && (it.until >= heal || outlasts_requests(it, plan)))
     });
     let (check, claim) = match (is_waiting, is_away) {
         (true, _) if has_rto => (AVAILABILITY.name, "rto"),
@@ -66,4 +60,40 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
         "the service did not return while {} lasted, which only the end of its phase at {heal} stopped; lengthen `phases.chaos`, or give the fault a `lasts`",
         fault.origin
     )));
+}
+
+/// Adds the verdict on an outage whose end no request has seen, if it may have exceeded `unavailable-at-most`.
+pub(super) fn judge_unseen_end(
+    trial: &Trial,
+    run: &mut FinishedRun,
+    measures: &Measures,
+    verdicts: &mut Vec<Verdict>,
+) {
+    let plan = &*trial.closed;
+    let Some((bounds, most)) = plan.availability.as_ref().and_then(|it| Some((it, it.unavailable_at_most?)))
+    else {
+        return;
+    };
+    let has_steps = || incidents(plan, run).iter().any(|it| matches!(it.origin, Origin::Step(_)));
+    let unseen = outages(bounds, measures).find(|it| {
+        plan.timeline.settle.since(it.from) > most
+            && outlasts_requests(it, plan)
+            && (!it.causes.is_empty() || has_steps())
+    });
+    let Some(outage) = unseen.filter(|_| verdicts.is_empty()) else { return };
+    let mut claim = Topic::Objective.claim("unavailable-at-most", &mut run.figures);
+    if trial.setup.is_drill {
+        claim.add(Finding::Undecided, plan.seed.0, "");
+        verdicts.push(Verdict::unknown(AVAILABILITY.name, format!("requests ended during the outage from {}, so it may have lasted longer than {most}; lengthen `phases.chaos`", outage.from)));
+    } else {
+        claim.exempt(1, "outages that outlasted the requests");
+    }
+}
+
+/// Whether the requests of the chaos phase ended during an outage.
+fn outlasts_requests(outage: &Unavailable, plan: &Plan) -> bool {
+    let later = outage.until + outage.length()..plan.timeline.chaos;
+    outage.from < later.end
+        && outage.ended != GapEnd::Served
+        && plan.operations.iter().all(|it| !later.contains(&it.at))
 }

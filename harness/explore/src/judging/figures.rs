@@ -4,7 +4,7 @@ use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{BoundScope, Bounds, Measures, Scope};
 use stormglass_core::figure::Figure;
 use stormglass_core::time::Duration;
-use stormglass_core::verdict::Verdict;
+use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_plan::plan::Plan;
 use stormglass_subject::history::Outline;
 use stormglass_subject::judge::WITHIN_BOUNDS;
@@ -89,4 +89,13 @@ fn outage_of_one_kind(bounds: &Bounds, measures: &Measures) -> Option<Figure> {
             gap.from
         ))
     })
+}
+
+/// Whether the losses that are certain exceed a bound.
+pub(super) fn exceeds_losses(plan: &Plan, measures: Option<&Result<Measures, Undecided>>) -> bool {
+    let (Some(&Bounds { rpo, lost_writes, .. }), Some(Ok(measures))) = (plan.availability.as_ref(), measures)
+    else {
+        return false;
+    };
+    Bounds { rpo, lost_writes, ..Bounds::default() }.judge_run(measures).violation().is_some()
 }

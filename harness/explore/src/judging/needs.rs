@@ -132,7 +132,11 @@ fn symptoms(trial: &Trial) -> Vec<Symptom> {
 }
 
 fn no_fault(trial: &Trial) -> Needs {
-    let steps = if trial.plan.changes.steps.is_empty() { "" } else { " (an operator's steps remain)" };
+    let steps = if trial.plan.changes.steps.is_empty() && !trial.plan.params.contains_key("change") {
+        ""
+    } else {
+        " (an operator's steps remain)"
+    };
     Needs { hazards: Vec::new(), text: format!("no fault{steps}") }
 }
 

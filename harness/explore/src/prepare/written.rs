@@ -24,7 +24,7 @@ impl Written {
         Written {
             endless_faults: endless.map(|(index, _)| index).collect(),
             has_steady_workload: facts.has_operating_system
-                || !matches!(scenario.workload, Some(Workload::Custom(_))),
+                || !matches!(scenario.workload, Some(Workload::Custom(_) | Workload::Requests(_))),
             weaknesses: weaknesses.filter(|_| scenario.expect.is_ok()).collect(),
         }
     }

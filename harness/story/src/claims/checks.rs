@@ -67,6 +67,10 @@ fn add_selection(claims: &mut Claims, checked: &Checked, named: &[String]) {
 /// Adds the failures that the scenario accepts, and the alerts, which need a tool.
 pub(super) fn add_exemptions(claims: &mut Claims, scenario: &Scenario, tally: &Tally, checked: &Checked) {
     for (name, shown, runs) in checked.known() {
+        for check in checked.checks.keys().filter(|check| shown > 0 && name.contains(&format!(" ({check}, ")))
+        {
+            claims.entry(Topic::Check, check).doubt(Weight::Notable, "a known failure has violated it");
+        }
         let claim = claims.push(Topic::Run, name);
         match shown {
             0 => claim.doubt(

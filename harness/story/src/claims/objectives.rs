@@ -32,8 +32,8 @@ pub(super) fn list(claims: &mut Claims, scenario: &Scenario) {
         (claim.bound, claim.weight) = (Some(format!("≤ {}", time(within))), Weight::Required);
         if !is_on(scenario, "recovers") {
             claim.doubt(
-                Weight::Expected,
-                "nothing judges `recovers-within`, because `checks` turns `recovers` off",
+                Weight::Required,
+                "nothing judges `recovers-within`, because `checks` turns `recovers` off; remove one of them",
             );
         }
     }
@@ -97,7 +97,7 @@ fn add_stated(claims: &mut Claims, name: &str, figure: &Statistics, scenario: &S
     if figure.beyond > 0 {
         claim.doubt(
             Weight::Optional,
-            format!("{} of {} exceeded it", figure.beyond, counted(figure.samples, "samples")),
+            format!("EXCEEDED by {} of {}", figure.beyond, counted(figure.samples, "samples")),
         );
         claim.failure = failure.or(claim.failure);
     }
@@ -107,7 +107,7 @@ fn add_stated(claims: &mut Claims, name: &str, figure: &Statistics, scenario: &S
 fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Option<&Statistics>) {
     let Some(objective) = setting(scenario, key) else { return };
     let is_kept = |it: &Statistics| it.max <= objective.as_secs_f64();
-    if figure.is_some_and(|it| it.at_most.is_some() && (is_kept(it) || it.beyond > 0)) {
+    if figure.is_some_and(|it| it.at_most.is_some_and(|most| it.max <= most || it.beyond > 0)) {
         return;
     }
     let claim = claims.push(Topic::Objective, &format!("params.{key}"));

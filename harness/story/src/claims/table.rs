@@ -65,7 +65,9 @@ impl Claims {
         for (index, (topic, status, noun)) in SHARED.into_iter().enumerate() {
             let is_shared = |row: &Row<'_>| {
                 (row.claim.topic, row.claim.status()) == (topic, status)
-                    && (status == Status::Held || row.claim.weight < Weight::Expected)
+                    && (status == Status::Held
+                        || row.claim.weight
+                            < if topic == Topic::Check { Weight::Notable } else { Weight::Expected })
             };
             if let Some(first) = rows.iter().position(is_shared)
                 && rows[first + 1..].iter().any(is_shared)

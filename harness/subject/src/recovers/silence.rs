@@ -31,7 +31,7 @@ pub(super) struct Silences<'r> {
     /// The requests that are not among those, because a correct system need not serve them.
     not_owed: Vec<Request<'r>>,
     /// When operations succeeded, in order.
-    successes: Vec<Time>,
+    pub(super) successes: Vec<Time>,
     /// The times without a fault, in order. The last one ends with the run.
     calm: Vec<Range<Time>>,
     has_faults: bool,

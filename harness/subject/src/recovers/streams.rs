@@ -23,6 +23,7 @@ pub const EVERY_KIND: &str = "every-kind-recovers";
 pub struct Streams {
     kinds: SortedMap<&'static str, Stream>,
     clients: SortedMap<ClientId, Stream>,
+    pairs: SortedMap<(ClientId, &'static str), Stream>,
     /// The check of the kinds.
     check: &'static str,
     /// Whether enough nodes are left for the system to recover.
@@ -59,10 +60,13 @@ impl Streams {
             promised.unwrap_or(Time::ZERO).max(calm + system.recovers_within(nodes, 0).unwrap_or(patience));
         let longest_wait = silences.longest_answer(plan.timeline.warm_up).unwrap_or(patience) * 2;
         let (mut kinds, mut clients) = (SortedMap::<_, Stream>::new(), SortedMap::<_, Stream>::new());
+        let mut pairs = SortedMap::<_, Stream>::new();
         for &(planned, sent) in &silences.requests {
-            for stream in
-                [kinds.entry(planned.op.kind()).or_default(), clients.entry(planned.client).or_default()]
-            {
+            for stream in [
+                kinds.entry(planned.op.kind()).or_default(),
+                clients.entry(planned.client).or_default(),
+                pairs.entry((planned.client, planned.op.kind())).or_default(),
+            ] {
                 stream.due += usize::from(planned.at >= calm);
                 let Some((id, operation)) = sent.map(|id| (id, outline.operation(id))) else { continue };
                 let sent = operation.invoked.at;
@@ -79,9 +83,13 @@ impl Streams {
                 }
             }
         }
+        for stream in kinds.values_mut().chain(clients.values_mut()).chain(pairs.values_mut()) {
+            stream.forget_common_outage(&silences.successes, outline);
+        }
         Streams {
             kinds,
             clients,
+            pairs,
             check: if system.facts().has_operating_system { EVERY_KIND } else { RECOVERS.name },
             is_owed: run.recovery.as_ref().is_none_or(|it| system.promises_recovery(nodes, it.stopped.len())),
             promised: promised.map(|by| {
@@ -114,7 +122,25 @@ impl Streams {
                     outline,
                 )
             });
-        [kinds.fold(Verdict::Ok, Verdict::and), clients.fold(Verdict::Ok, Verdict::and)]
+        let pairs = self.dead_pairs().filter(|_| self.is_owed).map(|((client, kind), it)| {
+            self.verdict(
+                it,
+                RECOVERS.name,
+                [&format!("the kind {kind} by {client}"), "a client has lost one kind of operation"],
+                outline,
+            )
+        });
+        [kinds.fold(Verdict::Ok, Verdict::and), clients.chain(pairs).fold(Verdict::Ok, Verdict::and)]
+    }
+
+    /// The kinds that fail only for some clients. There are many such streams, so each needs more failures.
+    fn dead_pairs(&self) -> impl Iterator<Item = (&(ClientId, &'static str), &Stream)> {
+        self.pairs.iter().filter(|((_, kind), it)| {
+            it.last_failures.len() >= 2 * FEW
+                && it.is_dead()
+                && !self.kinds[kind].is_dead()
+                && it.successes > 0
+        })
     }
 
     fn verdict(&self, stream: &Stream, check: &str, [name, rule]: [&str; 2], outline: &Outline) -> Verdict {
@@ -162,8 +188,13 @@ impl Streams {
                 _ if stream.is_dead() => claim.lacking(1, "runs in which it failed until the end"),
                 (0, 0) if is_steady => claim.lacking(1, "runs in which none was due"),
                 (0, 0) => claim.exempt(1, "runs in which none was due"),
+                (0, _) if !is_steady && stream.failed == 0 => {
+                    claim.exempt(1, "runs in which none was answered")
+                }
                 (0, _) => claim.lacking(1, "runs in which none succeeded"),
-                (served, _) => claim.judged(served, "successes").exempt(stream.failed, "failures"),
+                (served, _) => claim
+                    .judged(served, "successes")
+                    .exempt(stream.failed, "failures that no promise forbids"),
             };
         }
         if !is_enabled(RECOVERS.name) {
@@ -171,7 +202,11 @@ impl Streams {
         }
         let asking = self.clients.values().filter(|it| it.due > 0);
         let mut claim = Topic::Recovery.claim("each client after the faults", figures);
-        match asking.map(|it| it.served > 0 && !it.is_dead()).min() {
+        match asking
+            .map(|it| it.served > 0 && !it.is_dead())
+            .min()
+            .map(|all| all && self.dead_pairs().next().is_none())
+        {
             None => {}
             Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),
             Some(false) if let Some((finding, seed)) = failure => _ = claim.add(finding, seed, ""),
@@ -203,6 +238,18 @@ impl Stream {
         self.last_failures.push(id);
         self.failed += 1;
         self.late += usize::from(is_late);
+    }
+
+    /// If all requests failed with its last ones, and others succeeded later, then it was only not tried again.
+    fn forget_common_outage(&mut self, successes: &[Time], outline: &Outline) {
+        let [first, .., last] = self.last_failures[..] else { return };
+        let next = successes.get(successes.partition_point(|&at| at <= outline.operation(first).invoked.at));
+        let (first, last) = (outline.operation(first), outline.operation(last));
+        if next.zip(last.completed).is_some_and(|(&next, failed)| {
+            next > failed.at && next.since(failed.at) > failed.at.since(first.invoked.at)
+        }) {
+            self.late = 0;
+        }
     }
 
     /// Whether it ends with more failures than bad luck explains.

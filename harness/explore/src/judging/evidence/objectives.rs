@@ -109,6 +109,10 @@ fn count<'c, 'w>(
     incidents: &[Incident],
 ) -> &'c mut Witness<'w> {
     let (measured, due) = (measures.measured(), &trial.plan.operations);
+    let idle = incidents
+        .iter()
+        .filter(|it| it.span.start >= trial.plan.timeline.chaos && it.span.end <= trial.plan.timeline.settle)
+        .count();
     let shortest = Some(bound.measured.shortest).filter(|it| *it != MeasurementSettings::default().shortest);
     if bound.rto.is_some() && bound.rto < shortest {
         claim.lacking(1, "runs in which `measured.shortest` hides longer outages")
@@ -127,9 +131,12 @@ fn count<'c, 'w>(
     } else if bound.detection.is_some() {
         let losses = measured.failovers.iter().filter(|it| it.cause.is_some());
         claim.judged_or(losses.count(), "losses of a leader", "runs in which no leader was lost")
+    } else if idle > 0 && idle == incidents.len() && trial.setup.is_drill {
+        claim.lacking(1, "runs in which no fault met a request")
     } else {
         claim
             .judged(measured.whole().invoked as usize, "requests")
             .exempt(measures.left_out() as usize, "requests of the start, the end or dead clients")
+            .exempt(idle, "faults that met no request")
     }
 }

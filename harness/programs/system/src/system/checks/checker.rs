@@ -21,8 +21,8 @@ use stormglass_linux::{Exit, Notice, Stream};
 use stormglass_plan::workload::Operations;
 use stormglass_subject::WholeRun;
 
+use super::eventual::without_late_adds;
 use super::system::CheckedSystem;
-use super::workloads::eventual::without_late_adds;
 use crate::system::clients::lines::described;
 use crate::system::clients::results::result_as_json;
 use crate::system::host::errors::with_cure;
@@ -103,7 +103,7 @@ fn lines(run: &WholeRun<'_, impl CheckedSystem>) -> String {
     let (is_eventual, settle) = (run.system.settings().promises.is_eventual, run.plan.timeline.settle);
     let early = is_eventual.then(|| without_late_adds(run.history, settle));
     let all = early.as_ref().unwrap_or(run.history).operations().iter();
-    for one in all.filter(|one| !(is_eventual && one.invoked.at >= settle && one.op.kind() == "add")) {
+    for one in all.take_while(|one| !(is_eventual && one.invoked.at >= settle && one.op.kind() == "add")) {
         let (f, key, value) = described(&one.op);
         let mut event = json!({ "type": "invoke", "f": f, "key": key, "value": value, "process": one.process.0, "time": one.invoked.at.as_nanos() });
         events.push((one.invoked.rank, event.clone()));

@@ -1,7 +1,6 @@
 //! The judges of each workload. Each gives the history the types of an existing checker.
 
 mod banks;
-pub(super) mod eventual;
 mod histories;
 mod logs;
 mod queues;
@@ -28,7 +27,7 @@ use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_l
 
 use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_kind_recovers, final_reads};
 use super::system::CheckedSystem;
-use super::{checker, commands, set_up};
+use super::{checker, commands, eventual, set_up};
 use crate::system::settings::promises::Promises;
 use crate::system::workloads::kind::WorkloadKind;
 use crate::system::workloads::operation::{Operation, Returned};
@@ -228,8 +227,12 @@ fn counter(history: &AnyHistory) -> History<CounterOp, CounterRet> {
 }
 
 fn sum_converges(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
-    let early = eventual::without_zeros(&counter(run.history));
-    Judgement::of_history(renamed(final_sums(&early, 0), CONVERGES), run.history)
+    let all = counter(run.history);
+    let before = eventual::before_zeros(&all)
+        .map(|it| final_sums(&it, 0))
+        .filter(|it| !matches!(it, Verdict::Unknown(_)));
+    let verdict = before.unwrap_or_else(|| final_sums(&eventual::without_zeros(&all), 0));
+    Judgement::of_history(renamed(verdict, CONVERGES), run.history)
 }
 
 /// The acknowledged transactions with an append that the last read of its list lacks.

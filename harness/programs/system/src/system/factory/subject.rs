@@ -154,11 +154,6 @@ impl Subject for AnyWorkload {
             if name != "kv" {
                 scenario.params.insert(WORKLOAD.to_owned(), name.into());
             }
-            if let (Workload::Custom(table), Some(toml::Value::Boolean(true))) =
-                (workload, scenario.params.get(EVENTUAL))
-            {
-                table.insert(EVENTUAL.to_owned(), true.into());
-            }
         }
         if let Some(Workload::Bank(bank)) = &scenario.workload {
             scenario
@@ -172,6 +167,11 @@ impl Subject for AnyWorkload {
             set_up::fit_to_patterns(&mut scenario)?;
         }
         keep_clients_alive(&mut scenario)?;
+        if let (Some(Workload::Custom(table)), Some(toml::Value::Boolean(true))) =
+            (&mut scenario.workload, scenario.params.get(EVENTUAL))
+        {
+            table.insert(EVENTUAL.to_owned(), true.into());
+        }
         AnyWorkload::with_settings(&scenario.params).case(&scenario)
     }
 

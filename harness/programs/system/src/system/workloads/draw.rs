@@ -147,10 +147,12 @@ fn adds_and_reads(
         Operation::ReadSet => Operation::Add { element },
         _ => Operation::Increase { amount: 0 },
     };
-    let late_adds =
-        clients.clone().cycle().zip((unused..).map(late_add)).take(if is_eventual { LATE_ADDS } else { 0 });
-    schedule
-        .last(late_adds.chain(clients.map(|client| (client, read.clone()))).collect::<Vec<_>>().into_iter());
+    let reads = Vec::from_iter(clients.clone().map(|client| (client, read.clone())));
+    let mut last = reads.clone();
+    if is_eventual {
+        last.extend(clients.cycle().zip((unused..).map(late_add)).take(LATE_ADDS).chain(reads));
+    }
+    schedule.last(last.into_iter());
 }
 
 /// Each list in use is a key with the number of its appends. The values of a key are 1, 2, 3, ….

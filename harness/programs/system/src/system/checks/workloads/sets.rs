@@ -10,8 +10,8 @@ use stormglass_judges::sets::{SetGuarantee, set, set_full};
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::{Judgement, WholeRun};
 
-use super::eventual::without_late_adds;
 use super::histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};
+use crate::system::checks::eventual::without_late_adds;
 use crate::system::checks::system::CheckedSystem;
 use crate::system::workloads::operation::{Answer, Operation, Returned};
 
