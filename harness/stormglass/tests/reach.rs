@@ -219,7 +219,7 @@ fn a_sweep_counts_the_runs_that_reach_each_condition_and_names_the_others() {
     );
     assert_eq!((&result["outcome"], &result["figures"]), (&json!("ok"), &Value::Null));
     assert_eq!(result, project.json("2"));
-    let text = project.text(&["run", "cache/storm"]);
+    let text = project.text(&["run", "cache/storm", "--details"]);
     assert!(
         text.lines().any(|line| line.contains("dead code runs") && line.ends_with("NEVER reached")),
         "{text}"

@@ -183,7 +183,7 @@ impl MissingWrites<'_> {
 
 /// Adds the evidence that losses would have been noticed: the keys that were read after an absence, before they were written again.
 pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut Vec<Figure>) {
-    let Some(mut accesses) = writes.accesses() else { return };
+    let Some(mut accesses) = writes.accesses().filter(|all| !all.is_empty()) else { return };
     stormglass_core::numbered::sort_by_number(&mut accesses, |it| it.at.as_nanos());
     let mut keys: NumberMap<Vec<Access>> = NumberMap::new();
     for access in accesses {
@@ -194,13 +194,18 @@ pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut
         }
     }
     let mut counts: SortedMap<String, [usize; 2]> = SortedMap::new();
+    let mut seen = Vec::new();
     for absence in writes.absences() {
+        // What the first one loses, the reads after a later one cannot show.
+        let is_repeated = matches!(absence.origin, Origin::Written(_)) && seen.contains(&absence.origin);
+        let origin = format!("{}{}", absence.origin, if is_repeated { " again" } else { "" });
+        seen.extend((!seen.contains(&absence.origin)).then(|| absence.origin.clone()));
         let Range { start, end } = absence.span;
         // If other nodes have served in the meantime, the return of an empty one can lose their writes too.
         let has_served = || keys.values().flatten().any(|it| start < it.sent && it.at < end);
         let returns = absence.impact == Impact::Down && absence.origin != Origin::Drawn && has_served();
         for (moment, words) in [(start, "")].into_iter().chain(returns.then_some((end, "the end of "))) {
-            let counts = counts.entry(format!("{words}{}", absence.origin)).or_default();
+            let counts = counts.entry(format!("{words}{origin}")).or_default();
             for own in keys.values() {
                 let (before, after) = own.split_at(own.partition_point(|it| it.at <= moment));
                 let next = after.iter().find(|it| it.is_write || it.sent > moment);
@@ -209,10 +214,16 @@ pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut
             }
         }
     }
-    for (origin, [unread, read]) in counts.into_iter().filter(|(_, counts)| *counts != [0, 0]) {
-        Topic::Data
-            .claim(&format!("reads after {origin}"), figures)
-            .judged(read, "keys that were written before")
-            .add(if_unread, unread as u64, "keys overwritten or never read");
+    for (origin, [unread, read]) in counts {
+        let name = format!("reads after {origin}");
+        let mut claim = Topic::Data.claim(&name, figures);
+        match (read, unread) {
+            (0, 0) => claim.exempt(1, "runs without an earlier write"),
+            _ => claim.judged(read, "keys that were written before").add(
+                if_unread,
+                unread as u64,
+                "keys overwritten or never read",
+            ),
+        };
     }
 }

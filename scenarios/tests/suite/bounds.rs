@@ -142,7 +142,7 @@ fn one_run_says_that_its_crash_never_came() {
     };
     for line in ["replay FILE --seed 0", "replay FILE --seed 0 --format html"] {
         let text = written(line, &drill("crash-at-point = { target = 'all', point = 'none' }"), Ok);
-        assert_has(&text, &["NOT FULLY CHECKED", "the crash-at-point of this drill never had an effect"]);
+        assert_has(&text, &["NOT FULLY CHECKED", "the crash of fault[0] never had an effect"]);
         assert!(!written(line, &drill("crash.target = 'one'"), Ok).contains("never had an effect"));
     }
 }

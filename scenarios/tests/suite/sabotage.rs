@@ -141,6 +141,8 @@ impl Bench {
                 "healthy" => {
                     outcome == Outcome::Ok || outcome == Outcome::Unknown && chosen.iter().any(|it| it.thin)
                 }
+                // A store that is still empty has nothing to forget.
+                "forgets" if claims.contains("without an earlier write") => true,
                 _ => outcome != Outcome::Ok,
             };
             (!is_right).then(|| format!("{pair:?}, seed {seed}: {sabotage} is {outcome:?}: {claims}"))

@@ -55,6 +55,10 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
             add_stated(claims, name, figure, scenario);
         }
     }
+    let is_about_losses = |figure: &str| [Measures::RPO, Measures::LOST_WRITES].contains(&figure);
+    if scenario.nemesis.is_some() && !written.iter().any(|it| is_about_losses(it.figure)) {
+        rely_on_drawn_faults(claims);
+    }
     let unread = claims.unjudged(Weight::Required).find(|it| it.topic == Topic::Data).map(Claim::sentence);
     for bound in &written {
         // The written bound has the same exemptions as that of the system.
@@ -65,9 +69,7 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
         if claim.exempt.is_empty() {
             claim.weight = Weight::Required;
         }
-        if let Some(why) =
-            unread.as_ref().filter(|_| [Measures::RPO, Measures::LOST_WRITES].contains(&bound.figure))
-        {
+        if let Some(why) = unread.as_ref().filter(|_| is_about_losses(bound.figure)) {
             claim.worst = None;
             claim.doubt(Weight::Required, why);
         }
@@ -82,6 +84,15 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
             "one kind of operation failed for {}, longer than `rto`, while others succeeded; `unavailable-at-most` with `of = \"each-kind\"` bounds that",
             with_unit(outage.max, Unit::Seconds)
         ));
+    }
+}
+
+/// If reads have followed the drawn faults of a storm, a pass does not also need them after each written one.
+fn rely_on_drawn_faults(claims: &mut Claims) {
+    if claims.find(Topic::Data, "reads after drawn faults").is_some_and(|it| it.status() == Status::Held) {
+        for claim in claims.0.iter_mut().filter(|it| it.topic == Topic::Data) {
+            claim.weight = claim.weight.min(Weight::Expected);
+        }
     }
 }
 
@@ -110,13 +121,19 @@ fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Opti
     if figure.is_some_and(|it| it.at_most.is_some_and(|most| it.max <= most || it.beyond > 0)) {
         return;
     }
+    // An operator may ask for an older state on purpose.
+    let weight = match (is_strict(scenario), scenario.open().is_ok_and(|it| it.changes.steps.is_empty())) {
+        (true, true) => Weight::Required,
+        (true, false) => Weight::Expected,
+        (false, _) => Weight::Notable,
+    };
     let claim = claims.push(Topic::Objective, &format!("params.{key}"));
     claim.bound = Some(format!("≤ {}", time(objective)));
     let Some(figure) = figure else { return claim.doubt(Weight::Optional, "no run has measured it") };
     claim.judge(figure.samples, "samples").worst = Some(with_unit(figure.max, figure.unit));
     if !is_kept(figure) {
         claim.doubt(
-            if is_strict(scenario) { Weight::Required } else { Weight::Notable },
+            weight,
             format!("`params.{key}` is exceeded, but bounds nothing with these settings; write the objective as `availability.{key}`"),
         );
     }
