@@ -78,7 +78,8 @@ fn a_printed_figure_beyond_its_bound_does_not_pass(drill: &Drill, seed: u64) -> 
     std::fs::write(&file, drill.scenario()).unwrap();
     let seeds = format!("{seed}..{}", seed + 1);
     let (text, status) =
-        stormglass(&["run", file.to_str().unwrap(), "--seeds", &seeds, "--no-shrink", "-j1"]).unwrap();
+        stormglass(&["run", file.to_str().unwrap(), "--seeds", &seeds, "--no-shrink", "-j1", "--details"])
+            .unwrap();
     let table =
         text.lines().skip_while(|line| !line.starts_with("figures of")).take_while(|line| !line.is_empty());
     let mut bounded = 0;

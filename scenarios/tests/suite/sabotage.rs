@@ -158,7 +158,7 @@ fn check(subject: &'static str, every: u64) {
     let is_drawn = |seed: u64| (seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32).is_multiple_of(every);
     let sample = Vec::from_iter((first..).zip(bench.pairs()).filter(|(seed, _)| is_drawn(*seed)));
     let mistakes = Vec::from_iter(sample.iter().flat_map(|&(seed, pair)| bench.mistakes(pair, Seed(seed))));
-    println!("{subject}: {} pairs", sample.len());
+
     assert!(sample.len() >= 8 && mistakes.is_empty(), "{}", mistakes.join("\n"));
 }
 

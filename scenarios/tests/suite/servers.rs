@@ -129,13 +129,15 @@ fn servers_in_python_and_node_pass_a_storm() {
 #[test]
 #[ignore = "needs Redis: just servers-test"]
 fn a_loss_that_later_writes_hide_does_not_pass() {
+    let folder = tempdir().unwrap();
+    crate::installed::run(&folder, "unpack debian:redis-server", 0);
     for (drill, reason) in [
         ("wrong-file.toml", "so more than 200 may be lost"),
         ("one-key.toml --seeds 1", "use more `workload.kv.keys`"),
-        ("second-loss.toml --seeds 2..3", "nothing judged `reads after fault[1]`"),
+        ("second-loss.toml --seeds 2..3", "reads after fault[1]"),
     ] {
-        let line = format!("run {}/claims/{drill} --set program.redis.packages=[]", crate::verdicts::INPUTS);
-        let report = run(&tempdir().unwrap(), DEBIAN, &line, 3);
+        let line = format!("run {}/claims/{drill}", crate::verdicts::INPUTS);
+        let report = crate::installed::run(&folder, &line, 3);
         assert!(report.contains(reason), "{report}");
     }
 }

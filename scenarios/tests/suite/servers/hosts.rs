@@ -138,5 +138,5 @@ fn a_failover_by_dns_is_as_slow_as_its_ttl() {
     run(&folder, "run dns/failover --seeds 1..2 --no-shrink", 0);
     let longer =
         run(&folder, "run dns/failover --seeds 1..2 --no-shrink --set program.authority.env.TTL=\"19\"", 1);
-    assert!(longer.contains("RTO"), "{longer}");
+    assert!(longer.contains("VIOLATED  rto ≤"), "{longer}");
 }
