@@ -63,7 +63,7 @@ fn without_unwind_tables_symbols_give_the_places_or_the_sweep_warns() {
         (format!("run storm.toml --no-shrink {SHORT} {fault}"), "-fno-asynchronous-unwind-tables");
     let text = run(&built_with("store.c", &[flag]), &format!("{line} --seeds 4 {RACY}"), 1);
     assert!(!text.contains("misses most code"), "{text}");
-    let text = run(&built_with("store.c", &[flag, "-s"]), &format!("{line} --seeds 1"), 0);
+    let text = run(&built_with("store.c", &[flag, "-s"]), &format!("{line} --seeds 1 --details"), 0);
     assert!(text.contains("misses most code of store") && !text.contains("functions of store"), "{text}");
 }
 

@@ -57,7 +57,7 @@ fn copies_of_every_server_continue_like_the_original() {
 fn blame_names_the_fault_that_a_failure_needs() {
     let folder = tempdir().unwrap();
     for (name, seed, fault) in
-        [("etcd/known-lost-write", 39, "crash"), ("redis-sentinel/bug-default-limits", 0, "isolate")]
+        [("etcd/known-lost-write", 5, "crash"), ("redis-sentinel/bug-default-limits", 0, "isolate")]
     {
         run(&folder, &format!("unpack {name}"), 0);
         let page = run(&folder, &format!("blame {name} --seed {seed}"), 1);

@@ -33,7 +33,10 @@ fn twice(folder: &TempDir, program: &str, arguments: &[&str]) -> String {
 
 fn gdb(folder: &TempDir, replay: &str, commands: &[&str]) -> String {
     let target = format!("target remote | '{STORMGLASS}' replay {replay} --gdb");
-    let commands = [&target[..]].into_iter().chain(commands.iter().copied()).flat_map(|it| ["-ex", it]);
+    let commands = ["set remotetimeout 600", &target[..]]
+        .into_iter()
+        .chain(commands.iter().copied())
+        .flat_map(|it| ["-ex", it]);
     twice(folder, "gdb", &["-q", "-nx", "-batch"].into_iter().chain(commands).collect::<Vec<_>>())
 }
 
