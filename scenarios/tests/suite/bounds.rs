@@ -130,7 +130,7 @@ fn a_harmless_fault_does_not_hide_a_crash_that_never_came() {
     let faults =
         fault("crash-at-point = { target = 'all', point = 'none' }") + &fault("duplicate.rate = 0.1");
     let text = changed("run deployment/zone-loss", "", &faults, Undecided);
-    assert_has(&text, &["the crash of fault[0] never had an effect"]);
+    assert_has(&text, &["the crash-at-point of this drill never had an effect"]);
 }
 
 #[test]
