@@ -23,7 +23,7 @@ pub use reference::{EnvFile, Form, Reference, Sources};
 use values::Values;
 pub use values::environment;
 
-/// The key of the [`Origins`] in `params`.
+/// The key of the `Origins` in `params`.
 pub const KEY: &str = "variables";
 const GROUPS: &str = "program";
 
