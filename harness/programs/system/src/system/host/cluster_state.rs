@@ -22,7 +22,7 @@ pub(crate) struct ClusterState {
     pub(crate) assertions: Assertions,
     pub(crate) starts: Starts,
     reached: BTreeMap<NodeId, Reached>,
-    /// What the healthy starts of each host have wanted in vain. It outlasts a loss of power.
+    /// What the healthy starts of each host looked for and did not find. It outlasts a loss of power.
     pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,
     /// Whether a program has said that the set-up is complete.
     pub(crate) is_signalled: bool,

@@ -59,13 +59,13 @@ impl ProgramNode {
         let evidence = self.host.take_evidence();
         if meaning == Meaning::FailedStart {
             self.service.stage = Stage::Stopped;
-            let cure = if self.has_left_processes(&incarnation) {
+            let hint = if self.has_left_processes(&incarnation) {
                 "; its container ends with it, so the server must stay in the foreground"
             } else {
                 ""
             };
             return self.host.fail(
-                format!("the program of `{}` cannot start: {what}{cure}\n{}", group.name, evidence.text()),
+                format!("the program of `{}` cannot start: {what}{hint}\n{}", group.name, evidence.text()),
                 cx,
             );
         }
