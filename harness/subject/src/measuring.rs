@@ -11,7 +11,7 @@ use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, Operation, OperationId};
 use stormglass_core::id::{Address, ClientId};
 use stormglass_core::sorted::SortedMap;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::Undecided;
 use stormglass_plan::engine::InjectedFault;
@@ -170,20 +170,54 @@ impl FinishedRun {
 pub const CUT_OFF: &str = "waits of clients that a fault stopped or cut off";
 
 /// The longest wait of a client behind a `wan-cut`. Such a client still asks, and its own region could serve it.
+/// No design can do that while a `region-outage` has hit that region too, so this time is left out.
 #[must_use]
 pub fn cut_off_figure(plan: &Plan, run: &FinishedRun, measures: &Measures) -> Option<Figure> {
     let cluster = std::cell::LazyCell::new(|| plan.placed_cluster());
-    let waits = cut_off_waits(measures).iter().filter(|wait| {
-        run.injected_faults.iter().any(|injected| {
-            let (fault, span) = (&plan.faults[injected.fault].inject, span_of(injected, Time::MAX));
-            matches!(fault, Fault::WanCut(_))
-                && span.start < wait.span.end
-                && span.end > wait.span.start
-                && cut_off(fault, &plan.disturbance(injected), injected, &cluster).contains(&wait.client)
-        })
+    let waits = cut_off_waits(measures).iter().filter_map(|wait| {
+        let region = cluster.place_of(wait.client.into()).region;
+        let (mut cuts, mut outages) = (Vec::new(), Vec::new());
+        for injected in &run.injected_faults {
+            let fault = &plan.faults[injected.fault].inject;
+            let Some(span) = overlap(&span_of(injected, Time::MAX), &wait.span) else { continue };
+            let mut regions =
+                injected.on.iter().map(|&index| cluster.place_of(cluster.address_at(index)).region);
+            match fault {
+                Fault::WanCut(_)
+                    if cut_off(fault, &plan.disturbance(injected), injected, &cluster)
+                        .contains(&wait.client) =>
+                {
+                    cuts.push(span);
+                }
+                Fault::RegionOutage(_) if regions.any(|it| it == region) => outages.push(span),
+                _ => {}
+            }
+        }
+        let both = cuts.iter().flat_map(|cut| outages.iter().filter_map(|outage| overlap(cut, outage)));
+        (!cuts.is_empty()).then(|| (wait, covered(both.collect())))
     });
-    let longest = measures.recovery_figure(waits.max_by_key(|wait| wait.length())?);
-    Some(Figure { name: format!("{}clients behind a cut", Measures::RTO_OF), ..longest })
+    let (wait, hopeless) = waits.max_by_key(|&(wait, hopeless)| wait.length() - hopeless)?;
+    let mut about = measures.recovery_figure(wait).about;
+    if hopeless > Duration::ZERO {
+        about = format!("{about}; without {} in which its region was also down", hopeless.rounded());
+    }
+    Some(
+        Figure::time(&format!("{}clients behind a cut", Measures::RTO_OF), wait.length() - hopeless)
+            .about(about),
+    )
+}
+
+fn overlap(one: &Range<Time>, other: &Range<Time>) -> Option<Range<Time>> {
+    Some(one.start.max(other.start)..one.end.min(other.end)).filter(|both| !both.is_empty())
+}
+
+/// The time that lies in any of the spans.
+fn covered(mut spans: Vec<Range<Time>>) -> Duration {
+    stormglass_core::numbered::sort_by_number(&mut spans, |it| it.start.as_nanos());
+    let add = |(sum, reached): (Duration, Time), it: &Range<Time>| {
+        (sum + it.end.max(reached).since(it.start.max(reached)), it.end.max(reached))
+    };
+    spans.iter().fold((Duration::ZERO, Time::ZERO), add).0
 }
 
 /// The time in which a fault was active.

@@ -59,6 +59,17 @@ fn clients_behind_a_cut_have_a_recovery_time() {
 }
 
 #[test]
+fn a_client_is_owed_nothing_while_its_region_is_both_cut_off_and_down() {
+    let drill = |lasts: &str| {
+        format!(
+            "{INPUTS}/claims/cut.toml --set fault=[{{at='5min',lasts='10min',inject.wan-cut.region='east'}},{{at='6min',lasts='{lasts}',inject.region-outage.region='east'}}]"
+        )
+    };
+    run(&drill("9min"), 0);
+    assert!(run(&drill("2min"), 3).contains("at worst 7min"));
+}
+
+#[test]
 fn the_end_of_a_phase_is_no_recovery() {
     let line = format!("{INPUTS}/claims/no-failover.toml");
     assert!(run(&line, 3).contains("the service did not return while fault[0] lasted"));
