@@ -211,10 +211,10 @@ drills count="2000" first="0":
     cargo test -q --workspace --test suite --no-run
     printf '%s\n' {{first}}..$(({{first}} + {{count}} / 2)) $(({{first}} + {{count}} / 2))..$(({{first}} + {{count}})) | xargs -P2 -I SEEDS env STORMGLASS_DRILLS=SEEDS cargo test -q --workspace --test suite -- --ignored generated_drills_keep
 
-# Sabotages a model and a program under all pairs of the options that affect judging. Each pair has a seed of its own, from `first` on.
+# Sabotages a model and a program under all pairs of the options that affect judging. Each pair has a seed of its own, from `first` on. A part is `model`, or one of `program_1` to `program_4`.
 [group('test')]
-sabotage first="0":
-    STORMGLASS_SABOTAGE_SEED={{first}} cargo test -q --workspace --test suite -- --ignored sabotage::all_pairs
+sabotage first="0" part="":
+    STORMGLASS_SABOTAGE_SEED={{first}} cargo test -q --workspace --test suite -- --ignored sabotage::all_pairs_of_the_{{part}}
 
 # Checks every judge against a brute-force oracle on this many small random histories per model, and the specialized algorithms against the general search on a twentieth as many larger ones.
 [group('test')]

@@ -75,7 +75,7 @@ def steps(seeds: str, drills: range) -> list[Step]:
             Step(f"drills/{number}", f"just drills {len(half)} {half.start}", f"--drills {drills.start}..{drills.stop}")
             for number, half in enumerate(halves, 1)
         ),
-        Step("sabotage", "just sabotage"),
+        *parts("sabotage", "just sabotage 0 {}", ["model", *(f"program_{part}" for part in range(1, 5))]),
         *parts("servers", "just servers-all '{}'", SERVERS),
         Step("unpacking", UNPACKING),
         Step("known-programs/servers", "just known-servers"),

@@ -114,16 +114,22 @@ impl Bench {
         ))
     }
 
-    /// Describes each wrong result of a pair.
-    fn mistakes(&self, pair: [&String; 2], seed: Seed) -> Vec<String> {
+    fn scenario(&self, chosen: &[&Variant]) -> Table {
         let bases = ["both", self.subject].map(|name| &self.options.base[name]);
-        let chosen = Vec::from_iter(BTreeSet::from(pair).into_iter().map(|name| &self.options.option[name]));
         let mut scenario = Table::new();
-        bases.iter().chain(&chosen).for_each(|it| merge(&mut scenario, &it.set));
+        bases.iter().chain(chosen).for_each(|it| merge(&mut scenario, &it.set));
         // The options change the one fault as a table.
         if let Some(fault) = scenario.get_mut("fault") {
             *fault = Value::Array(vec![fault.clone()]);
         }
+        scenario
+    }
+
+    /// Describes each wrong result of a pair.
+    fn mistakes(&self, pair: [&String; 2], seed: Seed) -> Vec<String> {
+        let bases = ["both", self.subject].map(|name| &self.options.base[name]);
+        let chosen = Vec::from_iter(BTreeSet::from(pair).into_iter().map(|name| &self.options.option[name]));
+        let scenario = self.scenario(&chosen);
         let is_claimed = |sabotage: &&str| {
             let says = |all: &[&Variant], list: fn(&Variant) -> &Vec<String>| {
                 all.iter().flat_map(|it| list(it)).any(|it| it == sabotage)
@@ -151,11 +157,11 @@ impl Bench {
     }
 }
 
-/// Runs one of `every` pairs. Each has its own seed, which `STORMGLASS_SABOTAGE_SEED` shifts, and which also draws the sample.
-fn check(subject: &'static str, every: u64) {
+/// Runs one `part` of the pairs. Each has its own seed, which `STORMGLASS_SABOTAGE_SEED` shifts, and which also decides its part.
+fn check(subject: &'static str, part: u64, parts: u64) {
     let bench = Bench::new(subject);
     let first: u64 = std::env::var("STORMGLASS_SABOTAGE_SEED").map_or(0, |seed| seed.parse().unwrap());
-    let is_drawn = |seed: u64| (seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32).is_multiple_of(every);
+    let is_drawn = |seed: u64| (seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) % parts == part;
     let sample = Vec::from_iter((first..).zip(bench.pairs()).filter(|(seed, _)| is_drawn(*seed)));
     let mistakes = Vec::from_iter(sample.iter().flat_map(|&(seed, pair)| bench.mistakes(pair, Seed(seed))));
 
@@ -164,25 +170,59 @@ fn check(subject: &'static str, every: u64) {
 
 #[test]
 fn a_sabotaged_model_never_passes() {
-    check("model", 8);
+    check("model", 0, 8);
 }
 
 #[test]
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 fn a_sabotaged_program_never_passes() {
-    check("program", 128);
+    check("program", 0, 128);
 }
 
 #[test]
 #[ignore = "all pairs: just sabotage"]
 fn all_pairs_of_the_model() {
-    check("model", 1);
+    check("model", 0, 1);
 }
 
 #[test]
 #[ignore = "all pairs: just sabotage"]
-fn all_pairs_of_the_program() {
-    check("program", 1);
+fn all_pairs_of_the_program_1() {
+    check("program", 0, 4);
+}
+
+#[test]
+#[ignore = "all pairs: just sabotage"]
+fn all_pairs_of_the_program_2() {
+    check("program", 1, 4);
+}
+
+#[test]
+#[ignore = "all pairs: just sabotage"]
+fn all_pairs_of_the_program_3() {
+    check("program", 2, 4);
+}
+
+#[test]
+#[ignore = "all pairs: just sabotage"]
+fn all_pairs_of_the_program_4() {
+    check("program", 3, 4);
+}
+
+#[test]
+fn one_client_that_never_writes_again_does_not_pass() {
+    let bench = Bench::new("model");
+    // In the short phase, that client often tries no write.
+    for finish in ["3s", "300ms"] {
+        let mut scenario = bench.scenario(&[]);
+        scenario["phases"]["chaos"] = "12s".into();
+        scenario["phases"]["settle"] = "5s".into();
+        scenario["phases"]["finish"] = finish.into();
+        for seed in (0..16).map(Seed) {
+            let (outcome, claims) = bench.run(&scenario, "one-client-never-writes", seed).unwrap();
+            assert_ne!(outcome, Outcome::Ok, "{finish}, seed {seed}: {claims}");
+        }
+    }
 }
 
 #[test]

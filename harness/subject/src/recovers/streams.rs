@@ -122,24 +122,26 @@ impl Streams {
                     outline,
                 )
             });
-        let pairs = self.dead_pairs().filter(|_| self.is_owed).map(|((client, kind), it)| {
-            self.verdict(
-                it,
-                RECOVERS.name,
-                [&format!("the kind {kind} by {client}"), "a client has lost one kind of operation"],
-                outline,
-            )
-        });
+        let pairs = self.lost_pairs().filter(|(_, it)| is_suspect(it) && it.successes > 0).map(
+            |((client, kind), it)| {
+                self.verdict(
+                    it,
+                    RECOVERS.name,
+                    [&format!("the kind {kind} by {client}"), "a client has lost one kind of operation"],
+                    outline,
+                )
+            },
+        );
         [kinds.fold(Verdict::Ok, Verdict::and), clients.chain(pairs).fold(Verdict::Ok, Verdict::and)]
     }
 
-    /// The kinds that fail only for some clients. There are many such streams, so each needs more failures.
-    fn dead_pairs(&self) -> impl Iterator<Item = (&(ClientId, &'static str), &Stream)> {
+    /// The kinds that fail until the end, but only for some clients. These may not have tried them after the time to recover.
+    fn lost_pairs(&self) -> impl Iterator<Item = (&(ClientId, &'static str), &Stream)> {
         self.pairs.iter().filter(|((_, kind), it)| {
+            // There are many such streams, so each needs more failures.
             it.last_failures.len() >= 2 * FEW
-                && it.is_dead()
+                && (it.served == 0 || it.is_dead())
                 && !self.kinds[kind].is_dead()
-                && it.successes > 0
         })
     }
 
@@ -205,13 +207,17 @@ impl Streams {
         match asking
             .map(|it| it.served > 0 && !it.is_dead())
             .min()
-            .map(|all| all && self.dead_pairs().next().is_none())
+            .map(|all| all && self.lost_pairs().next().is_none())
         {
             None => {}
             Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),
             Some(false) if let Some((finding, seed)) = failure => _ = claim.add(finding, seed, ""),
             Some(are_served) => {
-                _ = claim.judged_or(are_served.into(), "runs", "runs in which one was not served");
+                _ = claim.judged_or(
+                    are_served.into(),
+                    "runs",
+                    "runs in which one was not served, or not with each kind",
+                );
             }
         }
         let mut claim = Topic::Objective.claim("recovers-within", figures);

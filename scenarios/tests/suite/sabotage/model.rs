@@ -55,7 +55,8 @@ impl Node<Service> for Server {
             Packet::Request(client, ..)
                 if has("dead") || has("cuts-off-a-client") && client == ClientId(1) => {}
             Packet::Request(client, id, op) => {
-                let is_allowed = matches!(op, KvOp::Read { .. }) || !has("never-writes");
+                let is_allowed = matches!(op, KvOp::Read { .. })
+                    || !(has("never-writes") || has("one-client-never-writes") && client == ClientId(1));
                 let result = self
                     .answered
                     .entry((client, id))
