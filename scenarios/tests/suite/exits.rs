@@ -94,3 +94,19 @@ fn a_full_disk_hides_no_line() {
 fn the_reset_of_an_idle_connection_is_an_effect() {
     assert!(!changed("idle-reset", &[], 0).contains("never had an effect"));
 }
+
+#[test]
+fn a_thread_that_an_exception_has_ended_is_reported() {
+    let thread = ("[][3]", "import threading; threading.Thread(target=lambda: [][3]).start()");
+    assert!(changed("index-error-with-restart", &[thread], 0).contains("its message: IndexError"));
+    let handled = ("[][3]", "try: [][3]\n    except IndexError: import traceback; traceback.print_exc()");
+    assert!(!changed("index-error-with-restart", &[handled], 0).contains("IndexError"));
+}
+
+#[test]
+fn a_node_that_only_listens_after_its_restart_is_reported() {
+    let warning = "nothing shows that `app` works after a restart";
+    assert!(changed("deaf-after-restart", &[], 0).contains(warning));
+    assert!(changed("deaf-after-restart", &[("everything", "nothing")], 0).contains(warning));
+    assert!(!changed("deaf-after-restart", &[("time.sleep(999)", "pass")], 0).contains(warning));
+}

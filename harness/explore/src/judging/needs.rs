@@ -2,9 +2,6 @@
 //!
 //! An assumption is not needed if the same failure occurs without it, in the same plan or in one of a few neighbours. The search then continues from
 //! that plan. It removes disk errors and power losses together, then each of them, then each setting of a harsh disk, and at last all faults.
-//!
-//! So a failure has been seen without everything that is not named. The opposite is only likely: a failure that depends on a rare schedule can
-//! vanish together with a fault that is not its cause. A minimized plan has no such faults.
 
 use std::sync::Arc;
 

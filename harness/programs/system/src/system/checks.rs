@@ -4,6 +4,7 @@ mod assertions;
 mod changes;
 mod checker;
 mod commands;
+mod dead_threads;
 mod eventual;
 mod excused_exits;
 mod excuses;

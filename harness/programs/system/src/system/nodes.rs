@@ -147,6 +147,11 @@ impl ProgramNode {
         !self.service.incarnation.ports.is_empty() && self.host.listening_ports().is_empty()
     }
 
+    /// Whether it has sent data before its last start, and has shown no sign of life since.
+    pub(crate) fn has_fallen_silent(&self) -> bool {
+        self.host.has_fallen_silent() && !self.service.incarnation.was_healthy
+    }
+
     pub(crate) fn connections_with(&self, peer: Address) -> usize {
         self.host.machine().map_or(0, |machine| connections_with(machine, ip_of(peer)))
     }
@@ -284,7 +289,7 @@ impl ProgramNode {
 
 impl<S: HostSystem> Node<S> for ProgramNode {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
-        self.host.recall_healthy_starts(&self.member, cx);
+        self.host.recall_earlier_starts(&self.member, cx);
         self.join(cx);
         (self.service.exits, self.service.restarts) = ((0, 0), 0);
         self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;

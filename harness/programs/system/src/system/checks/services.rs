@@ -1,9 +1,9 @@
-//! Counts for each service the members that run at the end, or the jobs that have finished, and collects its excused exits.
+//! Counts for each service the members that run at the end, or the jobs that have finished, and collects its excused exits and its dead threads.
 //!
 //! Any other member is counted as excused. `keeps-running`, `becomes-ready` and `service-recovers` let a run with such a member pass only if a fault
 //! has damaged its disk, if it is restarting after a fault, a change or an allowed exit, or if `checks` turns them off.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use stormglass_core::coverage::Coverage;
@@ -15,6 +15,7 @@ use stormglass_explore::report::WARNED;
 use stormglass_files::programs::Dependency;
 use stormglass_subject::internal::{SERVICE_JOBS, SERVICE_MEMBERS};
 
+use super::dead_threads::DeadThreads;
 use super::excused_exits::ExcusedExits;
 use super::excuses::Excuses;
 use super::system::CheckedSystem;
@@ -29,7 +30,10 @@ pub(super) struct Services {
     settings: Arc<SystemSettings>,
     excuses: Excuses,
     exits: ExcusedExits,
+    threads: DeadThreads,
     finished: BTreeSet<NodeId>,
+    /// How often each node has become ready.
+    starts: BTreeMap<NodeId, u32>,
     counts: Vec<Figure>,
 }
 
@@ -39,7 +43,9 @@ impl Services {
             settings: settings.clone(),
             excuses: Excuses::new(),
             exits: ExcusedExits::default(),
+            threads: DeadThreads::default(),
             finished: BTreeSet::new(),
+            starts: BTreeMap::new(),
             counts: Vec::new(),
         }
     }
@@ -59,6 +65,10 @@ impl Services {
         if matches!(event, Event::Finished) || excuse == Some(Excuse::RepeatedJob) {
             self.finished.insert(node);
         }
+        if matches!(event, Event::Ready) {
+            *self.starts.entry(node).or_default() += 1;
+        }
+        self.threads.observe(at, node, event);
         let excused = excuse.map(|it| (self.settings.groups[self.layout(world).position(node).0].name, it));
         self.exits.observe(node.into(), event, excused);
     }
@@ -80,6 +90,19 @@ impl Services {
                     false if !is_awaited => members.count(world.node(*id).is_some_and(runs)),
                     has_finished => jobs.count(has_finished),
                 };
+            }
+            for &id in layout.nodes_of(index) {
+                self.threads.add_to(id, group.name, &mut self.counts);
+                let Some(node) = world.node(id).filter(|node| runs(node)) else { continue };
+                let is_silent = node.has_fallen_silent();
+                if is_silent || self.starts.get(&id) > Some(&1) {
+                    let text = format!(
+                        "nothing shows that `{}` works after a restart; {id} has sent no data since, so add a health check, or let clients ask it",
+                        group.name
+                    );
+                    Coverage::new(WARNED, (!is_silent).into(), is_silent.into())
+                        .add_to(&text, &mut self.counts);
+                }
             }
             for counts in [members, jobs].into_iter().filter(|it| it.judged + it.excused > 0) {
                 counts.add_to(&format!("service {}", group.name), &mut self.counts);

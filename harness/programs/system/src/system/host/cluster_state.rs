@@ -3,7 +3,7 @@
 //! The *set-up* ends when all nodes have been ready or have finished, and the commands in `once-ready` have run. With test commands, it ends when a
 //! program has said so and the command `first_` has run. Containers then sync their disks, as if they had run for a while.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::commons::{Commons, State};
 use stormglass_core::id::{Address, NodeId};
@@ -24,6 +24,8 @@ pub(crate) struct ClusterState {
     reached: BTreeMap<NodeId, Reached>,
     /// What the healthy starts of each host looked for and did not find. It outlasts a loss of power.
     pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,
+    /// The hosts that have sent data at any time.
+    pub(crate) senders: BTreeSet<Address>,
     /// Whether a program has said that the set-up is complete.
     pub(crate) is_signalled: bool,
     pub(crate) is_set_up: bool,

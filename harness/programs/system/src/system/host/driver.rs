@@ -52,6 +52,7 @@ pub(crate) struct HostDriver {
     unfinished: BTreeMap<Writer, Vec<u8>>,
     log: Log,
     lines: u64,
+    sent: Sent,
     pub(crate) asserted: assertions::Reader,
     /// A command of the user who looks inside.
     pub(crate) shell: Option<ShellSession>,
@@ -71,6 +72,15 @@ impl Clone for HostDriver {
             ..*self
         }
     }
+}
+
+/// When the host has last sent data to another one.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Sent {
+    #[default]
+    Never,
+    BeforeStart,
+    SinceStart,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -216,6 +226,7 @@ impl HostDriver {
         let harmless = self.log.harmless.take();
         (self.unfinished, self.log) = Default::default();
         self.log.harmless = harmless;
+        self.sent = self.sent.min(Sent::BeforeStart);
         self.machine.iter_mut().for_each(Machine::forget_obstacles);
         evidence
     }
@@ -226,11 +237,19 @@ impl HostDriver {
         let new = self.machine.iter().flat_map(Machine::obstacles).filter(|it| !harmless.contains(it));
         harmless.extend(Vec::from_iter(new.cloned()));
         self.machine.iter_mut().for_each(Machine::forget_obstacles);
-        self.recall_healthy_starts(member, cx);
+        self.recall_earlier_starts(member, cx);
     }
 
-    pub(crate) fn recall_healthy_starts(&mut self, member: &Member, cx: &mut Cx<'_>) {
+    pub(crate) fn recall_earlier_starts(&mut self, member: &Member, cx: &mut Cx<'_>) {
         self.log.harmless = ClusterState::of(cx).harmless.get(&member.address).cloned();
+        if ClusterState::of(cx).senders.contains(&member.address) {
+            self.sent = self.sent.max(Sent::BeforeStart);
+        }
+    }
+
+    /// Whether its program has sent data before its last start, and none since.
+    pub(crate) fn has_fallen_silent(&self) -> bool {
+        self.sent == Sent::BeforeStart
     }
 
     /// The evidence for a crash that the program survives.
@@ -277,7 +296,13 @@ impl HostDriver {
         out: &mut Vec<ProcessEvent>,
     ) {
         match notice {
-            Notice::Send(to, packet) => send(to, packet, member, cx),
+            Notice::Send(to, packet) => {
+                if self.sent != Sent::SinceStart && packet.has_data() {
+                    self.sent = Sent::SinceStart;
+                    ClusterState::of(cx).senders.insert(member.address);
+                }
+                send(to, packet, member, cx);
+            }
             _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
             Notice::Stack(stack) => self.log.stack = Some(stack),
             Notice::Output(job, stream, bytes) => {

@@ -1,19 +1,7 @@
 //! Decides what the exit of a process means.
 //!
 //! A host collects the facts, and acts on their meaning. It does not know the faults of its disk, so a monitor adds those and asks again for the verdict.
-//!
-//! | the end of the process | a recent disk error excuses it | `restart` excuses it | a line of `may-exit` excuses it |
-//! |---|---|---|---|
-//! | a status, or an uncaught error of a connection | yes | yes | yes |
-//! | another uncaught exception | yes | during the set-up, or after a fault, a change or another node's exit | yes |
-//! | a panic, a failed assertion, `SIGABRT` | yes | no | if it is among the last lines |
-//! | a programming error, such as an index out of bounds | no | no | if it is part of the report |
-//! | `SIGSEGV`, `SIGBUS`, `SIGILL`, `SIGFPE` | no | no | no |
-//!
-//! A status in `may-exit` and a disk that a fault has damaged excuse every exit. The report names each excused exit, with its reason and its last line.
-//!
-//! A disk error is recent for 5 seconds, not counting faults that hold the node up. It stays so while the program has not become ready, if the last
-//! lines name the error, and for the 10 seconds in which a program may stop after the error has ended one of its processes.
+//! `docs/reference/exits.md` has the rules.
 
 use stormglass_core::time::Time;
 use stormglass_files::programs::Restart;

@@ -1,18 +1,7 @@
 //! Reads the report that a runtime prints when an exception or a panic ends a program.
 //!
 //! A report is known by its whole form and by the status of the exit. The same words in another line mean nothing.
-//!
-//! | runtime | form | programming errors |
-//! |---|---|---|
-//! | Python | `Traceback`, frames, and a type | the built-in types for wrong indexes, keys, names, types, values and arithmetic |
-//! | Java | a type, and frames | the same in `java.lang` and `java.util`, also as the cause of another exception |
-//! | Node.js | a type, and frames | `TypeError`, `RangeError` and `ReferenceError` without a cause |
-//! | Ruby | a place, a message, and a type in parentheses | as in Python |
-//! | Go | `panic:` or `fatal error:` | those of the runtime |
-//! | Rust | `thread … panicked at` | those of indexes, arithmetic, borrows, `None` and unreachable code |
-//! | C and C++ | the last line before `SIGABRT` | `std::logic_error` and its kin, and a corrupt heap or stack |
-//!
-//! An exception that a program has caught and printed counts only if it is a programming error, and the program fails at once without another line.
+//! `docs/reference/exits.md` lists the forms.
 
 use stormglass_linux::Exit;
 use stormglass_linux::net::Errno;

@@ -1,0 +1,129 @@
+//! Warns of threads and tasks that an uncaught exception has ended, while their program went on.
+
+use std::collections::BTreeMap;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::NodeId;
+use stormglass_core::time::{Duration, Time};
+use stormglass_explore::report::WARNED;
+
+use super::excused_exits::without_numbers;
+use crate::system::host::event::Event;
+use crate::system::output::text::excerpt;
+
+/// If the program exits within this time, the report of that exit tells the story.
+const BEFORE_EXIT: Duration = Duration::from_secs(1);
+/// A run reports this many different messages of a node.
+const MOST_MESSAGES: usize = 4;
+
+/// Where a report has its message.
+#[derive(Clone, Copy)]
+enum Message {
+    InFirstLine,
+    InNextLine,
+    AfterTraceback,
+    AfterFrames,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct DeadThreads {
+    /// The reports whose messages are still to come.
+    open: BTreeMap<NodeId, (Time, Message)>,
+    /// When each message first appeared.
+    messages: BTreeMap<NodeId, BTreeMap<String, Time>>,
+}
+
+impl DeadThreads {
+    pub(super) fn observe(&mut self, at: Time, node: NodeId, event: &Event) {
+        match event {
+            Event::Output(line) => self.read(at, node, line),
+            Event::Exited { .. } | Event::CommandFailed { .. } => {
+                self.messages.entry(node).or_default().retain(|_, first| at.since(*first) > BEFORE_EXIT);
+            }
+            _ => {}
+        }
+    }
+
+    fn read(&mut self, at: Time, node: NodeId, line: &str) {
+        let open = self.open.remove(&node).filter(|&(began, _)| at.since(began) <= BEFORE_EXIT);
+        let next = match (report_at(line), open) {
+            (Some(Message::InFirstLine), _) => None,
+            (Some(message), _) => Some((at, message)),
+            (None, None) => return,
+            (None, Some((began, Message::AfterTraceback))) if line.ends_with("(most recent call last):") => {
+                Some((began, Message::AfterFrames))
+            }
+            (None, Some((_, Message::AfterTraceback))) => open,
+            (None, Some((_, Message::AfterFrames))) if line.starts_with(' ') => open,
+            (None, Some(_)) => None,
+        };
+        self.open.extend(next.map(|it| (node, it)));
+        let messages = self.messages.entry(node).or_default();
+        if next.is_none() && messages.len() < MOST_MESSAGES {
+            messages.entry(excerpt(without_numbers(line))).or_insert(at);
+        }
+    }
+
+    pub(super) fn add_to(&self, node: NodeId, group: &str, figures: &mut Vec<Figure>) {
+        for message in self.messages.get(&node).into_iter().flat_map(BTreeMap::keys) {
+            let text = format!(
+                "in `{group}`, an uncaught error has ended a thread or a task, which only `never` would forbid; its message: {message}"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, figures);
+        }
+    }
+}
+
+/// Whether Java, Go, Python, Rust or Ruby begins such a report with this line.
+fn report_at(line: &str) -> Option<Message> {
+    let thread = line.strip_prefix("Exception in thread ");
+    let panic = line.strip_prefix("thread '").filter(|rest| rest.contains(" panicked at "));
+    if thread.is_some_and(|rest| rest.starts_with('"'))
+        || line.contains("http: panic serving ")
+        || panic.is_some_and(|rest| !rest.ends_with(':'))
+    {
+        Some(Message::InFirstLine)
+    } else if thread.is_some()
+        || line.starts_with("Exception ignored in thread started by")
+        || line.ends_with("Task exception was never retrieved")
+    {
+        Some(Message::AfterTraceback)
+    } else {
+        let is_ruby = line.starts_with("#<Thread:") && line.contains("> terminated with exception");
+        (is_ruby || panic.is_some()).then_some(Message::InNextLine)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn messages(log: &str) -> Vec<String> {
+        let mut threads = DeadThreads::default();
+        log.lines().for_each(|line| threads.read(Time::ZERO, NodeId(1), line));
+        threads.messages.into_values().flat_map(BTreeMap::into_keys).collect()
+    }
+
+    #[test]
+    fn each_runtime_has_its_message() {
+        let traceback = "Traceback (most recent call last):\n  File \"a.py\", line 3, in run\n";
+        for (head, message) in [
+            (&format!("Exception in thread Thread-1 (run):\n{traceback}")[..], "KeyError: 'x'"),
+            (&format!("Task exception was never retrieved\nfuture: <Task>\n{traceback}"), "KeyError: 'x'"),
+            ("", "Exception in thread \"sender\" java.lang.NullPointerException"),
+            ("thread 'worker' (7) panicked at src/a.rs:3:5:\n", "no entry found for key"),
+            ("", "thread 'worker' panicked at 'no leader', src/a.rs:3:5"),
+            (
+                "#<Thread:0x1 a.rb:1 run> terminated with exception (report_on_exception is true):\n",
+                "a.rb:1: no (KeyError)",
+            ),
+        ] {
+            assert_eq!(messages(&format!("starts\n{head}{message}\ngoes on")), [message]);
+        }
+        assert!(
+            messages(&format!("retrying after\n{traceback}KeyError: 'x'\nException in thread pool\ndone"))
+                .is_empty()
+        );
+    }
+}
