@@ -10,6 +10,10 @@ use crate::programs::inputs::INPUTS;
 
 /// A value of this length with small letters, capitals and digits is taken for a generated key.
 const GENERATED: usize = 16;
+/// A shorter secret may be in another text by chance.
+pub(super) const UNMISTAKABLE: usize = 8;
+/// With one of these words, a key is usually the name of some data.
+const DATA: [&str; 8] = ["routing", "partition", "shard", "sort", "cache", "queue", "lock", "leader"];
 /// A larger secret file is data, whose lines would take too long to search for.
 const LARGEST_FILE: usize = 64 << 10;
 
@@ -39,8 +43,9 @@ fn ends_in_credential(before: &str, template: &str) -> bool {
 pub(super) fn is_named_secret(name: &str, value: &str) -> bool {
     let is_path = value.starts_with(['/', '.']) && value.contains('/') && !value.contains(char::is_uppercase);
     // The values in `ROUTING_KEY=orders` and `AUTH=basic` are ordinary words.
-    let is_word =
-        value.len() < GENERATED && value.chars().all(|it| it.is_ascii_lowercase() || "_.:".contains(it));
+    let names_data = name.to_ascii_lowercase().split(['_', '-', '.']).any(|word| DATA.contains(&word));
+    let is_word = value.len() < if names_data { GENERATED } else { UNMISTAKABLE }
+        && value.chars().all(|it| it.is_ascii_lowercase() || "_.:".contains(it));
     let is_certain =
         || ["pass", "pw", "secret", "token", "api"].iter().any(|it| name.to_ascii_lowercase().contains(it));
     is_secret_name(name) && !is_path && (!is_word || is_certain())
@@ -64,7 +69,16 @@ pub(super) fn register_credentials(text: &str) {
 
 fn register_variable(name: &str, value: &str) {
     register_credentials(value);
-    secrets::add((is_named_secret(name, value) && !has_credentials(value)).then_some(value));
+    if is_named_secret(name, value) && !has_credentials(value) {
+        register_value(value);
+    }
+}
+
+/// A program may split a value such as `user/password`, and log only a part.
+pub(super) fn register_value(value: &str) {
+    secrets::add(
+        value.split([' ', '/', ',', ':', ';']).filter(|part| part.len() >= UNMISTAKABLE).chain([value]),
+    );
 }
 
 /// Has the secrets in the environments of programs and in these files masked.
@@ -114,4 +128,19 @@ fn variables(params: &Table) -> impl Iterator<Item = (&str, &str)> {
     programs
         .flat_map(|it| entries(it.get("env")))
         .filter_map(|(name, value)| Some((&name[..], value.as_str()?)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_in_small_letters_and_parts_of_values_are_masked() {
+        for (name, value) in
+            [("JWT_KEY", "horsebattery"), ("DB_AUTH", "bob/correctstaple"), ("ROUTING_KEY", "invoices")]
+        {
+            register_variable(name, value);
+        }
+        assert_eq!(secrets::masked("horsebattery bob correctstaple invoices"), "*** bob *** invoices");
+    }
 }

@@ -9,15 +9,14 @@ use stormglass_core::random::mix;
 use stormglass_plan::internal::secrets;
 use toml::Value;
 
+use super::dotenv;
 use super::expansion::{Expansion, Variables};
 use super::reference::{EMPTY, Form, Reference, SECRET, Sources, UNSET};
-use super::{dotenv, secrecy};
+use super::secrecy::{self, UNMISTAKABLE};
 use crate::Source;
 use crate::programs::braces::escaped;
 
 const PROJECT: &str = "COMPOSE_PROJECT_NAME";
-/// A shorter secret may be in another text by chance.
-const UNMISTAKABLE: usize = 8;
 
 /// The variables of this process.
 #[must_use]
@@ -137,7 +136,7 @@ impl Values {
 
     fn note_secret(&mut self, name: &str, value: &str, from: &Sources) {
         for (value, form) in [(value, Form::Verbatim), (&escaped(value), Form::EscapedValues)] {
-            secrets::add([value]);
+            secrecy::register_value(value);
             if value.len() >= UNMISTAKABLE && secrets::is_distinctive(value) {
                 self.secrets
                     .entry(value.to_owned())
