@@ -36,6 +36,15 @@ fn paste(folder: &TempDir, file: &str, arguments: &str) {
 }
 
 #[test]
+fn the_entry_of_a_failure_that_needs_faults_says_so() {
+    let failure = &sweep(&folder("read-local-leader"), "a.toml --seeds 16", 1)["failures"][0];
+    assert!(
+        failure["known-entries"][0].as_str().unwrap().contains("needs = [\"everyday-faults\"]"),
+        "{failure}"
+    );
+}
+
+#[test]
 fn a_failure_without_faults_says_so_and_its_entry_accepts_it() {
     let folder = folder("even-quorum");
     let failure = &sweep(&folder, "a.toml --set cluster.nodes=4 --seeds 1", 1)["failures"][0];

@@ -15,12 +15,11 @@ const LONGEST: usize = 240;
 
 /// The entry as TOML, without a newline at the end.
 pub(super) fn text(violation: &Violation, details: &ViolationDetails, needs: &[Hazard]) -> String {
-    let needs: Vec<Hazard> = needs.iter().copied().filter(|it| *it != Hazard::EverydayFaults).collect();
     let keys = [
         ("check", Some(Value::from(&violation.check[..]))),
         ("pattern", Some(pattern(violation, details).into())),
         ("place", details.place.as_deref().map(Value::from)),
-        ("needs", Value::try_from(&needs).ok().filter(|_| !needs.is_empty())),
+        ("needs", Value::try_from(needs).ok().filter(|_| !needs.is_empty())),
         ("link", Some("where this bug is described".into())),
     ];
     let lines = keys.into_iter().filter_map(|(key, value)| Some(format!("\n{key} = {}", value?)));

@@ -129,12 +129,13 @@ fn symptoms(trial: &Trial) -> Vec<Symptom> {
 }
 
 fn no_fault(trial: &Trial) -> Needs {
-    let steps = if trial.plan.changes.steps.is_empty() && !trial.plan.params.contains_key("change") {
-        ""
-    } else {
-        " (an operator's steps remain)"
+    let has_steps = !trial.plan.changes.steps.is_empty() || trial.plan.params.contains_key("change");
+    let remark = match (has_steps, trial.plan.faults.is_empty()) {
+        (true, _) => " (an operator's steps remain)",
+        (false, false) => " (this check also fails without those of this run, perhaps for another cause)",
+        (false, true) => "",
     };
-    Needs { hazards: Vec::new(), text: format!("no fault{steps}") }
+    Needs { hazards: Vec::new(), text: format!("no fault{remark}") }
 }
 
 /// The needs of a trial from which no assumption can be removed.
