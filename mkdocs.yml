@@ -85,6 +85,7 @@ nav:
       - reference/commands.md
       - reference/scenarios.md
       - reference/faults.md
+      - reference/workloads.md
       - reference/exits.md
       - reference/system-calls.md
       - performance.md

@@ -177,8 +177,8 @@ impl Trial {
     ) -> Option<Streams> {
         let is_wanted = self.is_enabled(RECOVERS.name) || self.is_enabled(EVERY_KIND);
         let has_requests = || self.setup.subject.judges().contains(&VACUITY);
-        let streams =
-            (is_wanted && has_requests()).then(|| Streams::of(&*self.system, &self.closed, run, outline))?;
+        let streams = (is_wanted && has_requests())
+            .then(|| Streams::of(&*self.setup.subject, &*self.system, &self.closed, run, outline))?;
         for verdict in streams.verdicts(outline) {
             // A loss of data can excuse only a violation.
             let is_moot = run.beyond_budget.is_some() && verdict.violation().is_none();

@@ -112,6 +112,12 @@ pub trait AnySystem: Send + Sync {
         history.as_any().downcast_ref().cloned()
     }
 
+    /// Whether an operation got an answer that refuses it, as a transfer does if the balance is too low.
+    #[doc(hidden)]
+    fn is_refused(&self, history: &dyn ClientHistory, id: OperationId) -> bool {
+        crate::history::is_refused(history, id)
+    }
+
     /// What a run costs beyond the usual, in events, when a failure is minimized.
     #[doc(hidden)]
     fn extra_cost(&self) -> u64 {

@@ -3,6 +3,8 @@
 use std::any::Any;
 
 use stormglass_core::history::{History, OperationId, Outcome};
+use stormglass_core::op::bank::{BankOp, BankRet};
+use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_plan::operation::Op;
 use stormglass_plan::workload::Operations;
 use stormglass_threads::panics;
@@ -95,6 +97,15 @@ where
     fn as_any(&self) -> &dyn Any {
         self
     }
+}
+
+/// Whether the history is that of a bank or of locks, and has refused this operation.
+pub(crate) fn is_refused(history: &dyn ClientHistory, id: OperationId) -> bool {
+    let history = history.as_any();
+    let bank = history.downcast_ref::<History<BankOp, BankRet>>();
+    let locks = history.downcast_ref::<History<LockOp, LockRet>>();
+    bank.is_some_and(|it| it.operation(id).outcome.ok() == Some(&BankRet::Declined))
+        || locks.is_some_and(|it| it.operation(id).outcome.ok() == Some(&LockRet::Refused))
 }
 
 fn ids_where(len: usize, fits: &dyn Fn(OperationId) -> bool) -> Vec<OperationId> {

@@ -119,3 +119,24 @@ fn an_outage_whose_end_no_request_has_seen_is_undecided() {
     assert!(run(&drill("5s"), 3).contains("requests ended during the outage"));
     assert!(run(&drill("7s"), 3).contains("no fault met a request"));
 }
+
+#[test]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[ignore = "needs Python: just long-test"]
+fn long_a_service_that_only_refuses_does_not_pass() {
+    let (bank, locks) = ("bank={rate=20,amount-max=60}", "lock={rate=30,locks=2}");
+    let promised = &format!("{locks} --set params.recovers-within=1s")[..];
+    for (workload, refuses, code, words) in [
+        (bank, "nothing", 0, "refusal"),
+        (bank, "transfer", 1, "the account had the money"),
+        (promised, "nothing", 0, "as expected"),
+        (locks, "use", 1, "the newest token"),
+        (locks, "release", 3, "only refused"),
+        (locks, ".*1", 3, "if its lease is only long"),
+        (promised, ".*1", 1, "refused until the end"),
+    ] {
+        let options = format!("--set workload.{workload} --set client.env.REFUSES={refuses}");
+        let report = run(&format!("{INPUTS}/claims/refusals.toml {options}"), code);
+        assert!(report.contains(words), "{report}");
+    }
+}

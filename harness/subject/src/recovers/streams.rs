@@ -14,7 +14,7 @@ use super::silence::{CHANCE, FEW, Silences};
 use crate::history::Outline;
 use crate::internal::incidents::steps;
 use crate::judge::RECOVERS;
-use crate::{ConfiguredSystem, FinishedRun, served_at};
+use crate::{AnySystem, ConfiguredSystem, FinishedRun, served_at};
 
 /// The check that judges the kinds of operations of programs. For other systems, `recovers` does.
 pub const EVERY_KIND: &str = "every-kind-recovers";
@@ -39,6 +39,8 @@ struct Stream {
     due: usize,
     served: usize,
     failed: usize,
+    /// How many of the `served` ones were refused. That can be right, but does not show that such an operation works.
+    refused: usize,
     /// The successes of the whole run, and the failures between them that no fault explains.
     successes: usize,
     usual_failures: usize,
@@ -50,7 +52,13 @@ struct Stream {
 
 impl Streams {
     #[must_use]
-    pub fn of(system: &dyn ConfiguredSystem, plan: &Plan, run: &FinishedRun, outline: &Outline) -> Streams {
+    pub fn of(
+        subject: &dyn AnySystem,
+        system: &dyn ConfiguredSystem,
+        plan: &Plan,
+        run: &FinishedRun,
+        outline: &Outline,
+    ) -> Streams {
         let (silences, end) = (Silences::of(plan, run, outline), run.end(plan));
         let last_step = steps(run).map(|step| step.span.end).max();
         let calm = silences.calm_since().max(last_step.unwrap_or(Time::ZERO));
@@ -71,7 +79,10 @@ impl Streams {
                 let Some((id, operation)) = sent.map(|id| (id, outline.operation(id))) else { continue };
                 let sent = operation.invoked.at;
                 match (served_at(operation), operation.completed) {
-                    (Some(at), _) => stream.succeed(at >= calm),
+                    (Some(at), _) => {
+                        stream.succeed(at >= calm);
+                        stream.refused += usize::from(at >= calm && subject.is_refused(&*run.history, id));
+                    }
                     (None, Some(_)) if sent >= calm => stream.fail(id, sent >= recovered),
                     (None, Some(failed)) => {
                         stream.usual_failures +=
@@ -179,7 +190,7 @@ impl Streams {
         for (kind, stream) in self.kinds.iter().filter(|_| is_enabled(self.check)) {
             let name = format!("{kind} after the faults");
             let mut claim = Topic::Recovery.claim(&name, figures);
-            match (stream.served, stream.due) {
+            match (stream.served - stream.refused, stream.due) {
                 _ if !self.is_owed => claim.exempt(1, NOT_OWED),
                 (served, 1..)
                     if let Some((finding, seed)) = failure
@@ -190,12 +201,14 @@ impl Streams {
                 _ if stream.is_dead() => claim.lacking(1, "runs in which it failed until the end"),
                 (0, 0) if is_steady => claim.lacking(1, "runs in which none was due"),
                 (0, 0) => claim.exempt(1, "runs in which none was due"),
+                (0, _) if stream.refused > 0 => claim.lacking(1, "runs in which it was only refused"),
                 (0, _) if !is_steady && stream.failed == 0 => {
                     claim.exempt(1, "runs in which none was answered")
                 }
                 (0, _) => claim.lacking(1, "runs in which none succeeded"),
                 (served, _) => claim
                     .judged(served, "successes")
+                    .exempt(stream.refused, "refusals")
                     .exempt(stream.failed, "failures that no promise forbids"),
             };
         }
@@ -225,7 +238,10 @@ impl Streams {
             None => {}
             Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),
             Some(_) if let Some((finding, seed)) = failure => _ = claim.add(finding, seed, ""),
-            Some(0) => _ = claim.exempt(1, "runs without an answer after that time"),
+            Some(0) => {
+                _ = claim
+                    .exempt(1, "runs without an answer after that time, which `phases.settle` should reach");
+            }
             Some(requests) => _ = claim.judged(requests, "requests"),
         }
     }

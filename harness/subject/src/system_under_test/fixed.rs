@@ -162,6 +162,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         history.as_any().downcast_ref().cloned()
     }
 
+    fn is_refused(&self, history: &dyn ClientHistory, id: OperationId) -> bool {
+        crate::history::is_refused(history, id)
+    }
+
     fn finds_losses(&self) -> bool {
         self.tested.evaluation.losses.is_some()
     }

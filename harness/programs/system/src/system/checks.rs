@@ -12,6 +12,7 @@ mod last_words;
 pub(crate) mod monitors;
 mod progress;
 mod readiness;
+mod refusals;
 mod roles;
 mod services;
 mod set_up;

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::history::{History, Outcome};
+use stormglass_core::history::Outcome;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::op::lock::LockRet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::LATE_OPERATIONS;
@@ -15,9 +14,10 @@ use stormglass_plan::workload::Operations;
 use stormglass_subject::internal::EVERY_KIND;
 use stormglass_subject::{Judgement, WholeRun};
 
+use super::refusals;
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
-use crate::system::workloads::operation::{Answer, Operation, Returned};
+use crate::system::workloads::operation::Operation;
 
 /// Counts the faults that began while all clients still waited for the nodes. They have tested nothing that clients see.
 #[derive(Clone)]
@@ -65,7 +65,7 @@ impl<S: CheckedSystem> Monitor<S> for FaultsMeetClients {
 }
 
 pub(super) const ABOUT_EVERY_KIND: &str =
-    "after the faults, operations of each kind succeed again, and locks are not only refused";
+    "after the faults, operations of each kind succeed again, and are not only refused";
 /// Fewer failures of one kind can be chance.
 const FAILURES: usize = 3;
 
@@ -74,7 +74,7 @@ const FAILURES: usize = 3;
 pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
     let operations = run.history.operations();
     let kinds: BTreeSet<&str> = operations.iter().map(|operation| operation.op.kind()).collect();
-    let refusals = needless_refusals(run.history);
+    let refusals = refusals::needless(run.history);
     let judge = |kind: &str| {
         let of_kind = || operations.iter().filter(move |operation| operation.op.kind() == kind);
         let has_worked = of_kind().any(|operation| operation.outcome.ok().is_some());
@@ -82,9 +82,11 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Jud
         let is_late = |completed: Time| !has_worked || completed >= run.plan.timeline.settle;
         for operation in of_kind().filter(|operation| operation.completed.is_some_and(|it| is_late(it.at))) {
             match &operation.outcome {
-                Outcome::Ok(_) if refusals.contains(&operation.invoked.rank) => {
-                    *errors.entry("a lock that no client holds was refused").or_default() += 1;
+                Outcome::Ok(_) if let Some(why) = refusals.get(&operation.invoked.rank) => {
+                    *errors.entry(why).or_default() += 1;
                 }
+                // Only a lock that is rightly refused shows that the service works: it knows the holder.
+                Outcome::Ok(answer) if answer.is_refusal() && kind != "acquire" => {}
                 Outcome::Ok(_) => return Verdict::Ok,
                 Outcome::Fail(why) | Outcome::Info(why) => *errors.entry(why.as_str()).or_default() += 1,
             }
@@ -111,7 +113,30 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Jud
     {
         late.count(is_promised || operation.outcome.ok().is_some());
     }
-    Judgement::new(kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and), late)
+    Judgement::new(kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and).and(stuck_locks(run)), late)
+}
+
+/// The other locks must not hide those that nobody can get again. Without a promise, a lease may only be longer than the run.
+fn stuck_locks(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict {
+    let (timeline, promise) = (run.plan.timeline, run.system.recovers_within(0, 0));
+    let from = timeline.settle.max(timeline.heal + promise.unwrap_or_default());
+    let operations = refusals::of_stuck_locks(run.history, timeline.heal, from);
+    let summary = "no fault was active, but a lock that no client holds was refused until the end";
+    match operations.last_chunk::<FAILURES>() {
+        None => Verdict::Ok,
+        Some(_) if promise.is_none() => Verdict::unknown(
+            EVERY_KIND,
+            format!("{summary}; if its lease is only long, lengthen `phases.settle`"),
+        ),
+        Some(last) => {
+            let violation = Violation {
+                at: Some(run.ended),
+                operations: last.to_vec(),
+                ..Violation::new(EVERY_KIND, summary)
+            };
+            ViolationDetails::of_rule("a lock stays refused", &[]).attach(violation).into()
+        }
+    }
 }
 
 pub(super) const FINAL_READS: &str = "final-reads";
@@ -177,46 +202,4 @@ fn lacks_exact_losses(run: &WholeRun<'_, impl CheckedSystem>) -> bool {
         run.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
     let last: BTreeMap<ClientId, _> = run.history.operations().iter().map(|one| (one.client, one)).collect();
     is_bounded && !last.values().any(|one| one.op.kind() == "read" && one.outcome.ok().is_some())
-}
-
-/// The ranks of the acquisitions that were refused although the last holder had been asked to release the lock. A plan can skip a
-/// release, and the lock is then rightly refused until its lease ends.
-fn needless_refusals(history: &History<Operation, Answer>) -> BTreeSet<u64> {
-    let (mut holders, mut refusals) = (BTreeMap::new(), BTreeSet::new());
-    for one in history.operations() {
-        match (&one.op, one.outcome.ok().map(|answer| &answer.returned)) {
-            (Operation::Acquire { lock }, Some(Returned::Lock(LockRet::Refused))) => {
-                refusals.extend((!holders.contains_key(lock)).then_some(one.invoked.rank));
-            }
-            (Operation::Acquire { lock }, Some(_)) => _ = holders.insert(lock, one.client),
-            (Operation::Release { lock }, _) => {
-                holders.retain(|&held, &mut by| (held, by) != (lock, one.client));
-            }
-            _ => {}
-        }
-    }
-    refusals
-}
-
-#[cfg(test)]
-mod tests {
-    use stormglass_core::id::ProcessId;
-
-    use super::*;
-
-    #[test]
-    fn a_refusal_is_needless_only_after_the_holder_was_asked_to_release() {
-        let (mut history, acquire) = (History::new(), Operation::Acquire { lock: 0 });
-        for (client, op, returned) in [
-            (0, acquire.clone(), LockRet::Acquired(Some(1))),
-            (1, Operation::Release { lock: 0 }, LockRet::Refused),
-            (1, acquire.clone(), LockRet::Refused),
-            (0, Operation::Release { lock: 0 }, LockRet::Released),
-            (1, acquire, LockRet::Refused),
-        ] {
-            let id = history.invoke(ProcessId(client.into()), ClientId(client), op, Time::ZERO);
-            history.complete(id, Outcome::Ok(Returned::Lock(returned).into()), None, Time::ZERO);
-        }
-        assert_eq!(needless_refusals(&history), [history.operations()[4].invoked.rank].into());
-    }
 }

@@ -145,7 +145,7 @@ fn of_workload<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
         WorkloadKind::Log => system
             .judged_by("logs", logs::ABOUT_LOGS, logs::logs)
             .run_judged_by(logs::KEPT, logs::ABOUT_KEPT, logs::sends_are_kept)
-            .run_judged_by(logs::COMMITS, logs::ABOUT_COMMITS, logs::commits),
+            .partly_judged_by(logs::COMMITS, logs::ABOUT_COMMITS, logs::commits),
         WorkloadKind::Commands => {
             system.without_vacuity().run_judged_by(commands::END, commands::ABOUT_END, commands::commands_end)
         }

@@ -44,7 +44,7 @@ use crate::system::settings::promises::Promises;
 use crate::system::settings::system::SystemSettings;
 use crate::system::workloads::draw::EVENTUAL;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
-use crate::system::workloads::operation::Operation;
+use crate::system::workloads::operation::{Answer, Operation};
 
 /// The system `programs`, for a registry. The workload of a scenario decides which checks judge its clients.
 #[must_use]
@@ -313,6 +313,11 @@ impl AnySystem for WithRealFiles {
 
     fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
         self.0.writes_missing_in(history, span)
+    }
+
+    fn is_refused(&self, history: &dyn ClientHistory, id: OperationId) -> bool {
+        let history = history.as_any().downcast_ref::<History<Operation, Answer>>();
+        history.and_then(|it| it.operation(id).outcome.ok()).is_some_and(Answer::is_refusal)
     }
 
     fn key_values(&self, history: &dyn ClientHistory) -> Option<History<KvOp, KvRet>> {

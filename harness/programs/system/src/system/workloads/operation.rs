@@ -113,6 +113,12 @@ pub(crate) struct Answer {
     pub(crate) node: Option<NodeId>,
 }
 
+impl Answer {
+    pub(crate) const fn is_refusal(&self) -> bool {
+        matches!(self.returned, Returned::Lock(LockRet::Refused) | Returned::Bank(BankRet::Declined))
+    }
+}
+
 impl Operation {
     pub(crate) const fn workload(&self) -> WorkloadKind {
         match self {

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::history::{OperationId, Outcome};
 use stormglass_core::op::log::{LogOp, LogRet};
 use stormglass_core::verdict::Verdict;
 use stormglass_judges::logs::consistent_logs;
-use stormglass_subject::WholeRun;
+use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::{AnyHistory, successes, typed, violated_by};
 use crate::system::checks::system::CheckedSystem;
@@ -118,7 +119,12 @@ pub(super) fn sends_are_kept(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict 
     }
 }
 
-pub(super) fn commits(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict {
+pub(super) fn commits(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
+    let reads = successes(run.history).filter(|(_, op, _)| matches!(op, Operation::Resume { .. }));
+    Judgement::new(judge_commits(run), Coverage::new("reads of committed offsets", reads.count() as u64, 0))
+}
+
+fn judge_commits(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict {
     let (history, mut furthest, mut committed) = (run.history, BTreeMap::new(), BTreeMap::new());
     for (.., returned) in successes(history) {
         let Returned::Messages(_, messages) = returned else { continue };
