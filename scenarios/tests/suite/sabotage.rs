@@ -158,11 +158,16 @@ impl Bench {
 }
 
 /// Runs one `part` of the pairs. Each has its own seed, which `STORMGLASS_SABOTAGE_SEED` shifts, and which also decides its part.
+/// `STORMGLASS_SABOTAGE_OPTION` selects the pairs of one option.
 fn check(subject: &'static str, part: u64, parts: u64) {
     let bench = Bench::new(subject);
     let first: u64 = std::env::var("STORMGLASS_SABOTAGE_SEED").map_or(0, |seed| seed.parse().unwrap());
     let is_drawn = |seed: u64| (seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) % parts == part;
-    let sample = Vec::from_iter((first..).zip(bench.pairs()).filter(|(seed, _)| is_drawn(*seed)));
+    let option = std::env::var("STORMGLASS_SABOTAGE_OPTION").ok();
+    let is_wanted = |pair: &[&String; 2]| option.as_ref().is_none_or(|it| pair.contains(&it));
+    let sample = Vec::from_iter(
+        (first..).zip(bench.pairs()).filter(|(seed, pair)| is_drawn(*seed) && is_wanted(pair)),
+    );
     let mistakes = Vec::from_iter(sample.iter().flat_map(|&(seed, pair)| bench.mistakes(pair, Seed(seed))));
 
     assert!(sample.len() >= 8 && mistakes.is_empty(), "{}", mistakes.join("\n"));
@@ -207,6 +212,13 @@ fn all_pairs_of_the_program_3() {
 #[ignore = "all pairs: just sabotage"]
 fn all_pairs_of_the_program_4() {
     check("program", 3, 4);
+}
+
+#[test]
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+fn the_end_of_a_run_hides_no_lost_node() {
+    let pair = ["bound-long-rto", "phase-no-settle"].map(String::from);
+    assert_eq!(Bench::new("program").mistakes(pair.each_ref(), Seed(147)).join("\n"), "");
 }
 
 #[test]

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::internal::evidence::Topic;
 use stormglass_core::monitor::View;
 use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
@@ -22,6 +23,7 @@ use super::system::CheckedSystem;
 use crate::system::host::event::Event;
 use crate::system::host::exits::Excuse;
 use crate::system::nodes::ProgramNode;
+use crate::system::settings::group::Group;
 use crate::system::settings::layout::Layout;
 use crate::system::settings::system::SystemSettings;
 
@@ -79,48 +81,60 @@ impl Services {
     }
 
     pub(super) fn finish(&mut self, world: &dyn View<impl CheckedSystem>) {
-        let (layout, groups) = (self.layout(world), &self.settings.groups);
-        let runs =
-            |node: &ProgramNode| node.counts_as_ready() || node.is_running() && !node.must_become_ready();
+        let (layout, settings) = (self.layout(world), self.settings.clone());
+        let groups = &settings.groups;
+
         for (index, group) in groups.iter().enumerate() {
             let is_awaited = groups.iter().any(|it| it.depends_on.contains(&(index, Dependency::Finished)));
             let [mut members, mut jobs] = [SERVICE_MEMBERS, SERVICE_JOBS].map(|of| Coverage::new(of, 0, 0));
-            for id in layout.nodes_of(index) {
-                match self.finished.contains(id) {
-                    false if !is_awaited => members.count(world.node(*id).is_some_and(runs)),
-                    has_finished => jobs.count(has_finished),
-                };
-            }
+            let (name, mut is_incomplete) = (format!("service {}", group.name), false);
             for &id in layout.nodes_of(index) {
                 self.threads.add_to(id, group.name, &mut self.counts);
-                let Some(node) = world.node(id).filter(|node| runs(node)) else { continue };
-                let is_silent = node.has_fallen_silent();
-                if is_silent || self.starts.get(&id) > Some(&1) {
-                    let text = format!(
-                        "nothing shows that `{}` works after a restart; {id} has sent no data since, so add a health check, or let clients ask it",
-                        group.name
-                    );
-                    Coverage::new(WARNED, (!is_silent).into(), is_silent.into())
-                        .add_to(&text, &mut self.counts);
+                let (node, has_finished) = (world.node(id), self.finished.contains(&id));
+                if has_finished || is_awaited {
+                    jobs.count(has_finished);
+                    continue;
                 }
+                let running = node.filter(|node| self.runs(id, node));
+                members.count(running.is_some());
+                match running {
+                    Some(node) => self.warn_of_silence(id, node, group),
+                    None => {
+                        is_incomplete |= !world.is_damaged(id) && node.is_some_and(|it| it.awaits().is_some())
+                    }
+                }
+            }
+            // The end of the run may hide that this member never returns.
+            if is_incomplete {
+                let others = std::mem::take(&mut members.judged) as usize;
+                Topic::Service
+                    .claim(&name, &mut self.counts)
+                    .exempt(others, "members that ran without the others");
             }
             for counts in [members, jobs].into_iter().filter(|it| it.judged + it.excused > 0) {
-                counts.add_to(&format!("service {}", group.name), &mut self.counts);
+                counts.add_to(&name, &mut self.counts);
             }
-            if layout
-                .nodes_of(index)
-                .iter()
-                .filter_map(|&id| world.node(id))
-                .any(ProgramNode::has_closed_ports)
-            {
-                let text = format!(
-                    "`{}` still runs at the end, but has closed all its ports; a health check would tell whether its server is dead",
-                    group.name
-                );
-                if group.launch().health.is_none() {
-                    Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
-                }
-            }
+        }
+    }
+
+    fn runs(&self, id: NodeId, node: &ProgramNode) -> bool {
+        node.counts_as_ready()
+            || node.is_running() && !node.must_become_ready() && !self.starts.contains_key(&id)
+    }
+
+    fn warn_of_silence(&mut self, id: NodeId, node: &ProgramNode, group: &Group) {
+        let (name, is_silent) = (group.name, node.has_fallen_silent());
+        if is_silent || self.starts.get(&id) > Some(&1) {
+            let text = format!(
+                "nothing shows that `{name}` works after a restart; {id} has sent no data since, so add a health check, or let clients ask it"
+            );
+            Coverage::new(WARNED, (!is_silent).into(), is_silent.into()).add_to(&text, &mut self.counts);
+        }
+        if node.has_closed_ports() && group.launch().health.is_none() {
+            let text = format!(
+                "`{name}` still runs at the end, but has closed all its ports; a health check would tell whether its server is dead"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
         }
     }
 
