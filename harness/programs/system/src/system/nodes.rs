@@ -142,9 +142,13 @@ impl ProgramNode {
         matches!(self.service.stage, Stage::Running(_))
     }
 
+    pub(crate) fn listens(&self) -> bool {
+        !self.host.listening_ports().is_empty()
+    }
+
     /// Whether it listened when it became ready, and no longer does.
     pub(crate) fn has_closed_ports(&self) -> bool {
-        !self.service.incarnation.ports.is_empty() && self.host.listening_ports().is_empty()
+        !self.service.incarnation.ports.is_empty() && !self.listens()
     }
 
     /// Whether it has sent data before its last start, and has shown no sign of life since.

@@ -2,6 +2,7 @@
 //!
 //! Any other member is counted as excused. `keeps-running`, `becomes-ready` and `service-recovers` let a run with such a member pass only if a fault
 //! has damaged its disk, if it is restarting after a fault, a change or an allowed exit, or if `checks` turns them off.
+//! A run that ends during such a restart is no evidence for its service.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -36,6 +37,8 @@ pub(super) struct Services {
     finished: BTreeSet<NodeId>,
     /// How often each node has become ready.
     starts: BTreeMap<NodeId, u32>,
+    /// The nodes that had a port then. Without one, they are not back.
+    listeners: BTreeSet<NodeId>,
     counts: Vec<Figure>,
 }
 
@@ -48,6 +51,7 @@ impl Services {
             threads: DeadThreads::default(),
             finished: BTreeSet::new(),
             starts: BTreeMap::new(),
+            listeners: BTreeSet::new(),
             counts: Vec::new(),
         }
     }
@@ -69,6 +73,7 @@ impl Services {
         }
         if matches!(event, Event::Ready) {
             *self.starts.entry(node).or_default() += 1;
+            self.listeners.extend(world.node(node).is_some_and(ProgramNode::listens).then_some(node));
         }
         self.threads.observe(at, node, event);
         let excused = excuse.map(|it| (self.settings.groups[self.layout(world).position(node).0].name, it));
@@ -100,7 +105,8 @@ impl Services {
                 match running {
                     Some(node) => self.warn_of_silence(id, node, group),
                     None => {
-                        is_incomplete |= !world.is_damaged(id) && node.is_some_and(|it| it.awaits().is_some())
+                        is_incomplete |=
+                            !world.is_damaged(id) && node.is_some_and(|it| it.awaits().is_some());
                     }
                 }
             }
@@ -119,7 +125,7 @@ impl Services {
 
     fn runs(&self, id: NodeId, node: &ProgramNode) -> bool {
         node.counts_as_ready()
-            || node.is_running() && !node.must_become_ready() && !self.starts.contains_key(&id)
+            || node.is_running() && !node.must_become_ready() && !self.listeners.contains(&id)
     }
 
     fn warn_of_silence(&mut self, id: NodeId, node: &ProgramNode, group: &Group) {
