@@ -146,7 +146,7 @@ impl Streams {
         [kinds.fold(Verdict::Ok, Verdict::and), clients.chain(pairs).fold(Verdict::Ok, Verdict::and)]
     }
 
-    /// The kinds that fail until the end, but only for some clients. These may not have tried them after the time to recover.
+    /// The kinds that fail until the end, but only for some clients. It includes clients that did not try again after the time to recover.
     fn lost_pairs(&self) -> impl Iterator<Item = (&(ClientId, &'static str), &Stream)> {
         self.pairs.iter().filter(|((_, kind), it)| {
             // There are many such streams, so each needs more failures.

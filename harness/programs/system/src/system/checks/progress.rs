@@ -116,7 +116,7 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Jud
     Judgement::new(kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and).and(stuck_locks(run)), late)
 }
 
-/// The other locks must not hide those that nobody can get again. Without a promise, a lease may only be longer than the run.
+/// Finds locks that stay refused while others work. Without a promise, the run is undecided, because a lease may outlast it.
 fn stuck_locks(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict {
     let (timeline, promise) = (run.plan.timeline, run.system.recovers_within(0, 0));
     let from = timeline.settle.max(timeline.heal + promise.unwrap_or_default());

@@ -37,7 +37,7 @@ pub(super) struct Services {
     finished: BTreeSet<NodeId>,
     /// How often each node has become ready.
     starts: BTreeMap<NodeId, u32>,
-    /// The nodes that had a port then. Without one, they are not back.
+    /// The nodes that listened on a port when they became ready. After a restart, they must become ready again.
     listeners: BTreeSet<NodeId>,
     counts: Vec<Figure>,
 }
