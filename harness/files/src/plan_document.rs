@@ -2,13 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::id::ClientId;
 use stormglass_core::random::{Ratio, Seed};
-use stormglass_core::time::Duration;
+use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot::Boot;
 use stormglass_plan::change::Changes;
+use stormglass_plan::operation::Op;
 use stormglass_plan::outages::Outages;
 use stormglass_plan::plan::{
     Disks, Limits, Network, OpenPlan, OpenPlannedFault, Plan, PlannedOperation, Timeline,
@@ -16,6 +19,7 @@ use stormglass_plan::plan::{
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Budget, Expect};
 use stormglass_plan::topology::Topology;
+use stormglass_plan::trigger::{NodeChoice, Trigger};
 use toml::{Table, Value};
 
 use crate::parsing::present;
@@ -55,8 +59,47 @@ pub(crate) struct PlanDocument {
     limits: Limits,
     #[serde(default)]
     order: Vec<[u64; 2]>,
+    #[serde(default)]
+    names: BTreeMap<String, NodeChoice>,
     faults: Vec<OpenPlannedFault>,
-    operations: Vec<PlannedOperation>,
+    operations: Vec<OperationLine>,
+    /// A kept failure has these two beside its exact plan.
+    #[serde(rename = "kept-format")]
+    _kept_format: Option<IgnoredAny>,
+    #[serde(rename = "kept")]
+    _kept: Option<IgnoredAny>,
+}
+
+/// An operation with the point for which it waits.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename = "PlannedOperation", deny_unknown_fields)]
+pub struct OperationLine {
+    pub id: u64,
+    pub at: Time,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<Trigger>,
+    pub client: ClientId,
+    pub op: Op,
+}
+
+impl OperationLine {
+    #[must_use]
+    pub fn all_of(plan: &OpenPlan) -> Vec<OperationLine> {
+        let line = |PlannedOperation { id, at, client, op }| OperationLine {
+            id,
+            at,
+            after: plan.waits.get(&id).cloned(),
+            client,
+            op,
+        };
+        plan.operations.iter().cloned().map(line).collect()
+    }
+
+    pub fn add_to(self, plan: &mut OpenPlan) {
+        let OperationLine { id, at, after, client, op } = self;
+        plan.operations.push(PlannedOperation { id, at, client, op });
+        plan.waits.extend(after.map(|trigger| (id, trigger)));
+    }
 }
 
 impl PlanDocument {
@@ -85,7 +128,8 @@ impl PlanDocument {
         it.limits = self.limits;
         it.order = self.order;
         it.faults = self.faults;
-        it.operations = self.operations;
+        it.names = self.names;
+        self.operations.into_iter().for_each(|line| line.add_to(&mut it));
         Ok(it)
     }
 }

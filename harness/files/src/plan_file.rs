@@ -16,7 +16,7 @@ use toml::ser::ValueSerializer;
 use crate::diagnostic::Diagnostics;
 #[cfg(feature = "scenarios")]
 use crate::internal::variables;
-use crate::plan_document::PlanDocument;
+use crate::plan_document::{OperationLine, PlanDocument};
 use crate::source::Source;
 use crate::{memory, program_tables};
 
@@ -70,8 +70,8 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         expect,
         limits,
         faults,
-        operations,
         order,
+        names,
         ..
     } = &plan;
     let mut text = HEADER.to_owned();
@@ -140,8 +140,11 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
     if !order.is_empty() {
         line(&mut text, "order", order)?;
     }
+    if !names.is_empty() {
+        line(&mut text, "names", names)?;
+    }
     list(&mut text, "faults", faults)?;
-    list(&mut text, "operations", operations)?;
+    list(&mut text, "operations", &OperationLine::all_of(&plan))?;
     Ok(text)
 }
 
@@ -154,7 +157,11 @@ fn inline(name: &str, value: &dyn erased_serde::Serialize) -> Result<String, Sav
     }
 }
 
-fn line(text: &mut String, name: &str, value: &dyn erased_serde::Serialize) -> Result<(), SavePlanError> {
+pub(crate) fn line(
+    text: &mut String,
+    name: &str,
+    value: &dyn erased_serde::Serialize,
+) -> Result<(), SavePlanError> {
     let value = inline(name, value)?;
     writeln!(text, "{name} = {value}").expect("writing to a string does not fail");
     Ok(())
@@ -178,7 +185,7 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
     Ok(())
 }
 
-fn list<T: Serialize>(text: &mut String, name: &str, values: &[T]) -> Result<(), SavePlanError> {
+pub(crate) fn list<T: Serialize>(text: &mut String, name: &str, values: &[T]) -> Result<(), SavePlanError> {
     if values.is_empty() {
         return line(text, name, &values);
     }

@@ -5,15 +5,15 @@
 
 use std::ops::{Deref, DerefMut};
 
+use crate::exchanges::Exchanges;
 use crate::hosts::Machines;
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Books;
 use crate::monitors::Findings;
 use crate::network::Network;
-use crate::node_events::NodeEvents;
 use crate::operator::Operator;
+use crate::points::Points;
 use crate::trace_buffer::TraceBuffer;
-use crate::triggers::Triggers;
 
 /// A value whose `Clone` is compiled in this crate.
 pub(crate) struct CompiledOnce<T>(pub(crate) T);
@@ -29,7 +29,7 @@ macro_rules! clone {
     )*};
 }
 
-clone!(Machines, Books, Findings, Box<Operator>, InjectedFaults, Network, TraceBuffer, Triggers, NodeEvents);
+clone!(Machines, Books, Findings, Box<Operator>, InjectedFaults, Network, TraceBuffer, Exchanges, Points);
 
 impl<T> Deref for CompiledOnce<T> {
     type Target = T;

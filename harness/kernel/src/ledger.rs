@@ -179,6 +179,13 @@ impl Books {
         true
     }
 
+    pub(crate) fn last_election(&self) -> Option<Time> {
+        self.leadership
+            .iter()
+            .rfind(|it| matches!(it.what, LeadershipChange::BecameLeader(_)))
+            .map(|it| it.at)
+    }
+
     /// The node that became leader last.
     pub(crate) fn last_leader(&self) -> Option<NodeId> {
         self.leadership.iter().rev().find_map(|leadership| match leadership.what {

@@ -140,8 +140,8 @@ mod encoding;
 mod injected_faults;
 mod role_changes;
 mod operator;
-mod triggers;
-mod node_events;
+mod exchanges;
+mod points;
 mod message_kind;
 mod ledger;
 mod digest;
@@ -153,6 +153,7 @@ mod user_values;
 mod compat;
 
 pub use compat::root::*;
+pub use exchanges::Answer;
 pub use external_world::{ByteFate, ExternalWorld, OutgoingMessage};
 #[doc(hidden)]
 pub use injected_faults::Preempted;
@@ -161,5 +162,4 @@ pub use monitored_run::MonitoredRun;
 pub use network::Reset;
 #[doc(hidden)]
 pub use trace_buffer::Tap;
-pub use triggers::Answer;
 pub use world::{FileSnapshot, HostSnapshot, HostStatus, World};

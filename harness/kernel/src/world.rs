@@ -25,21 +25,22 @@ use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::Addressees;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
+use stormglass_plan::internal::points::{Reached, follows_steps};
+use stormglass_plan::plan::{OpenPlan, Plan};
 
 use crate::causes::Causes;
 use crate::compiled_once::CompiledOnce;
+use crate::exchanges::{Answer, Exchanges};
 use crate::hosts::Hosts;
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Ledger;
 use crate::network::{HeldMessages, Network, Reset};
-use crate::node_events::NodeEvents;
 use crate::operator::Operator;
 use crate::planned_events::planned_events;
+use crate::points::Points;
 use crate::queue::Key;
 use crate::schedule::{ControlEvent, Event, Schedule};
 use crate::trace_buffer::TraceBuffer;
-use crate::triggers::{Answer, Triggers};
 
 mod steps;
 mod effects;
@@ -77,10 +78,10 @@ pub struct World<S: System> {
     network: CompiledOnce<Network>,
     held: HeldMessages<S>,
     faults: CompiledOnce<InjectedFaults>,
-    /// Only if a fault waits for an answer, or if the minimizer may add one that does.
-    triggers: Option<CompiledOnce<Triggers>>,
-    /// Only if a fault waits for an event of a node.
-    node_events: Option<CompiledOnce<NodeEvents>>,
+    /// Only if a step waits for another one, or if the minimizer may add one that does.
+    exchanges: Option<CompiledOnce<Exchanges>>,
+    /// The same, or if a step waits for an event of a node.
+    points: Option<CompiledOnce<Points>>,
     /// Only if the plan has changes.
     operator: Option<CompiledOnce<Box<Operator>>>,
     /// The other versions of the system, by name.
@@ -123,11 +124,11 @@ impl<S: System> World<S> {
     /// `plan` is the [placed] form of `closed`.
     pub(crate) fn of(system: S, closed: &Plan, plan: Arc<OpenPlan>, tracing: Tracing) -> World<S> {
         let cluster = &plan.cluster;
-        let has_triggers = S::COSTLY || waits_for_answers(&plan);
-        let node_events = NodeEvents::of(&plan).map(CompiledOnce);
+        let has_triggers = S::COSTLY || follows_steps(&plan);
+        let points = Points::of(&plan, has_triggers).map(CompiledOnce);
         let mut world = World {
             schedule: Schedule::new(cluster.len()),
-            hosts: Hosts::new(&system, &plan, has_triggers || node_events.is_some()),
+            hosts: Hosts::new(&system, &plan, points.is_some()),
             network: CompiledOnce(Network::new(
                 plan.conditions_at(Time::ZERO).0,
                 plan.topology.as_ref(),
@@ -135,8 +136,8 @@ impl<S: System> World<S> {
             )),
             held: HeldMessages::new(),
             faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
-            triggers: has_triggers.then(|| CompiledOnce(Triggers::default())),
-            node_events,
+            exchanges: has_triggers.then(|| CompiledOnce(Exchanges::default())),
+            points,
             operator: (!plan.changes.steps.is_empty())
                 .then(|| CompiledOnce(Operator::new(&plan.changes, &Addressees::of(&system, closed)))),
             versions: Vec::new(),
@@ -297,7 +298,21 @@ impl<S: System> World<S> {
     /// which a fault waits for one.
     #[must_use]
     pub fn answers(&self) -> &[Answer] {
-        self.triggers.as_ref().map_or(&[], |triggers| triggers.answers())
+        self.exchanges.as_ref().map_or(&[], |exchanges| exchanges.answers())
+    }
+
+    /// The stages of steps and the changes of roles so far, if the run follows its steps.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reached(&self) -> &[Reached] {
+        self.points.as_ref().and_then(|points| points.reached.as_deref()).unwrap_or_default()
+    }
+
+    /// When a node became leader last.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn last_election(&self) -> Option<Time> {
+        self.ledger.last_election()
     }
 
     /// The preemptions of threads so far.
@@ -369,12 +384,6 @@ pub(crate) fn placed(plan: &Plan, has_all_checks: bool) -> Arc<OpenPlan> {
     plan.cluster = plan.placed_cluster();
     plan.checks.take_if(|_| has_all_checks);
     Arc::new(plan)
-}
-
-fn waits_for_answers(plan: &OpenPlan) -> bool {
-    let waits =
-        |fault: &OpenPlannedFault| fault.after.as_ref().is_some_and(|trigger| trigger.operation().is_some());
-    plan.boot.is_some() || plan.faults.iter().any(waits)
 }
 
 /// A number that identifies a member. It does not depend on the other members, so random draws that use it do not change if one of

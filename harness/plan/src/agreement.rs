@@ -2,8 +2,9 @@
 
 use stormglass_core::time::Time;
 
+use crate::internal::points::follows_steps;
 use crate::plan::{OpenPlan, OpenPlannedFault, Timeline};
-use crate::trigger::{NodeEvent, Trigger};
+use crate::trigger::NodeEvent;
 
 impl OpenPlan {
     /// The first time at which a run of `other` can differ from a run of this plan; [`Time::MAX`] if it never can. Before this time, a run
@@ -41,6 +42,8 @@ impl OpenPlan {
             faults,
             operations,
             order,
+            waits,
+            names,
         } = other;
         let is_same_world = (boot, format, wire, budget, limits)
             == (&self.boot, &self.format, &self.wire, &self.budget, &self.limits)
@@ -48,13 +51,10 @@ impl OpenPlan {
             && (cluster, topology) == (&self.cluster, &self.topology)
             && (buggify, changes, checks, availability)
                 == (&self.buggify, &self.changes, &self.checks, &self.availability);
-        let is_watched = |event| {
-            faults.iter().all(|fault| !event_of(fault, event))
-                || self.faults.iter().any(|own| event_of(own, event))
-        };
+
         // The turns of a change depend on the phases.
         if !is_same_world
-            || !WATCHED.into_iter().skip(2 * usize::from(boot.is_some())).all(is_watched)
+            || WATCHED.iter().any(|watches| watches(other) && !watches(self))
             || (*timeline != self.timeline && !changes.steps.is_empty())
         {
             return Time::ZERO;
@@ -74,6 +74,13 @@ impl OpenPlan {
             until =
                 operations.iter().find(|it| waiting.contains(&it.id)).map_or(until, |it| until.min(it.at));
         }
+        if *waits != self.waits {
+            let differing = operations.iter().find(|it| waits.get(&it.id) != self.waits.get(&it.id));
+            until = differing.map_or(until, |it| until.min(it.at));
+        }
+        if *names != self.names {
+            until = faults.first().map_or(until, |fault| until.min(fault.at));
+        }
         if *quiet_end != self.quiet_end {
             until = until.min(timeline.heal);
         }
@@ -86,16 +93,12 @@ impl OpenPlan {
     }
 }
 
-/// What a run records from its start, and only if a fault waits for it. A run with a boot always records the first two.
-const WATCHED: [fn(&Trigger) -> bool; 3] = [
-    |trigger| matches!(trigger, Trigger::Answer { .. }),
-    |trigger| matches!(trigger, Trigger::Event { .. }),
-    |trigger| matches!(trigger, Trigger::Event { kind: NodeEvent::UnusualMessage, .. }),
+/// What a run records from its start, and only if its plan needs it.
+const WATCHED: [fn(&OpenPlan) -> bool; 3] = [
+    follows_steps,
+    |plan| follows_steps(plan) || plan.triggers().next().is_some(),
+    |plan| plan.triggers().any(|trigger| trigger.node_event() == Some(NodeEvent::UnusualMessage)),
 ];
-
-fn event_of(fault: &OpenPlannedFault, is_meant: fn(&Trigger) -> bool) -> bool {
-    fault.after.as_ref().is_some_and(is_meant)
-}
 
 const fn ends(Timeline { warm_up, chaos, heal, settle, end }: Timeline) -> [Time; 5] {
     [warm_up, chaos, heal, settle, end]

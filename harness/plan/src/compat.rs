@@ -13,4 +13,5 @@ pub(crate) mod storm;
 mod violation;
 mod needs;
 pub(crate) mod reserved;
+pub(crate) mod named_nodes;
 pub(crate) mod names;

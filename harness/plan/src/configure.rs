@@ -77,6 +77,7 @@ pub fn known_roles<'f>(
         for (field, target) in fault.fields() {
             let path = || format!("{}.{}.{field}", path(index), fault.name());
             match &target {
+                named if crate::internal::points::nodes_of(named).is_some() => {}
                 Target::Role(name) if roles.is_empty() => {
                     let what = format!("{system} declares no roles, so `{name}` matches no node");
                     let help = "a system declares its roles in `System::roles`";

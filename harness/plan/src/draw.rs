@@ -184,6 +184,8 @@ fn draw(
         faults,
         operations,
         order: Vec::new(),
+        waits: Default::default(),
+        names: Default::default(),
     };
     let is_free = scenario.network.is_none() && scenario.phases.finish == Phases::default().finish;
     if system.facts.has_operating_system && has_storm && is_free && scenario.availability.is_none() {

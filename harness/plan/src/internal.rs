@@ -1,5 +1,6 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
+pub mod points;
 pub mod secrets;
 
 use serde::{Deserialize, Serialize};

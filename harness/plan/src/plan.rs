@@ -22,7 +22,7 @@ use crate::operation::Op;
 use crate::outages::Outages;
 use crate::scenario::{Budget, Expect};
 use crate::topology::Topology;
-use crate::trigger::Trigger;
+use crate::trigger::{NodeChoice, Trigger};
 
 pub use crate::compat::names::plan::*;
 pub use crate::compat::plan::{Plan, PlannedFault};
@@ -92,6 +92,10 @@ pub struct OpenPlan {
     /// Pairs of the ids of an operation and of a later one, which is not invoked before the first one has ended. A read can then follow a
     /// write of another client at once, however long that write takes.
     pub order: Vec<[u64; 2]>,
+    /// The points for which operations wait, by the ids of the operations. Later operations of the same client wait too.
+    pub waits: BTreeMap<u64, Trigger>,
+    /// How the nodes are chosen that targets call by a name.
+    pub names: BTreeMap<String, NodeChoice>,
 }
 
 impl OpenPlan {
@@ -99,6 +103,11 @@ impl OpenPlan {
     #[must_use]
     pub fn placed_cluster(&self) -> Cluster {
         placed(&self.cluster, self.topology.as_ref())
+    }
+
+    /// The triggers of its faults and operations.
+    pub fn triggers(&self) -> impl Iterator<Item = &Trigger> {
+        self.faults.iter().filter_map(|fault| fault.after.as_ref()).chain(self.waits.values())
     }
 
     /// Whether the check with this name counts.

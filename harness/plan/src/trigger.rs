@@ -1,35 +1,24 @@
-//! Triggers: a fault can begin just after an event of the run, instead of at a fixed time.
+//! Triggers: a fault or an operation can wait for a point of the run, instead of happening at a fixed time.
 //!
-//! A fault with a trigger waits for the event from its time `at` on. Once it has begun, it lasts for `until - at`, but not beyond the
-//! beginning of the heal phase. If the event does not happen before that, the fault never begins.
-//!
-//! | key of a fault | meaning |
-//! |---|---|
-//! | `after = { answer = { operation = 17 } }` | It waits until a node has sent the answer to the operation with the id 17. It begins at the end of that step, while the answer is in flight. |
-//! | `after = { answer = { operation = 17, message = 2 } }` | The same for the second message that nodes send to the client during this operation. Acknowledgements of TCP do not count (`System::has_payload`). |
-//! | `after = { event = { kind = "reply", nth = 2 } }` | It waits for an event of a node: see [`nemesis`](crate::nemesis). A fault of a scenario can have this too. |
-//! | ``after = { event = { kind = "condition", name = "db logs `sent a snapshot`", delay = "5ms" } }`` | It begins 5 ms after this condition of a program has held. The name is the one that reports show. |
-//!
-//! Only the kernel runs faults that wait for an answer. The minimizer writes them for any system that sets `System::COSTLY`.
+//! A point is something that the system does, described so that it can be found again in a slightly different run. `docs/reference/points.md`
+//! lists them. A step waits from its time `at` on. Once a fault has begun, it lasts for `until - at`, but not beyond the beginning of the heal
+//! phase. If its point is not reached before that, the fault never begins.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
-
-use crate::fault::OpenFault;
-use crate::plan::{OpenPlan, OpenPlannedFault};
-use crate::problem::Problem;
 
 pub use crate::compat::reserved::{check_unreserved, without_reserved};
 
-/// The event for which a fault waits.
+/// The point for which a fault or an operation waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub enum Trigger {
-    /// A node has sent the answer to an operation. The fault begins at the end of that step, so the answer is still in flight.
+    /// A node has sent one message of the answer to an operation. The fault begins at the end of that step, so the answer is still in flight.
     #[cfg_attr(feature = "schema", schemars(skip))]
     #[non_exhaustive]
     Answer {
@@ -49,13 +38,64 @@ pub enum Trigger {
         /// Which of these events it is, from 1. Those of all nodes count, from the time of the fault on.
         #[serde(default = "first", skip_serializing_if = "is_first")]
         nth: u32,
-        /// For `condition`: the condition, by the name that reports show. Default: any.
+        /// For `condition`, its name in reports. For `role-change`, the new role. For `acknowledged`, the kind of the operation, such as
+        /// `write`. Default: any.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         name: Option<String>,
         /// How long after the event the fault begins.
         #[serde(default, skip_serializing_if = "is_at_once")]
         delay: Duration,
+        /// A name for the node. After `by = "old"`, the target `"@old"` means this node. If a node has that name already, only its events count.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<String>,
+        /// Events count only after the fault with this id has begun.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "schema", schemars(skip))]
+        since: Option<u64>,
     },
+    /// Another step of the plan has reached a stage. That may have happened before the waiting began.
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    #[non_exhaustive]
+    Step {
+        /// The stage, which also says whether the step is an operation or a fault.
+        kind: Stage,
+        /// The id of the step.
+        id: u64,
+        /// How long after that moment the waiting ends.
+        #[serde(default, skip_serializing_if = "is_at_once")]
+        delay: Duration,
+        /// A name for the node that has answered.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<String>,
+    },
+}
+
+/// A moment of an operation or a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Stage {
+    /// A client has invoked the operation.
+    Invoked,
+    /// As [`NodeEvent::Acknowledged`].
+    Acknowledged,
+    /// The fault has begun.
+    FaultBegins,
+    /// The fault has ended.
+    FaultEnds,
+}
+
+/// Which node gets a name, if a fault uses that name before a point has given it. Nodes without a name come first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct NodeChoice {
+    /// Its role at that time. Any node that does not lead can stand in for a role other than `leader`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
+    /// The nodes to choose from. Default: all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub among: Vec<NodeId>,
 }
 
 /// Something that a node does, after which a fault is most likely to show a bug.
@@ -84,6 +124,9 @@ pub enum NodeEvent {
     UnusualLine,
     /// Its program has logged a line that matches a pattern of `sometimes`, or has asserted a condition that holds.
     Condition,
+    /// It has sent the whole answer with which an operation succeeds. Only the client knows that an answer is whole, so the network
+    /// delivers the awaited answer without a delay.
+    Acknowledged,
 }
 
 impl NodeEvent {
@@ -108,6 +151,7 @@ impl fmt::Display for NodeEvent {
             NodeEvent::Rename => "a node renames a file",
             NodeEvent::UnusualLine => "a node logs an unusual line",
             NodeEvent::Condition => "a condition holds",
+            NodeEvent::Acknowledged => "an operation is acknowledged",
         })
     }
 }
@@ -134,13 +178,47 @@ impl Trigger {
     /// Waits until nodes have done this `nth` times.
     #[must_use]
     pub const fn event(kind: NodeEvent, nth: u32) -> Trigger {
-        Trigger::Event { kind, nth, name: None, delay: Duration::ZERO }
+        Trigger::Event { kind, nth, name: None, delay: Duration::ZERO, by: None, since: None }
+    }
+
+    /// Waits until the operation or fault with this id has reached a stage.
+    #[must_use]
+    pub const fn step(kind: Stage, id: u64) -> Trigger {
+        Trigger::Step { kind, id, delay: Duration::ZERO, by: None }
+    }
+
+    /// The name that it gives to its node, if any.
+    #[must_use]
+    pub fn node_name(&self) -> Option<&str> {
+        match self {
+            Trigger::Event { by, .. } | Trigger::Step { by, .. } => by.as_deref(),
+            Trigger::Answer { .. } => None,
+        }
+    }
+
+    /// How long after its point the waiting ends.
+    #[must_use]
+    pub const fn delay(&self) -> Duration {
+        match self {
+            Trigger::Event { delay, .. } | Trigger::Step { delay, .. } => *delay,
+            Trigger::Answer { .. } => Duration::ZERO,
+        }
+    }
+
+    /// The id of the fault that the trigger needs, if any.
+    #[must_use]
+    pub const fn fault(&self) -> Option<u64> {
+        match self {
+            Trigger::Step { kind: Stage::FaultBegins | Stage::FaultEnds, id, .. } => Some(*id),
+            Trigger::Event { since, .. } => *since,
+            _ => None,
+        }
     }
 
     /// The same trigger of an event, but its fault begins this much later.
     #[must_use]
     pub fn delayed(mut self, by: Duration) -> Trigger {
-        if let Trigger::Event { delay, .. } = &mut self {
+        if let Trigger::Event { delay, .. } | Trigger::Step { delay, .. } = &mut self {
             *delay = by;
         }
         self
@@ -157,7 +235,8 @@ impl Trigger {
     pub const fn operation(&self) -> Option<u64> {
         match self {
             Trigger::Answer { operation, .. } => Some(*operation),
-            Trigger::Event { .. } => None,
+            Trigger::Step { kind: Stage::Invoked | Stage::Acknowledged, id, .. } => Some(*id),
+            _ => None,
         }
     }
 }
@@ -172,56 +251,27 @@ impl fmt::Display for Trigger {
             Trigger::Answer { operation, message } => {
                 write!(f, "just after message {message} of the answer to operation {operation} is sent")
             }
-            Trigger::Event { kind, nth, name, delay } => {
+            Trigger::Event { kind, nth, name, delay, since, .. } => {
                 if delay.is_zero() { f.write_str("just") } else { delay.fmt(f) }?;
-                match name {
-                    Some(name) => write!(f, " after `{name}` holds"),
-                    None => write!(f, " after {kind}"),
+                match (kind, name) {
+                    (NodeEvent::RoleChange, Some(role)) => write!(f, " after a node becomes {role}"),
+                    (NodeEvent::Acknowledged, Some(kind)) => write!(f, " after `{kind}` is acknowledged"),
+                    (_, Some(name)) => write!(f, " after `{name}` holds"),
+                    (_, None) => write!(f, " after {kind}"),
                 }?;
-                if *nth == 1 { Ok(()) } else { write!(f, ", once that has happened {nth} times") }
+                if *nth == 1 { Ok(()) } else { write!(f, ", once that has happened {nth} times") }?;
+                since.map_or(Ok(()), |fault| write!(f, ", counted from fault {fault}"))
             }
-        }
-    }
-}
-
-impl Trigger {
-    /// What is wrong with it as the trigger of a fault, which has this path. `has_operation` tells whether an id exists.
-    pub(crate) fn problem(
-        &self,
-        path: &str,
-        fault: &OpenFault,
-        has_operation: &dyn Fn(u64) -> bool,
-    ) -> Option<Problem> {
-        let at = |key: &str, what: &str| Problem::new(format!("{path}.after{key}"), what);
-        Some(match *self {
-            _ if matches!(fault, OpenFault::Surge(_) | OpenFault::HotKey(_)) => {
-                at("", &format!("{} cannot wait, because its operations have fixed times", fault.name()))
-                    .help("remove `after`")
+            Trigger::Step { kind, id, delay, .. } => {
+                if delay.is_zero() { f.write_str("just") } else { delay.fmt(f) }?;
+                match kind {
+                    Stage::Invoked => write!(f, " after operation {id} is invoked"),
+                    Stage::Acknowledged => write!(f, " after operation {id} is acknowledged"),
+                    Stage::FaultBegins => write!(f, " after fault {id} begins"),
+                    Stage::FaultEnds => write!(f, " after fault {id} ends"),
+                }
             }
-            Trigger::Event { nth: 0, .. } => {
-                at(".event.nth", "events are counted from 1").expected("at least 1")
-            }
-            Trigger::Event { kind, name: Some(_), .. } if kind != NodeEvent::Condition => {
-                at(".event.name", "only a condition has a name")
-                    .help("remove it, or set `kind = \"condition\"`")
-            }
-            Trigger::Answer { message: 0, .. } => {
-                at(".answer.message", "messages are counted from 1").expected("at least 1")
-            }
-            Trigger::Answer { operation, .. } if !has_operation(operation) => {
-                at(".answer.operation", &format!("the plan has no operation with the id {operation}"))
-                    .expected("the id of an operation")
-                    .help("remove `after`, so that the fault begins at its own time")
-            }
-            _ => return None,
-        })
-    }
-}
-
-impl OpenPlan {
-    /// What is wrong with the trigger of a fault, which has this path.
-    pub(crate) fn trigger_problem(&self, path: &str, fault: &OpenPlannedFault) -> Option<Problem> {
-        let has_operation = |id| self.operations.iter().any(|planned| planned.id == id);
-        fault.after.as_ref()?.problem(path, &fault.inject, &has_operation)
+        }?;
+        self.node_name().map_or(Ok(()), |name| write!(f, " (on @{name})"))
     }
 }

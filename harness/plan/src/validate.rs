@@ -10,3 +10,4 @@ mod references;
 mod modes;
 mod scenario;
 mod size;
+mod triggers;

@@ -17,6 +17,7 @@ use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
+use stormglass_plan::internal::points::Reached;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
@@ -143,6 +144,18 @@ pub trait Simulation {
     #[doc(hidden)]
     fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
         Vec::new()
+    }
+
+    /// The stages of steps and the changes of roles so far, if the run follows its steps.
+    #[doc(hidden)]
+    fn reached(&self) -> Vec<Reached> {
+        Vec::new()
+    }
+
+    /// When a node became leader last.
+    #[doc(hidden)]
+    fn last_election(&self) -> Option<Time> {
+        None
     }
 
     /// The typed run, if it is on this thread.
@@ -293,6 +306,14 @@ where
 
     fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
         self.world().preemptions().to_vec()
+    }
+
+    fn reached(&self) -> Vec<Reached> {
+        self.world().reached().to_vec()
+    }
+
+    fn last_election(&self) -> Option<Time> {
+        self.world().last_election()
     }
 
     fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {

@@ -2,6 +2,7 @@
 
 use stormglass_plan::configure::known_roles;
 use stormglass_plan::fault::OpenFault;
+use stormglass_plan::internal::points::needs_steps;
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
 use stormglass_plan::problem::Problem;
@@ -53,12 +54,15 @@ pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
     if !plan.order.is_empty() {
         setup.needs_kernel("given an order of its operations")?;
     }
+    if !plan.waits.is_empty() || !plan.names.is_empty() {
+        setup.needs_kernel("given operations that wait, or `names`")?;
+    }
     if plan.boot.is_some() {
         setup.needs_kernel("begun with the boot of another seed")?;
     }
     for (index, fault @ OpenPlannedFault { after, inject, .. }) in plan.faults.iter().enumerate() {
         // Other engines show the steps of state machines to the world, but not what applications send.
-        let is_unseen = |trigger: &Trigger| trigger.operation().is_some() || !setup.subject.engines().kernel;
+        let is_unseen = |trigger: &Trigger| needs_steps(trigger) || !setup.subject.engines().kernel;
         if after.as_ref().is_some_and(is_unseen) {
             let what = format!("a fault cannot wait for this event on {}, only in the kernel", engine.name);
             return Err(

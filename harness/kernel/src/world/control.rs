@@ -15,15 +15,15 @@ use stormglass_plan::plan::OpenPlan;
 
 use super::key_of;
 use crate::disk_notes::PathsOf;
+use crate::exchanges::Exchanges;
 use crate::hosts::{HostClock, Machines};
 use crate::injected_faults::InjectedFaults;
 use crate::ledger::Books;
 use crate::network::{Network, Reset};
-use crate::node_events::NodeEvents;
 use crate::operator::Operator;
+use crate::points::Points;
 use crate::schedule::ControlEvent;
 use crate::trace_buffer::TraceBuffer;
-use crate::triggers::Triggers;
 
 /// The parts of a world that do not depend on its system.
 pub(super) struct Parts<'w> {
@@ -31,8 +31,8 @@ pub(super) struct Parts<'w> {
     pub(super) network: &'w mut Network,
     pub(super) faults: &'w mut InjectedFaults,
     pub(super) ledger: &'w mut Books,
-    pub(super) triggers: Option<&'w mut Triggers>,
-    pub(super) node_events: Option<&'w mut NodeEvents>,
+    pub(super) exchanges: Option<&'w mut Exchanges>,
+    pub(super) points: Option<&'w mut Points>,
     pub(super) operator: Option<&'w mut Operator>,
     pub(super) trace: Option<&'w mut TraceBuffer>,
 }

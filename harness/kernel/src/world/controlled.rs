@@ -32,8 +32,8 @@ impl<S: System> Control for World<S> {
             network: &mut self.network,
             faults: &mut self.faults,
             ledger: &mut self.ledger,
-            triggers: self.triggers.as_deref_mut(),
-            node_events: self.node_events.as_deref_mut(),
+            exchanges: self.exchanges.as_deref_mut(),
+            points: self.points.as_deref_mut(),
             operator: self.operator.as_mut().map(|operator| &mut ***operator),
             trace: self.trace.as_deref_mut(),
         }

@@ -22,7 +22,7 @@ pub(super) struct Step {
 impl<S: System> World<S> {
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
         if self.hosts.are_watched() || self.trace.is_some() {
-            if self.trace.is_some() || self.triggers.is_some() || self.hosts.pending_crash(host).is_some() {
+            if self.trace.is_some() || self.exchanges.is_some() || self.hosts.pending_crash(host).is_some() {
                 return self.execute_effects_checked(host, id);
             }
             self.notice_effects(host);
@@ -70,11 +70,12 @@ impl<S: System> World<S> {
             // A run with a boot always takes this path.
             let id = self.schedule.effect_id(step.id.child(index as u64));
             self.record_effect(step, id, effect);
-            if let (Some(triggers), Address::Node(from), Effect::Send { to, message }) =
-                (&mut self.triggers, step.address, &*effect)
+            if let (Some(exchanges), Address::Node(from), Effect::Send { to, message }) =
+                (&mut self.exchanges, step.address, &*effect)
                 && S::has_payload(message)
+                && let Some(point) = exchanges.sent(from, *to, id, self.schedule.now())
             {
-                triggers.sent(from, *to, id, self.schedule.now());
+                self.reach(point, None);
             }
             self.execute_rare(step, id, std::mem::replace(effect, executed()));
         }

@@ -10,8 +10,9 @@ use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::OpenPlannedFault;
-use stormglass_plan::trigger::Trigger;
+use stormglass_plan::trigger::Stage;
 
+use crate::points::Waiter;
 use crate::queue::FOLLOW_UP;
 use crate::schedule::ControlEvent;
 use crate::world::control::{Control, Parts};
@@ -36,13 +37,9 @@ impl dyn Control + '_ {
         let plan = self.plan();
         let OpenPlannedFault { at, until, ref inject, .. } = plan.faults[index];
         let healing = at >= self.plan().timeline.heal;
-        if let Some(trigger) = self.plan().faults[index].after.clone() {
-            let Parts { node_events, triggers, .. } = self.parts();
-            match (trigger, node_events, triggers) {
-                _ if healing => {}
-                (trigger @ Trigger::Event { .. }, Some(events), _) => events.wait(trigger, index, id),
-                (trigger, _, Some(triggers)) => triggers.wait(trigger, index, id),
-                (trigger, ..) => unreachable!("the world has not prepared for a fault {trigger}"),
+        if let Some(trigger) = &plan.faults[index].after {
+            if !healing {
+                self.wait(trigger, Waiter::Fault(index as u32), id);
             }
             return;
         }
@@ -61,9 +58,9 @@ impl dyn Control + '_ {
 
     /// Begins the faults whose triggers have happened in the step that has just ended.
     pub(super) fn begin_triggered_faults(&mut self) {
-        let Some(triggers) = self.parts().triggers else { return };
-        for (index, id) in triggers.take_fired() {
-            self.begin_waiting_fault(index, self.salted(id));
+        let Some(points) = self.parts().points else { return };
+        for (index, id) in std::mem::take(&mut points.due_in_step) {
+            self.begin_waiting_fault(index as usize, self.salted(id));
         }
     }
 
@@ -74,11 +71,11 @@ impl dyn Control + '_ {
         }
         let OpenPlannedFault { at, until, .. } = self.plan().faults[index];
         let until = (self.now() + until.since(at)).min(self.plan().timeline.heal);
-        if let Some(events) = self.parts().node_events {
-            events.preferred = events.node_of(index);
+        if let Some(events) = self.parts().points {
+            events.preferred = events.node_of(Waiter::Fault(index as u32));
         }
         self.begin_fault(index, id);
-        if let Some(events) = self.parts().node_events {
+        if let Some(events) = self.parts().points {
             events.preferred = None;
         }
         let end = ControlEvent::EndFault { fault: index as u32 };
@@ -95,6 +92,8 @@ impl dyn Control + '_ {
         let plan = self.plan();
         let fault = &plan.faults[index];
         let mut draws = Draws::new(id, Purpose::Target);
+        self.name_nodes(&fault.inject, &mut draws);
+        self.notice_fault(Stage::FaultBegins, index);
         match fault.inject.kind().family() {
             Family::Network => self.begin_link_fault(index, id, &fault.inject, &mut draws),
             Family::Region => self.begin_region_fault(index, id, &fault.inject, &mut draws),
@@ -168,6 +167,7 @@ impl dyn Control + '_ {
             }
         }
         self.note(Kind::Fault, id, &mut |_| Note::FaultEnds { kind: fault.name().to_owned() });
+        self.notice_fault(Stage::FaultEnds, index);
     }
 
     /// The heal phase begins: all active faults end, and no fault waits any more.
@@ -177,10 +177,7 @@ impl dyn Control + '_ {
             self.parts().network.end_steady_loss();
         }
         self.parts().faults.take_waiting();
-        if let Some(triggers) = self.parts().triggers {
-            triggers.end_waiting();
-        }
-        if let Some(events) = self.parts().node_events {
+        if let Some(events) = self.parts().points {
             events.end_waiting();
         }
         self.end_all_faults(id);
@@ -232,8 +229,21 @@ impl dyn Control + '_ {
     fn targets(&mut self) -> Targets {
         let plan = self.plan();
         let roles = (0..plan.cluster.nodes().len()).map(|host| self.role(host)).collect();
-        let preferred = self.parts().node_events.and_then(|events| events.preferred);
-        Targets { plan, roles, last_leader: self.parts().ledger.last_leader(), preferred }
+        let preferred = self.parts().points.and_then(|events| events.preferred);
+        let names = self.parts().points.map(|points| points.names.clone()).unwrap_or_default();
+        Targets { plan, roles, last_leader: self.parts().ledger.last_leader(), preferred, names }
+    }
+
+    /// Chooses the nodes for those names in the targets of a fault that no node has yet.
+    fn name_nodes(&mut self, fault: &OpenFault, draws: &mut Draws) {
+        if self.plan().names.is_empty() {
+            return;
+        }
+        let mut targets = self.targets();
+        fault.targets().iter().for_each(|target| targets.name_nodes(target, draws));
+        if let Some(points) = self.parts().points {
+            points.names = targets.names;
+        }
     }
 
     /// The hosts that a target means now, in ascending order.

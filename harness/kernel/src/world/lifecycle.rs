@@ -148,8 +148,8 @@ impl<S: System> World<S> {
             Some(operation)
         });
         self.wake_other_clients(host, id);
-        if let Some(triggers) = &mut self.triggers {
-            triggers.completed(self.plan.cluster.address_at(host as usize), false);
+        if let Some(exchanges) = &mut self.exchanges {
+            exchanges.completed(self.plan.cluster.address_at(host as usize), false);
         }
         if let Some(operation) = open {
             self.ledger.complete(operation, Outcome::Info("its client died".into()), now);

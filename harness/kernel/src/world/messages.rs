@@ -72,7 +72,12 @@ impl<S: System> World<S> {
                 world.general_record(Kind::Fault, id.child(FOLLOW_UP - 1), format!("only chooses {choice}"))
             });
         }
-        fate
+        match fate {
+            Fate::Arrives(_) if self.exchanges.is_some() && self.is_awaited(step.address, to) => {
+                Fate::Arrives(Duration::ZERO)
+            }
+            _ => fate,
+        }
     }
 
     /// Encodes a message and decodes it again. The receiver gets the same message, unless a fault flips bits.

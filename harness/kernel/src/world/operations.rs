@@ -8,12 +8,15 @@ use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
+use stormglass_plan::internal::points::Point;
 use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::trigger::Stage;
 use stormglass_threads::panics;
 
 use super::World;
 use super::effects::Step;
 use crate::hosts::Input;
+use crate::points::{Points, Waiter};
 use crate::schedule::ControlEvent;
 
 impl<S: System> World<S> {
@@ -38,6 +41,10 @@ impl<S: System> World<S> {
         if let Some(client) = self.hosts.client_mut(host as usize) {
             client.waiting.push_back(index);
         }
+        if let Some(trigger) = self.plan.waits.get(&self.plan.operations[index as usize].id).cloned() {
+            let id = self.operation_id(index);
+            self.control().wait(&trigger, Waiter::Operation(index), id);
+        }
         self.begin_next_operation(host);
     }
 
@@ -49,12 +56,16 @@ impl<S: System> World<S> {
         }
         let (now, plan) = (self.schedule.now(), &self.plan);
         let Some(client) = self.hosts.client_mut(host as usize) else { return };
+        if !plan.waits.is_empty() && waits_for_point(plan, self.points.as_deref(), &client.waiting, now) {
+            return;
+        }
         let Some(index) = client.next(|index| is_expired(plan, index, now)) else { return };
         let planned = &plan.operations[index as usize];
         let op = planned.op.get::<S::Op>().clone();
         client.open = Some(self.ledger.invoke(client.process, planned.client, op.clone(), now));
-        if let Some(triggers) = &mut self.triggers {
-            triggers.invoked(planned.client.into(), planned.id);
+        if let Some(exchanges) = &mut self.exchanges {
+            exchanges.invoked(planned.client.into(), planned.id, planned.op.kind());
+            self.reach(Point::Step(Stage::Invoked, planned.id), None);
         }
         let id = self.operation_id(index);
         self.record(|world| {
@@ -108,8 +119,11 @@ impl<S: System> World<S> {
         if !self.plan.order.is_empty() {
             self.wake_other_clients(host, id);
         }
-        if let Some(triggers) = &mut self.triggers {
-            triggers.completed(address, matches!(outcome, Outcome::Ok(_)));
+        if let Some(exchanges) = &mut self.exchanges
+            && let Some((points, node)) = exchanges.completed(address, matches!(outcome, Outcome::Ok(_)))
+        {
+            let node = self.plan.cluster.index_of(node.into());
+            points.into_iter().for_each(|point| self.reach(point, node));
         }
         self.ledger.complete(operation, outcome, now);
         self.record(|world| {
@@ -121,6 +135,14 @@ impl<S: System> World<S> {
 
 fn is_expired(plan: &OpenPlan, index: u32, now: Time) -> bool {
     plan.operations[index as usize].at < plan.timeline.chaos && now >= plan.timeline.chaos
+}
+
+/// Whether the next of the operations with these indexes still waits for its point.
+fn waits_for_point(plan: &OpenPlan, points: Option<&Points>, indexes: &VecDeque<u32>, now: Time) -> bool {
+    indexes.iter().find(|&&index| !is_expired(plan, index, now)).is_some_and(|&index| {
+        plan.waits.contains_key(&plan.operations[index as usize].id)
+            && points.is_some_and(|points| !points.is_released(Waiter::Operation(index), now))
+    })
 }
 
 /// Whether one of the operations with these indexes waits for another one.

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
+use stormglass_plan::internal::points::follows_steps;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::problem::Problem;
 
-use super::{World, waits_for_answers};
+use super::World;
 use crate::hosts::turn_on_points;
 use crate::planned_events::{is_planned_from, planned_events};
 use crate::schedule::ControlEvent;
@@ -32,8 +33,8 @@ impl<S: System> World<S> {
         self.schedule_operation(next_operation);
         self.faults.resize(self.plan.faults.len());
         turn_on_points(self.hosts.reach(), &self.system.buggify_points(), &self.plan);
-        if !S::COSTLY && !waits_for_answers(&self.plan) {
-            self.triggers = None;
+        if !S::COSTLY && !follows_steps(&self.plan) {
+            self.exchanges = None;
         }
         Ok(())
     }

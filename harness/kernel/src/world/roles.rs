@@ -4,6 +4,7 @@ use stormglass_core::system::{Awaited, Node as _, Role, System};
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Recovery;
 use stormglass_plan::fault::Release;
+use stormglass_plan::internal::points::Point;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::{Observation, World};
@@ -25,7 +26,7 @@ impl<S: System> World<S> {
             let Some(role) = self.hosts.nodes()[host].as_ref().map(S::Node::role) else { continue };
             if self.ledger.update_role(host, node, role, now) {
                 elected |= role == Role::LEADER;
-                self.notice(NodeEvent::RoleChange, host);
+                self.reach(Point::Event(NodeEvent::RoleChange, role.0), Some(host));
             }
         }
         if elected && !self.held.is_empty() {

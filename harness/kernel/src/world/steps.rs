@@ -111,8 +111,8 @@ impl<S: System> World<S> {
 
     #[inline(never)]
     fn process_client_message(&mut self, host: u32, from: Address, message: S::Message, id: CausalId) {
-        if let Some(triggers) = &mut self.triggers {
-            triggers.received(self.plan.cluster.address_at(host as usize), id);
+        if let Some(exchanges) = &mut self.exchanges {
+            exchanges.received(self.plan.cluster.address_at(host as usize), id);
         }
         self.ledger.set_server(from.node());
         self.step_client(host, id, |client, cx| client.on_message(from, message, cx));

@@ -164,6 +164,8 @@ impl Plan {
             buggify: Default::default(),
             boot: None,
             order: Vec::new(),
+            waits: Default::default(),
+            names: Default::default(),
             quiet_end: false,
             changes: Default::default(),
             faults: self.faults.iter().map(open).collect(),

@@ -35,6 +35,7 @@ const CHANGES: &str = "changes";
 const HIGH_SEED: &str = "high-seed";
 const KNOWN: &str = "known";
 const MODES: &str = "modes";
+const NAMES: &str = "names";
 const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
 const ORDER: &str = "order";
@@ -42,6 +43,7 @@ const PROMISES: &str = "promises";
 const NEWER_KINDS: &str = "newer-kinds";
 /// By the ids of their faults in a plan, and by their indexes in a scenario.
 const TRIGGERS: &str = "triggers";
+const WAITS: &str = "waits";
 
 const QUIET_END: &str = "quiet-end";
 
@@ -187,6 +189,12 @@ impl OpenPlan {
         if !self.order.is_empty() {
             set(&mut self.params, ORDER, ORDER, Some(&self.order));
         }
+        for (id, trigger) in &self.waits {
+            set(&mut self.params, WAITS, &id.to_string(), Some(trigger));
+        }
+        for (name, choice) in &self.names {
+            set(&mut self.params, NAMES, name, Some(choice));
+        }
         if self.quiet_end {
             set(&mut self.params, NETWORK, QUIET_END, Some(&true));
         }
@@ -206,6 +214,12 @@ impl OpenPlan {
                         .for_each(|fault| fault.after = triggers.get(&fault.id.to_string()).cloned());
                 }
                 ORDER => self.order = read_value(ORDER, table.get(ORDER).ok_or_else(misuse)?)?,
+                WAITS => {
+                    let waits: BTreeMap<String, Trigger> = read_value(WAITS, &table)?;
+                    let wait = |id: u64| Some((id, waits.get(&id.to_string())?.clone()));
+                    self.waits.extend(self.operations.iter().filter_map(|it| wait(it.id)));
+                }
+                NAMES => self.names = read_value(NAMES, &table)?,
                 BUGGIFY => self.buggify = read_value(BUGGIFY, &table)?,
                 CHANGES => self.changes = read_changes(&table)?,
                 NETWORK => self.quiet_end = table.get(QUIET_END).is_some(),

@@ -12,6 +12,8 @@ use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use stormglass_core::id::NodeId;
 
+use crate::compat::named_nodes::{TargetNode, nodes_of, target_of};
+
 /// The nodes or clients that a fault affects. In files a name (`"leader"`, `"n3"`), a list of nodes (`["n1", "n2"]`), or a table with one of
 /// `role`, `random`, `region`, `zone`, `clients`: `{ random = 2 }`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -120,12 +122,15 @@ impl Target {
 
     fn from_text(text: &str) -> Option<Target> {
         let named = NAMED.iter().find(|(name, ..)| *name == text).map(|(_, target, _)| target.clone());
-        named.or_else(|| Some(Target::Nodes(vec![text.parse().ok()?])))
+        named.or_else(|| Some(target_of(&[TargetNode::from_text(text)?])))
     }
 }
 
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(nodes) = nodes_of(self) {
+            return f.write_str(&Vec::from_iter(nodes.iter().map(ToString::to_string)).join(" "));
+        }
         match self {
             Target::Region(name) => write!(f, "region {name}"),
             Target::Zone(name) => write!(f, "zone {name}"),
@@ -173,6 +178,7 @@ impl JsonSchema for Target {
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let node = generator.subschema_for::<NodeId>();
+        let by_point = json_schema!({ "type": "string", "pattern": "^@[A-Za-z0-9_-]+$", "description": "The node that a point has named with `by`." });
         let table = TargetTable::json_schema(generator);
         let named: Vec<serde_json::Value> = Target::words()
             .map(|(name, meaning)| serde_json::json!({ "const": name, "description": meaning }))
@@ -183,7 +189,8 @@ impl JsonSchema for Target {
             "anyOf": [
                 { "type": "string", "oneOf": named, "description": "The nodes are determined when the fault begins." },
                 node,
-                { "type": "array", "items": node, "description": "These nodes." },
+                by_point,
+                { "type": "array", "items": { "anyOf": [node, by_point] }, "description": "These nodes." },
                 table,
             ],
         })
@@ -192,6 +199,11 @@ impl JsonSchema for Target {
 
 impl Serialize for Target {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match nodes_of(self).as_deref() {
+            Some([node]) => return serializer.collect_str(node),
+            Some(nodes) => return serializer.collect_seq(nodes.iter().map(ToString::to_string)),
+            None => {}
+        }
         match self {
             Target::Nodes(nodes) if nodes.len() == 1 => serializer.collect_str(&nodes[0]),
             Target::Nodes(nodes) => serializer.collect_seq(nodes.iter().map(ToString::to_string)),
@@ -235,7 +247,7 @@ impl<'de> Visitor<'de> for TargetVisitor {
         while let Some(node) = seq.next_element()? {
             nodes.push(node);
         }
-        Ok(Target::Nodes(nodes))
+        Ok(target_of(&nodes))
     }
 
     fn visit_map<A: de::MapAccess<'de>>(self, map: A) -> Result<Target, A::Error> {

@@ -42,6 +42,7 @@ impl OpenPlan {
         problems.extend(self.changes.problems());
         self.check_topology(&mut problems);
         self.check_faults(&mut problems);
+        self.check_triggers(&mut problems);
         self.check_operations(&mut problems);
         self.check_order(&mut problems);
         problems.truncate(PROBLEMS_MAX);
@@ -101,7 +102,7 @@ impl OpenPlan {
         }
     }
 
-    fn absent(&self, path: String, address: Address) -> Option<Problem> {
+    pub(super) fn absent(&self, path: String, address: Address) -> Option<Problem> {
         if self.cluster.index_of(address).is_some() {
             return None;
         }
@@ -134,7 +135,6 @@ impl OpenPlan {
             problems.extend(out_of_order(&path, fault.at, last));
             last = last.max(fault.at);
             self.check_fault_times(&path, fault, problems);
-            problems.extend(self.trigger_problem(&path, fault));
             fault.inject.check(&format!("{path}.inject"), problems);
             self.check_targets(&format!("{path}.inject.{}", fault.inject.name()), fault, problems);
         }

@@ -43,10 +43,10 @@ impl OpenScenario {
         for (index, fault) in self.faults.iter().enumerate() {
             let path = format!("fault[{index}]");
             check_times(&path, fault, &timeline, &mut problems);
-            problems.extend(fault.after.as_ref().and_then(|it| it.problem(&path, &fault.inject, &|_| false)));
             fault.inject.check(&format!("{path}.inject"), &mut problems);
             self.check_targets(&format!("{path}.inject"), &fault.inject, &mut problems);
         }
+        self.check_triggers(&mut problems);
         self.check_corrupt(&mut problems);
         self.check_overlaps(&mut problems);
         self.check_nemesis(&mut problems);

@@ -308,8 +308,11 @@ impl<'s> Search<'s> {
     }
 }
 
-/// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one.
+/// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one. Operations also stop
+/// waiting for faults that are gone.
 pub(super) fn forget_order(plan: &mut OpenPlan) {
     let place = |id: u64| plan.operations.iter().position(|operation| operation.id == id);
     plan.order.retain(|&[first, second]| place(first).is_some() && place(first) < place(second));
+    let has_fault = |id| plan.faults.iter().any(|fault| fault.id == id);
+    plan.waits.retain(|&id, trigger| place(id).is_some() && trigger.fault().is_none_or(has_fault));
 }

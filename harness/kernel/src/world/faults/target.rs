@@ -8,8 +8,10 @@ use stormglass_core::id::NodeId;
 use stormglass_core::internal::event::{HostState, Note};
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_plan::fault::Target;
+use stormglass_plan::internal::points::{TargetNode, nodes_of};
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::topology::{Place, Topology};
 
@@ -22,12 +24,45 @@ pub(super) struct Targets {
     pub(super) last_leader: Option<NodeId>,
     /// The node that is chosen first if there is a choice.
     pub(super) preferred: Option<usize>,
+    /// The indexes of the nodes that have names.
+    pub(super) names: SortedMap<String, usize>,
 }
 
 impl Targets {
     /// The hosts that `target` means, in ascending order. Empty if there is none.
     pub(super) fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
-        resolve(target, self, draws)
+        let Some(nodes) = nodes_of(target) else { return resolve(target, self, draws) };
+        let is_meant = |&index: &usize| {
+            nodes.iter().any(|node| match node {
+                TargetNode::Numbered(node) => self.plan.cluster.nodes()[index] == *node,
+                TargetNode::Named(name) => self.names.get(name) == Some(&index),
+            })
+        };
+        (0..self.roles.len()).filter(is_meant).collect()
+    }
+
+    /// Gives each new name in the target to the node that fits the plan's choice best.
+    pub(super) fn name_nodes(&mut self, target: &Target, draws: &mut Draws) {
+        for node in nodes_of(target).unwrap_or_default() {
+            let TargetNode::Named(name) = node else { continue };
+            let Some(choice) = self.plan.names.get(&name).filter(|_| self.names.get(&name).is_none()) else {
+                continue;
+            };
+            let role = |node: usize| self.roles[node].map(|role| role.0);
+            let (wanted, leader) = (choice.role.as_deref(), Some(Role::LEADER.0));
+            let fits = |&node: &usize| {
+                (choice.among.is_empty() || choice.among.contains(&self.plan.cluster.nodes()[node]))
+                    && (wanted.is_none() || (wanted == leader) == (role(node) == leader))
+            };
+            let mut nodes: Vec<usize> = (0..self.roles.len()).filter(fits).collect();
+            draws.shuffle(&mut nodes);
+            let rank = |node: &usize| {
+                (self.names.values().any(|it| it == node), role(*node).is_none(), role(*node) != wanted)
+            };
+            if let Some(node) = nodes.into_iter().min_by_key(rank) {
+                self.names.insert(name, node);
+            }
+        }
     }
 
     /// All clients.
@@ -48,7 +83,7 @@ impl Targets {
 }
 
 fn resolve(target: &Target, targets: &Targets, draws: &mut Draws) -> Vec<usize> {
-    let Targets { ref plan, ref roles, last_leader, preferred } = *targets;
+    let Targets { ref plan, ref roles, last_leader, preferred, .. } = *targets;
     let (cluster, topology) = (&plan.cluster, plan.topology.as_ref());
     let count = roles.len();
     let role = |node: usize| roles[node];
