@@ -203,6 +203,10 @@ impl Case for CheckedCase {
         self.case.host_names(seed)
     }
 
+    fn plans(&self) -> Option<stormglass_explore::internal::Plans<'_>> {
+        self.case.plans()
+    }
+
     fn is_costly(&self) -> bool {
         self.case.is_costly()
     }

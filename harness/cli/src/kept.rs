@@ -1,11 +1,14 @@
 //! Runs kept plans: minimized failures in the repository, each with its expected result.
 
 use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use stormglass_console::kept::{judge_with_page, misplaced};
+use stormglass_console::internal::{Passed, judge_kept};
+use stormglass_console::kept::misplaced;
 use stormglass_core::random::Seed;
-use stormglass_core::verdict::Violation;
+use stormglass_core::verdict::{Undecided, Verdict, Violation};
+use stormglass_explore::Case;
+use stormglass_explore::internal::Origin;
 use stormglass_files::Source;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::failure_page;
@@ -23,13 +26,46 @@ use crate::side_failure::{Cause, SideFailure};
 /// # Errors
 /// The page of the run that has another result, or the mistake in the file.
 pub fn judge(app: &App, file: &Path) -> Result<(), String> {
-    judge_with_page(app.console(), file, failure_page).map(drop)
+    run(app, file)?.in_test(file).map(drop)
+}
+
+fn run(app: &App, file: &Path) -> Result<Passed, String> {
+    judge_kept(app.console(), file, failure_page, &|origin| scenario_of(app, origin))
+}
+
+/// The present scenario of a kept failure. Its own sweep prints its warnings.
+pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Box<dyn Case>, UsageError> {
+    let values = origin
+        .set
+        .iter()
+        .map(|value| value.parse().map_err(UsageError::new))
+        .collect::<Result<Vec<_>, _>>()?;
+    let load = |name: &str| app.library.load(name, &app.registry);
+    let loaded = load(&origin.scenario)
+        .or_else(|_| load(&app.scenario(&origin.scenario)?))?
+        .overridden(&values, &app.registry)?;
+    let unknown = || UsageError::new(format!("`{}` has an unknown system", origin.scenario));
+    app.registry
+        .get(&loaded.scenario.system)
+        .ok_or_else(unknown)?
+        .case(&loaded.scenario)
+        .map_err(|problem| loaded.error(&problem))
+}
+
+/// A name or path that also holds in another clone of the project.
+pub(crate) fn portable(scenario: &str) -> String {
+    let here = std::env::current_dir().unwrap_or_default();
+    Path::new(scenario)
+        .strip_prefix(here)
+        .map_or_else(|_| scenario.to_owned(), |path| path.display().to_string())
 }
 
 /// The results of all kept plans.
 #[derive(Default)]
 pub(crate) struct Judged {
     pub(crate) wrong: Vec<SideFailure>,
+    /// Those that have passed, but show nothing.
+    pub(crate) stale: Vec<SideFailure>,
     /// How many have passed with a warning.
     pub(crate) partly_checked: usize,
 }
@@ -41,40 +77,51 @@ pub fn name(library: &Library, file: &Path) -> String {
     path.iter().fold("kept".to_owned(), |name, part| format!("{name}/{}", part.display()))
 }
 
-/// Runs all kept plans. Prints how many have the expected result, and the pages of the others.
+/// Runs these kept plans. Prints how many have the expected result, and the pages of the others.
 ///
 /// # Errors
-/// If the folder cannot be read, or `out` cannot be written to.
-pub(crate) fn judge_all(app: &App, out: &mut dyn Write) -> Result<Judged, UsageError> {
-    let (files, mut judged) = (app.library.kept()?, Judged::default());
+/// If `out` cannot be written to.
+pub(crate) fn judge_all(app: &App, files: &[PathBuf], out: &mut dyn Write) -> Result<Judged, UsageError> {
+    let mut judged = Judged::default();
     warn_about_misplaced(app);
-    for file in &files {
-        match judge_with_page(app.console(), file, failure_page) {
-            Ok(is_checked) => judged.partly_checked += usize::from(!is_checked),
-            Err(page) => judged.wrong.push(failed_plan(app, file, page)),
+    for file in files {
+        match run(app, file) {
+            Ok(passed) => {
+                judged.partly_checked += usize::from(passed.has_warned);
+                let Some(text) = passed.text(file) else { continue };
+                print(out, &text)?;
+                let verdict = Verdict::Unknown(Undecided { check: "stale".to_owned(), reason: text.clone() });
+                judged.stale.extend(passed.is_stale.then(|| side_failure(app, file, verdict, text)));
+            }
+            Err(page) => {
+                let violation =
+                    Violation::new("kept-plan", "the plan does not give the result that it expects");
+                judged.wrong.push(side_failure(app, file, violation.into(), page));
+            }
         }
     }
     for SideFailure { page, .. } in &judged.wrong {
         print(out, &format!("{page}\n"))?;
     }
     if !files.is_empty() {
-        let expected = files.len() - judged.wrong.len();
-        print(out, &format!("kept plans: {expected} of {} as expected\n", files.len()))?;
+        let expected = files.len() - judged.wrong.len() - judged.stale.len();
+        let stale =
+            if judged.stale.is_empty() { String::new() } else { format!(", {} STALE", judged.stale.len()) };
+        print(out, &format!("kept plans: {expected} of {} as expected{stale}\n", files.len()))?;
     }
     Ok(judged)
 }
 
-fn failed_plan(app: &App, file: &Path, page: String) -> SideFailure {
+fn side_failure(app: &App, file: &Path, verdict: Verdict, page: String) -> SideFailure {
     let (mut scenario, mut seed) = (Scenario::named(name(&app.library, file)), Seed(0));
     let read = |source: Source| source.plan_with(&app.registry.names(), &|op, _| Ok(op.clone()));
     // The page of an unreadable file has the error.
     if let Ok(plan) = Source::open(file).and_then(read) {
         (scenario.system, scenario.bug, seed) = (plan.system, plan.bug, plan.seed);
     }
-    let violation = Violation::new("kept-plan", "the plan does not give the result that it expects");
     let file = file.display().to_string();
-    let replay = app.line(&format!("replay {}", quoted(&file)));
-    SideFailure::new(Cause::KeptPlan, scenario, seed, violation).shown(page, Some(file), replay)
+    let replay = app.line(&format!("run --kept {}", quoted(&file)));
+    SideFailure::new(Cause::KeptPlan, scenario, seed, verdict).shown(page, Some(file), replay)
 }
 
 /// Warns about each folder that has the kept plans of the command, if its own folder has none.

@@ -132,6 +132,8 @@ pub(crate) struct SweepReport<'a> {
     pub(crate) left_out: usize,
     /// The number of kept plans that have passed with a warning.
     pub(crate) partly_checked_plans: usize,
+    /// Those that are stale, unless that is an error.
+    pub(crate) stale_plans: &'a [SideFailure],
 }
 
 impl SweepReport<'_> {
@@ -185,7 +187,9 @@ impl SweepReport<'_> {
             let (scenario, file) = (&loaded.scenario, loaded.file().map(str::to_owned));
             Ok(ScenarioResult { scenario, file, tally, outcome: Outcome::Unknown, failures: Vec::new() })
         });
-        let results = results.chain(not_run);
+        let stale =
+            self.stale_plans.iter().map(|plan| Ok(ScenarioResult { outcome: Outcome::Ok, ..plan.result() }));
+        let results = results.chain(not_run).chain(stale);
         let text = write(&results.collect::<Result<Vec<_>, _>>()?);
         out.write_all(text.as_bytes()).map_err(|error| not_printed(&error))
     }
@@ -200,7 +204,9 @@ impl SweepReport<'_> {
         let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
         let plans = (self.partly_checked_plans > 0)
             .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
-        alerts.into_iter().chain(files).chain(plans).chain(beyond::total(results)).collect()
+        let stale = (!self.stale_plans.is_empty())
+            .then(|| format!("{} STALE", count(self.stale_plans.len(), "kept plan")));
+        alerts.into_iter().chain(files).chain(plans).chain(stale).chain(beyond::total(results)).collect()
     }
 
     /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.

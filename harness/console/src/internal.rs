@@ -9,6 +9,9 @@ pub use stormglass_story::internal::NO_REQUEST;
 pub use stormglass_story::internal::beyond_promise;
 
 use crate::invocation::test_binary;
+pub use crate::keep::forms::Keeper;
+pub use crate::kept::judging::{Passed, denies_stale, judge as judge_kept};
+pub use crate::kept::opening::FindScenario;
 use crate::output::{Output, Treatment, notice};
 use crate::test_sweep::{Found, TestSweep};
 

@@ -1,25 +1,23 @@
 //! Runs kept plans: minimized failures in the repository, each with its expected result.
 
+pub(crate) mod judging;
 pub mod misplaced;
+pub(crate) mod opening;
 
 use std::path::{Path, PathBuf};
 
 use stormglass_core::numbered::sort_by;
-use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::{Case, Report, audited};
-use stormglass_files::Source;
-use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_explore::Report;
+use stormglass_plan::scenario::Expect;
 use stormglass_story::coverage::Checked;
 use stormglass_story::failure::Failure;
 use stormglass_story::result::Tally;
 
 use crate::Console;
 use crate::exit::UsageError;
-use crate::output::warn_about;
 use crate::plan_file::is_toml;
-use crate::single_run::checks_of;
+use opening::no_scenario;
 
 /// The files of all kept plans in a folder and its subfolders, sorted by path. The folder may be missing.
 ///
@@ -61,52 +59,7 @@ pub fn judge_with_page(
     file: &Path,
     page: fn(&Failure<'_>) -> String,
 ) -> Result<bool, String> {
-    let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
-    let head = source.plan_head(&console.registry.names()).map_err(|diagnostics| diagnostics.to_string())?;
-    let subject = console.registry.get(&head.system).expect("the header contains a known system");
-    let kept = subject.regression(&source).map_err(|diagnostics| diagnostics.to_string())?;
-    warn_about(&source.file, kept.case.warnings());
-    let Some(expect) = kept.expect else {
-        let problem = Problem::new("expect", "the expected result is missing")
-            .expected("`expect = \"ok\"`, or `expect = { violated-by = [\"…\"] }` with a planted bug")
-            .help("the command `keep` writes it");
-        return Err(source.diagnose(&problem).to_string());
-    };
-    let scenario = Scenario { checks: checks_of(&source, &head.system), ..Scenario::named(&head.scenario) }
-        .about(format!("The plan kept in {}.", file.display()));
-    let page = |reason: &str, report: &Report| {
-        let replay = console.caller.line_for("replay", file);
-        format!("{}\n\n{reason}", page(&Failure::new(&scenario, report, &replay)))
-    };
-    let mut report = run(&*kept.case)?;
-    let wrong = match &expect {
-        Expect::Ok if !report.verdict.is_ok() => {
-            Some("This plan was kept because it failed once. It must pass now. If you have changed a setting or a file of its scenario, change the plan's copy too.".to_owned())
-        }
-        _ if kept.correct_version.is_some() => {
-            missing_violation(&expect, &report).map(|_| BUG_NOT_FOUND.to_owned())
-        }
-        _ => missing_violation(&expect, &report),
-    };
-    if let Some(reason) = wrong {
-        kept.case.diagnose(&mut report);
-        return Err(page(&reason, &report));
-    }
-    let mut warnings = Vec::new();
-    if expect.is_ok() {
-        warnings = unchecked(&report);
-        if kept.case.is_costly() {
-            warnings.extend(Checked::in_run(&report.figures).warnings());
-        }
-    }
-    warn_about(&source.file, &warnings);
-    match kept.correct_version.map(|case| run(&*case)).transpose()? {
-        Some(report) if !expect.is_ok() && report.verdict.violation().is_some() => Err(page(
-            "This plan was kept for its planted bug. Without the bug the system must pass.",
-            &report,
-        )),
-        _ => Ok(warnings.is_empty()),
-    }
+    judging::judge(console, file, page, &no_scenario)?.in_test(file)
 }
 
 /// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
@@ -135,16 +88,9 @@ pub fn missing_violation(expect: &Expect, report: &Report) -> Option<String> {
     Some(format!("This plan no longer shows what it expects: the run does not violate {checks}."))
 }
 
-const BUG_NOT_FOUND: &str = "This plan no longer finds the planted bug for which it was kept. If you changed the code on purpose, \
-                             remove this file and keep the failure of another seed.";
-
 /// Whether the run violates one of these checks.
 fn violates(report: &Report, checks: &[String]) -> bool {
     let mut violated =
         report.verdicts.iter().filter(|verdict| verdict.violation().is_some()).map(Verdict::check);
     violated.any(|check| checks.iter().any(|expected| expected == check))
-}
-
-fn run(case: &dyn Case) -> Result<Report, String> {
-    audited(case, Seed(0)).map_err(|problem| problem.to_string())
 }

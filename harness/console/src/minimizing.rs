@@ -122,7 +122,7 @@ fn minimize_saving(
     // If the file cannot be written, saving the result reports it.
     let save = saving.map(|(file, title)| {
         move |plan: &str| {
-            drop(files::replace_quickly(file, &format!("{title}the best plan so far\n#\n{plan}")));
+            drop(files::replace_quickly(file, &format!("{title}{}\n#\n{plan}", plan_file::UNFINISHED)));
         }
     });
     let stoppable = stop::stoppable();

@@ -104,11 +104,17 @@ impl PlainTest {
         let Some(words) = shlex::split(command) else {
             return Some(Err(format!("{TEST_ARGUMENTS}: a quotation mark is not closed")));
         };
-        if let Some(file) = words.get(1).filter(|word| plan_file::is_toml(word) && !Path::new(word).exists())
+        if let Some(file) = words
+            .iter()
+            .skip(1)
+            .find(|word| *word != "--renew")
+            .filter(|word| plan_file::is_toml(word) && !Path::new(word).exists())
         {
             return Some(Err(format!("{TEST_ARGUMENTS}: the file `{file}` does not exist")));
         }
-        if !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
+        let renews_all =
+            words.iter().any(|word| word == "--renew") && !words.iter().any(|word| plan_file::is_toml(word));
+        if !renews_all && !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
             notice(&format!(
                 "warning: {TEST_ARGUMENTS} names neither `{}` nor a file with one of its plans, so its seeds run as usual",
                 self.scenario.name
@@ -139,7 +145,17 @@ impl PlainTest {
     pub fn run_kept(&self) -> Result<(), String> {
         warn_about_orphans();
         let files = kept::plans_in(&self.kept).map_err(|error| error.to_string())?;
-        files.iter().try_for_each(|file| kept::judge_with_page(self.console(), file, test_page).map(drop))
+        let judge = |file| kept::judging::judge(self.console(), file, test_page, &|_| self.case());
+        files.iter().try_for_each(|file| judge(file)?.in_test(file).map(drop))
+    }
+
+    fn case(&self) -> Result<Box<dyn Case>, UsageError> {
+        let unknown = || UsageError::new(format!("`{}` has an unknown system", self.scenario.name));
+        self.registry
+            .get(&self.scenario.system)
+            .ok_or_else(unknown)?
+            .case(&self.scenario)
+            .map_err(|problem| UsageError::new(problem.to_string()))
     }
 
     /// The command that replays a seed of its scenario, or of that without its planted bug.

@@ -11,6 +11,24 @@ use crate::exit::UsageError;
 use crate::files;
 use crate::output::{Treatment, print};
 
+/// The first line of a plan ends with one of these if it expects a result, but is not minimized.
+pub(crate) const OF_A_FORM: &str = "# A failing run of a kept failure";
+pub(crate) const UNFINISHED: &str = "the best plan so far";
+
+/// Whether the minimizer has finished with the plan in this file.
+pub(crate) fn is_minimized(text: &str) -> bool {
+    let title = text.lines().next().unwrap_or_default();
+    text.contains("\nexpect = ") && ![OF_A_FORM, UNFINISHED].iter().any(|end| title.ends_with(end))
+}
+
+/// The comments above a plan that are its own.
+pub(crate) fn comments(text: &str) -> String {
+    let own = text
+        .split_inclusive('\n')
+        .take_while(|line| line.starts_with('#') && !line.starts_with("# A Stormglass plan:"));
+    own.collect()
+}
+
 /// Whether the file is a saved plan. Only plans have the key `format` before their first table.
 #[must_use]
 pub fn is_plan(source: &Source) -> bool {

@@ -128,6 +128,16 @@ impl Shown {
                 &format!(" digest   {digest} after {events} events, {succeeded} of {invoked} operations ok"),
             )?;
         }
+        if let Some((recorded, file)) =
+            run.recorded.as_ref().zip(run.file.as_ref()).filter(|_| self.minimized.is_none())
+        {
+            let text = match *recorded == digest.to_string() {
+                true => "this is the recorded digest, so the run is the one that was kept".to_owned(),
+                false => format!("the recorded digest is {recorded}, so this is not the run that was kept"),
+            };
+            let caveat = format!("; only tests run all forms of {}", file.display());
+            print(out, &format!("          {text}{}", if report.verdict.is_ok() { &caveat } else { "" }))?;
+        }
         self.warn(&report);
         self.unmet_expectation(&report).map_or(Ok(()), |warning| print(out, &format!("\n{warning}")))?;
         Ok(self.exit_status(&report))

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::{Seed, mix};
+use stormglass_explore::internal::KeptFile;
 use stormglass_explore::{Case, Minimized, Registry, Report, traced};
 use stormglass_files::Source;
 use stormglass_plan::engine::Tracing;
@@ -29,6 +30,8 @@ pub struct SingleRun {
     pub file: Option<PathBuf>,
     /// What tells it apart from the same seed of its scenario as it is written, such as changed values.
     variant: String,
+    /// The digest that a kept failure has recorded.
+    pub(crate) recorded: Option<String>,
 }
 
 impl SingleRun {
@@ -43,7 +46,7 @@ impl SingleRun {
     ) -> SingleRun {
         let variant = if called == quoted(&scenario.name) { String::new() } else { called.to_owned() };
         let replay = caller.line(&format!("replay {called} --seed {seed}"));
-        SingleRun { scenario, case, seed, replay, file: None, variant }
+        SingleRun { scenario, case, seed, replay, file: None, variant, recorded: None }
     }
 
     /// The plan that was read from the file `name`.
@@ -53,6 +56,7 @@ impl SingleRun {
     pub fn saved(console: Console<'_>, name: &str, source: &Source) -> Result<SingleRun, UsageError> {
         let head = source.plan_head(&console.registry.names())?;
         let subject = console.registry.get(&head.system).expect("the header contains a known system");
+        let recorded = KeptFile::read(source)?.and_then(|file| file.digest);
         let saved = subject.regression(source)?;
         warn_about(name, saved.case.warnings());
         let checks = checks_of(source, &head.system);
@@ -67,6 +71,7 @@ impl SingleRun {
             replay,
             file: Some(name.into()),
             variant: name.to_owned(),
+            recorded,
         })
     }
 

@@ -19,6 +19,7 @@ use crate::explain::recording::Recording;
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
 use crate::host_names::HostNames;
+use crate::prepare::Plans;
 use crate::report::Report;
 #[cfg(feature = "command")]
 use crate::run::walk::Walk;
@@ -88,6 +89,12 @@ pub trait Case: Send + Sync {
     /// Whether its runs are [costly](stormglass_core::system::System::COSTLY). Blame then has few forks.
     fn is_costly(&self) -> bool {
         false
+    }
+
+    /// Its plans, as kept failures need them; `None` if it is not the case of a system under test.
+    #[doc(hidden)]
+    fn plans(&self) -> Option<Plans<'_>> {
+        None
     }
 
     /// What the user calls the nodes of a seed.

@@ -14,5 +14,5 @@ mod promise;
 pub mod recording;
 mod reporting;
 pub mod shrink;
-mod single_check;
+pub(crate) mod single_check;
 pub(crate) mod timeline;

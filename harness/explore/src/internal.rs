@@ -11,6 +11,8 @@ use crate::case::Case;
 pub use crate::host_names::HostNames;
 pub use crate::identity::Identity;
 pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
+pub use crate::keep::{Evidence, FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
+pub use crate::prepare::Plans;
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 use crate::sweep::Sweep;

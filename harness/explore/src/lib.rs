@@ -27,6 +27,7 @@ mod explain;
 pub mod case;
 mod system_case;
 pub mod subject;
+mod keep;
 pub mod registry;
 pub mod sweep;
 pub mod failure_groups;

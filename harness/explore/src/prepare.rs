@@ -23,7 +23,7 @@ use stormglass_subject::ConfiguredSystem;
 
 pub(crate) use known::WHOLE_MESSAGE;
 pub(crate) use saved::Saved;
-pub(crate) use support::check_plan;
+pub(crate) use support::{check as check_engine, check_plan};
 pub(crate) use trial::{Contrast, Setup, Trial};
 
 /// A scenario or a saved plan that fits its system.
@@ -39,6 +39,10 @@ pub(crate) struct Prepared {
     /// What migrations changed, and what has no effect.
     pub(crate) warnings: Vec<String>,
 }
+
+/// What a case lends to other stages of this crate. Other crates can only pass it on.
+#[derive(Clone, Copy)]
+pub struct Plans<'p>(pub(crate) &'p Prepared);
 
 /// Where the plan of a seed comes from. Each is also kept in the closed form that the traits of systems take.
 #[derive(Clone)]

@@ -104,6 +104,13 @@ pub struct Regression {
     pub correct_version: Option<Box<dyn Case>>,
 }
 
+impl From<Saved> for Regression {
+    fn from(Saved { expect, prepared, correct_version }: Saved) -> Regression {
+        let correct_version = correct_version.map(|prepared| Box::new(prepared) as Box<dyn Case>);
+        Regression { expect, case: Box::new(prepared), correct_version }
+    }
+}
+
 impl<S> From<SystemUnderTest<S>> for Box<dyn Subject>
 where
     S: System + Serialize + DeserializeOwned + Default,
@@ -180,9 +187,8 @@ impl Subject for SystemSubject {
 
     fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
         let saved = catch_panic(|| Saved::read(&self.0, source));
-        let Saved { expect, prepared, correct_version } =
-            saved.unwrap_or_else(|panic| Err(source.diagnose(&panic.problem(PREPARING)).into()))?;
-        let correct_version = correct_version.map(|prepared| Box::new(prepared) as Box<dyn Case>);
-        Ok(Regression { expect, case: Box::new(prepared), correct_version })
+        saved
+            .unwrap_or_else(|panic| Err(source.diagnose(&panic.problem(PREPARING)).into()))
+            .map(Regression::from)
     }
 }

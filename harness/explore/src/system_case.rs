@@ -21,7 +21,7 @@ use crate::explain::recording::{self, Recording};
 use crate::explain::shrink::Options;
 use crate::explain::timeline::LastSteps;
 use crate::host_names::HostNames;
-use crate::prepare::{PlanSource, Prepared};
+use crate::prepare::{PlanSource, Plans, Prepared};
 use crate::report::Report;
 use crate::run;
 #[cfg(feature = "command")]
@@ -90,6 +90,10 @@ impl Case for Prepared {
 
     fn host_names(&self, seed: Seed) -> HostNames {
         self.trial(seed).map(|trial| trial.host_names()).unwrap_or_default()
+    }
+
+    fn plans(&self) -> Option<Plans<'_>> {
+        Some(Plans(self))
     }
 
     fn is_costly(&self) -> bool {

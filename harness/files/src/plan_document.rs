@@ -73,6 +73,7 @@ pub(crate) struct PlanDocument {
 /// An operation with the point for which it waits.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename = "PlannedOperation", deny_unknown_fields)]
+#[expect(missing_docs, reason = "`PlannedOperation` documents the fields")]
 pub struct OperationLine {
     pub id: u64,
     pub at: Time,
@@ -83,6 +84,7 @@ pub struct OperationLine {
 }
 
 impl OperationLine {
+    /// The operations of a plan.
     #[must_use]
     pub fn all_of(plan: &OpenPlan) -> Vec<OperationLine> {
         let line = |PlannedOperation { id, at, client, op }| OperationLine {
@@ -95,6 +97,7 @@ impl OperationLine {
         plan.operations.iter().cloned().map(line).collect()
     }
 
+    /// Makes it the last operation of a plan.
     pub fn add_to(self, plan: &mut OpenPlan) {
         let OperationLine { id, at, after, client, op } = self;
         plan.operations.push(PlannedOperation { id, at, client, op });

@@ -3,20 +3,38 @@
 use std::io::Write;
 
 use clap::Args;
+use stormglass_console::internal::Keeper;
 use stormglass_console::keep::Keeping;
+use stormglass_explore::internal::Origin;
 use stormglass_explore::shrink::Effort;
+use stormglass_files::Override;
 
 use crate::app::App;
-use crate::args::{RunId, cores};
+use crate::args::{Jobs, RunId};
 use crate::exit::{ExitStatus, UsageError};
 use crate::minimizing::{Minimizer, effort_of_patience};
-use crate::single_run;
+use crate::{kept, single_run};
 
 /// Minimize a failure and keep it as a file, which tests run before everything else
 #[derive(Debug, Args)]
 pub(crate) struct Keep {
+    /// The name of a scenario, or the path of a scenario file or saved plan
+    #[arg(required_unless_present = "renew")]
+    scenario: Option<String>,
+    /// The seed. Required for a scenario; a saved plan contains its seed
+    #[arg(long, value_name = "SEED", allow_negative_numbers = true, value_parser = crate::args::number::<u64>())]
+    seed: Option<u64>,
+    /// Change a value of the scenario, as `compare --vary` does: cluster.nodes=5
+    #[arg(long, value_name = "KEY=VALUE")]
+    set: Vec<Override>,
+    /// Renew a kept failure that is stale or has only a plan. Without a file, renew all of them
+    #[arg(long, conflicts_with_all = ["seed", "set", "name", "engine", "check"])]
+    renew: bool,
+    /// The name or path of the scenario of a saved plan [default: the name in the plan]
+    #[arg(long, value_name = "SCENARIO", requires = "scenario", conflicts_with = "seed")]
+    from: Option<String>,
     #[command(flatten)]
-    run: RunId,
+    jobs: Jobs,
     /// The name of the file, without its extension [default: scenario and seed]
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
@@ -26,7 +44,7 @@ pub(crate) struct Keep {
     /// The check that the minimized run must violate [default: the first one that the run violates]
     #[arg(long, value_name = "CHECK")]
     check: Option<String>,
-    /// How much work to spend on minimizing: a multiple of the default, or `more` for ten times the default
+    /// How much work to spend on minimizing and on the forms: a multiple of the default, or `more` for ten times the default
     #[arg(long, value_name = "EFFORT")]
     effort: Option<Effort>,
     /// The former limit in seconds, of which 10 are the default effort
@@ -36,19 +54,35 @@ pub(crate) struct Keep {
 
 impl Keep {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let run = single_run::find(app, &self.run)?.on(self.engine.as_deref())?;
-        let engine = self.engine.as_ref().map(|engine| format!(" on {engine}")).unwrap_or_default();
-        let values: String =
-            self.run.set.iter().map(|value| format!(" with {value}").replace('\n', " ")).collect();
         let effort =
             self.effort.or(self.patience.map(|seconds| effort_of_patience(seconds, 10))).unwrap_or_default();
+        let minimizer = Minimizer { caller: app.console().caller, effort, jobs: self.jobs.get() };
+        let named = self.from.as_ref().or(self.scenario.as_ref().filter(|_| self.seed.is_some()));
+        let origin = named.map(|name| Origin {
+            scenario: kept::portable(name),
+            set: self.set.iter().map(ToString::to_string).collect(),
+        });
+        let find = |origin: &Origin| kept::scenario_of(app, origin);
+        origin.as_ref().filter(|_| self.from.is_some()).map(find).transpose()?;
+        let keeper = Keeper { registry: &app.registry, find: &find, origin };
+        let scenario = match self.scenario.clone() {
+            None => return keeper.renew(minimizer, &app.library.kept()?, out),
+            Some(file) if self.renew => return keeper.renew(minimizer, &[file.into()], out),
+            Some(scenario) => scenario,
+        };
+        let run = single_run::find(app, &RunId { scenario, seed: self.seed, set: self.set.clone() })?
+            .on(self.engine.as_deref())?;
+        let engine = self.engine.as_ref().map(|engine| format!(" on {engine}")).unwrap_or_default();
+        let values: String =
+            self.set.iter().map(|value| format!(" with {value}").replace('\n', " ")).collect();
+
         let keeping = Keeping {
-            minimizer: Minimizer { caller: app.console().caller, effort, jobs: cores() },
+            minimizer,
             folder: &app.library.regressions(),
             name: self.name.as_deref(),
             check: self.check.as_deref(),
             variant: &(values + &engine),
         };
-        keeping.keep(&run, out)
+        keeper.keep(&keeping, &run, out)
     }
 }

@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
+use stormglass_console::internal::denies_stale;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_files::Override;
@@ -59,6 +60,12 @@ pub(crate) struct Run {
     /// Be undecided (exit code 3) if a listed condition or point is reached in none of the scenarios
     #[arg(long, requires = "scenarios")]
     all_conditions: bool,
+    /// Run only the kept failures, with all their forms: those whose files are named, or else all
+    #[arg(long, conflicts_with_all = ["all", "seeds", "set", "engine", "log", "faults", "availability", "all_conditions", "html", "details", "effort", "no_shrink"])]
+    kept: bool,
+    /// Be undecided (exit code 3) if a kept failure is stale. STORMGLASS_DENY_STALE=1 does the same, also in tests
+    #[arg(long)]
+    deny_stale: bool,
 }
 
 impl Run {
@@ -70,27 +77,28 @@ impl Run {
 
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
+        let denies_stale = denies_stale().map_err(UsageError::new)? || self.deny_stale;
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
-        let mut sweeps = self.prepare(app)?;
+        let mut sweeps = if self.kept { Vec::new() } else { self.prepare(app)? };
         let has_rows = self.is_tour() && self.report.format == ReportFormat::Text;
         let repeated = if has_rows { tour::shorten(app, &mut sweeps) } else { 0 };
         let is_shipped_tour = has_rows
             && !app.families.is_empty()
             && sweeps.iter().all(|it| app.library.is_original(&it.loaded.scenario.name));
         let mut warnings = unchecked_alerts(&sweeps, is_shipped_tour);
-        if !self.is_tour() {
+        if !self.is_tour() && !self.kept {
             warnings.extend(app.skipped(&self.scenarios));
         }
         let tests_nothing = |sweep: &mut PreparedSweep| {
             needs_promtool(&sweep.loaded.scenario) && why_unchecked(sweep).is_some()
         };
         let not_run: Vec<Loaded> = sweeps.extract_if(.., tests_nothing).map(|sweep| sweep.loaded).collect();
-        if sweeps.is_empty() && self.report.format == ReportFormat::Text {
+        if sweeps.is_empty() && !self.kept && self.report.format == ReportFormat::Text {
             return self.warn(&warnings, out).map(|()| ExitStatus::Undecided);
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         let stoppable = stop::stoppable();
-        let kept::Judged { wrong: mut side_failures, partly_checked } =
+        let kept::Judged { wrong: mut side_failures, mut stale, partly_checked } =
             self.run_kept_plans(app, &sweeps, repeated, out)?;
         let scenarios = sweeps.len();
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
@@ -100,12 +108,16 @@ impl Run {
         };
         let stopped = stoppable.requested();
         side_failures.extend(correct_version::failures(app, &results)?);
-        let unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
+        let mut unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
+        unreached.extend(stale.extract_if(.., |_| denies_stale));
         let least = match (&side_failures[..], &unreached[..]) {
             ([], []) => ExitStatus::Ok,
             ([], _) => ExitStatus::Undecided,
             _ => ExitStatus::Violated,
         };
+        if self.kept && self.report.format == ReportFormat::Text {
+            return Ok(least);
+        }
         side_failures.extend(unreached);
         let rows = match self.is_tour() {
             true => Rows::Systems { is_shipped: is_shipped_tour },
@@ -121,13 +133,14 @@ impl Run {
             not_run: &not_run,
             left_out: app.left_out(&self.scenarios).len(),
             partly_checked_plans: partly_checked,
+            stale_plans: &stale,
         };
         report.print(&side_failures, &results, out)?;
         self.warn(&warnings, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
-        let status = exit_status(&results, least, stopped || results.is_empty());
+        let status = exit_status(&results, least, stopped || results.is_empty() && !self.kept);
         if is_shipped_tour && status == ExitStatus::Ok {
             tour::print_next_steps(app, out)?;
         }
@@ -147,13 +160,23 @@ impl Run {
 
     /// Whether this is the short test of everything.
     fn is_tour(&self) -> bool {
-        self.scenarios.is_empty() && !self.all && !self.faults && !self.availability && !self.report.details
+        self.scenarios.is_empty()
+            && !self.kept
+            && !self.all
+            && !self.faults
+            && !self.availability
+            && !self.report.details
     }
 
     /// Rejects options that would have no effect, and a folder for pages that is not writable.
     fn check_options(&self) -> Result<(), UsageError> {
         if self.availability && !matches!(self.report.format, ReportFormat::Text | ReportFormat::Json) {
             return Err(UsageError::new("`--availability` only works with --format text or json"));
+        }
+        if self.deny_stale && !self.kept && !self.scenarios.is_empty() {
+            return Err(UsageError::new(
+                "`--deny-stale` has no effect, because named scenarios run without the kept failures; add --kept, or remove the names",
+            ));
         }
         let text_only = [("--all", self.all), ("--faults", self.faults)];
         match text_only.iter().find(|(_, given)| *given && self.report.format != ReportFormat::Text) {
@@ -218,12 +241,29 @@ impl Run {
         repeated: usize,
         out: &mut dyn Write,
     ) -> Result<kept::Judged, UsageError> {
-        if !self.scenarios.is_empty() {
-            return Ok(kept::Judged::default());
+        let files = match &self.scenarios[..] {
+            [] => app.library.kept()?,
+            names if self.kept => names.iter().map(Into::into).collect(),
+            _ => return Ok(kept::Judged::default()),
+        };
+        if self.kept && files.is_empty() {
+            return Err(UsageError::new(format!(
+                "there are no kept failures in `{}`",
+                app.library.regressions().display()
+            )));
+        }
+        if let Some(file) = files.iter().find(|file| self.kept && !file.is_file()) {
+            return Err(UsageError::new(format!(
+                "`{}` is no file; `--kept` takes the files of kept failures",
+                file.display()
+            )));
         }
         if self.report.format != ReportFormat::Text {
             // The other formats have no place for text.
-            return kept::judge_all(app, &mut Output::new(io::stderr()));
+            return kept::judge_all(app, &files, &mut Output::new(io::stderr()));
+        }
+        if self.kept {
+            return kept::judge_all(app, &files, out);
         }
         let more = match (self.is_tour(), repeated) {
             (false, _) => String::new(),
@@ -233,7 +273,7 @@ impl Run {
             }
         };
         print(out, &format!("{}{more}\n", tour::introduction(sweeps)))?;
-        kept::judge_all(app, out)
+        kept::judge_all(app, &files, out)
     }
 }
 

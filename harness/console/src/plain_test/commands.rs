@@ -10,19 +10,22 @@ use super::PlainTest;
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::quoted;
 use crate::keep::Keeping;
+use crate::keep::forms::Keeper;
 use crate::minimizing::Minimizer;
 use crate::output::Output;
 use crate::replay::{self, Shown};
 use crate::single_run::SingleRun;
-use crate::{plan_file, seeds};
+use crate::{kept, plan_file, seeds};
 
 const USAGE: &str = "a test with `stormglass-sim` knows these commands, and one with `stormglass` knows all:
   replay PLAN|SCENARIO [--seed SEED] [--trace] [--shrink [--effort EFFORT]]
-  keep PLAN|SCENARIO [--seed SEED] [--name NAME] [--effort EFFORT]";
+  keep PLAN|SCENARIO [--seed SEED] [--name NAME] [--effort EFFORT]
+  keep --renew [FILE] [--effort EFFORT]";
 
 #[derive(Debug, Default, PartialEq)]
 struct Arguments {
     keeps: bool,
+    renews: bool,
     /// The name of the scenario, or the path of a plan.
     target: String,
     seed: Option<u64>,
@@ -38,18 +41,28 @@ struct Arguments {
 /// If the words are another command or have another option, or what they name is invalid.
 pub fn execute_basic(test: &PlainTest, words: Vec<String>) -> Result<ExitStatus, UsageError> {
     let arguments = parse(words).map_err(|why| UsageError::new(format!("{why}\n{USAGE}")))?;
-    let (mut run, out) = (find(test, &arguments)?, &mut Output::new(io::stdout()));
+    let out = &mut Output::new(io::stdout());
     let jobs = std::thread::available_parallelism().map_or(1, usize::from);
     let minimizer = Minimizer { caller: &test.caller, effort: arguments.effort.unwrap_or_default(), jobs };
+    let keeper = Keeper { registry: &test.registry, find: &|_| test.case(), origin: None };
+    if arguments.renews {
+        let files = if arguments.target.is_empty() {
+            kept::plans_in(&test.kept)?
+        } else {
+            vec![arguments.target.into()]
+        };
+        return keeper.renew(minimizer, &files, out);
+    }
+    let mut run = find(test, &arguments)?;
     if arguments.keeps {
-        return Keeping {
+        let keeping = Keeping {
             minimizer,
             folder: &test.kept,
             name: arguments.name.as_deref(),
             check: None,
             variant: "",
-        }
-        .keep(&run, out);
+        };
+        return keeper.keep(&keeping, &run, out);
     }
     let minimized = if arguments.shrinks {
         replay::minimize(&test.registry, minimizer, &mut run, None, true)?
@@ -82,11 +95,15 @@ fn parse(words: Vec<String>) -> Result<Arguments, String> {
             }
             "--effort" => it.effort = Some(value()?.parse()?),
             "--name" if it.keeps => it.name = Some(value()?),
+            "--renew" if it.keeps && attached.is_none() => it.renews = true,
             "--trace" if !it.keeps && attached.is_none() => it.traces = true,
             "--shrink" if !it.keeps && attached.is_none() => it.shrinks = true,
             _ if it.target.is_empty() && !word.starts_with('-') => it.target = word,
             _ => return Err(format!("`{word}` is no argument of `{command}` in this build")),
         }
+    }
+    if it.renews && (it.seed.is_some() || it.name.is_some()) {
+        return Err("`--renew` takes neither `--seed` nor `--name`".to_owned());
     }
     match it.effort.is_some() && !it.keeps && !it.shrinks {
         true => Err("`--effort` needs `--shrink`".to_owned()),
@@ -104,11 +121,7 @@ fn find(test: &PlainTest, Arguments { target, seed, .. }: &Arguments) -> Result<
         }
         (None, None) => error("has many seeds: add --seed"),
         (None, Some(seed)) => {
-            let Some(subject) = test.registry.get(&test.scenario.system) else {
-                return error("has an unknown system");
-            };
-            let case =
-                subject.case(&test.scenario).map_err(|problem| UsageError::new(problem.to_string()))?;
+            let case = test.case()?;
             Ok(SingleRun::of_seed(&test.caller, test.scenario.clone(), &quoted(target), case, Seed(seed)))
         }
     }

@@ -72,6 +72,16 @@ pub(crate) fn continue_single_check(
     check: &str,
     begin: impl FnOnce() -> Box<dyn Simulation>,
 ) -> SingleCheckRun {
+    observe_single_check(trial, check, begin, &mut |_| {})
+}
+
+/// The same, and `observe` sees the simulation when it has stopped, even at a panic.
+pub(crate) fn observe_single_check(
+    trial: &Trial,
+    check: &str,
+    begin: impl FnOnce() -> Box<dyn Simulation>,
+    observe: &mut dyn FnMut(&dyn Simulation),
+) -> SingleCheckRun {
     let (mut before, mut after) = (0, 0);
     let calls = Progress::calls();
     let (mut running, mut answers, mut preemptions) = (None, Vec::new(), Vec::new());
@@ -89,6 +99,7 @@ pub(crate) fn continue_single_check(
         after = simulation.stats().events;
         (answers, preemptions) = (simulation.answers().to_vec(), simulation.preemptions());
         let simulation = running.take().expect("the simulation was stored above");
+        observe(&*simulation);
         let run = if violated { simulation.stop() } else { simulation.finish() };
         drop(watched);
         let mut judged = trial.judge(run);
@@ -98,6 +109,7 @@ pub(crate) fn continue_single_check(
         judged
     });
     // After a panic the simulation is still here.
+    running.iter().for_each(|simulation| observe(&**simulation));
     let after = running.map_or(after, |simulation| simulation.stats().events);
     SingleCheckRun {
         judged,

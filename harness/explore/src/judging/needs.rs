@@ -46,7 +46,7 @@ impl Symptom {
         }
     }
 
-    fn resembles(&self, other: &Symptom) -> bool {
+    pub(crate) fn resembles(&self, other: &Symptom) -> bool {
         match (self, other) {
             (Symptom::Violation(one), Symptom::Violation(other)) => one.resembles(other),
             (Symptom::WrongHistory(one), Symptom::WrongHistory(other))

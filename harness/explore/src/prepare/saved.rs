@@ -27,7 +27,11 @@ impl Saved {
         Saved::of(subject, plan, warnings).map_err(|problem| source.diagnose_each(&problem))
     }
 
-    fn of(subject: &Arc<dyn AnySystem>, closed: Plan, warnings: Vec<String>) -> Result<Saved, Problem> {
+    pub(crate) fn of(
+        subject: &Arc<dyn AnySystem>,
+        closed: Plan,
+        warnings: Vec<String>,
+    ) -> Result<Saved, Problem> {
         let (plan, system) = (closed.open()?, subject.configure(&closed.params, closed.bug.as_deref())?);
         support::check_plan(&**subject, &*system, &plan, &closed)?;
         known_checks(&subject.checks(), &subject.migrations(), plan.checks.as_deref(), plan.expect.as_ref())?;

@@ -46,7 +46,7 @@ pub(super) fn leave_out_absent(
 }
 
 /// Returns an error if the plan has something that the engine cannot do.
-pub(super) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result<(), Problem> {
+pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result<(), Problem> {
     let Some(engine) = &setup.engine else { return Ok(()) };
     if !plan.changes.steps.is_empty() {
         setup.needs_kernel("changed by an operator")?;

@@ -14,7 +14,9 @@ const MARK: char = '\0';
 /// One node of a target.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TargetNode {
+    /// By its id: `n3`.
     Numbered(NodeId),
+    /// By the name that a run gives it, without the `@`.
     Named(String),
 }
 

@@ -266,6 +266,14 @@ impl Simulation for RemoteSimulation {
         self.ask(|it| it.preemptions())
     }
 
+    fn reached(&self) -> Vec<stormglass_plan::internal::points::Reached> {
+        self.ask(|it| it.reached())
+    }
+
+    fn last_election(&self) -> Option<Time> {
+        self.ask(|it| it.last_election())
+    }
+
     fn disk(&self, node: NodeId) -> Option<&Disk> {
         let nodes = self.plan.cluster.nodes().to_vec();
         let fetch = || {

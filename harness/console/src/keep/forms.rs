@@ -1,0 +1,195 @@
+//! Saves a failure with its forms, and renews those of a file. A file is replaced only when its new text is complete.
+
+use std::cell::RefCell;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use stormglass_core::random::Seed;
+use stormglass_explore::internal::{FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
+use stormglass_explore::shrink::EndReason;
+use stormglass_explore::{Registry, audited};
+use stormglass_files::Source;
+use stormglass_plan::engine::Digest;
+use stormglass_plan::problem::Problem;
+
+use super::Keeping;
+use crate::exit::{ExitStatus, UsageError};
+use crate::kept::opening::{FindScenario, Opened, open};
+use crate::minimizing::{Minimizer, minimize};
+use crate::output::{print, warn_about};
+use crate::progress::Progress;
+use crate::single_run::SingleRun;
+use crate::{plan_file, stop};
+
+const FRAGILE: &str = "warning: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
+
+/// Keeps and renews failures whose scenarios can be found.
+pub struct Keeper<'k> {
+    /// The systems.
+    pub registry: &'k Registry,
+    /// Finds their scenarios.
+    pub find: FindScenario<'k>,
+    /// The scenario, if the user has named it.
+    pub origin: Option<Origin>,
+}
+
+/// The exact plan of a failure.
+pub(super) struct Exact {
+    pub(super) kept: Kept,
+    pub(super) origin: Origin,
+    pub(super) text: String,
+    /// `None` if it passes.
+    pub(super) digest: Option<Digest>,
+}
+
+/// What has become of a file.
+pub(super) enum Summary {
+    Saved(Written),
+    Stopped,
+    /// Nothing was saved, because this run fails although the exact plan passes.
+    Fails(FailedRun),
+}
+
+impl Exact {
+    pub(super) fn save_with_forms(
+        self,
+        Minimizer { effort, jobs, .. }: Minimizer<'_>,
+        file: &Path,
+    ) -> Result<Summary, UsageError> {
+        let (progress, stoppable) = (RefCell::new(Progress::new(Duration::from_secs(3))), stop::stoppable());
+        let watch = |runs| {
+            progress
+                .borrow_mut()
+                .show(&format!("measuring how often it fails with other timing and draws: {runs} runs"));
+            !stoppable.requested()
+        };
+        let tuning = &Tuning {
+            plan: &self.text,
+            digest: self.digest,
+            origin: Some(self.origin),
+            effort,
+            jobs,
+            watch: &watch,
+        };
+        match if self.digest.is_some() { self.kept.make_forms(tuning) } else { self.kept.refit(tuning) } {
+            _ if stoppable.requested() => Ok(Summary::Stopped),
+            Ok(Renewed::Written(written)) => {
+                plan_file::save(file, &written.text).map(|()| Summary::Saved(written))
+            }
+            Ok(Renewed::Fails(run)) => Ok(Summary::Fails(run)),
+            Err(problem) => Err(error(file, &problem)),
+        }
+    }
+}
+
+impl Summary {
+    /// `head` says that the file was saved.
+    pub(super) fn print(&self, head: &str, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        match self {
+            Summary::Saved(Written { forecast, is_fragile, .. }) => {
+                print(out, &format!("{head}\n measured {forecast}"))?;
+                if *is_fragile { print(out, FRAGILE) } else { Ok(()) }.map(|()| ExitStatus::Ok)
+            }
+            Summary::Stopped => print(out, "stopped, and nothing was kept").map(|()| ExitStatus::Undecided),
+            Summary::Fails(_) => {
+                Err(UsageError::new("nothing was kept, because the saved plan does not fail again"))
+            }
+        }
+    }
+}
+
+impl Keeper<'_> {
+    /// As [`Keeping::keep`].
+    ///
+    /// # Errors
+    /// As [`Keeping::keep`].
+    pub fn keep(
+        &self,
+        keeping: &Keeping<'_>,
+        run: &SingleRun,
+        out: &mut dyn Write,
+    ) -> Result<ExitStatus, UsageError> {
+        keeping.keep_with(run, Some(self), out)
+    }
+
+    /// Opens the text of a plan. `former` is the file from which it was made.
+    pub(super) fn open(&self, source: &Source, former: Option<&Path>) -> Result<(Kept, Origin), UsageError> {
+        let of_former = || KeptFile::read(&Source::open(former?).ok()?).ok()??.origin;
+        let Opened { kept, origin, missing } =
+            open(self.registry, source, self.origin.clone().or_else(of_former), self.find)?;
+        let warning = missing.map(|why| {
+            format!("{why}, so it follows no settings, and its forms are weaker; name it with --from")
+        });
+        warn_about(&source.file, warning.as_slice());
+        Ok((kept, origin))
+    }
+
+    /// Gives new forms to those of these files that have none, are stale, or still fail. A file that cannot be renewed does not stop the others.
+    ///
+    /// # Errors
+    /// If `out` cannot be written to, or those of the files that could not be renewed.
+    pub fn renew(
+        &self,
+        minimizer: Minimizer<'_>,
+        files: &[PathBuf],
+        out: &mut dyn Write,
+    ) -> Result<ExitStatus, UsageError> {
+        let mut errors = Vec::new();
+        for file in files {
+            match self.renew_file(minimizer, file) {
+                Ok(None) => print(out, &format!(" kept     {}: it needs no renewal", file.display()))?,
+                Ok(Some(Summary::Stopped)) => return Summary::Stopped.print("", out),
+                Ok(Some(summary)) => drop(summary.print(&format!(" renewed  {}", file.display()), out)?),
+                Err(error) => errors.push(error.to_string()),
+            }
+        }
+        if files.is_empty() {
+            print(out, "there are no kept failures to renew")?;
+        }
+        if errors.is_empty() { Ok(ExitStatus::Ok) } else { Err(UsageError::new(errors.join("\n"))) }
+    }
+
+    fn renew_file(&self, minimizer: Minimizer<'_>, file: &Path) -> Result<Option<Summary>, UsageError> {
+        let (source, in_file) = (Source::open(file)?, |problem| error(file, &problem));
+        let ((kept, origin), comments) = (self.open(&source, None)?, plan_file::comments(&source.text));
+        let Some(expect) = kept.exact.expect.clone().filter(|_| kept.is_failure()) else {
+            return Err(in_file(
+                Problem::new("", "this is no kept failure")
+                    .help("`keep` without --renew makes one from a failing plan"),
+            ));
+        };
+        let report = audited(&*kept.exact.case, Seed(0)).map_err(in_file)?;
+        let digest = report.verdict.violation().map(|_| report.digest);
+        let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
+            Tested::Variant(run) => Summary::Fails(run),
+            Tested::Passed(_) if !expect.is_ok() => {
+                return Err(in_file(Problem::new("", "no run of it shows the violation that it expects")));
+            }
+            Tested::Passed(evidence) if evidence.stale.is_none() && self.origin.is_none() => return Ok(None),
+            Tested::Exact | Tested::Passed(_) => {
+                let text = comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?;
+                Exact { kept, origin, text, digest }.save_with_forms(minimizer, file)?
+            }
+        };
+        let Summary::Fails(FailedRun { case, .. }) = summary else { return Ok(Some(summary)) };
+        let report = audited(&*case, Seed(0)).map_err(in_file)?;
+        let minimized = minimize(&*case, Seed(0), report.verdict.check(), minimizer.effort, minimizer.jobs)
+            .map_err(in_file)?;
+        let minimized = minimized.ok_or_else(|| {
+            in_file(Problem::new("", format!("its failing run cannot be minimized: {}", report.verdict)))
+        })?;
+        if minimized.ended == EndReason::Stopped {
+            return Ok(Some(Summary::Stopped));
+        }
+        let text = comments + &minimized.file;
+        let (kept, origin) = self.open(&Source::new(&source.file, &text), Some(file))?;
+        Exact { kept, origin, text, digest: Some(minimized.report.digest) }
+            .save_with_forms(minimizer, file)
+            .map(Some)
+    }
+}
+
+fn error(file: &Path, problem: &Problem) -> UsageError {
+    UsageError::new(format!("`{}` is unchanged: {problem}", file.display()))
+}

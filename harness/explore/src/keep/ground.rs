@@ -1,0 +1,172 @@
+//! What the forms of a failure stand on, and how far they may depart from it without accusing correct code.
+
+use stormglass_core::internal::CheckFacts;
+use stormglass_core::random::Ratio;
+use stormglass_core::time::{Duration, Time};
+use stormglass_plan::fault::Target;
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::scenario::OpenScenario;
+use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
+
+use super::form::Form;
+use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::run::copies::first_planned;
+
+/// Plans of a form are up to this much slower, or half of it faster.
+pub(super) const STRETCH: Ratio = Ratio::from_percent(30);
+
+/// The exact plan of a failure, and its scenario.
+#[derive(Clone)]
+pub(super) struct Ground {
+    /// Only the violated check counts in it.
+    pub(super) exact: Trial,
+    pub(super) check: String,
+    pub(super) scenario: Option<Prepared>,
+    /// Whether the scenario lists this very failure as known. Its entries then accept nothing.
+    pub(super) is_known: bool,
+}
+
+/// What may differ from the exact plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Freedom {
+    /// Nothing. Bounds hold only for the plans of their scenario.
+    None,
+    /// Only the seed. Written faults are the premise of an assertion.
+    Seed,
+    /// Also the times and the drawn faults. The check holds in every plan.
+    Steps,
+}
+
+impl Ground {
+    pub(super) fn plan(&self) -> &OpenPlan {
+        &self.exact.plan
+    }
+
+    pub(super) fn scenario(&self) -> Option<&OpenScenario> {
+        match &self.scenario.as_ref()?.source {
+            PlanSource::Scenario(scenario, _) => Some(scenario),
+            PlanSource::Plan(..) => None,
+        }
+    }
+
+    pub(super) fn is_costly(&self) -> bool {
+        self.exact.system.facts().is_costly
+    }
+
+    pub(super) fn has_written_faults(&self) -> bool {
+        self.plan().faults.iter().any(|it| it.timed().is_some())
+    }
+
+    /// Whether the user has written faults or changes, which the plan may have lost.
+    pub(super) fn has_premise(&self) -> bool {
+        let is_drill = |it: &OpenScenario| !it.faults.is_empty() || !it.changes.steps.is_empty();
+        self.has_written_faults() || self.scenario().is_some_and(is_drill)
+    }
+
+    /// Whether the check reports a lack of service or of delivery, which any system shows if it gets too little time.
+    pub(super) fn needs_time(&self) -> bool {
+        let (check, facts) = (&self.check[..], CheckFacts::of(self.exact.system.facts()));
+        check.ends_with("recovers")
+            || facts.about_service.contains(&check)
+            || facts.due_after_settling.contains(&check)
+    }
+
+    pub(super) fn freedom(&self) -> Freedom {
+        if [AVAILABILITY.name, WITHIN_BOUNDS.name, "vacuity"].contains(&&self.check[..]) {
+            Freedom::None
+        } else if self.has_premise() && (self.exact.is_assertion(&self.check) || self.needs_time()) {
+            if self.has_its_premise() { Freedom::Seed } else { Freedom::None }
+        } else {
+            Freedom::Steps
+        }
+    }
+
+    /// Whether the plan has the faults and changes of its scenario as they are written.
+    fn has_its_premise(&self) -> bool {
+        let (Some(scenario), plan) = (self.scenario(), self.plan()) else { return false };
+        let has_faults = (0..).zip(&scenario.faults).all(|(index, written)| {
+            let own = plan.faults.iter().filter(|it| it.timed() == Some(index));
+            let until = |at: Time| {
+                written.lasts.map_or(plan.timeline.heal, |lasts| plan.timeline.heal.min(at + lasts))
+            };
+            own.clone().map(|it| it.at).eq(written.begins().filter(|&at| at <= plan.timeline.end))
+                && own.clone().all(|it| {
+                    (&it.inject, &it.after) == (&written.inject, &written.after)
+                        && [it.at, until(it.at)].contains(&it.until)
+                })
+        });
+        has_faults && scenario.changes.steps.iter().all(|it| plan.changes.steps.contains(it))
+    }
+
+    /// Nothing moves before this time. The steps of operators have fixed times, and runs share their boot.
+    pub(super) fn start(&self) -> Time {
+        let plan = self.plan();
+        let changes = plan.changes.steps.iter().map(|it| it.at);
+        let fixed = changes.chain(self.exact.setup.subject.last_fixed_time(&self.exact.closed));
+        fixed.fold(
+            plan.boot.as_ref().map_or(Time::ZERO, |boot| boot.until.min(first_planned(plan))),
+            Time::max,
+        )
+    }
+
+    /// The time from the start to the end of the faults.
+    pub(super) fn span(&self) -> Duration {
+        self.plan().timeline.heal.max(self.start()).since(self.start()).max(Duration::from_millis(10))
+    }
+
+    /// Gives a written fault the targets back that minimizing has replaced with numbers. Returns whether its targets are now as written.
+    pub(super) fn restore_targets(&self, fault: &mut OpenPlannedFault) -> bool {
+        let written = self
+            .scenario()
+            .zip(fault.timed())
+            .and_then(|(scenario, index)| scenario.faults.get(index as usize));
+        let Some(written) = written.filter(|it| it.inject.kind() == fault.inject.kind()) else {
+            return false;
+        };
+        for (own, target) in fault.inject.targets_mut().into_iter().zip(written.inject.targets()) {
+            if matches!(own, Target::Nodes(_))
+                && !matches!(target, Target::Nodes(_) | Target::One | Target::Random(_))
+            {
+                *own = target;
+            }
+        }
+        true
+    }
+
+    /// The exact plan with slack; `None` if that could accuse correct code.
+    pub(super) fn nearby(&self) -> Option<Form> {
+        let mut form = Form::of(self.plan());
+        for fault in form.faults.iter_mut().filter(|it| it.timed().is_some()) {
+            let has_numbers = fault.inject.targets().iter().any(|it| matches!(it, Target::Nodes(_)));
+            if has_numbers && self.plan().cluster.nodes().len() > 1 && !self.restore_targets(fault) {
+                return None;
+            }
+        }
+        match self.freedom() {
+            Freedom::None => None,
+            Freedom::Seed => (!self.needs_time()).then_some(form),
+            Freedom::Steps => Some(self.with_slack(form)),
+        }
+    }
+
+    /// Minimizing has removed all spare time. This gives some back, before the steps and after them.
+    pub(super) fn with_slack(&self, mut form: Form) -> Form {
+        let (timeline, span) = (self.plan().timeline, self.span());
+        (form.slack, form.stretch) = ((span / 8).rough(), Some(STRETCH));
+        if self.needs_time() || self.exact.is_assertion(&self.check) && timeline.heal < timeline.end {
+            let settle = timeline.settle.since(timeline.heal);
+            let written = self.scenario().map_or(settle * 2, |it| it.phases.settle);
+            form.insert(
+                timeline.settle.max(timeline.heal + Duration::from_nanos(1)),
+                written.saturating_sub(settle),
+            );
+        }
+        if let Some(end) = form.timeline.map(|it| it.end).filter(|_| !self.needs_time()) {
+            let least = Duration::from_millis(if self.is_costly() { 1000 } else { 50 });
+            let operations = form.operations.clone();
+            form.insert(end, (span / 2).max(least).rough());
+            form.operations = operations;
+        }
+        form
+    }
+}

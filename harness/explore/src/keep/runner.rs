@@ -1,0 +1,147 @@
+//! Runs the plans of forms. Each result depends only on its plan, whatever the number of jobs.
+
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+
+use stormglass_availability::LeadershipChange;
+use stormglass_core::figure::{Counted, Key};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::ViolationDetails;
+use stormglass_plan::internal::points::Reached;
+use stormglass_subject::Simulation;
+use stormglass_threads::outside::thread_builder;
+
+use super::drawing::Variant;
+use super::form::Form;
+use super::ground::Ground;
+use super::situation::{Fact, Facts, facts};
+use crate::explain::single_check::{observe_single_check, run_single_check};
+use crate::identity::Identity;
+use crate::judging::JudgedRun;
+use crate::judging::needs::Symptom;
+use crate::names::{HANG, PANIC};
+use crate::prepare::Trial;
+use crate::run::copies::{Copies, first_planned, on_fitting_thread};
+use crate::run::panics::Panic;
+use crate::threads::spawn_in;
+
+/// The work of drawing and checking a plan, and that of each of its faults and triggers, in events.
+const PLAN_COST: u64 = 200;
+const STEP_COST: u64 = 20;
+/// How many booted clusters are kept.
+const BOOTS: usize = 4;
+
+/// What one run has shown.
+#[derive(Default)]
+pub(super) struct Outcome {
+    /// How it has failed, if it has.
+    pub(super) symptom: Option<Symptom>,
+    pub(super) facts: Facts,
+    /// Its cost in events.
+    pub(super) work: u64,
+    /// When it stopped.
+    pub(super) ended: Time,
+    pub(super) faults: Vec<InjectedFault>,
+    pub(super) reached: Vec<Reached>,
+}
+
+pub(super) struct Runner<'r> {
+    pub(super) ground: &'r Ground,
+    jobs: usize,
+    copies: Copies,
+}
+
+impl<'r> Runner<'r> {
+    /// Runs of real programs share their boots, which cannot leave their thread.
+    pub(super) fn new(ground: &'r Ground, jobs: usize) -> Runner<'r> {
+        Runner { ground, jobs: if ground.is_costly() { 1 } else { jobs }, copies: Copies::new(BOOTS) }
+    }
+
+    /// A plan that is invalid has no facts.
+    pub(super) fn run_variant(&mut self, form: &Form, variant: Variant) -> Outcome {
+        self.ground
+            .draw(form, variant)
+            .map_or(Outcome { work: PLAN_COST, ..Outcome::default() }, |trial| self.run(&trial))
+    }
+
+    /// The outcomes, in order.
+    pub(super) fn run_all(&mut self, batch: &[(&Form, Variant)]) -> Vec<Outcome> {
+        if self.jobs <= 1 {
+            return batch.iter().map(|&(form, variant)| self.run_variant(form, variant)).collect();
+        }
+        let (ground, next, outcomes) =
+            (self.ground, AtomicUsize::new(0), Vec::from_iter(batch.iter().map(|_| OnceLock::new())));
+        let work = || {
+            let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+            for index in indexes.take_while(|&index| index < batch.len()) {
+                outcomes[index]
+                    .get_or_init(|| Runner::new(ground, 1).run_variant(batch[index].0, batch[index].1));
+            }
+        };
+        thread::scope(|scope| {
+            (0..self.jobs.min(batch.len()))
+                .for_each(|_| drop(spawn_in(scope, thread_builder(), Box::new(work))))
+        });
+        outcomes.into_iter().filter_map(OnceLock::into_inner).collect()
+    }
+
+    pub(super) fn run(&mut self, trial: &Trial) -> Outcome {
+        let ground = self.ground;
+        on_fitting_thread(trial, &mut self.copies, |copies| run(ground, trial, copies))
+    }
+}
+
+fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
+    let (plan, check, mut outcome, mut skipped) = (&*trial.plan, &ground.check[..], Outcome::default(), 0);
+    let run = if trial.setup.engine.is_none() {
+        let booted = plan
+            .boot
+            .as_ref()
+            .map_or(Time::ZERO, |boot| boot.until.min(ground.start()).min(first_planned(plan)));
+        let begin = || {
+            let simulation = copies.resume(trial, &[booted], booted);
+            skipped = simulation.stats().events;
+            simulation
+        };
+        observe_single_check(trial, check, begin, &mut |it: &dyn Simulation| {
+            outcome.facts = facts(plan, it.injected_faults(), &it.history().outline(), it.last_election());
+            (outcome.ended, outcome.faults, outcome.reached) =
+                (it.now(), it.injected_faults().to_vec(), it.reached());
+        })
+    } else {
+        let run = run_single_check(trial, check);
+        if let Ok(JudgedRun { run, outline, .. }) = &run.judged {
+            let election =
+                run.leadership.iter().rfind(|it| matches!(it.what, LeadershipChange::BecameLeader(_)));
+            outcome.facts = facts(plan, &run.injected_faults, outline, election.map(|it| it.at));
+            (outcome.ended, outcome.faults) = (run.stats.ended, run.injected_faults.clone());
+        }
+        run
+    };
+    // Forms keep the premise of their own check only.
+    let counts = |name: &str| name == check || [PANIC, HANG].contains(&name) && !ground.has_premise();
+    match run.judged {
+        Ok(JudgedRun { run, verdicts, .. }) => {
+            let violated = verdicts.iter().filter(|it| it.violation().is_some() && counts(it.check()));
+            outcome.symptom =
+                violated.min_by_key(|it| it.check() != check).map(|it| Symptom::of(it, &run.figures));
+            let is_open = |it: &Verdict| [check, PANIC, HANG, "limits"].contains(&it.check());
+            outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
+            let has_judged = run.figures.iter().any(|it| {
+                matches!(it.key(), Key::Cases { check: own, counted: Counted::Judged, .. } if own == check)
+                    && it.value > 0.0
+            });
+            outcome.facts.extend(has_judged.then_some(Fact::Judged));
+        }
+        Err(Panic { text, location }) => {
+            let identity = Identity::new(&Violation::new(PANIC, text), ViolationDetails::of_panic(location));
+            outcome.symptom = counts(PANIC).then_some(Symptom::Violation(identity));
+        }
+    }
+    outcome.facts.extend(outcome.symptom.is_some().then_some(Fact::Decided));
+    let steps = (plan.faults.len() + plan.triggers().count()) as u64;
+    Outcome { work: run.work + skipped + PLAN_COST + STEP_COST * steps, ..outcome }
+}

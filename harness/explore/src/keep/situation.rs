@@ -1,0 +1,89 @@
+//! The situation of a failure: what all its failing runs have in common, in terms that a fix leaves alone.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::sorted::SortedSet;
+use stormglass_core::time::Time;
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::kind::OpenKind;
+use stormglass_plan::plan::OpenPlan;
+use stormglass_subject::history::Outline;
+
+/// Something that has happened in a run.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Fact {
+    /// The run was valid, and no check was undecided.
+    Decided,
+    /// The check has judged at least one case.
+    Judged,
+    /// A node has become leader.
+    Leader,
+    /// An operation of this kind has succeeded before the last fault began, or in a run without faults.
+    Succeeds(String),
+    /// A fault of this kind has found a target.
+    Fault(OpenKind),
+    /// The same after it had waited for a point.
+    FaultAtPoint(OpenKind),
+    /// A fault of this kind has had an effect.
+    Effect(OpenKind),
+    /// A node has become leader after the first fault began.
+    NewLeader,
+    /// After the first fault began, an operation of this kind has succeeded. During a fault, no answer can be the correct one, so it then
+    /// counts as soon as it is invoked.
+    Follows(String),
+}
+
+pub(super) type Facts = SortedSet<Fact>;
+
+pub(super) fn facts(
+    plan: &OpenPlan,
+    injected: &[InjectedFault],
+    outline: &Outline,
+    last_election: Option<Time>,
+) -> Facts {
+    let mut facts = Facts::new();
+    let hits = Vec::from_iter(injected.iter().filter(|it| !it.on.is_empty() || !it.effect.is_none()));
+    for hit in &hits {
+        let fault = &plan.faults[hit.fault];
+        let kind = fault.inject.unlimited().kind();
+        facts.insert(Fact::Fault(kind));
+        facts.extend(fault.after.is_some().then_some(Fact::FaultAtPoint(kind)));
+        facts.extend((!hit.effect.is_none()).then_some(Fact::Effect(kind)));
+    }
+    let [first, last] = [hits.first(), hits.last()].map(|hit| hit.map_or(Time::MAX, |it| it.at));
+    facts.extend(last_election.map(|_| Fact::Leader));
+    facts.extend(last_election.filter(|&at| at > first).map(|_| Fact::NewLeader));
+    let is_disturbed = |at| hits.iter().any(|it| it.at <= at && it.until.is_none_or(|until| at <= until));
+    let (mut before, mut after) = (Vec::new(), Vec::new());
+    for operation in outline.operations() {
+        let (at, is_ok) = (operation.invoked.at, operation.outcome.ok().is_some());
+        if is_ok && at <= last && !before.contains(&operation.op) {
+            before.push(operation.op);
+        }
+        if at >= first && !after.contains(&operation.op) && (is_ok || is_disturbed(at)) {
+            after.push(operation.op);
+        }
+    }
+    facts.extend(before.into_iter().map(|kind| Fact::Succeeds(kind.to_owned())));
+    facts.extend(after.into_iter().map(|kind| Fact::Follows(kind.to_owned())));
+    facts
+}
+
+/// What is missing in a run that lacks it.
+impl fmt::Display for Fact {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Fact::Decided => f.write_str("the plan could not run to a verdict"),
+            Fact::Judged => f.write_str("the check had nothing to judge"),
+            Fact::Leader => f.write_str("no node became leader"),
+            Fact::Succeeds(kind) => write!(f, "no `{kind}` succeeded in time"),
+            Fact::Fault(kind) => write!(f, "no `{kind}` hit a target"),
+            Fact::FaultAtPoint(kind) => write!(f, "the point of `{kind}` was not reached"),
+            Fact::Effect(kind) => write!(f, "`{kind}` had no effect"),
+            Fact::NewLeader => f.write_str("no node became leader after the first fault"),
+            Fact::Follows(kind) => write!(f, "no `{kind}` succeeded after the first fault"),
+        }
+    }
+}

@@ -1,0 +1,294 @@
+//! Opens a kept failure, and runs its forms until one fails.
+
+use std::sync::Arc;
+
+use stormglass_core::numbered::sort_by_number;
+use stormglass_core::random::Seed;
+use stormglass_files::{Diagnostics, Source};
+use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::problem::Problem;
+
+use super::drawing::{Variant, checked};
+use super::evidence::{Evidence, FormName};
+use super::file::{KeptFile, inside};
+use super::form::Form;
+use super::ground::Ground;
+use super::runner::Runner;
+use super::settings;
+use crate::case::Case;
+use crate::names::PANIC;
+use crate::prepare::{PlanSource, Prepared, Saved, Trial};
+use crate::run::panics::catch_panic;
+use crate::subject::{Regression, Subject};
+
+/// A file with only a plan gets nearby runs for this much work, but no fewer and no more than these.
+const NEARBY_WORK: u64 = 500_000;
+const NEARBY_RUNS: (u64, u64) = (6, 200);
+
+/// A kept failure that is ready to run.
+pub struct Kept {
+    /// Its exact plan, with the settings that it follows.
+    pub exact: Regression,
+    /// Whether it follows the settings of its scenario.
+    pub follows: bool,
+    /// The settings that it has taken from its scenario, because they have changed there.
+    pub followed: Vec<String>,
+    /// `None` if the file has only a plan.
+    pub file: Option<KeptFile>,
+    /// `None` if the plan is not that of a system under test, or names no single check.
+    pub(super) ground: Option<Ground>,
+}
+
+/// The result of the runs of a kept failure.
+pub enum Tested {
+    /// The exact plan fails.
+    Exact,
+    /// Another one does.
+    Variant(FailedRun),
+    /// None does.
+    Passed(Evidence),
+}
+
+/// A failing run of a form.
+pub struct FailedRun {
+    /// Its plan.
+    pub case: Box<dyn Case>,
+    /// Which run it is: `run 3 of its narrow storm`.
+    pub name: String,
+}
+
+impl Kept {
+    /// `scenario` is the case of its scenario, if that was found.
+    ///
+    /// # Errors
+    /// If the file is invalid, or does not fit the settings that it follows.
+    pub fn open(
+        subject: &dyn Subject,
+        source: &Source,
+        scenario: Option<&dyn Case>,
+    ) -> Result<Kept, Diagnostics> {
+        let mut file = KeptFile::read(source)?;
+        let scenario = scenario
+            .and_then(Case::plans)
+            .map(|it| it.0)
+            .filter(|it| it.setup.subject.name() == subject.name());
+        let (exact, followed) = match scenario.zip(file.as_ref().and_then(|it| it.follows.as_ref())) {
+            Some((scenario, checksums)) => catch_panic(|| following(source, scenario, checksums))
+                .unwrap_or_else(|panic| {
+                    Err(source.diagnose(&panic.problem("before the first run")).into())
+                })?,
+            None => (subject.regression(source)?, Vec::new()),
+        };
+        let trial = exact.case.plans().and_then(|it| it.0.draw(&it.0.source, Seed(0)).ok());
+        let ground = trial.filter(|it| it.setup.repeats()).and_then(|exact| {
+            let check = match exact.plan.checks.as_deref()? {
+                [] => PANIC.to_owned(),
+                [check] => check.clone(),
+                _ => return None,
+            };
+            Some(Ground {
+                exact,
+                check,
+                scenario: scenario.cloned(),
+                is_known: file.as_ref().is_some_and(|it| it.is_known),
+            })
+        });
+        if let Some(file) = &mut file {
+            let no_check = || {
+                Problem::new("checks", "the forms of a kept failure need its one check")
+                    .expected("the check that it has violated")
+            };
+            let result = ground.as_ref().ok_or_else(no_check).and_then(|ground| read_forms(file, ground));
+            result.map_err(|problem| source.diagnose(&problem))?;
+        }
+        let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
+        Ok(Kept { exact, follows, followed, file, ground })
+    }
+
+    /// The same for a plan that was made from this case.
+    ///
+    /// # Errors
+    /// As [`Kept::open`], or if the case has no plans.
+    pub fn open_beside(case: &dyn Case, source: &Source) -> Result<Kept, Diagnostics> {
+        let own = case
+            .plans()
+            .ok_or_else(|| source.diagnose(&Problem::new("system", "this is no system under test")))?
+            .0;
+        let subject: Box<dyn Subject> = own.setup.subject.clone().into();
+        Kept::open(&*subject, source, matches!(own.source, PlanSource::Scenario(..)).then_some(case))
+    }
+
+    /// Whether it is a failure of this check, with the present settings of this seed. Minimizing may have removed steps of operators.
+    #[must_use]
+    pub fn is_of(&self, case: &dyn Case, seed: Seed, check: &str) -> bool {
+        let Some((ground, drawn)) =
+            self.ground.as_ref().zip(case.plans().and_then(|it| it.0.draw(&it.0.source, seed).ok()))
+        else {
+            return false;
+        };
+        let (own, drawn) = (ground.plan(), &drawn.plan);
+        let mut keys = own
+            .params
+            .keys()
+            .chain(drawn.params.keys())
+            .filter(|key| !["change", "inputs"].contains(&key.as_str()));
+        ground.check == check
+            && (&own.bug, &own.availability) == (&drawn.bug, &drawn.availability)
+            && keys.all(|key| own.params.get(key) == drawn.params.get(key))
+    }
+
+    /// Whether it is the plan of one failure, which can have forms.
+    #[must_use]
+    pub const fn is_failure(&self) -> bool {
+        self.ground.is_some()
+    }
+
+    /// Runs the exact plan and then the forms, in a fixed order. Of a file with only a plan, it makes only nearby runs.
+    #[must_use]
+    pub fn test(&self) -> Tested {
+        let Some((file, ground)) = self.file.as_ref().zip(self.ground.as_ref()) else {
+            return self.test_nearby();
+        };
+        let mut runner = Runner::new(ground, 1);
+        if runner.run(&ground.exact).symptom.is_some() {
+            return Tested::Exact;
+        }
+        let (forms, nearby) = (&file.tests.forms, ground.nearby());
+        let mut order = Vec::from_iter(
+            (0..forms.len()).flat_map(|index| (0..forms[index].runs).map(move |run| (index, u64::from(run)))),
+        );
+        sort_by_number(&mut order, |&(index, run)| (run << 32) / u64::from(forms[index].runs));
+        let mut facts = vec![Vec::new(); forms.len()];
+        for (number, (index, run)) in (0..).zip(order) {
+            let (name, boot) = (
+                forms[index].form,
+                file.tests.runs_per_boot.map_or(0, |runs| (number + 1) / u64::from(runs.get())),
+            );
+            let trial = file
+                .form(name)
+                .or(nearby.as_ref())
+                .and_then(|form| ground.draw(form, Variant { number, boot }).ok());
+            let outcome = trial.as_ref().map(|trial| runner.run(trial)).unwrap_or_default();
+            if let Some(trial) =
+                trial.filter(|trial| outcome.symptom.is_some() && needs_its_bug(trial, &mut runner))
+            {
+                return Tested::Variant(FailedRun::new(trial, name, run));
+            }
+            facts[index].push(outcome.facts);
+        }
+        Tested::Passed(Evidence::of(forms, &facts))
+    }
+
+    /// The nearby form of a file with only a plan. Its minimizer may have removed written faults, and only the scenario can tell.
+    pub(super) fn older_nearby(&self) -> Option<(&Ground, Form)> {
+        let ground = self.ground.as_ref()?;
+        if ground.plan().bug.is_some() {
+            return Some((ground, ground.with_slack(Form::of(ground.plan()))));
+        }
+        let is_safe =
+            ground.scenario.is_some() || !ground.exact.is_assertion(&ground.check) && !ground.needs_time();
+        Some((ground, ground.nearby().filter(|_| is_safe)?))
+    }
+
+    fn test_nearby(&self) -> Tested {
+        let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
+        let Some((ground, form)) = self.older_nearby() else {
+            return Tested::Passed(Evidence {
+                counts: "its plan passes, and nearby runs could accuse correct code".to_owned(),
+                stale,
+            });
+        };
+        let (mut runner, mut number, mut work) = (Runner::new(ground, 1), 0, 0);
+        while number < NEARBY_RUNS.0 || !ground.is_costly() && number < NEARBY_RUNS.1 && work < NEARBY_WORK {
+            // Some edits leave the draws alone, so some runs keep the seed.
+            let drawn = if number == 0 {
+                ground.unvaried(&form)
+            } else {
+                ground.draw(&form, Variant { number, boot: number / 3 })
+            };
+            let with_seed = |trial: Trial| {
+                let mut plan = OpenPlan::clone(&trial.plan);
+                plan.seed = ground.plan().seed;
+                checked(&trial, plan)
+            };
+            if let Ok(trial) = if number % 4 == 1 { drawn.and_then(with_seed) } else { drawn } {
+                let outcome = runner.run(&trial);
+                work += outcome.work;
+                if outcome.symptom.is_some() && needs_its_bug(&trial, &mut runner) {
+                    return Tested::Variant(FailedRun::new(trial, FormName::Nearby, number));
+                }
+            }
+            number += 1;
+        }
+        Tested::Passed(Evidence { counts: format!("its plan and {number} nearby runs pass"), stale })
+    }
+}
+
+impl FailedRun {
+    pub(super) fn new(trial: Trial, form: FormName, run: u64) -> FailedRun {
+        let name = match form {
+            FormName::Nearby => format!("nearby run {}", run + 1),
+            FormName::Points => format!("run {} at its points and roles", run + 1),
+            FormName::Storm => format!("run {} of its narrow storm", run + 1),
+        };
+        let Trial { mut setup, system, plan, closed, .. } = trial;
+        setup.promises = Arc::default();
+        let source = PlanSource::Plan(plan, closed);
+        FailedRun {
+            case: Box::new(Prepared {
+                setup,
+                system,
+                source,
+                with_waits: None,
+                recent: Arc::default(),
+                warnings: Vec::new(),
+            }),
+            name,
+        }
+    }
+}
+
+/// A run that also fails without its planted bug shows something else.
+fn needs_its_bug(trial: &Trial, runner: &mut Runner<'_>) -> bool {
+    trial.correct_version().ok().flatten().is_none_or(|correct| runner.run(&correct).symptom.is_none())
+}
+
+/// The exact plan with the present settings. Its own may name a package that is no longer installed, so they are never used.
+fn following(
+    source: &Source,
+    scenario: &Prepared,
+    checksums: &toml::Table,
+) -> Result<(Regression, Vec<String>), Diagnostics> {
+    let subject = &scenario.setup.subject;
+    let mut closed = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
+    let warnings = subject.migrations().apply_to_plan(&mut closed);
+    let mut plan = closed.open().map_err(|problem| source.diagnose(&problem))?;
+    let followed = match &scenario.source {
+        PlanSource::Scenario(scenario, _) => settings::follow(&mut plan, scenario, checksums),
+        PlanSource::Plan(..) => Vec::new(),
+    };
+    let saved = Saved::of(subject, plan.into(), warnings).map_err(|problem| {
+        let help = format!(
+            "its scenario has changed {}; to keep the settings of this file, remove its line `follows`",
+            followed.join(", ")
+        );
+        source.diagnose_each(&if followed.is_empty() { problem } else { problem.help(help) })
+    })?;
+    Ok((saved.into(), followed))
+}
+
+/// Gives the operations of the forms their type, and checks a plan of each.
+fn read_forms(file: &mut KeptFile, ground: &Ground) -> Result<(), Problem> {
+    for (name, form) in [("points", &mut file.points), ("storm", &mut file.storm)] {
+        let Some(form) = form.as_mut().filter(|it| it.seeds_with.is_none()) else { continue };
+        for (index, it) in form.operations.iter_mut().enumerate() {
+            it.op = ground
+                .exact
+                .setup
+                .subject
+                .read_operation(&it.op, &format!("kept.{name}.operations[{index}].op"))?;
+        }
+        ground.unvaried(form).map_err(|problem| inside(name, problem))?;
+    }
+    Ok(())
+}
