@@ -39,6 +39,8 @@ pub struct Behaviours {
     pub maps_are_not_merged: bool,
     /// The program of a client starts with its first operation, and not as soon as the nodes are ready.
     pub clients_start_late: bool,
+    /// An event that a system in Rust emits counts as an effect, so it changes later delays and draws. A new role is noticed only at an event.
+    pub emits_change_runs: bool,
     /// The crash of a process aborts the syncs that its operating system has begun.
     pub kill_aborts_syncs: bool,
     /// Faults of the disk also hit logs and files for assertions, and a power loss takes the lines of the step that it interrupts.
@@ -67,6 +69,7 @@ impl Behaviours {
             any_folder_syncs_names: format < 3,
             maps_are_not_merged: format < 3,
             clients_start_late: format < 3,
+            emits_change_runs: format < 4,
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,
         }

@@ -187,7 +187,7 @@ impl<'a, S: System> Context<'a, S> {
         result
     }
 
-    /// Reports an event to monitors and timelines. Other nodes do not receive it.
+    /// Reports an event to monitors and timelines. Other nodes do not receive it, and it changes no delay and no draw of the run.
     #[inline]
     pub fn emit(&mut self, event: S::Event) {
         self.effects.push(Effect::Emit(event));

@@ -287,6 +287,7 @@ pub trait Node<S: System> {
     }
 
     /// The role that this node currently believes it has: one of [`System::roles`]. Faults can target it. Checks do not use it.
+    /// The engine calls this after every step, so it should be cheap.
     fn role(&self) -> Role {
         Role::MEMBER
     }

@@ -70,6 +70,8 @@ pub(crate) struct Machines {
     watchers: u32,
     /// Whether the nodes stand for applications, which do in many steps what a state machine does in one.
     applications: bool,
+    /// As in [`Behaviours`].
+    emits_change_runs: bool,
     /// The conditions and points of all hosts.
     reach: Reach,
     pub(crate) commons: Commons,
@@ -165,6 +167,12 @@ impl<S: System> Hosts<S> {
     #[inline(always)]
     pub(crate) const fn is_node(&self, host: u32) -> bool {
         (host as usize) < self.nodes.0.len()
+    }
+
+    /// Whether the run is the same with and without the events that hosts emit.
+    #[inline(always)]
+    pub(crate) const fn emits_are_passive(&self) -> bool {
+        !S::OPERATING_SYSTEM && !self.common.0.emits_change_runs
     }
 
     /// Lets a node execute a step. Does nothing if it is down, unless it has outlived its process.
@@ -345,6 +353,7 @@ impl Machines {
             slowed: false,
             watchers: u32::from(has_triggers),
             applications: false,
+            emits_change_runs: Behaviours::of_format(plan.format).emits_change_runs,
             reach: nothing_reached(conditions, points, plan),
             commons: Commons::default(),
             confinement: Confinement::new(plan, allows),

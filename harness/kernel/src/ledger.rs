@@ -32,7 +32,7 @@ pub(crate) struct Books {
     processes: u64,
     downs: Vec<Down>,
     leadership: Vec<Leadership>,
-    /// The role of each node when it last emitted an event.
+    /// The last known role of each node.
     roles: Vec<Role>,
     pub(crate) role_changes: RoleChanges,
 }
@@ -159,6 +159,12 @@ impl Books {
         let Some(down) = self.downs.iter_mut().rfind(|down| down.node == node) else { return Duration::ZERO };
         down.until = Some(now);
         now.since(down.from)
+    }
+
+    /// A quick test that compares only the addresses of the names, so it can be `false` for an equal role.
+    #[inline(always)]
+    pub(crate) fn surely_has_role(&self, host: usize, role: Role) -> bool {
+        std::ptr::eq(self.roles[host].0, role.0)
     }
 
     /// Records the role of a node. Returns `true` if it has changed.

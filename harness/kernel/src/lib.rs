@@ -92,6 +92,10 @@
 //!
 //! *Rejected*: effects that happen during the step. A crash could then only fall between steps.
 //!
+//! **Observing does not change a run.** An effect's id, which keys its delay and all later draws, counts the earlier effects of its step without the emitted events. So does
+//! the position of a crash. The kernel reads a node's role after each of its steps, and takes one step at a time from its inbox, whether or not the node has emitted anything.
+//! This does not hold for plans of formats 1 to 3, or for systems with an operating system, whose events come from the model.
+//!
 //! **One event queue, one clock, one thread.** A run is a plain value: it can be copied, forked and compared. Parallelism comes from running many seeds at once.
 //!
 //! **The event queue is a timing wheel with sorted slots.** A heap holds the far future. The order is exact, and inserting an event costs about as much as in a hash table. The width of the slots
@@ -116,7 +120,7 @@
 //!
 //! *Rejected*: a second host for the operating system. Targets, links and regions would all need to know about it.
 //!
-//! **A killed process finishes its step.** The surviving TCP would send again what the crash has cut off. A power loss still falls between two effects. Timers and events do not count as
+//! **A killed process finishes its step.** The surviving TCP would send again what the crash has cut off. A power loss still falls between two effects. Timers do not count as
 //! effects there, because they belong to the model and not to the program.
 //!
 //! **A monitor can stop a run at a limit.** A program can loop forever or use too much memory. The monitor that sees this reports `unknown` for the check `limits`. The run stops, and only the

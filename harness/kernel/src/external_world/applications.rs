@@ -1,7 +1,7 @@
 //! Hosts that run applications: ordinary programs with their own tasks and sockets, instead of state machines.
 //!
 //! The world still has a node or client for each host. It stores inputs until the application reads them. When the application uses
-//! its disk, emits an event or completes an operation, this is a step of the node or client. The engine transmits the application's
+//! its disk or completes an operation, this is a step of the node or client. The engine transmits the application's
 //! bytes, and asks here for their fate.
 
 use std::mem;
@@ -17,6 +17,9 @@ use stormglass_core::verdict::Verdict;
 use super::ExternalWorld;
 use crate::network::{Fate, Reset};
 use crate::world::{World, key_of};
+
+/// Takes the place of the key of a host in the ids of passive steps. No host has this key.
+const PASSIVE_STEPS: u64 = 1 << 44;
 
 /// What the network does to bytes that an application sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,6 +86,38 @@ impl<S: System> ExternalWorld<S> {
             self.run.world_mut().step_application(host as u32, now, id, |world| step(world, id));
             self.end_step(host);
         }
+    }
+
+    /// Reports an event of an application, unless its host is gone or the run has stopped. From format 4 on, this changes no delay and no draw.
+    pub fn emit(&mut self, host: usize, now: Time, event: S::Event) {
+        self.step_passively(host, now, Some(event));
+    }
+
+    /// What the monotonic clock and the wall clock show to an application. Returns `None` if its host is gone or the run has stopped. From
+    /// format 4 on, this changes no delay and no draw, so events and log lines can contain the time.
+    pub fn read_clocks(&mut self, host: usize, now: Time) -> Option<(Time, Time)> {
+        self.step_passively(host, now, None)?;
+        let (clock, now) = (self.clock(host), self.run.world().now());
+        Some((clock.elapsed(now), clock.wall(now)))
+    }
+
+    fn step_passively(&mut self, host: usize, now: Time, event: Option<S::Event>) -> Option<()> {
+        let world = self.run.world();
+        if !world.hosts().emits_are_passive() {
+            let emit = |cx: &mut Context<'_, S>| event.into_iter().for_each(|event| cx.emit(event));
+            return match world.hosts().is_node(host as u32) {
+                true => self.step_node(host, now, |_, cx| emit(cx)),
+                false => self.step_client(host, now, |_, cx| emit(cx)),
+            };
+        }
+        if self.is_gone(host) || self.run.is_stopped() {
+            return None;
+        }
+        // Only the trace uses this id.
+        let id = CausalId::root(world.plan().seed, Purpose::Node).child(PASSIVE_STEPS).child(world.events());
+        self.run.world_mut().observe_application(host as u32, now, id, event);
+        self.end_step(host);
+        Some(())
     }
 
     /// The node of a host, to read its inputs. `None` if it is down.

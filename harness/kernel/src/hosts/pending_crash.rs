@@ -63,21 +63,23 @@ impl Machines {
 impl<S: System> Hosts<S> {
     /// The number of effects of this step after which the pending crash of the host happens. `None` if it does not happen in this step.
     pub(crate) fn crash_position(&mut self, host: u32, effects: &[Effect<S>]) -> Option<usize> {
-        if !S::OPERATING_SYSTEM {
+        if !S::OPERATING_SYSTEM && !self.emits_are_passive() {
             return self.count_effects(host, effects, effects.len());
         }
         let crash = self.pending_crash(host).filter(|_| !self.is_down(host))?;
-        let is_power_loss = crash.unsynced.is_power_loss();
+        // The network of a host would send again what the crash of a process has cut off.
+        let cuts_step = !S::OPERATING_SYSTEM || crash.unsynced.is_power_loss();
         let counts_effects =
             matches!(crash.trigger, CrashTrigger::StepEffects(_) | CrashTrigger::RecoveryEffects(_));
-        // Timers and events are the model's own work, not that of the process.
-        let is_internal = |index: &usize| {
-            matches!(effects[*index], Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Emit(_))
+        let counts = |index: &usize| match effects[*index] {
+            Effect::Emit(_) => false,
+            // The timers of an operating system are the model's own work, not that of the process.
+            Effect::SetTimer { .. } | Effect::CancelTimer { .. } => !S::OPERATING_SYSTEM,
+            _ => true,
         };
-        let counted: Vec<usize> = (0..effects.len()).filter(|index| !is_internal(index)).collect();
+        let counted: Vec<usize> = (0..effects.len()).filter(counts).collect();
         let position = self.count_effects(host, effects, counted.len())?;
-        // The network of a host would send again what the crash of a process has cut off.
-        Some(match (is_power_loss, counts_effects) {
+        Some(match (cuts_step, counts_effects) {
             (false, _) => effects.len(),
             (true, true) => counted.get(position).copied().unwrap_or(effects.len()),
             (true, false) => position,
@@ -90,10 +92,10 @@ impl<S: System> Hosts<S> {
         let crash = self.common.0.machines[host as usize].pending_crash.as_mut()?;
         let crashes_at_end = match &mut crash.trigger {
             CrashTrigger::StepEffects(count) if !applications => {
-                return Some(effects.len().min(*count as usize));
+                return (counted > 0).then_some(counted.min(*count as usize));
             }
             CrashTrigger::StepEffects(left) | CrashTrigger::RecoveryEffects(left)
-                if counted >= (*left as usize).max(usize::from(S::OPERATING_SYSTEM)) =>
+                if counted >= (*left as usize).max(1) =>
             {
                 return Some(*left as usize);
             }

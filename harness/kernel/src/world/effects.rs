@@ -19,7 +19,40 @@ pub(super) struct Step {
     pub(super) id: CausalId,
 }
 
+/// The ids of passive events are the children of their step from this one on. No step has so many effects.
+const PASSIVE_EVENTS: u64 = 1 << 44;
+
+/// Numbers the effects of a step. The number of an effect decides its id, and so its delay and the draws of the step that it causes.
+pub(super) struct Numbering {
+    emits_are_passive: bool,
+    effects: u64,
+    events: u64,
+}
+
+impl Numbering {
+    pub(super) const fn new(emits_are_passive: bool) -> Numbering {
+        Numbering { emits_are_passive, effects: 0, events: 0 }
+    }
+
+    pub(super) const fn next<S: System>(&mut self, effect: &Effect<S>) -> u64 {
+        if matches!(effect, Effect::Emit(_)) && self.emits_are_passive {
+            self.events += 1;
+            PASSIVE_EVENTS + self.events - 1
+        } else {
+            self.effects += 1;
+            self.effects - 1
+        }
+    }
+}
+
 impl<S: System> World<S> {
+    /// Whether the step that has just ended needs [`World::execute_effects`]. To crashes and triggers, a step without effects must look like one
+    /// that has only emitted events.
+    #[inline(always)]
+    pub(super) fn needs_execution(&self) -> bool {
+        !self.effects.is_empty() || (self.hosts.are_watched() && self.hosts.emits_are_passive())
+    }
+
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
         if self.hosts.are_watched() || self.trace.is_some() {
             if self.trace.is_some() || self.exchanges.is_some() || self.hosts.pending_crash(host).is_some() {
@@ -29,8 +62,9 @@ impl<S: System> World<S> {
         }
         let step = &Step { host, address: self.address(host), id };
         let mut effects = std::mem::take(&mut self.effects);
-        for (index, effect) in effects.iter_mut().enumerate() {
-            self.execute(step, index as u64, effect);
+        let mut number = 0;
+        for effect in &mut effects {
+            number += u64::from(self.execute(step, number, effect));
         }
         // Executed effects own no memory, and neither does the list that was left in this one's place.
         for _ in 0..effects.len() {
@@ -66,9 +100,10 @@ impl<S: System> World<S> {
         self.effects = effects;
         self.notice_effects(host);
         let mut effects = std::mem::take(&mut self.effects);
-        for (index, effect) in effects.iter_mut().enumerate() {
+        let mut numbering = Numbering::new(self.hosts.emits_are_passive());
+        for effect in &mut effects {
             // A run with a boot always takes this path.
-            let id = self.schedule.effect_id(step.id.child(index as u64));
+            let id = self.schedule.effect_id(step.id.child(numbering.next(effect)));
             self.record_effect(step, id, effect);
             if let (Some(exchanges), Address::Node(from), Effect::Send { to, message }) =
                 (&mut self.exchanges, step.address, &*effect)
@@ -88,7 +123,8 @@ impl<S: System> World<S> {
             self.hosts.disk_mut(host).undo_from(mark);
         }
         if crash.is_some() {
-            self.crash_now(host, id.child(end as u64));
+            let number = if S::OPERATING_SYSTEM { end as u64 } else { numbering.effects };
+            self.crash_now(host, id.child(number));
         } else if self.hosts.pending_crash(host).is_some() {
             // The crash did not happen in this step, so the disk can forget how to undo it.
             self.hosts.disk_mut(host).keep_undo(true);
@@ -97,10 +133,10 @@ impl<S: System> World<S> {
     }
 
     /// Executes one effect and replaces it with an empty one. The parts of the effect are moved one by one: moving it as a whole
-    /// would copy it twice.
+    /// would copy it twice. Returns whether the effect has used its number, by the rule of [`Numbering`].
     #[inline(always)]
-    fn execute(&mut self, step: &Step, index: u64, effect: &mut Effect<S>) {
-        let id = || step.id.child(index);
+    fn execute(&mut self, step: &Step, number: u64, effect: &mut Effect<S>) -> bool {
+        let id = || step.id.child(number);
         match effect {
             Effect::Send { to, .. } => {
                 let to = *to;
@@ -120,12 +156,14 @@ impl<S: System> World<S> {
                 if let Effect::Emit(event) = std::mem::replace(effect, executed()) {
                     self.emit(step, event);
                 }
+                return !self.hosts.emits_are_passive();
             }
             rare => {
                 let effect = std::mem::replace(rare, executed());
                 self.execute_rare(step, id(), effect);
             }
         }
+        true
     }
 
     #[inline(always)]
@@ -138,7 +176,7 @@ impl<S: System> World<S> {
 
     /// Executes any effect. Messages and timers take this slower path only in traced runs and before a crash.
     #[inline(never)]
-    fn execute_rare(&mut self, step: &Step, id: CausalId, effect: Effect<S>) {
+    pub(super) fn execute_rare(&mut self, step: &Step, id: CausalId, effect: Effect<S>) {
         let host = step.host;
         match effect {
             Effect::Send { to, message } => {

@@ -1,5 +1,6 @@
 //! What [`ExternalWorld`](crate::ExternalWorld) needs: it processes events one by one, in an order that an engine determines.
 
+use stormglass_core::context::Effect;
 use stormglass_core::internal::event;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
@@ -7,6 +8,7 @@ use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 
 use super::World;
+use super::effects::Step;
 use crate::hosts::Hosts;
 use crate::network::{Fate, Network};
 use crate::queue::Key;
@@ -58,6 +60,24 @@ impl<S: System> World<S> {
         self.record_step(host, id);
         step(self);
         self.update_roles();
+    }
+
+    /// The application on a host emits an event, or only reads its clocks. This is not in the digest, but it counts towards the limit of events.
+    pub(crate) fn observe_application(
+        &mut self,
+        host: u32,
+        now: Time,
+        id: CausalId,
+        event: Option<S::Event>,
+    ) {
+        self.begin_external_step(now);
+        self.record_step(host, id);
+        self.ledger.stats_mut().events += 1;
+        if let Some(effect) = event.map(Effect::Emit) {
+            let step = &Step { host, address: self.address(host), id };
+            self.record_effect(step, id.child(0), &effect);
+            self.execute_rare(step, id.child(0), effect);
+        }
     }
 
     fn begin_external_step(&mut self, now: Time) {

@@ -10,7 +10,7 @@ use stormglass_core::system::System;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_threads::panics;
 
-use super::effects::Step;
+use super::effects::{Numbering, Step};
 use super::{Observation, World};
 use crate::causes::Causes;
 use crate::trace_buffer::TraceBuffer;
@@ -165,8 +165,9 @@ impl<S: System> World<S> {
         let Some((address, id)) = self.trace.as_deref().and_then(TraceBuffer::step) else { return };
         let step = Step { host: self.index_of(address), address, id };
         self.record_fired_points(step.host, id);
-        for (index, effect) in effects.iter().enumerate() {
-            self.record_effect(&step, id.child(index as u64), effect);
+        let mut numbering = Numbering::new(self.hosts.emits_are_passive());
+        for effect in &effects {
+            self.record_effect(&step, id.child(numbering.next(effect)), effect);
         }
     }
 

@@ -168,10 +168,13 @@ impl<S: System> World<S> {
             self.count_disturbed_calls(host);
             self.ledger.add_digest(self.hosts.digest(host));
         }
-        if !self.effects.is_empty() {
+        if self.needs_execution() {
             self.execute_effects(host, id);
         } else if self.trace.is_some() {
             self.record_quiet_step(host, id);
+        }
+        if self.hosts.emits_are_passive() {
+            self.update_role(host);
         }
         if S::OPERATING_SYSTEM {
             self.serve_commons(host, id);
@@ -191,7 +194,7 @@ impl<S: System> World<S> {
         if S::OPERATING_SYSTEM {
             self.ledger.add_digest(self.hosts.digest(host));
         }
-        if !self.effects.is_empty() {
+        if self.needs_execution() {
             self.execute_effects(host, id);
         } else if self.trace.is_some() {
             self.record_fired_points(host, id);
@@ -201,17 +204,20 @@ impl<S: System> World<S> {
         }
     }
 
-    /// Processes the inputs in the inbox of a host until it is busy again, or until a node emits an event: monitors must check it before
-    /// the next step.
+    /// Processes the inputs in the inbox of a host until it is busy again, or until a node has taken a step: monitors must check its events
+    /// before the next one. If emits are not passive, only a step with an event ends the turn.
     pub(super) fn process_inbox(&mut self, host: u32, id: CausalId) {
+        let (takes_turns, events) =
+            (self.hosts.emits_are_passive() && self.hosts.is_node(host), self.events());
         loop {
+            let has_had_turn = takes_turns && self.events() > events;
             let now = self.now();
             match self.hosts.next_input(host, now) {
                 NextInput::None | NextInput::Busy(None) => return,
                 NextInput::Busy(Some(free_at)) => {
                     return self.schedule.push_control(free_at, id, ControlEvent::Wake { host });
                 }
-                NextInput::Ready if self.observations.iter().any(concerns_nodes) => {
+                NextInput::Ready if has_had_turn || self.observations.iter().any(concerns_nodes) => {
                     return self.schedule.push_control(now, id, ControlEvent::Wake { host });
                 }
                 NextInput::Ready => {}

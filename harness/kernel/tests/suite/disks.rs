@@ -112,8 +112,8 @@ fn a_failed_sync_is_reported_and_in_format_1_its_writes_are_lost() {
 /// A crash before a write undoes the write, even if unsynced data survives.
 #[test]
 fn a_crash_before_a_write_undoes_it() {
-    // The effects of a tick are the event, the write, the sync and the timer.
-    for (effects, records) in [(1, 50), (2, 51)] {
+    // The effects of a tick are the write, the sync and the timer.
+    for (effects, records) in [(0, 50), (1, 51)] {
         let inject = Fault::Crash(Crash {
             target: nodes(&[1]),
             after_effects: Some(effects),

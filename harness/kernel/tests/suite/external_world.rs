@@ -102,9 +102,10 @@ fn an_engine_without_delay_gives_the_histories_of_the_kernel() {
         };
         assert_eq!(lost(&kernel), lost(&external), "seed {seed}");
         lost_by_resets += lost(&external).iter().sum::<u64>();
-        let sorted = |run: Run<KvOp, KvRet>| {
+        let sorted = |mut run: Run<KvOp, KvRet>| {
             let mut downs: Vec<_> = run.downs.iter().map(|down| (down.from, down.node, down.until)).collect();
             downs.sort();
+            run.leadership.sort_by_key(|change| (change.at, format!("{:?}", change.what)));
             (downs, run.leadership)
         };
         assert_eq!(sorted(kernel), sorted(external), "seed {seed}");
@@ -155,7 +156,10 @@ fn a_fault_that_waits_for_an_event_begins_as_in_the_kernel() {
         let first = |run: &Run<KvOp, KvRet>| {
             let waited =
                 run.injected_faults.iter().filter(|it| plan.trigger(plan.faults[it.fault].id).is_some());
-            waited.map(|it| (it.at, it.fault, it.on.clone())).min()
+            let (at, fault, on) = waited.map(|it| (it.at, it.fault, it.on.clone())).min()?;
+            // Among nodes that restart at the same time, the engine's order decides whose event it is.
+            let is_tied = run.downs.iter().filter(|down| down.until == Some(at)).count() > 1;
+            Some((at, fault, on.len(), (!is_tied).then_some(on)))
         };
         let kernel = first(&Kernel.run(&RaftKv::default(), &plan, Tracing::Off));
         assert_eq!(first(&engine(&plan, |_| Duration::ZERO)), kernel, "seed {}", plan.seed);

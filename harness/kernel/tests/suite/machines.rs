@@ -61,8 +61,8 @@ fn a_crash_in_recovery_is_repeated() {
     });
     let seen = run_verifying(2, fault);
     assert_eq!(crashes(&seen, 1), [505, 545, 585]);
-    // The first two recoveries had one effect each, and the event of the start comes later. The third recovery was complete.
-    assert_eq!(starts(&seen, 1), [0, 625]);
+    // The first two recoveries had one effect each, and the event of the start comes before the second. The third recovery was complete.
+    assert_eq!(starts(&seen, 1), [0, 545, 585, 625]);
     assert_eq!((seen.effect(0).downs, seen.effect(0).down), (3, down * 3));
     assert!(crashes(&seen, 2).is_empty());
 }

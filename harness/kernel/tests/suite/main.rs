@@ -15,6 +15,7 @@ mod ledger;
 mod links;
 mod machines;
 mod network;
+mod observing;
 mod operating_system;
 mod operations;
 mod process;

@@ -137,7 +137,7 @@ fn the_position_of_a_crash_counts_the_effects_of_all_steps() {
         assert_eq!(run.injected_faults[0].effect.downs, 2, "{effects}");
         recoveries(&events).swap_remove(0)
     };
-    assert_eq!(events_with(0), []);
+    assert_eq!(events_with(0), [LedgerEvent::Started], "an event does not count");
     assert_eq!(events_with(1), [LedgerEvent::Started]);
     let steps: Vec<usize> = (0..80).map(|effects| events_with(effects).len()).collect();
     assert!(steps.is_sorted() && steps.contains(&2), "{steps:?}");

@@ -9,7 +9,7 @@ pub struct Crash {
     /// The nodes.
     pub target: Target,
     /// If given, the crash waits for the target's next step that has effects, and lets only this many of them happen: a crash between
-    /// two system calls.
+    /// two system calls. Emitted events do not count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "effects")))]
     pub after_effects: Option<u32>,

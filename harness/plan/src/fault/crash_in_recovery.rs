@@ -11,7 +11,7 @@ pub struct CrashInRecovery {
     /// The nodes.
     pub target: Target,
     /// How many effects of each recovery happen before the node goes down again, through all steps of the recovery; if it has fewer,
-    /// the crash happens at its end. Either this or `every`.
+    /// the crash happens at its end. Emitted events do not count. Either this or `every`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(extend("x-unit" = "effects")))]
     pub after_effects: Option<u32>,
