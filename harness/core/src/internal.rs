@@ -6,7 +6,7 @@ mod check_facts;
 
 pub use crate::disk::disk_fault::replace_disk_faults;
 pub use crate::disk::losses::losses_by_path;
-pub use check_facts::CheckFacts;
+pub use check_facts::{Assertions, CheckFacts};
 
 /// Counts the open connections of a node with another host.
 pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);

@@ -5,6 +5,7 @@ pub(crate) mod gentler;
 pub(crate) mod known;
 mod modes;
 mod no_effect;
+mod premise;
 pub(crate) mod promise;
 mod saved;
 mod scenario;

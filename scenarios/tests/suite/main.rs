@@ -57,6 +57,8 @@ mod nemesis_keys;
 mod parts;
 mod pasted_files;
 mod phases;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod premise;
 mod process;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod programs;

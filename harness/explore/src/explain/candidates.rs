@@ -15,6 +15,7 @@ use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
 use super::cause::OutageCause;
 use super::shrink::costly::Observed;
 use super::shrink::effort::RUN_COST;
+use super::shrink::premise::Premise;
 use super::shrink::{Attempt, Finding, Signature};
 use super::single_check::{SingleCheckRun, continue_single_check, run_single_check};
 use crate::identity::Identity;
@@ -29,6 +30,7 @@ pub(super) struct Candidates<'c> {
     /// The same without its planted bug, if it has one.
     pub(super) correct_version: Option<Trial>,
     pub(super) original: &'c Identity,
+    pub(super) premise: &'c Premise,
     pub(super) cause: OutageCause,
 }
 
@@ -39,6 +41,8 @@ pub(super) type Resume<'r> = &'r mut dyn FnMut(&Trial) -> Option<Box<dyn Simulat
 pub(super) struct CheckResult {
     pub(super) finding: Option<Finding>,
     pub(super) identity: Option<Identity>,
+    /// When the run violated the check or panicked, if that is known.
+    pub(super) failed: Option<Time>,
     /// The cause of the outage, if the violation is one.
     pub(super) cause: OutageCause,
     /// The cost in simulated events.
@@ -63,10 +67,11 @@ impl Candidates<'_> {
         {
             return (Attempt { finding: None, work: 0 }, None);
         }
-        let CheckResult { finding, identity, cause, mut work, observed } =
+        let CheckResult { finding, identity, failed, cause, mut work, observed } =
             resume_check(&trial, check, resume);
         let mut finding = finding
-            .filter(|_| identity.is_some_and(|found| self.is_alike(&found)) && cause.preserves(&self.cause));
+            .filter(|_| identity.is_some_and(|found| self.is_alike(&found)) && cause.preserves(&self.cause))
+            .filter(|_| self.premise.held_at(plan, failed));
         if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
             let mut plan = OpenPlan::clone(plan);
             plan.bug = None;
@@ -99,7 +104,7 @@ pub(super) fn resume_check(trial: &Trial, check: &str, resume: Resume<'_>) -> Ch
 fn result(
     trial: &Trial,
     check: &str,
-    SingleCheckRun { judged, work, answers, preemptions }: SingleCheckRun,
+    SingleCheckRun { judged, work, answers, preemptions, panicked }: SingleCheckRun,
 ) -> CheckResult {
     let plan = &*trial.plan;
     let observed = judged.as_ref().ok().filter(|_| trial.system.facts().is_costly).map(|judged| {
@@ -132,7 +137,8 @@ fn result(
     };
     let work = work + trial.setup.subject.extra_cost() + fresh_thread::cost(&*trial.system);
     let (finding, identity) = found.unzip();
-    CheckResult { finding, identity, cause, work, observed }
+    let failed = finding.as_ref().and_then(|it| it.at).or(panicked);
+    CheckResult { finding, identity, failed, cause, work, observed }
 }
 
 /// What minimization needs to know about a run and its violation.

@@ -22,6 +22,7 @@ use super::blame::{Blame, BlameSearch, CostlyBlame, Forks, Moment};
 use super::candidates::{Candidates, CheckResult, resume_check, run_check};
 use super::checkpoints::{Checkpoints, are_copies_faithful};
 use super::shrink::effort::slowness;
+use super::shrink::premise::Premise;
 use super::shrink::{
     Attempt, Change, EndReason, Options, Progress, Signature, Size, Smallest, costly, shrink_open,
 };
@@ -117,17 +118,26 @@ struct Minimizing<'m> {
 impl Minimizing<'_> {
     fn cheap(&self) -> Result<Option<Minimized>, Problem> {
         let Minimizing { trial, check, options, .. } = *self;
-        let CheckResult { identity: Some(identity), cause, work, .. } = run_check(trial, check) else {
+        let CheckResult { finding: Some(finding), identity: Some(identity), failed, cause, work, .. } =
+            run_check(trial, check)
+        else {
             return Ok(None);
         };
         let uses_copies = are_copies_faithful(trial, work);
-        let candidates =
-            Candidates { correct_version: trial.correct_version()?, trial, original: &identity, cause };
+        let premise = &Premise::of(trial, check, &finding, failed);
+        let candidates = Candidates {
+            correct_version: trial.correct_version()?,
+            trial,
+            original: &identity,
+            premise,
+            cause,
+        };
         let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
             candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
         };
         let (start, slowness) = (for_one_check(trial, check), slowness(trial.system.facts()));
-        let Some(smallest) = shrink_open(&run, start, slowness, options, &|plan| self.save(plan)) else {
+        let Some(smallest) = shrink_open(&run, start, premise, slowness, options, &|plan| self.save(plan))
+        else {
             return Ok(None);
         };
         let small = self.trial_of(&smallest)?;
@@ -146,19 +156,26 @@ impl Minimizing<'_> {
         let start = for_one_check(trial, check);
         // Its copies serve the candidates only if it has the same checks.
         let first = trial.with_plan(Arc::new(start.clone()))?;
-        let CheckResult { finding, identity: Some(identity), cause, work, observed } =
+        let CheckResult { finding: Some(finding), identity: Some(identity), failed, cause, work, observed } =
             resume_check(&first, check, &mut |trial| checkpoints.resume_hosts(trial))
         else {
             return Ok(None);
         };
-        let candidates =
-            Candidates { correct_version: trial.correct_version()?, trial, original: &identity, cause };
+        let premise = &Premise::of(trial, check, &finding, failed);
+        let candidates = Candidates {
+            correct_version: trial.correct_version()?,
+            trial,
+            original: &identity,
+            premise,
+            cause,
+        };
         let uses_copies = checkpoints.hosts.serve(trial);
         let failure = costly::Failure {
             subject: &*trial.setup.subject,
             facts: trial.system.facts(),
             plan: start,
-            run: (Attempt { finding, work }, observed),
+            premise,
+            run: (Attempt { finding: Some(finding), work }, observed),
         };
         // Each further thread would boot the system again, for candidates that are often not needed.
         let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };

@@ -31,6 +31,8 @@ pub(crate) struct SingleCheckRun {
     /// The answers to operations, if the kernel has recorded them.
     pub(crate) answers: Vec<Answer>,
     pub(crate) preemptions: Vec<stormglass_kernel::Preempted>,
+    /// When it panicked, if that was in the kernel.
+    pub(crate) panicked: Option<Time>,
 }
 
 impl SingleCheckRun {
@@ -63,6 +65,7 @@ pub(crate) fn run_on_other_engine(trial: &Trial, probe: Probe) -> SingleCheckRun
         work: RUN_COST + OTHER_ENGINE_FACTOR * (events + end.since(Time::ZERO).as_millis()),
         answers: Vec::new(),
         preemptions: Vec::new(),
+        panicked: None,
     }
 }
 
@@ -110,11 +113,13 @@ pub(crate) fn observe_single_check(
     });
     // After a panic the simulation is still here.
     running.iter().for_each(|simulation| observe(&**simulation));
+    let panicked = running.as_ref().map(|simulation| simulation.now());
     let after = running.map_or(after, |simulation| simulation.stats().events);
     SingleCheckRun {
         judged,
         work: RUN_COST + after - before + CALL_COST * (Progress::calls() - calls),
         answers,
         preemptions,
+        panicked,
     }
 }

@@ -9,10 +9,11 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_async::AsyncProcess;
+use stormglass_core::internal::{Assertions, CheckFacts};
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 
-use super::answers::{Answers, KeepsAnswering};
+use super::answers::{self, Answers, KeepsAnswering};
 use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
@@ -71,6 +72,8 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     const NAME: &'static str = "sim";
     const COPIES: bool = false;
     const SLOW_EVENTS: bool = true;
+    const CHECK_FACTS: CheckFacts =
+        CheckFacts { assertions: Assertions::AllBut(&["linearizable", answers::CHECK]), ..CheckFacts::NONE };
     type Node = AsyncProcess<Self>;
     type Client = AsyncProcess<Self>;
     type Message = Envelope<M>;

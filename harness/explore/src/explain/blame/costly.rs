@@ -53,7 +53,8 @@ impl<'b> CostlyBlame<'b> {
         forks: &'b Forks<'b>,
         copies: &'b mut Copies,
     ) -> CostlyBlame<'b> {
-        let start = Time::from_nanos(first_planned(&trial.plan).as_nanos().saturating_sub(1));
+        let first = first_planned(&trial.plan).min(violated.unwrap_or(Time::MAX));
+        let start = Time::from_nanos(first.as_nanos().saturating_sub(1));
         let (notable, began) = on_fitting_thread(trial, copies, |copies| {
             let mut began = vec![None; trial.plan.faults.len()];
             let Ok(mut run) = catch_panic(|| at(trial, start, copies)) else {

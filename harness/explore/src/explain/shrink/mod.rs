@@ -29,6 +29,9 @@
 //! cluster is connected as before, for longer than the bound, while clients wait (`explore/src/explain/cause.rs`). A system that did not recover may wait for
 //! fewer things than before, but for nothing new.
 //!
+//! **An assertion keeps its premise.** A user's system has no correct version to compare with, and its assertions may hold only under the faults that
+//! the test writes. The search applies the rules of `premise.rs` to every candidate, so no pass has to know them.
+//!
 //! **Smaller plans are also tried under other seeds.** In a system whose messages all depend on each other, many faults are needed only because a message arrived just in time. Under another seed
 //! they can often be removed. Every candidate has the same budget of simulated events for these attempts, so a shorter plan is tried under
 //! more seeds. The seed under which it fails becomes part of the plan that is kept.
@@ -49,6 +52,7 @@ pub mod finding;
 pub mod search;
 pub mod size;
 pub(crate) mod costly;
+pub(crate) mod premise;
 mod ddmin;
 mod other_seeds;
 mod pass;
@@ -66,6 +70,7 @@ pub use search::{EndReason, Options, Progress};
 pub use size::{Change, Size};
 
 use pass::{EASY, OtherSeeds, REMOVING, SIMPLIFYING};
+use premise::Premise;
 use runners::{RunCandidate, with_runners};
 use search::{OnBest, Pass, Search};
 
@@ -103,6 +108,7 @@ pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Sm
     shrink_open(
         &|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())),
         plan.open().ok()?,
+        &premise::NONE,
         1,
         options,
         &|_| {},
@@ -113,12 +119,15 @@ pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Sm
 pub(crate) fn shrink_open(
     run: RunCandidate<'_>,
     plan: OpenPlan,
+    premise: &Premise,
     slowness: u64,
     options: &Options<'_>,
     on_best: OnBest<'_>,
 ) -> Option<Smallest> {
     with_runners(run, options.jobs, &mut Default::default(), |runners| {
-        Search::new(runners, plan, slowness, options, on_best).map(all_passes)
+        let mut search = Search::new(runners, plan, slowness, options, on_best)?;
+        search.premise = premise;
+        Some(all_passes(search))
     })
 }
 

@@ -14,6 +14,7 @@ use stormglass_plan::plan::OpenPlan;
 use super::effort::{Effort, USUAL_WORK};
 use super::finding::{Attempt, Finding};
 use super::other_seeds::Rejected;
+use super::premise::{self, Premise};
 use super::runners::Runners;
 use super::size::Size;
 use crate::explain::checkpoints::Best;
@@ -83,6 +84,7 @@ pub(crate) struct Search<'s> {
     /// The violation that it shows.
     pub(crate) finding: Finding,
     pub(super) checks: CheckFacts,
+    pub(super) premise: &'s Premise,
     pub(crate) runs: u64,
     /// The work done so far, and its limit.
     pub(crate) work: u64,
@@ -146,6 +148,7 @@ impl<'s> Search<'s> {
             best,
             finding,
             checks: CheckFacts::NONE,
+            premise: &premise::NONE,
             runs: 1,
             work,
             budget,
@@ -215,7 +218,7 @@ impl<'s> Search<'s> {
     }
 
     /// Runs the candidates in order until one fails. It becomes the best plan, and its index is returned. Candidates
-    /// that are invalid or equal to the best plan are skipped.
+    /// that are invalid, lack the premise or equal the best plan are skipped.
     pub(crate) fn first(&mut self, candidates: impl IntoIterator<Item = OpenPlan>) -> Option<usize> {
         self.first_of(&mut candidates.into_iter())
     }
@@ -223,8 +226,10 @@ impl<'s> Search<'s> {
     /// Without types, so that it is compiled once.
     fn first_of(&mut self, candidates: &mut dyn Iterator<Item = OpenPlan>) -> Option<usize> {
         let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
-        let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty();
-        let whole = |mut plan: OpenPlan| {
+        let premise = self.premise;
+        let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty() && premise.allows(plan);
+        let whole = |plan: OpenPlan| {
+            let mut plan = premise.restore(plan);
             forget_order(&mut plan);
             plan
         };

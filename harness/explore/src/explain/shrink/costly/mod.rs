@@ -50,6 +50,7 @@ pub(crate) use observed::Observed;
 
 use super::effort::RUN_COST;
 use super::pass::ending;
+use super::premise::Premise;
 use super::runners::with_runners;
 use super::search::{OnBest, Search};
 use super::{Attempt, EndReason, Options, Smallest};
@@ -81,6 +82,7 @@ pub(crate) struct Failure<'f> {
     pub(crate) subject: &'f dyn AnySystem,
     pub(crate) facts: Facts,
     pub(crate) plan: OpenPlan,
+    pub(crate) premise: &'f Premise,
     pub(crate) run: (Attempt, Option<Observed>),
 }
 
@@ -88,7 +90,7 @@ pub(crate) struct Failure<'f> {
 /// does not depend on the number of jobs, unless the search is stopped from outside.
 pub(crate) fn shrink(
     observe: Observe<'_>,
-    Failure { subject, facts, plan, run: (Attempt { finding, work }, observed) }: Failure<'_>,
+    Failure { subject, facts, plan, premise, run: (Attempt { finding, work }, observed) }: Failure<'_>,
     checkpoints: &mut Checkpoints,
     options: &Options<'_>,
     on_best: OnBest<'_>,
@@ -105,7 +107,7 @@ pub(crate) fn shrink(
         |runners| {
             let mut search =
                 Search::with_budget(runners, plan.clone(), finding?, RUN, RUNS * RUN, options, on_best);
-            search.checks = CheckFacts::of(facts);
+            (search.checks, search.premise) = (CheckFacts::of(facts), premise);
             let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
             let mut costly = CostlySearch {
                 search,
@@ -175,7 +177,9 @@ impl CostlySearch<'_> {
     /// Ends the run at the violation. A violation without a time is searched by halving.
     fn cut(&mut self) {
         let check = self.search.finding.signature.check.clone();
-        self.keeps_timeline = self.search.is_about_service() || self.needs_settle_phase();
+        self.keeps_timeline = self.search.is_about_service()
+            || self.needs_settle_phase()
+            || self.search.premise.has_timetable();
         let (best, end) = (self.search.best.clone(), self.search.best.timeline.end);
         match self.search.finding.at {
             // The measured availability depends on the length of the run.
@@ -194,8 +198,9 @@ impl CostlySearch<'_> {
     /// Whether the violation is something that was due after the settle phase. A correct system would miss it too if that phase became shorter.
     fn needs_settle_phase(&self) -> bool {
         let finding = &self.search.finding;
-        self.search.checks.due_after_settling.contains(&&finding.signature.check[..])
-            && finding.at.is_none_or(|at| at >= self.search.best.timeline.settle)
+        self.search.premise.needs_settle_phase()
+            || self.search.checks.due_after_settling.contains(&&finding.signature.check[..])
+                && finding.at.is_none_or(|at| at >= self.search.best.timeline.settle)
     }
 
     /// Removes the faults that began well after an answer of the witness. The run stays the same until then, so no luck is needed.
@@ -276,11 +281,13 @@ impl CostlySearch<'_> {
         self.behind_boot(sketch.plan(kept, style, self.ready()))
     }
 
-    fn behind_boot(&self, mut plan: OpenPlan) -> OpenPlan {
+    fn behind_boot(&self, plan: OpenPlan) -> OpenPlan {
+        let mut plan = self.search.premise.restore(plan);
         if self.has_boots {
             plan.end_boot_at(plan.faults.first().map_or(self.started, |fault| fault.at.min(self.started)));
         }
         match self.keeps_timeline || self.last_change().is_some() {
+            _ if self.search.premise.has_timetable() => plan,
             true => into_gap_after_boot(plan),
             false => after_boot(plan),
         }
@@ -334,6 +341,7 @@ impl CostlySearch<'_> {
 
     fn sketch(&self) -> Sketch {
         let Search { best, finding, .. } = &self.search;
-        Sketch::new(best, finding, self.trial.observed(best), self.keeps_timeline)
+        let sketch = Sketch::new(best, finding, self.trial.observed(best), self.keeps_timeline);
+        if self.search.premise.has_timetable() { sketch.without_written_faults() } else { sketch }
     }
 }

@@ -102,6 +102,12 @@ impl Sketch {
         }
     }
 
+    /// Leaves the written faults out of all selections. The premise adds them to each candidate.
+    pub(super) fn without_written_faults(mut self) -> Sketch {
+        self.pinned.faults.retain(|fault| fault.timed().is_none());
+        self
+    }
+
     pub(super) fn operations(&self) -> &[PlannedOperation] {
         &self.pinned.operations
     }

@@ -17,7 +17,7 @@ use crate::system::host::event::{Event, Progress};
 use crate::system::settings::changes::Step;
 use crate::system::settings::system::SystemSettings;
 
-const CHECK: &str = "changes-happen";
+pub(super) const CHECK: &str = "changes-happen";
 
 /// A run in which a change fails, or does not happen, has not tested what its scenario describes.
 #[derive(Clone)]

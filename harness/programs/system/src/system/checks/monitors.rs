@@ -47,8 +47,8 @@ use crate::system::workloads::kind::WorkloadKind;
 pub(crate) const LIMITS: &str = "limits";
 
 const KEEPS_RUNNING: &str = "keeps-running";
-const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
-const COMMANDS_SUCCEED: &str = "commands-succeed";
+pub(super) const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
+pub(super) const COMMANDS_SUCCEED: &str = "commands-succeed";
 const READABLE_ANSWERS: &str = "readable-answers";
 /// The checks that judge each event alone.
 pub(crate) const CONTINUING: &[&str] =

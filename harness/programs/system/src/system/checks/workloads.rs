@@ -10,7 +10,7 @@ mod weights;
 use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_core::history::{History, OperationId};
-use stormglass_core::internal::CheckFacts;
+use stormglass_core::internal::{Assertions, CheckFacts};
 use stormglass_core::op::counter::{CounterOp, CounterRet};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
@@ -27,7 +27,7 @@ use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_l
 
 use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_kind_recovers, final_reads};
 use super::system::CheckedSystem;
-use super::{checker, commands, eventual, set_up};
+use super::{assertions, changes, checker, commands, eventual, monitors, set_up};
 use crate::system::settings::promises::Promises;
 use crate::system::workloads::kind::WorkloadKind;
 use crate::system::workloads::operation::{Operation, Returned};
@@ -44,6 +44,13 @@ pub(crate) const FACTS: CheckFacts = CheckFacts {
         banks::KEPT,
         checker::CHECK,
     ],
+    assertions: Assertions::Only(&[
+        assertions::CHECK,
+        changes::CHECK,
+        checker::CHECK,
+        monitors::COMMANDS_SUCCEED,
+        monitors::NO_FORBIDDEN_LINES,
+    ]),
 };
 
 const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads show every acknowledged add";
