@@ -39,6 +39,11 @@ pub struct Behaviours {
     pub maps_are_not_merged: bool,
     /// The program of a client starts with its first operation, and not as soon as the nodes are ready.
     pub clients_start_late: bool,
+    /// Hosts have fewer system calls and fewer files in `/proc` and `/sys`, and Python saves compiled modules. All readings of the clock
+    /// take the same time, and `pause` takes none. Calls become slower while a host is busy, and a thread that polls does not rest.
+    pub linux_is_simpler: bool,
+    /// A new deployment makes its first backups before its regions have any data.
+    pub first_backups_are_empty: bool,
     /// An event that a system in Rust emits counts as an effect, so it changes later delays and draws. A new role is noticed only at an event.
     pub emits_change_runs: bool,
     /// The crash of a process aborts the syncs that its operating system has begun.
@@ -69,6 +74,8 @@ impl Behaviours {
             any_folder_syncs_names: format < 3,
             maps_are_not_merged: format < 3,
             clients_start_late: format < 3,
+            linux_is_simpler: format < 3,
+            first_backups_are_empty: format < 3,
             emits_change_runs: format < 4,
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,

@@ -124,9 +124,9 @@ impl Judge<'_> {
                 return Err(self.page(exact, report, self.file, &[MUST_PASS, HAS_A_COPY].concat()));
             }
             let mut warnings = unchecked(&report);
-            warnings.extend(
-                exact.is_costly().then(|| Checked::in_run(&report.figures).warnings()).unwrap_or_default(),
-            );
+            if exact.is_costly() {
+                warnings.extend(Checked::in_run(&report.figures).warnings());
+            }
             warn_about(&self.file.display().to_string(), &warnings);
             passed.has_warned = !warnings.is_empty();
         }

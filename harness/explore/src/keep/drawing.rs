@@ -107,7 +107,7 @@ impl Ground {
             None => {
                 scenario = scenario
                     .nodes(plan.cluster.nodes().len() as u32)
-                    .clients(plan.cluster.clients().count() as u32)
+                    .clients(plan.cluster.clients().count() as u32);
             }
         }
         let finish = end.since(settle).max(Duration::from_millis(1));

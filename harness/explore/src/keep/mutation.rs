@@ -111,7 +111,7 @@ impl<'m> Mutator<'m> {
             0 => form.network = Some(seed?.network.clone()),
             1 => form.disk = Some(seed?.disk.clone()),
             2 if form.workload.is_some() && !self.ground.is_costly() => {
-                form.clients = Some(seed?.cluster.clients().count() as u32)
+                form.clients = Some(seed?.cluster.clients().count() as u32);
             }
             2 | 3 if span < self.ground.span() * 12 => {
                 let at = if is_storm { timeline.chaos } else { start + scaled(span, draws.below(1001)) };
@@ -157,9 +157,12 @@ impl<'m> Mutator<'m> {
             let it = form.faults.get_mut(index).filter(|it| !has_fixed_length(it))?;
             let mut lasts = it.until.since(it.at);
             match choice {
-                0 => return Some(drop(form.faults.remove(index))),
+                0 => {
+                    form.faults.remove(index);
+                    return Some(());
+                }
                 1 if it.at > start => {
-                    it.at = heal.min(start + scaled(it.at.since(start), draws.between(700, 1300)).rounded())
+                    it.at = heal.min(start + scaled(it.at.since(start), draws.between(700, 1300)).rounded());
                 }
                 _ => self.vary((&mut it.inject, &mut it.after, &mut lasts), factor, draws)?,
             }
@@ -189,7 +192,7 @@ impl<'m> Mutator<'m> {
         let (longest, other) = (self.kinds.get(&inject.kind())?.longest, self.lent(inject.kind(), draws)?);
         let own = inject.targets();
         let aim = |fault: &mut OpenFault, targets: Vec<Target>| {
-            fault.targets_mut().into_iter().zip(targets).for_each(|(it, new)| *it = new)
+            fault.targets_mut().into_iter().zip(targets).for_each(|(it, new)| *it = new);
         };
         match draws.below(6) {
             0 | 1 => *lasts = scaled(*lasts, factor).rough().min(longest.max(*lasts)),

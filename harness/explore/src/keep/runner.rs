@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use stormglass_availability::LeadershipChange;
-use stormglass_core::figure::{Counted, Key};
+use stormglass_core::coverage::Counted;
+use stormglass_core::figure::Key;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
@@ -83,7 +84,7 @@ impl<'r> Runner<'r> {
         };
         thread::scope(|scope| {
             (0..self.jobs.min(batch.len()))
-                .for_each(|_| drop(spawn_in(scope, thread_builder(), Box::new(work))))
+                .for_each(|_| drop(spawn_in(scope, thread_builder(), Box::new(work))));
         });
         outcomes.into_iter().filter_map(OnceLock::into_inner).collect()
     }

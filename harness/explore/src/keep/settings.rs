@@ -97,7 +97,7 @@ fn merge(own: &mut Table, then: &Table, now: &Table, prefix: &str, paths: &mut V
         match (own.get_mut(key), value) {
             (old, _) if value.map(checksum).as_ref() == then.get(key) || old.as_deref() == value => {}
             (Some(Value::Table(own)), Some(Value::Table(now))) => {
-                merge(own, &table(then, key), now, &format!("{path}."), paths)
+                merge(own, &table(then, key), now, &format!("{path}."), paths);
             }
             _ => {
                 own.remove(key);
